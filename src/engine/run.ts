@@ -1,5 +1,6 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
+import { LIMIT_REACHED } from '../plan/result.ts';
 import { withoutAlerts } from '../plan/without.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
@@ -27,6 +28,8 @@ export interface RunOptions {
   readonly observer?: Observer;
   /** For each of these ascending times, `act` is called once, just before the first event that comes later. */
   readonly pauses?: { readonly atUs: readonly Us[]; act(engine: Engine, atUs: Us): void };
+  /** Hears of each system call of a Linux program, as a line with its time and host. */
+  onSystemCall?(line: string): void;
 }
 
 export interface RunOutcome {
@@ -54,6 +57,7 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
   const engine = begin(system, limited, options, decisions);
   if (options.pauses !== undefined) pause(engine, options.pauses);
+  if (options.onSystemCall !== undefined) listenToCalls(engine, options.onSystemCall);
   const ending = drive(engine);
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
@@ -63,6 +67,10 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     invoked: engine.invoked,
   });
   return { subject: engine.subject, outcome };
+}
+
+function listenToCalls({ world }: Engine, hear: (line: string) => void): void {
+  world.onSystemCall = (host, line) => hear(`${(world.nowUs / 1e6).toFixed(6)} ${world.machines[host]!.name} ${line}`);
 }
 
 /** This stands in front of the world's step. An appointment in the queue would not be the same run. */
@@ -115,7 +123,11 @@ function namedProperty({ plan, findings }: Engine): string {
 }
 
 /** Why nothing was proved, in one line. Modelled bytes are the same on every machine, so they may stand in a result. */
-function pendingText({ budget, memory, subject }: Engine, reason: InconclusiveReason | '', ending: Ending): string {
+function pendingText(
+  { budget, memory, subject, limitReached }: Engine,
+  reason: InconclusiveReason | '',
+  ending: Ending,
+): string {
   switch (reason) {
     case 'vacuous':
       return ending.vacuous;
@@ -130,7 +142,7 @@ function pendingText({ budget, memory, subject }: Engine, reason: InconclusiveRe
       return `memory: ${bytes} modelled bytes held, ${bytesMax} allowed (limits.memoryBytesMax of the plan)`;
     }
     default:
-      return ending.pending;
+      return limitReached === '' ? ending.pending : LIMIT_REACHED + limitReached;
   }
 }
 

@@ -73,7 +73,7 @@ export class Connection implements StreamEnd {
   private hasEnded = false;
   private isClosed = false;
   /** Why the connection is gone, until the program has been told. */
-  private error = '';
+  error = '';
   private readonly inbox = new Inbox();
   /** The reader is late, and has been for the bytes at this offset. */
   private isLate = false;
@@ -309,7 +309,8 @@ export class Connection implements StreamEnd {
     }
   }
 
-  private abort(): void {
+  /** Resets the connection, also for a program that has been killed. */
+  abort(): void {
     this.flush();
     if (this.state === 'open') this.send('reset', this.sent);
     this.abandon();

@@ -28,7 +28,7 @@ export class FileRequests {
   readonly files: Files;
   private readonly waiting = new Map<number, (op: DiskOp) => void>();
   private readonly closers = new Map<number, Closable>();
-  private readonly locks = new FileLocks();
+  readonly locks = new FileLocks();
   private readonly watcher: CallWatcher;
   private count = 0;
 

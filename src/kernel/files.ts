@@ -374,7 +374,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     return bytes;
   }
 
-  private holders(name: string): OpenFile[] {
+  holders(name: string): OpenFile[] {
     return [...this.descriptors.values()].filter((file) => file.name === name);
   }
 }

@@ -15,9 +15,7 @@ export class FileLocks {
 
   set(inode: object, owner: object, fd: number, mode: LockMode, from: number, until: number): undefined | string {
     const all = this.held.get(inode) ?? [];
-    const isInWay = (lock: Lock): boolean =>
-      lock.fd !== fd && lock.from < until && from < lock.until && (lock.isExclusive || mode !== 'read');
-    const inWay = mode === 'unlock' ? [] : all.filter(isInWay);
+    const inWay = this.inWay(inode, fd, mode, from, until);
     if (inWay.length > 0) return inWay.some((lock) => lock.owner === owner) ? 'EDEADLK' : 'EAGAIN';
     if (mode === 'test') return undefined;
     const rest: Lock[] = [];
@@ -33,11 +31,19 @@ export class FileLocks {
     return undefined;
   }
 
-  release(fd: number): void {
+  inWay(inode: object, fd: number, mode: LockMode, from: number, until: number): Lock[] {
+    const isInWay = (lock: Lock): boolean =>
+      lock.fd !== fd && lock.from < until && from < lock.until && (lock.isExclusive || mode !== 'read');
+    return mode === 'unlock' ? [] : (this.held.get(inode) ?? []).filter(isInWay);
+  }
+
+  /** Ends the locks of a holder on all files, or `only` on one inode. */
+  release(fd: number, only?: object): void {
     for (const [inode, all] of this.held)
-      this.held.set(
-        inode,
-        all.filter((lock) => lock.fd !== fd),
-      );
+      if (only === undefined || inode === only)
+        this.held.set(
+          inode,
+          all.filter((lock) => lock.fd !== fd),
+        );
   }
 }

@@ -190,7 +190,7 @@ export class Sockets implements Wire {
     if (answer !== null) this.send(from, answer);
   }
 
-  private freePort(): number {
+  freePort(): number {
     for (;;) {
       const port = PORT_MIN + (this.count++ % PORTS);
       if (!this.listening.has(port) && !this.bound.has(port)) return port;

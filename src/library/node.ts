@@ -1,6 +1,6 @@
 import { defined, fileInStack } from '../engine/systems/defined.ts';
 import type { DefinedSystem } from '../services/definition.ts';
-import { withDefinition } from '../services/journeys/defined.ts';
+import { withCallersFolder, withDefinition } from '../services/journeys/defined.ts';
 import type { SystemDefinition } from '../services/programs/definition.ts';
 import type { MaelstromDefinition } from '../services/replicated/maelstrom/definition.ts';
 
@@ -32,6 +32,7 @@ export { dotenvOf, secretsIn } from '../services/dotenv.ts';
 export { explore, replay } from '../services/explore.ts';
 export type {
   Entry,
+  LinuxProgram,
   MetricsEndpoint,
   OperatedService,
   OperationsDefinition,
@@ -77,6 +78,7 @@ export { always, exposeState, operation, sometimes } from './probes.ts';
 /** A system of ordinary Node programs. The files are read and validated on the first run. */
 export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
+  definition = withCallersFolder(definition);
   const prepare = async () => (await import('../services/programs/prepare.ts')).preparePrograms(name, definition);
   return withDefinition(defined(name, prepare), definition);
 }

@@ -35,6 +35,8 @@ export interface Birth {
   readonly parentPid: number;
   /** The entry file, unless there is `code`, and the arguments. */
   readonly argv: readonly string[];
+  /** `argv` is the command line of a Linux program. */
+  readonly isTool?: boolean;
   readonly execArgv: readonly string[];
   readonly code?: string | undefined;
   readonly env: Readonly<Record<string, string>>;
@@ -57,6 +59,8 @@ export interface Birth {
 export interface Processes<StreamEnd, StreamEvents> {
   /** Undefined for a program that its host has started. */
   readonly birth: Birth | undefined;
+  /** Whether the definition lists this Linux program under `tools`. */
+  isTool(name: string): boolean;
   channel(): readonly [Channel, Channel];
   /** Makes an end this program's, and calls `wake` when its inbox has grown. With null, the program gives the end up. */
   listen(end: Channel, wake: (() => void) | null): void;

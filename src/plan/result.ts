@@ -95,3 +95,6 @@ export interface RunResult {
   /** What did not converge, in one line; empty when all did. */
   readonly pending: string;
 }
+
+/** How `pending` begins when a program has passed a limit of the simulation. */
+export const LIMIT_REACHED = 'the run was given up, because ';

@@ -1,6 +1,7 @@
 import { MEANINGS } from '../engine/meanings.ts';
 import { askSystems, findSystem, systemOf } from '../engine/systems/known.ts';
 import type { Finding, InconclusiveReason, RunResult } from '../plan/result.ts';
+import { LIMIT_REACHED } from '../plan/result.ts';
 import { durationText, instantText } from './duration.ts';
 
 /** Two systems can use one id for different properties, so the system of the run is asked first. */
@@ -46,6 +47,7 @@ export function explanation(result: RunResult): string {
     case 'failed':
       return propertyMeaning(result.property, result.plan.system);
     case 'inconclusive': {
+      if (result.pending.startsWith(LIMIT_REACHED)) return result.pending;
       const reason = result.reason === '' ? 'without a reason' : reasonMeaning(result.reason);
       const words = result.pending === '' ? reason : `${reason} (${result.pending})`;
       return result.reason === 'excused' && result.certificates.length > 0 ? `${excuseText(result)}: ${words}` : words;

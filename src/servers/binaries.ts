@@ -75,7 +75,7 @@ function searchedFolders({ folders = [] }: Wanted): string[] {
   ];
 }
 
-function isExecutable(path: string): boolean {
+export function isExecutable(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
     return statSync(path).isFile();

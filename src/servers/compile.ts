@@ -19,25 +19,28 @@ const COMPILER: Wanted = {
  * Compiles C files into one shared library, once for each text and platform, and puts a copy into a server's folder. The
  * server may run as a user who cannot read the cache. Headers are listed too, so that a change of one compiles again.
  */
-export function compileLibrary(sources: readonly URL[], folder: string): string {
+export function compileLibrary(sources: readonly URL[], folder: string, options: readonly string[] = ['-ldl']): string {
   const paths = sources.map((source) => fileURLToPath(source));
   const key = hash('sha256', [process.platform, process.arch, ...paths.map((path) => readFileSync(path))].join('\0'));
   const name = `${basename(paths[0]!, '.c')}-${key.slice(0, 16)}.so`;
   const library = join(folder, name);
   watchSpace(folder);
   if (!restoreCached(`library-${name}`, library)) {
-    compile(paths, library);
+    compile(paths, library, options);
     keepCached(`library-${name}`, library);
   }
   chmodSync(library, 0o755);
   return library;
 }
 
-function compile(paths: readonly string[], library: string): void {
+function compile(paths: readonly string[], library: string, options: readonly string[]): void {
   const compiler = findBinary(COMPILER);
   const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE', '-o', library];
+  const scripts = paths.flatMap((path) => (path.endsWith('.lds') ? ['-T', path] : []));
   try {
-    execFileSync(compiler, [...flags, ...paths.filter((path) => path.endsWith('.c')), '-ldl'], { stdio: 'pipe' });
+    execFileSync(compiler, [...flags, ...paths.filter((path) => path.endsWith('.c')), ...scripts, ...options], {
+      stdio: 'pipe',
+    });
   } catch (error) {
     const lines = String(Object(error).stderr ?? error).split('\n');
     throw new UserError(

@@ -32,6 +32,8 @@ export const DOMAIN = {
   fsyncFailFate: 22,
   hostLoad: 23,
   program: 32,
+  linuxThreads: 40,
+  linuxRandom: 41,
 } as const;
 
 function word(h: number, k: number): number {

@@ -86,6 +86,8 @@ export class World implements WorldCore {
   onLog: ((machine: Machine, line: JournalLine) => void) | null;
   /** Called when an injected fault really took effect, with its label. */
   onFault: ((label: string) => void) | null;
+  /** Hears of each system call of a Linux program when it has ended, as a line of text. */
+  onSystemCall: ((host: number, line: string) => void) | null = null;
   /** A readable text of a message, for recorded traces. */
   describe: (message: Message) => string;
   private tieStem: number;

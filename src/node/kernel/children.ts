@@ -19,10 +19,12 @@ const CHILDREN_MAX = 64;
 const PIDS_OF_BOOT = 10_000;
 
 /** What is needed of a program that runs. */
-interface Running extends Owner {
+export interface Running extends Owner {
+  readonly pid: number;
   isAlive: boolean;
   begin(): void;
   signal(name: string): void;
+  note(text: string, site: string): void;
   noteWaits(): void;
   vanish(): void;
   closeAll(): void;
@@ -69,6 +71,7 @@ export class Children {
   callsOf(program: Owner, unit: Unit): Syscalls['processes'] {
     return {
       birth: unit.birth,
+      isTool: (name) => unit.image.commands?.has(name) === true,
       channel: () => End.pair(this.later),
       listen: (end, wake) => program.isAlive && (end as End).giveTo(wake && program, wake),
       spawn: (birth) => (program.isAlive ? this.spawn(unit, birth) : 0),

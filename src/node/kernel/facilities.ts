@@ -9,13 +9,17 @@ import type { World } from '../../sim/world.ts';
 import type { Children } from './children.ts';
 import type { RunContext, Unit } from './unit.ts';
 
-/** What the run decides about a host's disk and name server. */
+/** What the run decides about a host's disk, name server and threads. */
 export interface Conditions {
   /** Whether unsynced changes reach the disk by themselves after about 30 s. */
   readonly writesBack: boolean;
   readonly calls: CallWatcher;
   /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
   lookupFailsUs(host: number, named: number): Us;
+  /** For how long a fault holds up a thread of a Linux program at its system call. */
+  threadDelayUs(host: number, isOnDisk: boolean): Us;
+  /** Ends the run as inconclusive. */
+  giveUp(reason: string): void;
 }
 
 /** What the programs of a host share. */

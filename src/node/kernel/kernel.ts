@@ -10,8 +10,9 @@ import type { DiskOp, Message, Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { Children } from './children.ts';
+import { Children, type Running } from './children.ts';
 import type { Conditions, Facilities } from './facilities.ts';
+import { LinuxProgram } from './linux-program.ts';
 import { Program } from './program.ts';
 import type { RunContext, Unit } from './unit.ts';
 
@@ -57,7 +58,7 @@ export class Kernel implements Process, Facilities {
   readonly afterIo: (() => void)[] = [];
   /** The boot of the host to which this kernel belongs. */
   readonly boot: Machine['boot'];
-  private readonly running = new Map<Unit, Program>();
+  private readonly running = new Map<Unit, Running>();
   private readonly replaced = new Set<Unit>();
   private readonly starts = new Map<Unit, { atUs: Us; quickFailures: number }>();
   private isHalted = false;
@@ -83,7 +84,7 @@ export class Kernel implements Process, Facilities {
     this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
     const files = new Files(machine, world.seed, inodes, this.changes, () => this.unixMs());
     this.files = new FileRequests(machine, files, this.conditions.calls);
-    const programOf = (unit: Unit, pid: number): Program => new Program(this, unit, pid);
+    const programOf = (unit: Unit, pid: number): Running => this.programOf(unit, pid);
     this.children = new Children({ seed: world.seed, machine, agenda: this.agenda, clock: this.clock, programOf });
   }
 
@@ -221,7 +222,7 @@ export class Kernel implements Process, Facilities {
     clock.endEvent();
   }
 
-  private closeAll(programs: readonly Pick<Program, 'closeAll'>[]): void {
+  private closeAll(programs: readonly Pick<Running, 'closeAll'>[]): void {
     for (const program of programs) program.closeAll();
     this.sockets.closeAll();
     this.sockets.flush();
@@ -237,12 +238,17 @@ export class Kernel implements Process, Facilities {
     return this.clock.isBusy || this.ready.length > 0;
   }
 
+  private programOf(unit: Unit, index: number): Running {
+    const isLinux = unit.birth === undefined ? unit.image.commands?.argv !== undefined : unit.birth.isTool;
+    return isLinux ? new LinuxProgram(this, unit, index) : new Program(this, unit, index);
+  }
+
   private launch(unit: Unit): void {
     if (this.running.has(unit) || this.isHalted) return;
     this.starts.set(unit, { atUs: this.world.nowUs, quickFailures: this.starts.get(unit)?.quickFailures ?? 0 });
     unit.lives++;
     unit.exitCode = null;
-    const program = new Program(this, unit, this.units.indexOf(unit));
+    const program = this.programOf(unit, this.units.indexOf(unit));
     this.running.set(unit, program);
     if (unit.lives > 1) program.note('starts again', '');
     program.begin();

@@ -1,7 +1,8 @@
 /** Runs without faults for the commands that write journeys. A request that fails is a result here, and no error. */
 import { isUserError } from '../../plan/user-error.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
-import { type Parts, partsFor, pathOf } from '../programs/prepare.ts';
+import { pathOf } from '../programs/images.ts';
+import { type Parts, partsFor } from '../programs/prepare.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 import { systemFrom } from '../run/system.ts';
 import { earlyEndOf } from './failure.ts';

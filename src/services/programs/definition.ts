@@ -40,7 +40,24 @@ export interface Program {
    * search for races then sends two requests to two instances, because a lock in memory protects only one.
    */
   readonly instances?: number;
+  /** Linux programs that it may start, each by a name in `PATH` or a path from the root (docs/reference/linux-programs.md). */
+  readonly tools?: readonly string[];
+  /** Further real folders that its Linux programs may read, by absolute path. */
+  readonly mounts?: readonly string[];
+  /** How many cores its Linux programs are told of. The default is 1. */
+  readonly cores?: number;
 }
+
+/** An unchanged Linux program, in any language (docs/reference/linux-programs.md). */
+export interface LinuxProgram extends Omit<Program, 'entry' | 'upgradeTo' | 'sqlite'> {
+  /** The executable and its arguments. A name is looked up in the real `PATH`, and a path is taken from the root. */
+  readonly command: readonly string[];
+  /** The next version: a whole command, or an executable that gets the same arguments. */
+  readonly upgradeTo?: Entry | readonly string[];
+}
+
+/** A program whose form has been checked: it has either `entry` or `command`. */
+export type AnyProgram = Partial<LinuxProgram & Pick<Program, 'entry' | 'sqlite'>>;
 
 /** A stand-in for somebody else's HTTP API. */
 export interface OutsideApi {
@@ -57,8 +74,9 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
   readonly clientRequests: readonly ClientRequest[];
 }
 
-/** Hosts that each run one or several Node programs, or a real server. */
-export interface SystemDefinition extends Definition<Entry | Program | readonly (Entry | Program)[] | ServerPart> {
+/** Hosts that each run one or several Node or Linux programs, or a real server. */
+export interface SystemDefinition
+  extends Definition<Entry | Program | LinuxProgram | readonly (Entry | Program | LinuxProgram)[] | ServerPart> {
   atEnd?(outcome: SystemOutcome): unknown;
   /** The adapter is a file that runs as a Node program, whatever the language of the services is. */
   readonly workload?: Workload<Entry>;
@@ -144,7 +162,7 @@ export interface MetricsEndpoint {
 }
 
 /** Another version of a service: its entry file, or what differs from the program under `services`. */
-export type Release = Entry | Partial<Pick<Program, 'entry' | 'env' | 'args'>>;
+export type Release = Entry | Partial<Pick<Program, 'entry' | 'env' | 'args'> & Pick<LinuxProgram, 'command'>>;
 
 /** One service as its operators know it. */
 export interface OperatedService {
@@ -187,7 +205,7 @@ export interface OperationsDefinition {
   /** In-house commands by name, each as the shell script that stands in for it. An empty one just succeeds. */
   readonly stubs?: Readonly<Record<string, string>>;
   /** The traffic during a scenario, in the place of `clients`. These programs may run for ever. */
-  readonly load?: Readonly<Record<string, Entry | Program>>;
+  readonly load?: Readonly<Record<string, Entry | Program | LinuxProgram>>;
   /** The pause before a client that has ended starts again. The default is 5,000. */
   readonly pauseMs?: number;
   /** Checks the end of a scenario, in the place of the system's `atEnd`. */

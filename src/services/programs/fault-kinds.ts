@@ -1,6 +1,6 @@
 /** The faults that only hosts with programs can suffer. Each descriptor says what its fault does and how seeds generate it. */
 import type { Engine } from '../../engine/engine.ts';
-import { number } from '../../faults/kind.ts';
+import { choice, number } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { OwnKind } from '../../faults/own-kind.ts';
 import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
@@ -8,8 +8,9 @@ import type { Installation, Kernel } from '../../node/kernel/kernel.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { scale } from '../../sim/mix.ts';
 import type { Stream } from '../../sim/random.ts';
-import type { Us } from '../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Fault } from '../definition.ts';
+import type { ThreadDelays } from '../linux/thread-delays.ts';
 
 /** What these faults act on, in one run. */
 export interface ProgramHosts {
@@ -19,6 +20,7 @@ export interface ProgramHosts {
   readonly outages: Map<string, { readonly hosts: readonly number[]; readonly hangsUntilUs: Us }>;
   /** Hosts that looked a name up, or whose name was looked up. */
   readonly named: ReadonlySet<number>;
+  readonly delays: ThreadDelays;
 }
 
 interface ProgramFault extends OwnKind<ProgramHosts> {
@@ -94,6 +96,28 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
       clock.stall = stall;
       return { kind: 'armed', endsItself: true, end: () => void (clock.stall === stall && (clock.stall = null)) };
     },
+  },
+  {
+    kind: 'thread.delay',
+    words: 'threads of Linux programs are held up at some system calls, while the others go on',
+    lasts: 'lasting',
+    hits: 'on-use',
+    params: [
+      choice('calls', ['any', 'disk'], 'any'),
+      number('oneIn', 1, 1_000, 16),
+      number('delayUsMax', 1, 10 * SECOND, 20 * MS),
+    ],
+    drawParams(draw) {
+      const calls = draw.pick(['any', 'disk']);
+      // Few of a program's calls are on files, so a larger share of those is hit.
+      return {
+        calls,
+        oneIn: draw.pick(calls === 'disk' ? [1, 2, 8] : [8, 32, 128]),
+        delayUsMax: draw.pick([2, 20, 200]) * MS,
+      };
+    },
+    canHit: ({ units }) => units.some(({ image }) => image.commands !== undefined),
+    strike: (strike, { delays }) => delays.arm(strike),
   },
 ];
 

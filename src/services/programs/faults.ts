@@ -5,16 +5,18 @@ import { fired, later } from '../../faults/strike.ts';
 import type { Conditions } from '../../node/kernel/facilities.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import { ThreadDelays } from '../linux/thread-delays.ts';
 import { CALL_FAULTS, CallFaults } from './call-faults.ts';
 import { PROGRAM_FAULT_KINDS, type ProgramHosts } from './fault-kinds.ts';
 
 /** glibc waits so long for a name server. */
 const RESOLVER_US = 5 * SECOND;
 
-/** The faults that only hosts with Node programs can suffer, in one run. */
+/** The faults that only hosts with programs can suffer, in one run. */
 export class ProgramFaults implements Conditions, ProgramHosts {
   readonly writesBack: boolean;
   readonly calls: CallFaults;
+  readonly delays: ThreadDelays;
   installations: readonly Installation[] = [];
   readonly engine: Engine;
   readonly outages: ProgramHosts['outages'] = new Map();
@@ -23,6 +25,7 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   constructor(engine: Engine, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
+    this.delays = new ThreadDelays(engine);
     this.calls = new CallFaults(engine, (host) => this.installations[host]!.kernel!);
   }
 
@@ -34,6 +37,14 @@ export class ProgramFaults implements Conditions, ProgramHosts {
         this.installations.flatMap((each, host) => (canHit(each, host, this) ? [host] : [])),
       ]),
     );
+  }
+
+  threadDelayUs(host: number, isOnDisk: boolean): Us {
+    return this.delays.delayUs(host, isOnDisk);
+  }
+
+  giveUp(reason: string): void {
+    this.engine.giveUp(reason);
   }
 
   lookupFailsUs(host: number, named: number): Us {

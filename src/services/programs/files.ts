@@ -4,13 +4,13 @@ import { fileURLToPath } from 'node:url';
 import { HOME } from '../../kernel/calls.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import type { Program } from './definition.ts';
+import type { AnyProgram } from './definition.ts';
 
 /** An absolute path, and what a host's disk has there at first. */
 export type GivenFile = readonly [path: string, content: Uint8Array | 'folder' | 'absent'];
 
 /** A program's `files`. Real ones are read here, once for all runs. */
-export function givenFiles({ files = {} }: Program): GivenFile[] {
+export function givenFiles({ files = {} }: AnyProgram): GivenFile[] {
   return Object.entries(files).flatMap(([name, content]): GivenFile[] => {
     const path = posix.resolve(HOME, name);
     if (content === null) return [[path, 'absent']];

@@ -1,13 +1,10 @@
-import { extname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { extname } from 'node:path';
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
-import { compile, type Loading } from '../../node/realm/compile.ts';
-import type { Image } from '../../node/realm/image.ts';
 import { CHECKS } from '../checks/watch.ts';
 import { CLIENT_FAULTS } from '../definition.ts';
 import { checkFirstPlay } from '../journeys/failure.ts';
@@ -32,11 +29,12 @@ import { SQLITE } from '../sqlite/options.ts';
 import { type Compile, databasesOf, withJourneyData } from '../sqlite/prepare.ts';
 import { withCallFaults } from './call-faults.ts';
 import { withColdReplays } from './cold-replays.ts';
-import type { Entry, Program, SystemDefinition } from './definition.ts';
+import type { AnyProgram, SystemDefinition } from './definition.ts';
 import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
 import { hosted } from './hosted.ts';
+import { Images, isEntry, pathOf } from './images.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
@@ -44,15 +42,26 @@ import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.t
 import { withSources } from './sources.ts';
 import { type Compiled, ProgramsSubject } from './subject.ts';
 
-const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
 const programsOf = (part: unknown) =>
-  (isServerPart(part) ? [] : [part].flat()).map((each) => (isEntry(each) ? { entry: each } : each) as Program);
-export const pathOf = (entry: Entry): string =>
-  String(entry).startsWith('file:') ? fileURLToPath(entry) : resolve(String(entry));
+  (isServerPart(part) ? [] : [part].flat()).map((each) => (isEntry(each) ? { entry: each } : each) as AnyProgram);
 
 const ENTRY = z.custom(isEntry, 'expected the URL or path of a file');
-const PROGRAM = z.strictObject({
-  entry: ENTRY,
+const WORD = z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL');
+const COMMAND = z
+  .array(WORD, "expected a list of words, such as ['etcd', '--name', 'n1']")
+  .refine(([first]) => Boolean(first), 'expected an executable as the first word');
+const PROGRAM_KEYS = z.strictObject({
+  entry: ENTRY.optional(),
+  command: COMMAND.optional(),
+  tools: z.array(z.string().min(1)).optional(),
+  mounts: z
+    .array(
+      z
+        .string()
+        .regex(/^\/(?!(proc|sys|dev|app)(\/|$))[^/]/, 'expected an absolute path outside /proc, /sys, /dev and /app'),
+    )
+    .optional(),
+  cores: z.int().min(1).max(32).optional(),
   env: z.record(z.string(), z.string()).optional(),
   args: z.array(z.string()).optional(),
   root: ENTRY.optional(),
@@ -61,8 +70,16 @@ const PROGRAM = z.strictObject({
   sqlite: SQLITE.optional(),
   restart: z.enum(['no', 'on-failure', 'always']).optional(),
   restartMs: milliseconds.min(1).optional(),
-  upgradeTo: ENTRY.optional(),
+  upgradeTo: z.union([ENTRY, COMMAND], 'expected the URL or path of a file, or a command').optional(),
   instances: z.int().min(1).optional(),
+});
+const PROGRAM = PROGRAM_KEYS.superRefine(({ entry, command }, context) => {
+  if ((entry === undefined) !== (command === undefined)) return;
+  const message =
+    entry === undefined
+      ? 'expected the URL or path of a file, or else a `command`'
+      : 'a program has either an entry or a `command`';
+  context.addIssue({ code: 'custom', path: ['entry'], message });
 });
 /** A server checks its own options. */
 const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }] : programsOf(part));
@@ -92,11 +109,6 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
 const identityOf = ({ image, upgrade, env, args, localhost }: Compiled): string =>
   JSON.stringify([image.digest, upgrade?.digest, env, args, ...(localhost ? [localhost] : [])]);
 
-function loadingOf({ substitutes = {}, exclude, keep, strictModules }: SystemDefinition): Loading {
-  const paths = Object.entries(substitutes).map(([key, entry]) => [key, pathOf(entry)]);
-  return { substitutes: Object.fromEntries(paths), exclude, keep, isStrict: strictModules };
-}
-
 const builderOf: Compile = async (definition) => (await partsFor('migration', definition, false)).builderFor(undefined);
 
 const DRIVER = new URL(`../replicated/driver${extname(import.meta.url)}`, import.meta.url);
@@ -122,17 +134,10 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
   checkForm('defineSystem', FORM, hasUsers ? { ...general, clients: { ...general.clients, ...users } } : general);
   checkForm('defineSystem', clusterRules(true), given);
   const { online } = watchdog();
-  const loading = loadingOf(definition);
-  const images = new Map<string, Promise<Image>>();
-  const imageOf = (entry: Entry, folder = definition.root): Promise<Image> => {
-    const [path, root] = [pathOf(entry), folder && pathOf(folder)];
-    const key = JSON.stringify([path, root]);
-    if (!images.has(key)) images.set(key, compile(path, root, loading, definition.http ?? 'node'));
-    return images.get(key)!;
-  };
-  const compiled = async (program: Program): Promise<Compiled> => {
-    const own = { given: givenFiles(program), image: await imageOf(program.entry, program.root) };
-    const upgrade = program.upgradeTo === undefined ? null : await imageOf(program.upgradeTo, program.root);
+  const images = new Images(definition);
+  const compiled = async (program: AnyProgram): Promise<Compiled> => {
+    const own = { given: givenFiles(program), image: await images.of(program) };
+    const upgrade = await images.ofUpgrade(program);
     return { ...program, ...own, upgrade, databases: await databasesOf(program, own, definition, builderOf) };
   };
   const programs = await Promise.all(
@@ -220,7 +225,7 @@ async function prepare(name: string, given: SystemDefinition, beforeRuns?: (part
   for (const journey of journeys) systems.set(journey, await systemOf(parts, journey));
   const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts);
   const placed = inOneProcess(whole, () => mayChangeOuterState(definition.atEnd));
-  const kept = withColdReplays(placed, definition.keep ?? [], await Promise.all(images.values()));
+  const kept = withColdReplays(placed, definition.keep ?? [], await Promise.all(images.compiled.values()));
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
   const { ignore = [], isolate = false } = given.races ?? {};
   const settings = { ignore, isolate, seconds: secondsOf(given) };

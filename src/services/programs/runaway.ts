@@ -167,7 +167,7 @@ class Watchdog {
   }
 }
 
-function turnSeconds(): number {
+export function turnSeconds(): number {
   const text = process.env['FIREDRILL_TURN_SECONDS'] || TURN_SECONDS;
   if (Number(text) > 0 && Number(text) <= 1_000_000) return Number(text);
   throw new UserError(`FIREDRILL_TURN_SECONDS is ${text}`, 'give seconds above 0 and up to 1000000');

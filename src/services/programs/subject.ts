@@ -28,7 +28,7 @@ import { type PlacedServer, RunningServers } from '../servers/run.ts';
 import { SqliteRun } from '../sqlite/run.ts';
 import type { ProgramHosts } from '../work/meter.ts';
 import { Crashes } from './crashes.ts';
-import type { Program, SystemDefinition } from './definition.ts';
+import type { AnyProgram, SystemDefinition } from './definition.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { ProgramFaults } from './faults.ts';
 import { besideEntry, type GivenFile } from './files.ts';
@@ -40,7 +40,7 @@ import { type Upgrade, upgradeInTurn } from './upgrades.ts';
 /** A service that has failed counts as back when it has stayed up for so long. */
 const STEADY_US = 500 * MS;
 
-export interface Compiled extends Program {
+export interface Compiled extends AnyProgram {
   readonly image: Image;
   readonly upgrade: Image | null;
   readonly given: readonly GivenFile[];
@@ -229,6 +229,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
     this.kernels[machine.id]?.halt(cause !== 'power-loss');
+    // What Linux programs have stored through mappings reaches the page cache only now.
+    if (this.keepsUnsynced) machine.disk.syncAll();
     this.realServers.stop(machine.id, this.keepsUnsynced ? 'crash' : cause);
   }
 

@@ -9,7 +9,7 @@ import { mayWrite } from '../init/files.ts';
 import { isFile, near, Package } from '../init/project.ts';
 import { CONFIG } from '../init/templates.ts';
 import { readJourneys } from '../journeys/system.ts';
-import { pathOf } from '../programs/prepare.ts';
+import { pathOf } from '../programs/images.ts';
 import { settle } from './boot.ts';
 import { EMPTY_CONFIG, hostsIn } from './config-changes.ts';
 import { ConfigText, NotEditable } from './config-text.ts';

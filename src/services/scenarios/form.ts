@@ -35,7 +35,10 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
     name,
     metrics: z.preprocess((value) => (typeof value === 'number' ? { port: value } : value), endpoint),
     release: tag,
-    releases: z.record(tag, orFile(program.pick({ entry: true, env: true, args: true }).partial())),
+    releases: z.record(
+      tag,
+      orFile(z.strictObject(program.shape).pick({ entry: true, command: true, env: true, args: true }).partial()),
+    ),
     replicas: z.int().min(1).max(8),
     container: container.partial(),
     env: texts,

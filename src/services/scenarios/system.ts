@@ -10,7 +10,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../oncall/fault-kinds.ts';
-import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
+import type { AnyProgram, Entry, SystemDefinition } from '../programs/definition.ts';
 import type { Compiled } from '../programs/subject.ts';
 import { storyLines } from '../run/story.ts';
 import type { PlacedServer } from '../servers/run.ts';
@@ -28,7 +28,7 @@ export interface Made {
   /** By the name of a host. */
   readonly programs: ReadonlyMap<string, readonly Compiled[]>;
   readonly servers: readonly PlacedServer[];
-  compiled(program: Program): Promise<Compiled>;
+  compiled(program: AnyProgram): Promise<Compiled>;
   pathOf(entry: Entry): string;
 }
 

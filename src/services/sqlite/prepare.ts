@@ -10,7 +10,7 @@ import type { Server } from '../../servers/server.ts';
 import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Journey } from '../journeys/journey.ts';
-import type { Program, SystemDefinition } from '../programs/definition.ts';
+import type { AnyProgram, Program, SystemDefinition } from '../programs/definition.ts';
 import type { GivenFile } from '../programs/files.ts';
 import type { Compiled } from '../programs/subject.ts';
 import type { Baseline } from '../run/draw.ts';
@@ -36,7 +36,7 @@ type Builder = (engine: Engine, options: BuildOptions, baseline: Baseline | null
 export type Compile = (definition: SystemDefinition) => Promise<Builder>;
 
 export async function databasesOf(
-  program: Program,
+  program: AnyProgram,
   { given, image }: Pick<Compiled, 'given' | 'image'>,
   definition: SystemDefinition,
   compile: Compile,

@@ -14,7 +14,7 @@ import { unsupported, unsupportedAll } from '../runtime/unsupported.ts';
 import { isNode, programOf, wordsOf } from './command.ts';
 import { attach } from './pipes.ts';
 
-/** `node:child_process` is Node's own code for children that are Node programs. Any other command is unsupported. */
+/** `node:child_process` is Node's own code for children that are Node programs or `tools`. Any other command is unsupported. */
 
 /** Where a standard stream of this program leads. Only its own parent can write to its input. */
 export const inherited = (fd: number): Standard =>
@@ -67,7 +67,8 @@ class Process extends Handle {
       typeof first === 'object'
         ? first
         : { file: first, args: rest[0], cwd: rest[1], envPairs: rest[2], stdio: rest[3] };
-    const words = isNode(file) ? args : args[1] === '-c' ? wordsOf(args[2]) : null;
+    const isTool = life.host.processes.isTool(file);
+    const words = isTool || isNode(file) ? args : args[1] === '-c' ? wordsOf(args[2]) : null;
     if (words === null) return unsupported('child_process.spawn');
     const folder = posix.resolve(life.folder, cwd || '.');
     if (Object(life.host.fileNow(['stat', folder])).kind !== 'folder') {
@@ -79,7 +80,9 @@ class Process extends Handle {
       }
       return errno('ENOENT');
     }
-    const program = programOf(words.slice(1), folder);
+    const program = isTool
+      ? { argv: [file, ...args.slice(1)], execArgv: [], isTool }
+      : programOf(words.slice(1), folder);
     checkStdio(stdio);
     const pairs = (envPairs as string[]).map((pair) => pair.split(/=(.*)/s));
     const { NODE_CHANNEL_FD: fd, NODE_CHANNEL_SERIALIZATION_MODE: serialization, ...env } = Object.fromEntries(pairs);
@@ -140,7 +143,8 @@ export function childProcess(): object {
     name === 'fork' || (name !== 'exec' && isNode(command))
       ? true
       : (name === 'exec' || rest.some((each) => each?.shell)) && wordsOf(command) !== null;
-  const runs = (name: string, args: unknown[]): boolean => startsNode(name, args) && life.host.isOffered();
+  const runs = (name: string, args: unknown[]): boolean =>
+    life.host.processes.isTool(`${args[0]}`) || (startsNode(name, args) && life.host.isOffered());
   for (const name of ['exec', 'execFile', 'fork', 'spawn']) {
     const denied = module[name];
     module[name] = (...args: unknown[]) => (runs(name, args) ? nodes()[name] : denied)(...args);

@@ -1,0 +1,66 @@
+/** System calls as text, in the manner of `strace -f -y`. */
+import { getSystemErrorName } from 'node:util';
+import { readLong } from './abi.ts';
+import { NO_RESULT } from './calls/call.ts';
+import { argumentOf, systemCall } from './calls/table.ts';
+import { AT_FDCWD } from './files/paths.ts';
+import { FAMILY } from './net/socket.ts';
+import type { Thread } from './tasks/tasks.ts';
+
+/** Longer data is left out whole. A cut could split a secret, whose halves would then not be masked. */
+const DATA_BYTES_MAX = 1_024;
+const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
+
+const hex = (value: number): string => `0x${value.toString(16)}`;
+
+function quoted(bytes: Buffer): string {
+  const escaped = (letter: string): string => ESCAPES[letter] ?? `\\${letter.charCodeAt(0).toString(8)}`;
+  return `"${bytes.toString('latin1').replace(/[^ -~]|["\\]/g, escaped)}"`;
+}
+
+const untilNul = (bytes: Buffer): Buffer => (bytes.includes(0) ? bytes.subarray(0, bytes.indexOf(0)) : bytes);
+
+function dataText({ tracee }: Thread, at: number, length: number): string {
+  return length < 0 || length > DATA_BYTES_MAX ? hex(at) : quoted(tracee.memory.peek(at, length));
+}
+
+function pointerText(thread: Thread, kind: string, at: number, next: number): string {
+  const peek = (length: number): Buffer => Buffer.concat([thread.tracee.memory.peek(at, length)], length);
+  if (at === 0) return 'NULL';
+  if (kind === 's') return quoted(untilNul(peek(DATA_BYTES_MAX)));
+  if (kind === 'b') return dataText(thread, at, next);
+  if (kind === 't') return `{tv_sec=${readLong(peek(16), 0)}, tv_nsec=${readLong(peek(16), 8)}}`;
+  if (kind !== 'a') return hex(at);
+  const address = peek(110);
+  return address[0] === FAMILY.inet
+    ? `{${address.subarray(4, 8).join('.')}:${address.readUInt16BE(2)}}`
+    : quoted(untilNul(address.subarray(2)));
+}
+
+function argumentText(thread: Thread, kind: string, value: number, next: number): string {
+  if (kind === 'i' || kind === 'n') return `${value}`;
+  if (kind === 'x') return hex(value >>> 0);
+  if (kind !== 'f') return pointerText(thread, kind, value, next);
+  const file = thread.process.descriptors.find(value);
+  return value === AT_FDCWD ? 'AT_FDCWD' : file === undefined ? `${value}` : `${value}<${file.name}>`;
+}
+
+/** Reads the arguments of the call that a thread is making. Returns what completes the line when the call has ended. */
+export function describeCall(thread: Thread): (result: number) => string {
+  const { name, kinds } = systemCall(thread.call);
+  const values = [...kinds].map((_, index) => argumentOf(thread.tracee, kinds, index));
+  const texts = values.map((value, index) => argumentText(thread, kinds[index]!, value, values[index + 1] ?? 0));
+  return (result) => {
+    const output = kinds.indexOf('o');
+    if (output >= 0) texts[output] = dataText(thread, values[output]!, result);
+    const ending =
+      result === NO_RESULT
+        ? '?'
+        : result < 0
+          ? `-1 ${getSystemErrorName(result)}`
+          : name === 'mmap'
+            ? hex(result)
+            : result;
+    return `[${thread.tid}] ${name}(${texts.join(', ')}) = ${ending}`;
+  };
+}

@@ -1,0 +1,111 @@
+/** Making, copying, closing and setting up descriptors. */
+import { fail, ints, PAGE_BYTES, roundUp, unsupported } from '../abi.ts';
+import { EventFile } from '../files/counters.ts';
+import { FLAG, type OpenFile } from '../files/open-file.ts';
+import { Pipe, PipeEnd } from '../files/pipe.ts';
+import { askInterfaces } from '../net/interfaces.ts';
+import { Socket } from '../net/socket.ts';
+import type { Outcome } from '../waiting.ts';
+import type { Caller, Calls } from './call.ts';
+import { LOCK_COMMANDS, lockRange, lockWhole } from './locks.ts';
+
+const F = { DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, DUPFD_CLOEXEC: 1030, SETPIPE_SZ: 1031, GETPIPE_SZ: 1032 };
+const [FIONREAD, FIONBIO, FIONCLEX, FIOCLEX, FICLONE] = [0x541b, 0x5421, 0x5450, 0x5451, 0x4004_9409];
+const TERMINAL_REQUESTS = 0x54;
+/** SIOCOUTQ and FIOASYNC have numbers among those of terminals. */
+const ON_ANY_SOCKET = [0x5411, 0x5452];
+const CHANGEABLE_FLAGS = FLAG.O_APPEND | FLAG.O_NONBLOCK | FLAG.O_DIRECT;
+const CLOSE_RANGE_CLOEXEC = 4;
+
+function setCloseOnExec({ descriptors }: Caller, fd: number, closes: boolean): number {
+  if (closes) descriptors.closeOnExec.add(fd);
+  else descriptors.closeOnExec.delete(fd);
+  return 0;
+}
+
+function setFlags(file: OpenFile, which: number, flags: number): number {
+  if (flags & FLAG.O_ASYNC) unsupported('O_ASYNC', 'EINVAL');
+  file.flags = (file.flags & ~which) | (flags & which);
+  return 0;
+}
+
+function control(caller: Caller, fd: number, command: number, argument: number): Outcome {
+  const { descriptors } = caller;
+  const file = descriptors.get(fd);
+  const value = argument | 0;
+  switch (command) {
+    case F.DUPFD:
+    case F.DUPFD_CLOEXEC:
+      if (value < 0 || value >= descriptors.limit) fail('EINVAL');
+      return descriptors.add(file, command === F.DUPFD ? 0 : FLAG.O_CLOEXEC, value);
+    case F.GETFD:
+      return Number(descriptors.closeOnExec.has(fd));
+    case F.SETFD:
+      return setCloseOnExec(caller, fd, (value & 1) !== 0);
+    case F.GETFL:
+      return file.flags;
+    case F.SETFL:
+      return setFlags(file, CHANGEABLE_FLAGS, value);
+    case F.SETPIPE_SZ:
+    case F.GETPIPE_SZ:
+      if (!(file instanceof PipeEnd)) fail('EBADF');
+      if (command === F.SETPIPE_SZ) file.pipe.capacity = roundUp(Math.max(1, value), PAGE_BYTES);
+      return file.pipe.capacity;
+    default:
+      return LOCK_COMMANDS.includes(command)
+        ? lockRange(caller, file, command, argument)
+        : unsupported(`fcntl with the command ${command}`, 'EINVAL');
+  }
+}
+
+function controlDevice(caller: Caller, fd: number, request: number, at: number): number {
+  const { descriptors, memory, host } = caller;
+  const file = descriptors.get(fd);
+  if (request === FIONREAD) return memory.write(at, ints(file.unreadBytes()));
+  if (request === FIONBIO) return setFlags(file, FLAG.O_NONBLOCK, memory.int(at) === 0 ? 0 : FLAG.O_NONBLOCK);
+  if (request === FIOCLEX || request === FIONCLEX) return setCloseOnExec(caller, fd, request === FIOCLEX);
+  // These are Linux's own answers: ext4 cannot share blocks, and no descriptor is a terminal.
+  if (request === FICLONE) fail('EOPNOTSUPP');
+  if (((request >> 8) & 0xff) === TERMINAL_REQUESTS && !ON_ANY_SOCKET.includes(request)) fail('ENOTTY');
+  const answer = file instanceof Socket ? askInterfaces(host.surroundings.machine.id, memory, request, at) : undefined;
+  return answer ?? unsupported(`ioctl with the request 0x${(request >>> 0).toString(16)}`, 'ENOTTY');
+}
+
+function makePipe({ host, descriptors, memory }: Caller, at: number, flags: number): number {
+  if (flags & ~(FLAG.O_CLOEXEC | FLAG.O_NONBLOCK)) unsupported(`pipe2 with the flags ${flags}`, 'EINVAL');
+  const pipe = new Pipe(host.nextId());
+  const ends = [FLAG.O_RDONLY, FLAG.O_WRONLY].map((mode) => descriptors.add(new PipeEnd(pipe, mode), flags));
+  return memory.write(at, ints(...ends));
+}
+
+function closeRange(caller: Caller, first: number, last: number, flags: number): number {
+  if (first >>> 0 > last >>> 0) fail('EINVAL');
+  for (const fd of caller.descriptors.numbers.filter((each) => each >= first >>> 0 && each <= last >>> 0)) {
+    if (flags & CLOSE_RANGE_CLOEXEC) setCloseOnExec(caller, fd, true);
+    else caller.descriptors.close(fd);
+  }
+  return 0;
+}
+
+function duplicateTo({ descriptors }: Caller, fd: number, to: number, flags: number): number {
+  const file = descriptors.get(fd);
+  return fd === to ? fd : descriptors.put(to, file, flags);
+}
+
+export const DESCRIPTOR_CALLS: Calls = {
+  close: ['f', ({ descriptors }, fd) => descriptors.close(fd)],
+  close_range: ['iix', closeRange],
+  dup: ['f', ({ descriptors }, fd) => descriptors.add(descriptors.get(fd), 0)],
+  dup2: ['fi', duplicateTo],
+  dup3: ['fix', (caller, fd, to, flags) => (fd === to ? fail('EINVAL') : duplicateTo(caller, fd, to, flags))],
+  fcntl: ['fip', control],
+  ioctl: ['fxp', controlDevice],
+  flock: ['fi', lockWhole],
+  pipe: ['p', makePipe],
+  pipe2: ['px', makePipe],
+  eventfd: ['i', ({ descriptors }, count) => descriptors.add(new EventFile(count >>> 0, false), 0)],
+  eventfd2: [
+    'ix',
+    ({ descriptors }, count, flags) => descriptors.add(new EventFile(count >>> 0, (flags & 1) !== 0), flags),
+  ],
+};

@@ -1,0 +1,80 @@
+/** The calls that size files and make them durable. */
+import { fail, unsupported } from '../abi.ts';
+import { DiskFile } from '../files/disk-file.ts';
+import { FLAG, SeekableFile } from '../files/open-file.ts';
+import { changeAt } from '../files/opening.ts';
+import { findExisting } from '../files/paths.ts';
+import { type Outcome, then } from '../waiting.ts';
+import type { Caller, Calls } from './call.ts';
+import { seekable } from './transfer.ts';
+
+const [KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE] = [1, 2, 0x10];
+
+/** Acts on a file for which the program has no descriptor. */
+function briefly({ process }: Caller, handle: number, action: (file: DiskFile) => Outcome): Outcome {
+  const file = new DiskFile(process.job.storage, handle).hold();
+  return then(action(file), (result) => {
+    file.release();
+    return result;
+  });
+}
+
+function sync(caller: Caller, fd: number): Outcome {
+  const { storage } = caller.process.job;
+  const file = caller.descriptors.get(fd);
+  if (file instanceof DiskFile) return file.sync();
+  if (!(file instanceof SeekableFile) || file.status().kind === 'device') fail('EINVAL');
+  // A real folder moves to the disk when a name is made in it, which may have happened since it was opened.
+  if (!storage.files.knows(file.name)) return 0;
+  return briefly(caller, storage.now(['open', file.name, FLAG.O_RDONLY]) as number, (moved) => moved.sync());
+}
+
+function syncAll({ host }: Caller): number {
+  host.mapped.collectAll();
+  host.surroundings.machine.disk.syncAll();
+  return 0;
+}
+
+function truncate({ descriptors }: Caller, fd: number, size: number): Outcome {
+  const file = descriptors.get(fd);
+  return file instanceof DiskFile && file.isWritable && size >= 0 ? file.truncate(size) : fail('EINVAL');
+}
+
+function truncateAt(caller: Caller, pathAt: number, size: number): Outcome {
+  if (size < 0) fail('EINVAL');
+  const { path } = findExisting(caller, caller.memory.text(pathAt));
+  return changeAt(caller, ['open', path, FLAG.O_RDWR], (handle) =>
+    briefly(caller, handle, (file) => file.truncate(size)),
+  );
+}
+
+/** The simulated disk reserves the whole size of a file, and nothing beyond it. */
+function allocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
+  const file = seekable(descriptors.get(fd));
+  if (offset < 0 || length <= 0) fail('EINVAL');
+  if (!(file instanceof DiskFile) || !file.isWritable) fail('EBADF');
+  const { size } = file.status();
+  const zeros = mode & (PUNCH_HOLE | ZERO_RANGE) ? Math.min(length, size - offset) : 0;
+  if (mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) unsupported(`fallocate with the mode ${mode}`, 'EOPNOTSUPP');
+  const grow = (): Outcome => (mode & KEEP_SIZE || offset + length <= size ? 0 : file.truncate(offset + length));
+  return then(zeros > 0 ? file.store(offset, new Uint8Array(zeros), offset) : 0, grow);
+}
+
+/** These only start or advise on I/O, and promise nothing about what survives. */
+function advise({ descriptors }: Caller, fd: number): number {
+  seekable(descriptors.get(fd));
+  return 0;
+}
+
+export const DURABILITY_CALLS: Calls = {
+  fsync: ['f', sync],
+  fdatasync: ['f', sync],
+  sync: ['', syncAll],
+  syncfs: ['f', syncAll],
+  ftruncate: ['fn', truncate],
+  truncate: ['sn', truncateAt],
+  fallocate: ['fxnn', allocate],
+  sync_file_range: ['fnnx', advise],
+  fadvise64: ['fnni', advise],
+  readahead: ['fnn', advise],
+};

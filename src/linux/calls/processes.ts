@@ -1,0 +1,155 @@
+/** Starting, ending and waiting for threads and processes. */
+import { fail, ints, SIGNAL, unsupported } from '../abi.ts';
+import { findExisting } from '../files/paths.ts';
+import { execute } from '../tasks/exec.ts';
+import { addProcess, addThread, childrenOf, endProcess, endThread } from '../tasks/lifetime.ts';
+import { CONTINUED, childSignal, INFO_BYTES } from '../tasks/signals.ts';
+import type { Process } from '../tasks/tasks.ts';
+import { REGISTER } from '../tracing/tracee.ts';
+import type { Outcome } from '../waiting.ts';
+import { type Caller, type Calls, NO_RESULT } from './call.ts';
+
+// biome-ignore format: a table
+const CLONE = {
+  VM: 0x100, FS: 0x200, FILES: 0x400, SIGHAND: 0x800, VFORK: 0x4000, THREAD: 0x1_0000, SYSVSEM: 0x4_0000,
+  SETTLS: 0x8_0000, PARENT_SETTID: 0x10_0000, CHILD_CLEARTID: 0x20_0000, DETACHED: 0x40_0000, CHILD_SETTID: 0x100_0000,
+};
+const OF_THREAD = CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD;
+const KNOWN_FLAGS = Object.values(CLONE).reduce((all, flag) => all | flag, 0xff);
+const WAIT = { noHang: 1, stopped: 2, exited: 4, continued: 8, leaves: 0x100_0000 };
+/** MAX_ARG_STRLEN. */
+const WORD_BYTES_MAX = 131_072;
+export const USAGE_BYTES = 144;
+
+function clone(caller: Caller, flags: number, stack = 0, parentTidAt = 0, childTidAt = 0, threadPointer = 0): Outcome {
+  const { host, thread, process } = caller;
+  const isThread = (flags & OF_THREAD) === OF_THREAD;
+  if (flags & ~KNOWN_FLAGS || (!isThread && flags & OF_THREAD))
+    unsupported(`clone with the flags 0x${(flags >>> 0).toString(16)}`, 'EINVAL');
+  const tracee = thread.tracee.duplicate((flags & CLONE.VM) !== 0);
+  const owner = isThread ? process : addProcess(host, process.job, process);
+  const child = addThread(host, owner, tracee);
+  owner.mappings = flags & CLONE.VM ? process.mappings : new Map(process.mappings);
+  child.name = thread.name;
+  child.blocked = thread.blocked;
+  child.signalStack = isThread ? null : thread.signalStack;
+  tracee.set(REGISTER.rax, 0);
+  if (stack !== 0) tracee.set(REGISTER.rsp, stack);
+  if (flags & CLONE.SETTLS) tracee.set(REGISTER.threadPointer, threadPointer);
+  if (flags & CLONE.PARENT_SETTID) caller.memory.tryWrite(parentTidAt, ints(child.tid));
+  if (flags & CLONE.CHILD_SETTID) tracee.memory.tryWrite(childTidAt, ints(child.tid));
+  if (flags & CLONE.CHILD_CLEARTID) child.clearsAt = childTidAt;
+  if (!(flags & CLONE.VFORK)) return child.tid;
+  return { on: [process.childChanges], retry: () => (child.hasEnded ? child.tid : undefined), signals: 'wait' };
+}
+
+function wordsAt({ memory }: Caller, listAt: number): Buffer[] {
+  const words: Buffer[] = [];
+  for (let at = listAt; at !== 0 && memory.long(at) !== 0; at += 8)
+    words.push(memory.terminated(memory.long(at), WORD_BYTES_MAX));
+  return words;
+}
+
+function exec(caller: Caller, path: string, argvAt: number, envAt: number): number {
+  const { host, process, thread } = caller;
+  const next = execute(host, process, path, wordsAt(caller, argvAt), wordsAt(caller, envAt));
+  next.blocked = thread.blocked;
+  next.pending = thread.pending;
+  return 0;
+}
+
+function execAt(caller: Caller, folder: number, pathAt: number, argvAt: number, envAt: number): number {
+  const asked = caller.memory.text(pathAt);
+  return exec(
+    caller,
+    asked === '' ? caller.descriptors.get(folder).name : findExisting(caller, asked, true, folder).path,
+    argvAt,
+    envAt,
+  );
+}
+
+function exit({ host, thread, process }: Caller, code: number, endsAll: boolean): number {
+  if (endsAll || process.threads.size === 1) endProcess(host, process, (code & 0xff) << 8);
+  else endThread(host, thread);
+  return NO_RESULT;
+}
+
+/** `pid` chooses the children as for `waitpid`. */
+function wait(
+  { host, process }: Caller,
+  pid: number,
+  options: number,
+  report: (pid: number, status: number) => number,
+): Outcome {
+  const isMeant = (child: Process): boolean =>
+    pid === -1 || (pid > 0 ? child.pid === pid : child.group === (-pid || process.group));
+  const kindOf = ({ hasEnded, unreported }: Process): number =>
+    hasEnded ? WAIT.exited : unreported === CONTINUED ? WAIT.continued : WAIT.stopped;
+  const retry = (): number | undefined => {
+    const children = childrenOf(host, process).filter(isMeant);
+    const child = children.find((each) => each.unreported !== null && options & kindOf(each));
+    if (children.length === 0) fail('ECHILD');
+    if (child === undefined) return options & WAIT.noHang ? 0 : undefined;
+    const status = child.unreported!;
+    if (!(options & WAIT.leaves)) {
+      child.unreported = null;
+      if (child.hasEnded) host.processes.delete(child.pid);
+    }
+    return report(child.pid, status);
+  };
+  return retry() ?? { on: [process.childChanges], retry, signals: 'restart' };
+}
+
+function waitForStatus(caller: Caller, asked: number, statusAt: number, options: number, usageAt: number): Outcome {
+  return wait(caller, asked, options | WAIT.exited, (pid, status) => {
+    caller.memory.writeIfAsked(statusAt, ints(status));
+    caller.memory.writeIfAsked(usageAt, Buffer.alloc(USAGE_BYTES));
+    return pid;
+  });
+}
+
+function waitForInfo(caller: Caller, kind: number, id: number, infoAt: number, options: number): Outcome {
+  const { memory } = caller;
+  memory.writeIfAsked(infoAt, Buffer.alloc(INFO_BYTES));
+  return wait(caller, [-1, id, -id][kind] ?? fail('EINVAL'), options, (pid, status) =>
+    memory.writeIfAsked(infoAt, childSignal(pid, status).info),
+  );
+}
+
+/** 0 is the caller. */
+export function processOf({ host, process }: Caller, pid: number): Process {
+  return pid === 0 ? process : (host.processes.get(pid) ?? host.threads.get(pid)?.process ?? fail('ESRCH'));
+}
+
+function setGroup(caller: Caller, pid: number, group: number): number {
+  const process = group < 0 ? fail('EINVAL') : processOf(caller, pid);
+  if (process !== caller.process && process.hasExecuted) fail('EACCES');
+  if (process.session === process.pid) fail('EPERM');
+  process.group = group || process.pid;
+  return 0;
+}
+
+function startSession({ process }: Caller): number {
+  if (process.group === process.pid) fail('EPERM');
+  process.session = process.group = process.pid;
+  return process.pid;
+}
+
+export const PROCESS_CALLS: Calls = {
+  clone: ['xpppp', clone],
+  fork: ['', (caller) => clone(caller, SIGNAL.SIGCHLD)],
+  vfork: ['', (caller) => clone(caller, CLONE.VM | CLONE.VFORK | SIGNAL.SIGCHLD)],
+  execve: ['spp', (caller, pathAt, argvAt, envAt) => exec(caller, caller.memory.text(pathAt), argvAt, envAt)],
+  execveat: ['fsppx', execAt],
+  exit: ['i', (caller, code) => exit(caller, code, false)],
+  exit_group: ['i', (caller, code) => exit(caller, code, true)],
+  wait4: ['ipxp', waitForStatus],
+  waitid: ['iipx', waitForInfo],
+  getpid: ['', ({ process }) => process.pid],
+  getppid: ['', ({ process }) => process.parent?.pid ?? 1],
+  getpgrp: ['', ({ process }) => process.group],
+  getpgid: ['i', (caller, pid) => processOf(caller, pid).group],
+  getsid: ['i', (caller, pid) => processOf(caller, pid).session],
+  setpgid: ['ii', setGroup],
+  setsid: ['', startSession],
+};

@@ -1,0 +1,130 @@
+/** Making, naming and connecting sockets. */
+import type { Address } from '../../kernel/calls.ts';
+import { fail, ints, unsupported } from '../abi.ts';
+import { makeSpecialFile } from '../files/opening.ts';
+import { find, findExisting } from '../files/paths.ts';
+import { UdpSocket } from '../net/datagrams.ts';
+import { NetlinkSocket } from '../net/interfaces.ts';
+import { getOption, setOption } from '../net/options.ts';
+import { ANYWHERE, FAMILY, SOCKET_TYPE, Socket } from '../net/socket.ts';
+import { TcpSocket } from '../net/tcp.ts';
+import { UnixSocket } from '../net/unix.ts';
+import type { Outcome } from '../waiting.ts';
+import type { Caller, Calls } from './call.ts';
+import { whenReady } from './transfer.ts';
+
+const [TCP, UDP, MULTIPATH_TCP] = [6, 17, 262];
+const [SHUT_READING, SHUT_WRITING, SHUT_BOTH] = [0, 1, 2];
+
+export function socketOf({ descriptors }: Caller, fd: number): Socket {
+  const file = descriptors.get(fd);
+  return file instanceof Socket ? file : fail('ENOTSOCK');
+}
+
+const namesFile = ({ address, path }: Address): boolean => address === '' && path !== undefined;
+
+/** The address of another socket. */
+export function destination(caller: Caller, socket: Socket, at: number, length: number): Address {
+  const to = socket.decode(caller.memory.read(at, length));
+  return namesFile(to) ? { ...to, address: `${findExisting(caller, to.path!).entry.status.ino}` } : to;
+}
+
+function make({ host, process }: Caller, family: number, typeAndFlags: number, protocol: number): Socket {
+  const type = typeAndFlags & 0xf;
+  const { stream, datagram, packets } = SOCKET_TYPE;
+  if (family === FAMILY.unix && (type === stream || type === datagram || type === packets))
+    return new UnixSocket(host, type, process.pid);
+  if (family === FAMILY.netlink && protocol === 0)
+    return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
+  if (family !== FAMILY.inet)
+    unsupported(family === FAMILY.inet6 ? 'IPv6' : `a socket of the family ${family}`, 'EAFNOSUPPORT');
+  if (type === stream && (protocol === 0 || protocol === TCP)) return new TcpSocket(process.job, host);
+  if (type === datagram && (protocol === 0 || protocol === UDP)) return new UdpSocket(process.job, host.nextId());
+  return unsupported(
+    protocol === MULTIPATH_TCP ? 'Multipath TCP' : `a socket of the type ${type} and the protocol ${protocol}`,
+    'EPROTONOSUPPORT',
+  );
+}
+
+function makePair(caller: Caller, family: number, type: number, protocol: number, at: number): number {
+  const [one, other] = [make(caller, family, type, protocol), make(caller, family, type, protocol)];
+  if (!(one instanceof UnixSocket && other instanceof UnixSocket)) fail('EOPNOTSUPP');
+  one.pairWith(other);
+  return caller.memory.write(at, ints(caller.descriptors.add(one, type), caller.descriptors.add(other, type)));
+}
+
+function bind(caller: Caller, fd: number, at: number, length: number): Outcome {
+  const socket = socketOf(caller, fd);
+  const asked = socket.decode(caller.memory.read(at, length));
+  const bindAs = (address: string): number => {
+    socket.bind({ ...asked, address });
+    return 0;
+  };
+  if (!namesFile(asked)) return bindAs(asked.address);
+  const { path, entry } = find(caller, asked.path!, false);
+  return entry === null
+    ? makeSpecialFile(caller, path, 'socket', 0o777, (ino) => bindAs(`${ino}`))
+    : fail('EADDRINUSE');
+}
+
+function connect(caller: Caller, fd: number, at: number, length: number): Outcome {
+  const socket = socketOf(caller, fd);
+  const disconnects = socket instanceof UdpSocket && caller.memory.read(at, 2).readUInt16LE(0) === FAMILY.none;
+  if (!disconnects) return socket.connect(destination(caller, socket, at, length));
+  socket.remote = null;
+  return 0;
+}
+
+function listen(caller: Caller, fd: number): number {
+  socketOf(caller, fd).listen();
+  return 0;
+}
+
+function accept(caller: Caller, fd: number, at: number, lengthAt: number, flags: number): Outcome {
+  const listener = socketOf(caller, fd);
+  if (listener.type === SOCKET_TYPE.datagram) fail('EOPNOTSUPP');
+  return whenReady(caller, listener, listener.isBlocking, listener.readTimeoutNs, () => {
+    const socket = (listener.backlog ?? fail('EINVAL')).shift();
+    if (socket === undefined) return undefined;
+    caller.memory.writeSized(at, lengthAt, socket.encode(socket.remote ?? ANYWHERE));
+    return caller.descriptors.add(socket, flags);
+  });
+}
+
+function shutDown(caller: Caller, fd: number, how: number): number {
+  if (how < 0 || how > SHUT_BOTH) fail('EINVAL');
+  socketOf(caller, fd).shutDown(how !== SHUT_WRITING, how !== SHUT_READING);
+  return 0;
+}
+
+function nameOf(caller: Caller, fd: number, end: 'local' | 'remote', at: number, lengthAt: number): number {
+  const socket = socketOf(caller, fd);
+  return caller.memory.writeSized(at, lengthAt, socket.encode(socket[end] ?? fail('ENOTCONN')));
+}
+
+function readOption(caller: Caller, fd: number, level: number, number: number, at: number, lengthAt: number): number {
+  const value = getOption(socketOf(caller, fd), level, number);
+  return caller.memory.writeSized(at, lengthAt, value.subarray(0, caller.memory.int(lengthAt)));
+}
+
+export const SOCKET_CALLS: Calls = {
+  socket: [
+    'ixi',
+    (caller, family, type, protocol) => caller.descriptors.add(make(caller, family, type, protocol), type),
+  ],
+  socketpair: ['ixip', makePair],
+  bind: ['fai', bind],
+  connect: ['fai', connect],
+  listen: ['fi', listen],
+  accept: ['fpp', accept],
+  accept4: ['fppx', accept],
+  shutdown: ['fi', shutDown],
+  getsockname: ['fpp', (caller, fd, at, lengthAt) => nameOf(caller, fd, 'local', at, lengthAt)],
+  getpeername: ['fpp', (caller, fd, at, lengthAt) => nameOf(caller, fd, 'remote', at, lengthAt)],
+  getsockopt: ['fiipp', readOption],
+  setsockopt: [
+    'fiibi',
+    (caller, fd, level, number, at, length) =>
+      setOption(socketOf(caller, fd), level, number, caller.memory.read(at, length)),
+  ],
+};

@@ -1,0 +1,78 @@
+/** Every system call is simulated, harmless or refused. docs/reference/system-calls.md is generated from this table. */
+import { unsupported } from '../abi.ts';
+import { CALL_NUMBERS } from '../tracing/call-names.ts';
+import { HARMLESS_CALLS } from '../tracing/filter.ts';
+import { REGISTER, type Tracee } from '../tracing/tracee.ts';
+import { ATTRIBUTE_CALLS } from './attributes.ts';
+import type { Calls, Handler } from './call.ts';
+import { DESCRIPTOR_CALLS } from './descriptors.ts';
+import { DURABILITY_CALLS } from './durability.ts';
+import { IDENTITY_CALLS } from './identity.ts';
+import { MEMORY_CALLS } from './memory.ts';
+import { MESSAGE_CALLS } from './messages.ts';
+import { NAME_CALLS } from './names.ts';
+import { PROCESS_CALLS } from './processes.ts';
+import { READINESS_CALLS } from './readiness.ts';
+import { SIGNAL_CALLS } from './signals.ts';
+import { SOCKET_CALLS } from './sockets.ts';
+import { THREAD_CALLS } from './threads.ts';
+import { TIME_CALLS } from './time.ts';
+import { TRANSFER_CALLS } from './transfer.ts';
+
+const SIMULATED: Calls = {
+  ...TRANSFER_CALLS,
+  ...DESCRIPTOR_CALLS,
+  ...NAME_CALLS,
+  ...ATTRIBUTE_CALLS,
+  ...DURABILITY_CALLS,
+  ...MEMORY_CALLS,
+  ...READINESS_CALLS,
+  ...SOCKET_CALLS,
+  ...MESSAGE_CALLS,
+  ...TIME_CALLS,
+  ...SIGNAL_CALLS,
+  ...THREAD_CALLS,
+  ...PROCESS_CALLS,
+  ...IDENTITY_CALLS,
+};
+
+/**
+ * Many real machines lack these, so runtimes try them and do without. They are reported only if a program seems to have
+ * died for want of them.
+ */
+export const PROBED: readonly string[] = [
+  ...['clone3', 'rseq', 'pidfd_open', 'get_mempolicy', 'pkey_alloc'].map((name) => `the system call ${name}`),
+  'IPv6',
+  'Multipath TCP',
+  'O_TMPFILE',
+];
+
+export interface SystemCall {
+  readonly name: string;
+  readonly treatment: 'simulated' | 'harmless' | 'refused';
+  readonly kinds: string;
+  readonly handler: Handler;
+}
+
+function rowOf(name: string): SystemCall {
+  const [kinds, handler] = SIMULATED[name] ?? ['', () => unsupported(`the system call ${name}`)];
+  const treatment = name in SIMULATED ? 'simulated' : HARMLESS_CALLS.includes(name) ? 'harmless' : 'refused';
+  return { name, treatment, kinds, handler };
+}
+
+/** @public */
+export const SYSTEM_CALLS: ReadonlyMap<number, SystemCall> = new Map(
+  [...CALL_NUMBERS].map(([name, number]) => [number, rowOf(name)]),
+);
+
+export const systemCall = (number: number): SystemCall => SYSTEM_CALLS.get(number) ?? rowOf(`${number}`);
+
+const ARGUMENTS = [REGISTER.rdi, REGISTER.rsi, REGISTER.rdx, REGISTER.r10, REGISTER.r8, REGISTER.r9];
+
+export function argumentOf(tracee: Tracee, kinds: string, index: number): number {
+  if (index >= kinds.length) return 0;
+  const kind = kinds[index];
+  return kind === 'f' || kind === 'i' || kind === 'x'
+    ? tracee.getInt(ARGUMENTS[index]!)
+    : tracee.get(ARGUMENTS[index]!);
+}

@@ -1,0 +1,156 @@
+/** Reading and writing through any descriptor. */
+import { ERRNO, fail, longs, SIGNAL, unsupported } from '../abi.ts';
+import { DiskFile } from '../files/disk-file.ts';
+import { type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
+import { ORIGIN, send, signalOf } from '../tasks/signals.ts';
+import { lengthOf, type Range } from '../tracing/memory.ts';
+import { type Outcome, then, type Wait } from '../waiting.ts';
+import type { Caller, Calls } from './call.ts';
+
+const COPY_BYTES = 1 << 20;
+/** RWF_DSYNC and RWF_SYNC. */
+const SYNCS = 2 | 4;
+
+/** Tries something now and, if it `waits`, whenever the file changes. `attempt` returns undefined if it must wait. */
+export function whenReady(
+  { host }: Caller,
+  file: OpenFile,
+  waits: boolean,
+  timeoutNs: number,
+  attempt: () => Outcome | undefined,
+): Outcome {
+  const first = attempt();
+  if (first !== undefined || !waits) return first ?? WOULD_BLOCK;
+  const signals: Wait['signals'] = timeoutNs === Infinity ? 'restart' : 'interrupt';
+  return {
+    on: [file.changes],
+    retry: attempt,
+    deadlineNs: host.clock.nowNs + timeoutNs,
+    onTimeout: () => WOULD_BLOCK,
+    signals,
+  };
+}
+
+/** A blocking write to a pipe or a socket goes on until all bytes are taken. */
+export function writeAll(
+  caller: Caller,
+  file: OpenFile,
+  bytes: Uint8Array,
+  put: (rest: Uint8Array) => number,
+  { waits = file.isBlocking, signals = true } = {},
+): Outcome {
+  const { process, thread } = caller;
+  let done = 0;
+  const outcome = whenReady(caller, file, waits, file.writeTimeoutNs, () => {
+    const count = put(done === 0 ? bytes : bytes.subarray(done));
+    if (count === WOULD_BLOCK) return undefined;
+    if (count === -ERRNO.EPIPE && signals) send(process, signalOf(SIGNAL.SIGPIPE, ORIGIN.user, process.pid), thread);
+    if (count < 0) return done || count;
+    done += count;
+    return waits && done < bytes.length && file.status().kind !== 'none' ? undefined : done;
+  });
+  return typeof outcome === 'number'
+    ? outcome
+    : { ...outcome, onTimeout: () => done || WOULD_BLOCK, onSignal: () => done || undefined };
+}
+
+export const seekable = (file: OpenFile): SeekableFile => (file instanceof SeekableFile ? file : fail('ESPIPE'));
+const checkedOffset = (offset: number): number => (offset < 0 ? fail('EINVAL') : offset);
+
+function readable({ descriptors }: Caller, fd: number): OpenFile {
+  const file = descriptors.get(fd);
+  return file.isReadable ? file : fail('EBADF');
+}
+
+/** An offset of -1 is the file's own position. */
+function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
+  const file = readable(caller, fd);
+  const length = checkedOffset(lengthOf(ranges));
+  if (offset !== -1) return caller.memory.scatter(ranges, seekable(file).readAt(checkedOffset(offset), length));
+  return whenReady(caller, file, file.isBlocking, file.readTimeoutNs, () => {
+    const bytes = file.read(length);
+    return bytes === null ? undefined : caller.memory.scatter(ranges, bytes);
+  });
+}
+
+function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Outcome {
+  const file = caller.descriptors.get(fd);
+  if (!file.isWritable) fail('EBADF');
+  if (offset !== -1) return seekable(file).writeAt(checkedOffset(offset), bytes);
+  return file instanceof SeekableFile
+    ? file.write(bytes)
+    : writeAll(caller, file, bytes, (rest) => file.write(rest) as number);
+}
+
+function writeRanges(caller: Caller, fd: number, at: number, count: number, offset: number, flags = 0): Outcome {
+  const file = caller.descriptors.get(fd);
+  if (flags & ~SYNCS) unsupported(`pwritev2 with the flags ${flags}`, 'EOPNOTSUPP');
+  const outcome = write(caller, fd, caller.memory.gather(caller.memory.ranges(at, count)), offset);
+  return flags !== 0 && file instanceof DiskFile
+    ? then(outcome, (written) => then(file.sync(), () => written))
+    : outcome;
+}
+
+/** Copies from a file. Each pointer is to an offset that takes the place of the file's position, or null. */
+function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: number, length: number): Outcome {
+  const { memory } = caller;
+  const source = readable(caller, from);
+  if (!(source instanceof SeekableFile) || length < 0) fail('EINVAL');
+  const offset = fromAt === 0 ? source.position : checkedOffset(memory.long(fromAt));
+  const target = toAt === 0 ? -1 : checkedOffset(memory.long(toAt));
+  return then(write(caller, to, source.readAt(offset, Math.min(length, COPY_BYTES)), target), (count) => {
+    if (count <= 0) return count;
+    if (fromAt === 0) source.position += count;
+    memory.writeIfAsked(fromAt, longs(offset + count));
+    memory.writeIfAsked(toAt, longs(target + count));
+    return count;
+  });
+}
+
+function copyBetweenFiles(
+  caller: Caller,
+  from: number,
+  fromAt: number,
+  to: number,
+  toAt: number,
+  length: number,
+): Outcome {
+  if ([from, to].some((fd) => caller.descriptors.get(fd).status().kind !== 'file')) fail('EINVAL');
+  return copy(caller, from, fromAt, to, toAt, length);
+}
+
+function seek({ descriptors }: Caller, fd: number, offset: number, whence: number): number {
+  const [SEEK_DATA, SEEK_HOLE] = [3, 4];
+  const file = seekable(descriptors.get(fd));
+  const { size } = file.status();
+  // A file system may report a file as having no holes.
+  if ((whence === SEEK_DATA || whence === SEEK_HOLE) && offset >= size) fail('ENXIO');
+  const position = [offset, file.position + offset, size + offset, offset, size][whence] ?? fail('EINVAL');
+  file.position = checkedOffset(position);
+  return position;
+}
+
+export const TRANSFER_CALLS: Calls = {
+  read: ['fon', (caller, fd, at, length) => read(caller, fd, [[at, length]])],
+  pread64: ['fonn', (caller, fd, at, length, offset) => read(caller, fd, [[at, length]], checkedOffset(offset))],
+  readv: ['fpi', (caller, fd, at, count) => read(caller, fd, caller.memory.ranges(at, count))],
+  preadv: [
+    'fpin',
+    (caller, fd, at, count, offset) => read(caller, fd, caller.memory.ranges(at, count), checkedOffset(offset)),
+  ],
+  preadv2: ['fpin', (caller, fd, at, count, offset) => read(caller, fd, caller.memory.ranges(at, count), offset)],
+  write: ['fbn', (caller, fd, at, length) => write(caller, fd, caller.memory.read(at, length))],
+  pwrite64: [
+    'fbnn',
+    (caller, fd, at, length, offset) => write(caller, fd, caller.memory.read(at, length), checkedOffset(offset)),
+  ],
+  writev: ['fpi', (caller, fd, at, count) => writeRanges(caller, fd, at, count, -1)],
+  pwritev: ['fpin', (caller, fd, at, count, offset) => writeRanges(caller, fd, at, count, checkedOffset(offset))],
+  pwritev2: [
+    'fpinnx',
+    (caller, fd, at, count, offset, _high, flags) => writeRanges(caller, fd, at, count, offset, flags),
+  ],
+  sendfile: ['ffpn', (caller, to, from, fromAt, length) => copy(caller, from, fromAt, to, 0, length)],
+  copy_file_range: ['fpfpn', copyBetweenFiles],
+  lseek: ['fni', seek],
+};

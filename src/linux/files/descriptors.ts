@@ -1,0 +1,62 @@
+import { fail } from '../abi.ts';
+import { FLAG, type OpenFile } from './open-file.ts';
+
+export const DESCRIPTORS_MAX = 65_536;
+
+/** The table of a process's descriptors. */
+export class Descriptors {
+  limit = DESCRIPTORS_MAX;
+  readonly closeOnExec = new Set<number>();
+  /** Closing any descriptor of a file ends the POSIX locks that the process has on it. */
+  onClose: ((file: OpenFile) => void) | null = null;
+  private readonly files: (OpenFile | undefined)[] = [];
+
+  get numbers(): number[] {
+    return this.files.flatMap((file, fd) => (file === undefined ? [] : [fd]));
+  }
+
+  find(fd: number): OpenFile | undefined {
+    return this.files[fd];
+  }
+
+  get(fd: number): OpenFile {
+    return this.files[fd] ?? fail('EBADF');
+  }
+
+  /** Returns the lowest free descriptor from `lowest` on. Of `flags`, O_CLOEXEC and O_NONBLOCK count. */
+  add(file: OpenFile, flags: number, lowest = 0): number {
+    let fd = lowest;
+    while (this.files[fd] !== undefined) fd++;
+    file.flags |= flags & FLAG.O_NONBLOCK;
+    if (fd < this.limit) return this.put(fd, file, flags);
+    file.hold().release();
+    return fail('EMFILE');
+  }
+
+  put(fd: number, file: OpenFile, flags: number): number {
+    if (fd < 0 || fd >= this.limit) fail('EBADF');
+    file.hold();
+    if (this.files[fd] !== undefined) this.close(fd);
+    this.files[fd] = file;
+    if (flags & FLAG.O_CLOEXEC) this.closeOnExec.add(fd);
+    return fd;
+  }
+
+  close(fd: number): 0 {
+    const file = this.get(fd);
+    this.files[fd] = undefined;
+    this.closeOnExec.delete(fd);
+    this.onClose?.(file);
+    file.release();
+    return 0;
+  }
+
+  closeAll(): void {
+    for (const fd of this.numbers) this.close(fd);
+  }
+
+  inherit(parent: Descriptors): void {
+    for (const fd of parent.numbers) this.put(fd, parent.get(fd), parent.closeOnExec.has(fd) ? FLAG.O_CLOEXEC : 0);
+    this.limit = parent.limit;
+  }
+}

@@ -1,0 +1,131 @@
+import { OPEN } from '../../kernel/calls.ts';
+import { ERRNO, fail } from '../abi.ts';
+import { type Outcome, WaitQueue } from '../waiting.ts';
+import { madeUpStatus, type Status } from './status.ts';
+
+export const FLAG = {
+  ...OPEN,
+  O_ACCMODE: 3,
+  O_NONBLOCK: 0o4000,
+  O_ASYNC: 0o20000,
+  O_DIRECT: 0o40000,
+  O_LARGEFILE: 0o100000,
+  O_CLOEXEC: 0o2000000,
+  O_PATH: 0o10000000,
+  O_TMPFILE: 0o20000000,
+} as const;
+
+/** The bits of poll(2) and epoll. `in` and `out` include POLLRDNORM and POLLWRNORM. */
+export const POLL = {
+  in: 0x41,
+  urgent: 2,
+  out: 0x104,
+  error: 8,
+  hangUp: 0x10,
+  invalid: 0x20,
+  peerEnded: 0x2000,
+} as const;
+
+export const WOULD_BLOCK = -ERRNO.EAGAIN;
+
+/** An open file description, which several descriptors of several processes may share. */
+export abstract class OpenFile {
+  /** What its link in /proc/PID/fd shows. */
+  abstract readonly name: string;
+  flags: number = FLAG.O_RDWR;
+  readonly changes = new WaitQueue();
+  /** SO_RCVTIMEO and SO_SNDTIMEO. */
+  readTimeoutNs = Infinity;
+  writeTimeoutNs = Infinity;
+  isClosed = false;
+  private holders = 0;
+
+  /** The same for all open files that share their locks. */
+  get identity(): object {
+    return this;
+  }
+
+  get isReadable(): boolean {
+    return (this.flags & FLAG.O_ACCMODE) !== FLAG.O_WRONLY && !(this.flags & FLAG.O_PATH);
+  }
+
+  get isWritable(): boolean {
+    return (this.flags & FLAG.O_ACCMODE) !== FLAG.O_RDONLY;
+  }
+
+  get isBlocking(): boolean {
+    return !(this.flags & FLAG.O_NONBLOCK);
+  }
+
+  hold(): this {
+    this.holders++;
+    return this;
+  }
+
+  release(): void {
+    if (--this.holders > 0) return;
+    this.isClosed = true;
+    this.close();
+    this.changes.notify(0);
+  }
+
+  poll(): number {
+    return POLL.in | POLL.out;
+  }
+
+  /** Null if it would have to wait. */
+  read(_length: number): Uint8Array | null {
+    return fail('EINVAL');
+  }
+
+  /** Returns how many bytes it has taken, or {@link WOULD_BLOCK}. */
+  write(_bytes: Uint8Array): Outcome {
+    return fail('EINVAL');
+  }
+
+  /** FIONREAD. */
+  unreadBytes(): number {
+    return fail('ENOTTY');
+  }
+
+  status(): Status {
+    return madeUpStatus('none', this.name, 0o600);
+  }
+
+  protected close(): void {}
+}
+
+/** A file with a position. It is always ready, so epoll does not take it. */
+export abstract class SeekableFile extends OpenFile {
+  position = 0;
+
+  abstract readAt(offset: number, length: number): Uint8Array;
+
+  writeAt(_offset: number, _bytes: Uint8Array): Outcome {
+    return fail('EBADF');
+  }
+
+  override read(length: number): Uint8Array {
+    const bytes = this.readAt(this.position, length);
+    this.position += bytes.length;
+    return bytes;
+  }
+
+  override unreadBytes(): number {
+    return this.status().size - this.position;
+  }
+}
+
+/** What is at a path. */
+export interface Entry {
+  readonly status: Status;
+  readonly isOnDisk?: boolean;
+  /** Of a symbolic link. */
+  readonly target?: string;
+  /** Its path on the real machine. */
+  readonly real?: string;
+  /** The contents of a file that firedrill makes up. */
+  text?(): string;
+  /** Opens a device, or a pipe that is named in /proc/PID/fd. */
+  open?(): OpenFile;
+}

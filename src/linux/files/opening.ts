@@ -1,0 +1,93 @@
+/** Opening and changing what is at a path. A real file is first copied to the simulated disk, and never changed itself. */
+import type { FileCall } from '../../kernel/calls.ts';
+import { PASSED } from '../../kernel/overlay.ts';
+import { checked, fail, unsupported } from '../abi.ts';
+import type { Outcome } from '../waiting.ts';
+import { DiskFile } from './disk-file.ts';
+import { isKernelPath, type Viewer } from './made-up.ts';
+import { FLAG, type OpenFile } from './open-file.ts';
+import { entryAt, type Found, type Place } from './paths.ts';
+import { Pipe, PipeEnd } from './pipe.ts';
+import { ReadOnlyFile } from './plain-files.ts';
+
+/** These act once, and are not kept with the open file. */
+const OPENING_FLAGS = FLAG.O_CREAT | FLAG.O_EXCL | FLAG.O_TRUNC | FLAG.O_CLOEXEC;
+
+/** Carries out a call of the shared kernel whose paths are resolved. */
+export function changeAt(viewer: Viewer, call: FileCall, finish?: (result: number) => Outcome): Outcome {
+  const { overlay, storage } = viewer.process.job;
+  const path = call[1] as string;
+  const before = entryAt(viewer, path);
+  const hasSecondPath = call[0] === 'rename' || call[0] === 'link';
+  if (isKernelPath(path) || before?.text !== undefined || (hasSecondPath && isKernelPath(call[2]))) fail('EACCES');
+  const answer = overlay.answer(call);
+  if (answer !== PASSED) checked(answer);
+  if (before?.real !== undefined) storage.files.chmod(path, before.status.mode);
+  return storage.change(call, finish);
+}
+
+/** Makes the file of a Unix socket or of a named pipe, and gives `finish` its inode number. */
+export function makeSpecialFile(
+  viewer: Viewer,
+  path: string,
+  kind: 'socket' | 'device',
+  mode: number,
+  finish: (ino: number) => number,
+): Outcome {
+  const { job, umask } = viewer.process;
+  return changeAt(viewer, ['open', path, FLAG.O_CREAT | FLAG.O_EXCL, mode & ~umask], (handle) => {
+    const file = new DiskFile(job.storage, handle).hold();
+    file.inode.kind = kind;
+    file.release();
+    return finish(file.inode.ino);
+  });
+}
+
+function openNamedPipe({ host, process }: Viewer, { entry }: Found, flags: number): Outcome {
+  const { ino } = entry.status;
+  const known = host.namedPipes.get(ino);
+  const pipe = known !== undefined && known.readers.size + known.writers.size > 0 ? known : new Pipe(host.nextId());
+  host.namedPipes.set(ino, pipe);
+  if ((flags & FLAG.O_ACCMODE) === FLAG.O_WRONLY && flags & FLAG.O_NONBLOCK && pipe.readers.size === 0) fail('ENXIO');
+  const end = new PipeEnd(pipe, flags & ~OPENING_FLAGS);
+  const fd = process.descriptors.add(end, flags);
+  const otherSide = end.isReadable ? 'writers' : 'readers';
+  const before = pipe.openings[otherSide];
+  if (!end.isBlocking || pipe[otherSide].size > 0) return fd;
+  const retry = (): number | undefined => (pipe.openings[otherSide] > before ? fd : undefined);
+  return { on: [end.changes], retry, signals: 'restart', onSignal: () => void process.descriptors.close(fd) };
+}
+
+/** Returns the new descriptor. */
+export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mode: number): Outcome {
+  const { descriptors, job, umask } = viewer.process;
+  const add = (file: OpenFile): number => {
+    file.flags = (flags & ~OPENING_FLAGS) | FLAG.O_LARGEFILE;
+    return descriptors.add(file, flags);
+  };
+  const addHandle = (handle: number): number => {
+    const file = new DiskFile(job.storage, handle);
+    if (flags & FLAG.O_TRUNC) job.storage.mapped.refresh(file.inode, 0, 0);
+    return add(file);
+  };
+  // The access mode, O_APPEND and O_SYNC are applied by `DiskFile`.
+  const forKernel = FLAG.O_RDWR | (flags & OPENING_FLAGS);
+  if (flags & FLAG.O_TMPFILE) unsupported('O_TMPFILE', 'EOPNOTSUPP');
+  if (entry === null)
+    return flags & FLAG.O_CREAT
+      ? changeAt(viewer, ['open', path, forKernel, mode & ~umask], addHandle)
+      : fail('ENOENT');
+  const { kind } = entry.status;
+  const changes = (flags & (FLAG.O_ACCMODE | FLAG.O_TRUNC)) !== 0;
+  if (flags & FLAG.O_CREAT && flags & FLAG.O_EXCL) fail('EEXIST');
+  if (flags & FLAG.O_DIRECTORY && kind !== 'folder') fail('ENOTDIR');
+  if (flags & FLAG.O_PATH) return add(new ReadOnlyFile(path, entry));
+  if (kind === 'link' || kind === 'socket') fail(kind === 'link' ? 'ELOOP' : 'ENXIO');
+  if (kind === 'folder' && (changes || flags & FLAG.O_CREAT)) fail('EISDIR');
+  if (entry.open !== undefined)
+    return kind === 'device' ? add(entry.open()) : descriptors.add(entry.open(), flags & FLAG.O_CLOEXEC);
+  if (kind === 'pipe') return openNamedPipe(viewer, { path, entry }, flags);
+  if (!entry.isOnDisk && !changes) return add(new ReadOnlyFile(path, entry));
+  if (!entry.isOnDisk || flags & FLAG.O_TRUNC) return changeAt(viewer, ['open', path, forKernel], addHandle);
+  return addHandle(job.storage.now(['open', path, kind === 'folder' ? FLAG.O_RDONLY : FLAG.O_RDWR]) as number);
+}

@@ -1,0 +1,71 @@
+/** The contents of /proc/PID. */
+import { PAGE_BYTES, USER_ID } from '../abi.ts';
+import type { Process } from '../tasks/tasks.ts';
+
+/** The real use of memory differs from run to run, so every process reports these sizes. */
+const VIRTUAL_BYTES = 1 << 30;
+export const RESIDENT_BYTES = 64 << 20;
+export const TICK_NS = 10_000_000;
+/** Where Linux puts the first stack when addresses are not randomised. */
+const STACK_TOP = 0x7fff_ffff_e000;
+
+const nameOf = ({ threads }: Process): string => [...threads][0]?.name ?? '';
+const terminated = (words: readonly Buffer[]): string => words.map((word) => `${word}\0`).join('');
+
+function stat(process: Process): string {
+  const { pid, parent, group, session, threads, usedNs, startedNs } = process;
+  const ticks = (ns: number): number => Math.floor(ns / TICK_NS);
+  const identity = `${pid} (${nameOf(process)}) ${process.hasEnded ? 'Z' : 'S'} ${parent?.pid ?? 1} ${group} ${session} 0 -1 0`;
+  const usage = `0 0 0 0 ${ticks(usedNs)} 0 0 0 20 0 ${threads.size} 0 ${ticks(startedNs)}`;
+  const memory = `${VIRTUAL_BYTES} ${RESIDENT_BYTES / PAGE_BYTES} 18446744073709551615 0 0 ${STACK_TOP}`;
+  return `${identity} ${usage} ${memory}${' 0'.repeat(24)}\n`;
+}
+
+function status(process: Process): string {
+  const ids = Array(4).fill(USER_ID).join('\t');
+  const fields = {
+    Name: nameOf(process),
+    State: process.hasEnded ? 'Z (zombie)' : 'S (sleeping)',
+    Tgid: process.pid,
+    Pid: process.pid,
+    PPid: process.parent?.pid ?? 1,
+    TracerPid: 0,
+    Uid: ids,
+    Gid: ids,
+    VmSize: `${VIRTUAL_BYTES / 1_024} kB`,
+    VmRSS: `${RESIDENT_BYTES / 1_024} kB`,
+    Threads: process.threads.size,
+  };
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}:\t${value}\n`)
+    .join('');
+}
+
+/** The real addresses, without the real devices, inodes and folders. */
+function maps({ threads, job }: Process): string {
+  const seenAs = new Map([...job.tree.loaded].map(([path, real]) => [real, path]));
+  const lines = [...threads][0]?.tracee.mappings().map(({ range, rights, offset, path }) => {
+    const name = path.startsWith('[') ? path : rights.includes('x') ? (seenAs.get(path) ?? '') : '';
+    return `${range} ${rights} ${offset} 00:00 0 ${name}\n`;
+  });
+  return lines?.join('') ?? '';
+}
+
+function limits({ descriptors: { limit } }: Process): string {
+  const row = (...cells: (string | number)[]): string => `${cells.map((cell) => `${cell}`.padEnd(26)).join('')}\n`;
+  return row('Limit', 'Soft Limit', 'Hard Limit', 'Units') + row('Max open files', limit, limit, 'files');
+}
+
+export const PROCESS_FILES: Readonly<Record<string, (process: Process) => string>> = {
+  stat,
+  status,
+  maps,
+  limits,
+  statm: () => `${VIRTUAL_BYTES / PAGE_BYTES} ${RESIDENT_BYTES / PAGE_BYTES} 0 0 0 0 0\n`,
+  comm: (process) => `${nameOf(process)}\n`,
+  cmdline: ({ argv }) => terminated(argv),
+  environ: ({ env }) => terminated(env),
+  cgroup: () => '0::/\n',
+  mounts: () => '/dev/sda1 / ext4 rw 0 0\nproc /proc proc rw 0 0\n',
+  mountinfo: () => '1 1 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:2 / /proc rw - proc proc rw\n',
+};

@@ -1,0 +1,100 @@
+import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { posix } from 'node:path';
+import { HOME } from '../../kernel/calls.ts';
+import type { Project, Real } from '../../kernel/overlay.ts';
+import { PAGE_BYTES } from '../abi.ts';
+import type { Entry } from './open-file.ts';
+import { madeUpStatus } from './status.ts';
+
+/** Installed software. The rest of the real machine holds state, on which a run must not depend. */
+const SYSTEM_FOLDERS = ['/bin', '/sbin', '/lib', '/lib64', '/usr', '/etc', '/opt', '/nix/store'];
+const EMPTY_FOLDERS =
+  '/tmp /var/tmp /var/lib /var/log /var/run /var/cache /run /mnt /srv /home/user /dev/shm /proc /sys';
+/** Settings and secrets of the real machine. */
+const HIDDEN = /^\/etc\/(localtime|ld\.so\.preload|g?shadow-?|ssh|ssl\/private|gai\.conf|host\.conf)(\/|$)/;
+
+const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
+const folderAt = (path: string): Entry => ({ status: madeUpStatus('folder', path, 0o755, PAGE_BYTES) });
+
+/** What cannot be read counts as absent. */
+function attempt<Value>(read: () => Value): Value | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
+
+/** The real files that Linux programs can read: installed software at its own paths, and the project at /app. */
+export class RealTree implements Project {
+  /** The real paths of the executables and libraries that have been loaded, by the paths that programs use. */
+  readonly loaded = new Map<string, string>();
+  private readonly project: Project;
+  private readonly mounts: readonly string[];
+  private readonly ends: readonly string[];
+  /** Each answer is remembered, so that it cannot change between two runs. */
+  private readonly entries = new Map<string, Entry | null>();
+  private readonly listings = new Map<string, readonly string[]>();
+
+  constructor(project: Project, mounts: readonly string[]) {
+    this.project = project;
+    this.mounts = [...SYSTEM_FOLDERS, ...mounts].filter((path) => attempt(() => lstatSync(path)));
+    this.ends = [...this.mounts, ...EMPTY_FOLDERS.split(' '), HOME];
+  }
+
+  /** `path` has no symbolic link before its last name. */
+  entry(path: string): Entry | null {
+    if (!this.entries.has(path)) this.entries.set(path, this.lookUp(path));
+    return this.entries.get(path)!;
+  }
+
+  at(path: string): Real | null {
+    const entry = this.entry(path);
+    return (
+      entry && {
+        path: entry.real ?? '',
+        target: path,
+        isFolder: entry.status.kind === 'folder',
+        size: entry.status.size,
+      }
+    );
+  }
+
+  names(folder: string): readonly string[] {
+    if (this.entry(folder)?.status.kind !== 'folder') return [];
+    if (isWithin(folder, HOME)) return this.project.names(folder);
+    if (!this.listings.has(folder)) {
+      const prefix = posix.join(folder, '/');
+      const real = this.isMounted(folder) ? (attempt(() => readdirSync(folder)) ?? []) : [];
+      const leading = this.ends
+        .filter((end) => end.startsWith(prefix))
+        .map((end) => end.slice(prefix.length).split('/')[0]!);
+      this.listings.set(folder, [...new Set([...real, ...leading])].filter((name) => this.entry(prefix + name)).sort());
+    }
+    return this.listings.get(folder)!;
+  }
+
+  bytes(file: string): Uint8Array | null {
+    return attempt(() => readFileSync(this.entry(file)!.real!));
+  }
+
+  private isMounted(path: string): boolean {
+    return this.mounts.some((mount) => isWithin(path, mount)) && !HIDDEN.test(path);
+  }
+
+  private lookUp(path: string): Entry | null {
+    const isOfProject = isWithin(path, HOME);
+    if (!isOfProject && !this.isMounted(path))
+      return path === '/' || this.ends.some((end) => isWithin(end, path)) ? folderAt(path) : null;
+    const real = isOfProject ? this.project.at(path)?.path : path;
+    const found = real ? attempt(() => lstatSync(real, { throwIfNoEntry: false })) : null;
+    if (!real || !found) return null;
+    if (found.isDirectory()) return folderAt(path);
+    if (found.isSymbolicLink())
+      return { status: madeUpStatus('link', path, 0o777, found.size), target: readlinkSync(real) };
+    if (!found.isFile()) return null;
+    // Python takes its compiled library for stale unless each source has the time that its package gave it.
+    const timeMs = !isOfProject && path.endsWith('.py') ? Math.floor(found.mtimeMs / 1_000) * 1_000 : undefined;
+    return { status: madeUpStatus('file', path, found.mode & 0o100 ? 0o755 : 0o644, found.size, timeMs), real };
+  }
+}

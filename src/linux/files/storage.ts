@@ -1,0 +1,83 @@
+import type { FileCall } from '../../kernel/calls.ts';
+import type { Files } from '../../kernel/files.ts';
+import type { Owner } from '../../kernel/owner.ts';
+import { checked, LimitReached } from '../abi.ts';
+import type { Steps } from '../steps.ts';
+import type { Surroundings } from '../surroundings.ts';
+import { type Outcome, WaitQueue } from '../waiting.ts';
+import type { MappedFiles } from './mapped-files.ts';
+
+/** The contents of a simulated disk are kept in real memory. */
+const DISK_BYTES_MAX = 1 << 30;
+const COVERAGE_POINTS: Readonly<Record<string, string>> = {
+  write: 'writes a file',
+  fsync: 'syncs a file',
+  rename: 'renames a file',
+};
+
+/** The way from one program to its host's disk. */
+export class Storage {
+  readonly host: Surroundings;
+  readonly files: Files;
+  readonly mapped: MappedFiles;
+  /** Notified when a lock of the host may have become free. */
+  readonly unlocked: WaitQueue;
+  /** The latest error that only a fault causes. */
+  diskError = '';
+  private readonly owner: Owner & { readonly steps: Steps | undefined };
+
+  constructor(host: Surroundings, owner: Storage['owner'], mapped: MappedFiles, unlocked: WaitQueue) {
+    this.host = host;
+    this.files = host.files.files;
+    this.owner = owner;
+    this.mapped = mapped;
+    this.unlocked = unlocked;
+  }
+
+  /** The path of an open file, which follows renames. */
+  pathOf(handle: number): string {
+    return this.files.descriptors.get(handle)?.name.replace(/(?<=.)\/$/, '') ?? '';
+  }
+
+  /** A call that the page cache answers at once. */
+  now(call: FileCall): unknown {
+    return this.checked(call, this.host.files.synchronously(this.owner, call));
+  }
+
+  /** A call that changes the disk. Its thread waits for the device, and faults can hit before and after it. */
+  change(call: FileCall, finish: (result: number) => Outcome = () => 0): Outcome {
+    const { host, owner } = this;
+    const [name, file] = call;
+    const path = typeof file === 'string' ? file : this.pathOf(file);
+    const done = new WaitQueue();
+    let answer: { readonly result: unknown } | undefined;
+    if (host.machine.disk.allocatedBytes > DISK_BYTES_MAX)
+      throw new LimitReached('has stored more than 1 GiB on its disk');
+    host.conditions.calls.passes(host.machine.id, 'before', name, path);
+    if (!owner.isAlive) return 0;
+    if (call[0] === 'write') owner.steps?.writes(path, call[2].length);
+    if (name === 'fsync') owner.steps?.beginsSync(path);
+    if (name in COVERAGE_POINTS) host.sockets.passes(COVERAGE_POINTS[name]!);
+    host.files.begin(owner, call, (result) => {
+      answer = { result };
+      if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path);
+      if (call[0] === 'rename' && result === undefined) owner.steps?.renames(path, call[2]);
+      done.notify();
+    });
+    const retry = (): Outcome | undefined => {
+      if (answer === undefined) return undefined;
+      host.conditions.calls.passes(host.machine.id, 'after', name, path);
+      return owner.isAlive ? finish(this.checked(call, answer.result) as number) : 0;
+    };
+    return retry() ?? { on: [done], retry, signals: 'wait' };
+  }
+
+  /** Fails the system call if the result is an error. */
+  checked([name, file]: FileCall, result: unknown): unknown {
+    if (result === 'EIO' || result === 'ENOSPC') {
+      this.diskError = result;
+      this.owner.steps?.fails(name, typeof file === 'string' ? file : this.pathOf(file), result);
+    }
+    return checked(result);
+  }
+}

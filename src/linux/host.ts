@@ -1,0 +1,84 @@
+import { DOMAIN, mix3 } from '../sim/mix.ts';
+import { roundUp } from './abi.ts';
+import { FineClock } from './clock.ts';
+import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
+import type { Pipe } from './files/pipe.ts';
+import type { TcpSocket, TcpTable } from './net/tcp.ts';
+import type { UnixSocket, UnixTable } from './net/unix.ts';
+import type { Surroundings } from './surroundings.ts';
+import { Futexes } from './tasks/futexes.ts';
+import type { Process, Thread } from './tasks/tasks.ts';
+import type { Addon } from './tracing/addon.ts';
+import { WaitQueue } from './waiting.ts';
+
+/** Pids differ between the boots of a host, so that a stale pid file names no process. */
+const PIDS_OF_BOOT = 1_000;
+/** What programs are told, whatever the real machine has. */
+export const MEMORY_BYTES = 4 * 2 ** 30;
+export const KERNEL_RELEASE = '6.1.0-firedrill';
+
+/** A segment of System V shared memory. */
+export interface Segment {
+  key: number;
+  readonly size: number;
+  readonly memory: MemoryFile;
+}
+
+/** What the Linux programs of a host share, from the start of its kernel to its end. */
+export class LinuxHost implements TcpTable, UnixTable {
+  readonly surroundings: Surroundings;
+  readonly addon: Addon;
+  readonly clock: FineClock;
+  readonly mapped: MappedFiles;
+  readonly unlocked = new WaitQueue();
+  readonly futexes = new Futexes();
+  /** With those that have ended and wait for their parents. */
+  readonly processes = new Map<number, Process>();
+  readonly threads = new Map<number, Thread>();
+  readonly bound = new Set<TcpSocket>();
+  readonly named = new Map<string, UnixSocket>();
+  /** By inode number. */
+  readonly namedPipes = new Map<number, Pipe>();
+  readonly segments = new Map<number, Segment>();
+  /** Puts a thread into the scheduler's queue. */
+  readonly enqueue: (thread: Thread) => void;
+  private readonly incarnation: number;
+  private pids: number;
+  private ids = 0;
+  private draws = 0;
+
+  constructor(surroundings: Surroundings, addon: Addon, enqueue: (thread: Thread) => void) {
+    this.surroundings = surroundings;
+    this.addon = addon;
+    this.enqueue = enqueue;
+    this.clock = new FineClock(surroundings);
+    this.mapped = new MappedFiles(addon, surroundings.files.files, surroundings.machine.disk);
+    this.incarnation = surroundings.machine.incarnation;
+    this.pids = PIDS_OF_BOOT * this.incarnation;
+  }
+
+  nextPid(): number {
+    return this.pids++;
+  }
+
+  /** For pipes, sockets and other things that need a number. */
+  nextId(): number {
+    return ++this.ids;
+  }
+
+  randomBytes(length: number): Buffer {
+    const { world, machine } = this.surroundings;
+    const bytes = Buffer.allocUnsafe(roundUp(length, 4));
+    for (let at = 0; at < length; at += 4)
+      bytes.writeInt32LE(mix3(world.seed, DOMAIN.linuxRandom, machine.id, this.incarnation, this.draws++) | 0, at);
+    return bytes.subarray(0, length);
+  }
+
+  /** Gives back the real memory that no process can use any more. */
+  tidy(): void {
+    if (this.threads.size > 0) return;
+    this.mapped.dropAll();
+    for (const { memory } of this.segments.values()) memory.close();
+    this.segments.clear();
+  }
+}

@@ -1,0 +1,11 @@
+// The memory that firedrill shares with every traced process. src/linux/tracing/addon.ts has the same numbers.
+#define SHARED_AT 0x6fff00000000UL
+#define SHARED_BYTES 0x4000
+// The vDSO comes first. It is followed by the one place from which a system call reaches Linux unchecked.
+#define GATE_OFFSET 0x1ff0
+#define CLOCK_OFFSET 0x2000
+
+// The fields are doubles, because that is what JavaScript writes without conversion.
+struct clock_page {
+  double monotonic_ns, wall_offset_us, readings_left;
+};

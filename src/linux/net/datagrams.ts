@@ -1,0 +1,76 @@
+import { type Address, type DatagramPort, LOOPBACK } from '../../kernel/calls.ts';
+import { addressOf, isLoopback } from '../../kernel/packet.ts';
+import { destinationOf, isWildcard } from '../../kernel/ports.ts';
+import { checked, fail, unsupported } from '../abi.ts';
+import { POLL } from '../files/open-file.ts';
+import { answerQuery, NAME_SERVER } from './name-server.ts';
+import { FAMILY, type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
+
+const DATAGRAM_BYTES_MAX = 65_507;
+/** About so many small datagrams fit into Linux's default receive buffer. Further ones are dropped. */
+const QUEUE_MAX = 256;
+
+const isSame = (one: Address, other: Address): boolean => one.address === other.address && one.port === other.port;
+
+export abstract class DatagramSocket extends Socket {
+  private readonly queue: Message[] = [];
+
+  receive(_length: number, peeks: boolean): Message | null {
+    return (peeks ? this.queue[0] : this.queue.shift()) ?? null;
+  }
+
+  override poll(): number {
+    return POLL.out | (this.queue.length > 0 ? POLL.in : 0);
+  }
+
+  override unreadBytes(): number {
+    return this.queue[0]?.bytes.length ?? 0;
+  }
+
+  protected arrives(peer: Address, bytes: Uint8Array): void {
+    if (this.queue.length >= QUEUE_MAX || (this.remote !== null && !isSame(peer, this.remote))) return;
+    this.queue.push({ peer, bytes });
+    this.changes.notify(POLL.in);
+  }
+}
+
+export class UdpSocket extends DatagramSocket {
+  private readonly owner: SocketOwner;
+  private port: DatagramPort | null = null;
+
+  constructor(owner: SocketOwner, id: number) {
+    super(id, FAMILY.inet, SOCKET_TYPE.datagram);
+    this.owner = owner;
+  }
+
+  bind(at: Address): void {
+    const { owner } = this;
+    if (this.port !== null) fail('EINVAL');
+    this.port = checked(owner.surroundings.sockets.bind(owner, at, (from, bytes) => this.arrives(from, bytes)));
+    this.local = { address: at.address, port: this.port.port };
+  }
+
+  override connect(to: Address): number {
+    if (this.port === null) this.bind(this.local);
+    this.remote = { address: destinationOf(to.address), port: to.port };
+    const source = isLoopback(this.remote.address) ? LOOPBACK : addressOf(this.owner.surroundings.machine.id);
+    if (isWildcard(this.local.address)) this.local = { address: source, port: this.local.port };
+    return 0;
+  }
+
+  send({ bytes, peer }: Message): number {
+    const to = peer ?? this.remote ?? fail('EDESTADDRREQ');
+    if (bytes.length > DATAGRAM_BYTES_MAX) fail('EMSGSIZE');
+    if (Number.parseInt(to.address, 10) >= 224 || to.address.endsWith('.255'))
+      unsupported('multicast or broadcast', 'ENETUNREACH');
+    if (this.port === null) this.bind(this.local);
+    if (isSame(to, NAME_SERVER))
+      answerQuery(this.owner.surroundings, Buffer.from(bytes), (answer) => this.arrives(to, answer));
+    else this.port!.send(to, bytes);
+    return bytes.length;
+  }
+
+  protected override close(): void {
+    this.port?.close();
+  }
+}

@@ -1,0 +1,71 @@
+import { fail, ints, readTime, struct, TIMEVAL, USER_ID, unsupported } from '../abi.ts';
+import { FAMILY, SOCKET_TYPE, type Socket } from './socket.ts';
+import { UnixSocket } from './unix.ts';
+
+const [IP, SOCKET, TCP, UDP] = [0, 1, 6, 17];
+const [TCP_ESTABLISHED, TCP_CLOSE, TCP_LISTEN] = [1, 7, 10];
+const TCP_INFO_BYTES = 232;
+
+/**
+ * The options that can be set. Reuse, keep-alive, lingering and timeouts take effect. The others only tune performance, or
+ * ask for reports of things that never happen here, so they are merely remembered.
+ */
+// biome-ignore format: a table
+const SETTABLE: readonly (readonly [level: number, number: number, name: string, usual?: Buffer])[] = [
+  [SOCKET, 2, 'SO_REUSEADDR'], [SOCKET, 15, 'SO_REUSEPORT'], [SOCKET, 9, 'SO_KEEPALIVE'],
+  [SOCKET, 13, 'SO_LINGER', Buffer.alloc(8)],
+  [SOCKET, 20, 'SO_RCVTIMEO', Buffer.alloc(16)], [SOCKET, 21, 'SO_SNDTIMEO', Buffer.alloc(16)],
+  [SOCKET, 7, 'SO_SNDBUF', ints(212_992)], [SOCKET, 8, 'SO_RCVBUF', ints(212_992)],
+  [SOCKET, 5, 'SO_DONTROUTE'], [SOCKET, 6, 'SO_BROADCAST'], [SOCKET, 10, 'SO_OOBINLINE'], [SOCKET, 12, 'SO_PRIORITY'],
+  [TCP, 4, 'TCP_KEEPIDLE', ints(7_200)], [TCP, 5, 'TCP_KEEPINTVL', ints(75)], [TCP, 6, 'TCP_KEEPCNT', ints(9)],
+  [TCP, 18, 'TCP_USER_TIMEOUT'],
+  [TCP, 1, 'TCP_NODELAY'], [TCP, 2, 'TCP_MAXSEG', ints(1_448)], [TCP, 3, 'TCP_CORK'], [TCP, 9, 'TCP_DEFER_ACCEPT'],
+  [TCP, 12, 'TCP_QUICKACK', ints(1)], [TCP, 23, 'TCP_FASTOPEN'], [TCP, 25, 'TCP_NOTSENT_LOWAT'],
+  [IP, 1, 'IP_TOS'], [IP, 2, 'IP_TTL', ints(64)], [IP, 10, 'IP_MTU_DISCOVER', ints(1)], [IP, 11, 'IP_RECVERR'],
+  [IP, 24, 'IP_BIND_ADDRESS_NO_PORT'], [IP, 49, 'IP_MULTICAST_ALL', ints(1)],
+];
+
+const protocolOf = ({ family, type }: Socket): number =>
+  family !== FAMILY.inet ? 0 : type === SOCKET_TYPE.stream ? TCP : UDP;
+const stateOf = ({ backlog, remote }: Socket): number => (backlog ? TCP_LISTEN : remote ? TCP_ESTABLISHED : TCP_CLOSE);
+
+const READ_ONLY: readonly (readonly [level: number, number: number, name: string, read: (socket: Socket) => Buffer])[] =
+  [
+    [SOCKET, 3, 'SO_TYPE', ({ type }) => ints(type)],
+    [SOCKET, 4, 'SO_ERROR', (socket) => ints(socket.takeError())],
+    [
+      SOCKET,
+      17,
+      'SO_PEERCRED',
+      (socket) => ints(socket instanceof UnixSocket ? (socket.peer?.pid ?? 0) : 0, USER_ID, USER_ID),
+    ],
+    [SOCKET, 30, 'SO_ACCEPTCONN', ({ backlog }) => ints(Number(backlog !== null))],
+    [SOCKET, 38, 'SO_PROTOCOL', (socket) => ints(protocolOf(socket))],
+    [SOCKET, 39, 'SO_DOMAIN', ({ family }) => ints(family)],
+    [TCP, 11, 'TCP_INFO', (socket) => struct(TCP_INFO_BYTES, Buffer.of(stateOf(socket)))],
+  ];
+
+function settable(socket: Socket, level: number, number: number): { name: string; usual: Buffer } {
+  if (level !== SOCKET && socket.family === FAMILY.unix) fail('EOPNOTSUPP');
+  const row = SETTABLE.find((each) => each[0] === level && each[1] === number);
+  if (row === undefined) unsupported(`the socket option ${number} of level ${level}`, 'ENOPROTOOPT');
+  return { name: row[2], usual: row[3] ?? ints(0) };
+}
+
+export function setOption(socket: Socket, level: number, number: number, value: Buffer): 0 {
+  const { name, usual } = settable(socket, level, number);
+  if (value.length < usual.length) fail('EINVAL');
+  if (name === 'SO_RCVTIMEO') socket.readTimeoutNs = readTime(value, 0, TIMEVAL) || Infinity;
+  if (name === 'SO_SNDTIMEO') socket.writeTimeoutNs = readTime(value, 0, TIMEVAL) || Infinity;
+  // Linux doubles the size of a buffer, for its own bookkeeping.
+  socket.options.set(name, name.endsWith('BUF') ? ints(2 * value.readInt32LE(0)) : value.subarray(0, usual.length));
+  socket.applyOptions();
+  return 0;
+}
+
+export function getOption(socket: Socket, level: number, number: number): Buffer {
+  const read = READ_ONLY.find((each) => each[0] === level && each[1] === number)?.[3];
+  if (read !== undefined) return read(socket);
+  const { name, usual } = settable(socket, level, number);
+  return socket.options.get(name) ?? usual;
+}

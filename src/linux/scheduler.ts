@@ -1,0 +1,200 @@
+import { DOMAIN, mix2 } from '../sim/mix.ts';
+import { RECORD } from '../sim/trace.ts';
+import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
+import { describeCall } from './call-log.ts';
+import { NO_RESULT } from './calls/call.ts';
+import { argumentOf, PROBED, systemCall } from './calls/table.ts';
+import { DiskFile } from './files/disk-file.ts';
+import { LinuxHost } from './host.ts';
+import type { Surroundings } from './surroundings.ts';
+import { deliverFault, deliverSignals, restartsCall } from './tasks/delivery.ts';
+import { nextSignal } from './tasks/signals.ts';
+import type { Thread } from './tasks/tasks.ts';
+import type { Addon } from './tracing/addon.ts';
+import { emulateInstruction } from './tracing/instructions.ts';
+import { placeOf } from './tracing/place.ts';
+import { REGISTER, STOP } from './tracing/tracee.ts';
+import type { Outcome, Wait } from './waiting.ts';
+
+/** Round figures of our own: what a system call takes, and how far a host's clock may get ahead of the world. */
+const CALL_NS = 1_000;
+const LEAD_NS_MAX = 200_000;
+/** A host that makes so many calls without ever being idle is polling, so each further call takes as long as a slow one. */
+const BUSY_CALLS = 20_000;
+const SLOW_CALL_NS = 100_000;
+/** The vDSO answers so many readings of the clock between two stops. The next one is a slow call. */
+const READINGS = 500;
+/** At one in so many calls, a thread that could go on gives way to the others. */
+const PREEMPTS_ONE_IN = 16;
+const SYSCALL_BYTES = 2;
+
+/** Runs the threads of a host, one at a time. A thread runs until its next system call, and the seed chooses who follows. */
+export class Scheduler {
+  readonly host: LinuxHost;
+  private readonly surroundings: Surroundings;
+  private readonly queue: Thread[] = [];
+  /** The unfinished lines of the calls that are under way, while somebody listens. */
+  private readonly lines = new WeakMap<Thread, (result: number) => string>();
+  private isDue = false;
+  private busyCalls = 0;
+
+  constructor(surroundings: Surroundings, addon: Addon) {
+    this.surroundings = surroundings;
+    this.host = new LinuxHost(surroundings, addon, (thread) => {
+      this.queue.push(thread);
+      if (!this.isDue) surroundings.afterIo.push(this.run);
+      this.isDue = true;
+    });
+  }
+
+  private readonly run = (): void => {
+    const { queue, host } = this;
+    host.clock.update();
+    while (queue.length > 0) {
+      if (host.clock.leadNs > LEAD_NS_MAX) {
+        host.clock.at(host.clock.nowNs, this.run);
+        return;
+      }
+      const thread = queue.length === 1 ? queue.pop()! : queue.splice(this.draw(0) % queue.length, 1)[0]!;
+      thread.isQueued = false;
+      try {
+        this.runThread(thread);
+      } catch (error) {
+        if (!(error instanceof LimitReached)) throw error;
+        this.surroundings.conditions.giveUp(`${thread.name} on ${this.surroundings.machine.name} ${error.message}`);
+        return;
+      }
+    }
+    this.isDue = false;
+    this.busyCalls = 0;
+  };
+
+  /** Keyed by the time, so that one more choice somewhere does not shift all later ones. */
+  private draw(purpose: number): number {
+    const { world, machine } = this.surroundings;
+    return mix2(world.seed, DOMAIN.linuxThreads, 2 * machine.id + purpose, this.host.clock.nowNs | 0) >>> 8;
+  }
+
+  private runThread(thread: Thread): void {
+    const { host } = this;
+    while (canRun(thread)) {
+      if (thread.wait !== null) {
+        if (this.tryToFinish(thread, thread.wait)) continue;
+        return;
+      }
+      deliverSignals(host, thread);
+      if (!canRun(thread)) return;
+      this.runToNextStop(thread);
+      if (thread.wait !== null) {
+        if (nextSignal(thread) === undefined) return;
+      } else if (host.clock.leadNs > LEAD_NS_MAX || (this.queue.length > 0 && this.draw(1) % PREEMPTS_ONE_IN === 0)) {
+        thread.wake();
+        return;
+      }
+    }
+  }
+
+  private runToNextStop(thread: Thread): void {
+    const { clock, addon } = this.host;
+    const { tracee } = thread;
+    const page = addon.clock;
+    page[0] = clock.nowNs;
+    page[1] = clock.wallOffsetUs;
+    page[2] = READINGS;
+    const stop = tracee.resume();
+    const costNs = ++this.busyCalls > BUSY_CALLS || page[2] < 0 ? SLOW_CALL_NS : CALL_NS;
+    clock.nowNs = page[0] + costNs;
+    thread.process.usedNs += costNs;
+    if (stop === STOP.atCall) this.beginCall(thread);
+    else if (stop === STOP.spins) throw new LimitReached(`spins without a system call, at ${placeOf(tracee)}`);
+    else if (stop === STOP.tooLarge) throw new LimitReached('uses more than 4 GiB of memory');
+    else if (stop === STOP.vanished)
+      throw new LimitReached('was killed from outside the simulation, perhaps for want of real memory');
+    else if (stop === SIGNAL.SIGSYS) throw new LimitReached('makes a 32-bit system call, which is not simulated');
+    else if (stop !== SIGNAL.SIGSEGV || !emulateInstruction(tracee, clock.nowNs)) deliverFault(this.host, thread, stop);
+  }
+
+  private beginCall(thread: Thread): void {
+    const { conditions, machine, world } = this.surroundings;
+    const number = thread.tracee.getInt(REGISTER.call);
+    const { name, kinds } = systemCall(number);
+    thread.repeats = number === thread.call ? thread.repeats + 1 : 0;
+    thread.call = number;
+    if (world.onSystemCall !== null) this.lines.set(thread, describeCall(thread));
+    const file = kinds[0] === 'f' ? thread.process.descriptors.find(argumentOf(thread.tracee, kinds, 0)) : undefined;
+    const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
+    if (delayUs === 0) this.settle(thread, this.dispatch(thread));
+    else {
+      thread.process.job.steps?.isDelayed(thread.tid, name, file instanceof DiskFile ? file.name : '', delayUs);
+      this.settle(thread, {
+        deadlineNs: this.host.clock.nowNs + delayUs * 1_000,
+        onTimeout: () => this.dispatch(thread),
+        signals: 'wait',
+      });
+    }
+  }
+
+  private dispatch(thread: Thread): Outcome {
+    const { tracee, process } = thread;
+    const { kinds, handler } = systemCall(thread.call);
+    const caller = { host: this.host, thread, process, memory: tracee.memory, descriptors: process.descriptors };
+    const at = (index: number): number => argumentOf(tracee, kinds, index);
+    try {
+      return handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
+    } catch (error) {
+      return resultOf(thread, error);
+    }
+  }
+
+  /** Returns whether the wait is over. */
+  private tryToFinish(thread: Thread, wait: Wait): boolean {
+    let outcome: Outcome | undefined;
+    try {
+      outcome = wait.retry?.() ?? (thread.hasTimedOut ? (wait.onTimeout?.() ?? 0) : interrupt(thread, wait));
+    } catch (error) {
+      outcome = resultOf(thread, error);
+    }
+    if (outcome === undefined) return false;
+    thread.stopWaiting();
+    this.settle(thread, outcome);
+    return true;
+  }
+
+  private settle(thread: Thread, outcome: Outcome): void {
+    const { world, machine } = this.surroundings;
+    if (typeof outcome === 'number') {
+      if (outcome !== NO_RESULT) thread.tracee.set(REGISTER.rax, outcome);
+      world.trace.fold(world.nowUs, RECORD.note, machine.id, thread.tid, thread.call, outcome | 0);
+      world.onSystemCall?.(machine.id, this.lines.get(thread)!(outcome));
+      return;
+    }
+    thread.wait = outcome;
+    if (outcome.on !== undefined) for (const queue of outcome.on) queue.listeners.add(thread);
+    if (outcome.deadlineNs === undefined) return;
+    thread.timeout = this.host.clock.at(outcome.deadlineNs, () => {
+      thread.hasTimedOut = true;
+      thread.wake();
+    });
+  }
+}
+
+const canRun = ({ hasEnded, process }: Thread): boolean => !hasEnded && !process.isStopped && process.job.isAlive;
+
+function resultOf({ process }: Thread, error: unknown): number {
+  if (!(error instanceof CallFailure)) throw error;
+  if (error.unsupported !== '') process.job.launch.onUnsupported(error.unsupported, PROBED.includes(error.unsupported));
+  return error.result;
+}
+
+/** The result of a waiting call that a signal ends. Undefined if there is no such signal. */
+function interrupt(thread: Thread, wait: Wait): number | undefined {
+  const { tracee } = thread;
+  const signal = nextSignal(thread);
+  if (signal === undefined || (wait.signals === 'wait' && signal.number !== SIGNAL.SIGKILL)) return undefined;
+  const partial = wait.onSignal?.();
+  if (partial !== undefined || !restartsCall(thread, signal, wait.signals === 'restart'))
+    return partial ?? -ERRNO.EINTR;
+  tracee.set(REGISTER.rax, thread.call);
+  tracee.set(REGISTER.rip, tracee.get(REGISTER.rip) - SYSCALL_BYTES);
+  return NO_RESULT;
+}

@@ -1,0 +1,98 @@
+import { getSystemErrorName } from 'node:util';
+import { UserError } from '../plan/user-error.ts';
+import { CallFailure, LimitReached, SIGNAL } from './abi.ts';
+import { FLAG } from './files/open-file.ts';
+import { Output, Pipe, PipeEnd } from './files/pipe.ts';
+import type { RealTree } from './files/real-tree.ts';
+import type { LinuxHost } from './host.ts';
+import { Scheduler } from './scheduler.ts';
+import type { Launch, Started, Surroundings } from './surroundings.ts';
+import { execute } from './tasks/exec.ts';
+import { Job } from './tasks/job.ts';
+import { addProcess, closeJob, killJob } from './tasks/lifetime.ts';
+import { ORIGIN, send, signalOf } from './tasks/signals.ts';
+import type { Process } from './tasks/tasks.ts';
+import type { Addon } from './tracing/addon.ts';
+
+/** An executable, with what it may see of the real machine. */
+export interface Executable {
+  readonly addon: Addon;
+  readonly tree: RealTree;
+  /** As the program sees it. */
+  readonly path: string;
+  readonly cores: number;
+}
+
+const WHY_NOT: Readonly<Record<string, readonly [problem: string, remedy: string]>> = {
+  ENOENT: [
+    'it, or the interpreter or loader that it names, does not exist on its host',
+    'check its first line, and list folders outside the system and the project under `mounts`',
+  ],
+  EACCES: ['it is not an executable file', 'make it executable with chmod +x'],
+  ENOEXEC: [
+    'it is neither a binary for Linux on x86-64 nor a script that begins with #!',
+    'build it for linux/amd64, or put its interpreter first in `command`',
+  ],
+};
+
+const hosts = new WeakMap<Surroundings, LinuxHost>();
+
+/** Returns the end of its standard input that stays outside. */
+function openStreams(host: LinuxHost, { descriptors, job: { launch } }: Process): PipeEnd {
+  const pipe = new Pipe(host.nextId());
+  // A parent in Node keeps no queue of its own.
+  pipe.capacity = Number.MAX_SAFE_INTEGER;
+  descriptors.add(new PipeEnd(pipe, FLAG.O_RDONLY), 0);
+  for (const fd of [1, 2] as const)
+    descriptors.add(new Output(host.nextId(), (bytes) => launch.onOutput(fd, bytes)), 0);
+  const input = new PipeEnd(pipe, FLAG.O_WRONLY).hold();
+  if (!launch.hasInput) input.release();
+  return input;
+}
+
+function executeFirst(host: LinuxHost, process: Process, path: string): void {
+  const { argv, env } = process.job.launch;
+  const variables = Object.entries(env).map(([name, value]) => Buffer.from(`${name}=${value}`));
+  const who = `${argv[0]} on ${host.surroundings.machine.name}`;
+  try {
+    execute(
+      host,
+      process,
+      path,
+      argv.map((word) => Buffer.from(word)),
+      variables,
+    );
+  } catch (error) {
+    if (error instanceof LimitReached) host.surroundings.conditions.giveUp(`${who} ${error.message}`);
+    else if (error instanceof CallFailure) {
+      const errno = getSystemErrorName(error.result);
+      const [problem, remedy] = WHY_NOT[errno] ?? [errno, 'check `command`'];
+      throw new UserError(`cannot start ${who}: ${problem}`, remedy);
+    } else throw error;
+  }
+}
+
+/** Starts a program on a host. Its first instruction runs at the end of the current event. */
+export function start(surroundings: Surroundings, { addon, tree, path, cores }: Executable, launch: Launch): Started {
+  if (!hosts.has(surroundings)) hosts.set(surroundings, new Scheduler(surroundings, addon).host);
+  const host = hosts.get(surroundings)!;
+  host.clock.update();
+  const job = new Job(host, launch, tree, cores);
+  const process = addProcess(host, job, null);
+  job.firstPid = process.pid;
+  const input = openStreams(host, process);
+  executeFirst(host, process, path);
+  return {
+    signal: (name) => send(process, signalOf(SIGNAL[name as keyof typeof SIGNAL], ORIGIN.user)),
+    input(bytes) {
+      if (input.isClosed) return;
+      if (bytes === null) input.release();
+      else input.write(bytes);
+    },
+    cutOff() {
+      job.isAlive = false;
+    },
+    vanish: () => killJob(host, job),
+    closeAll: () => closeJob(host, job),
+  };
+}

@@ -1,0 +1,79 @@
+/** What Linux programs need of their host, and of whoever starts them. */
+import type { Agenda } from '../kernel/agenda.ts';
+import type { TurnClock } from '../kernel/clock.ts';
+import type { CallWatcher, FileRequests } from '../kernel/file-requests.ts';
+import type { Sockets } from '../kernel/sockets.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import type { Us } from '../sim/time.ts';
+import type { World } from '../sim/world.ts';
+
+export interface Surroundings {
+  readonly world: World;
+  readonly machine: Machine;
+  readonly clock: TurnClock;
+  readonly agenda: Agenda;
+  readonly sockets: Sockets;
+  readonly files: FileRequests;
+  /** What is put here runs at the end of the current event. */
+  readonly afterIo: (() => void)[];
+  readonly conditions: {
+    readonly calls: CallWatcher;
+    lookupFailsUs(host: number, named: number): Us;
+    /** For how long a fault holds up a thread at the system call that it is making. */
+    threadDelayUs(host: number, isOnDisk: boolean): Us;
+    /** Ends the run as inconclusive. */
+    giveUp(reason: string): void;
+  };
+  readonly around: {
+    readonly startUnixMs: number;
+    route?(name: string): number | undefined;
+  };
+}
+
+export interface Ending {
+  readonly code: number;
+  /** The name of the signal that has killed the program, or ''. */
+  readonly signal: string;
+  /** The latest error of the disk that the program was given, or ''. */
+  readonly diskError: string;
+}
+
+/** One start of a program. */
+export interface Launch {
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly folder: string;
+  /** The hosts to which connections to `localhost` go, by port. */
+  readonly localhost: ReadonlyMap<number, number> | undefined;
+  /** Without input, the program finds its standard input at its end. */
+  readonly hasInput: boolean;
+  onOutput(fd: 1 | 2, bytes: Uint8Array): void;
+  /** Adds a step to a recorded trace. */
+  note(text: string): void;
+  /** `isProbe` says that programs usually try this and do without it. */
+  onUnsupported(what: string, isProbe: boolean): void;
+  onEnd(ending: Ending): void;
+}
+
+/** A program that has been started, with all its descendants. */
+export interface Started {
+  /** From now on none of its threads runs. */
+  cutOff(): void;
+  signal(name: string): void;
+  /** Null ends the input. */
+  input(bytes: Uint8Array | null): void;
+  /** Ends the real processes. `onEnd` is not called. */
+  vanish(): void;
+  closeAll(): void;
+}
+
+/** The Linux programs that a definition names for one host. */
+export interface Commands {
+  /** The command of the service or client. Undefined for a Node program that only has tools. */
+  readonly argv: readonly string[] | undefined;
+  /** Whether the definition names this executable. */
+  has(name: string): boolean;
+  start(host: Surroundings, launch: Launch): Started;
+  /** The digests of the executables and libraries that have been loaded so far, and what matters of the machine. */
+  environment(): Record<string, string>;
+}

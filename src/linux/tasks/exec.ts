@@ -1,0 +1,78 @@
+import { posix } from 'node:path';
+import { OPEN } from '../../kernel/calls.ts';
+import { checked, fail } from '../abi.ts';
+import { type Found, findExisting, isExecutable } from '../files/paths.ts';
+import { readReal } from '../files/plain-files.ts';
+import type { LinuxHost } from '../host.ts';
+import { Tracee } from '../tracing/tracee.ts';
+import { addThread, endThread } from './lifetime.ts';
+import { IGNORE_HANDLER } from './signals.ts';
+import { ALARM_TIMER, type Process, type Thread } from './tasks.ts';
+
+/** Linux's limits: the first line of a script, scripts that interpret scripts, and the name of a thread. */
+const [HEAD_BYTES, SCRIPTS_MAX, NAME_MAX] = [256, 4, 15];
+const MACHINE_X86_64 = 62;
+
+/** A real path with the contents of an executable. One on the simulated disk gets a copy in memory. */
+function realPathOf(host: LinuxHost, process: Process, { path, entry }: Found): string {
+  const { tree, storage } = process.job;
+  if (entry.real !== undefined) {
+    tree.loaded.set(path, entry.real);
+    return entry.real;
+  }
+  const handle = checked(storage.files.open(path, OPEN.O_RDONLY));
+  try {
+    return host.mapped.map(handle, false);
+  } finally {
+    storage.files.close(handle);
+  }
+}
+
+/** Follows `#!` lines to a binary. */
+function binaryOf(
+  host: LinuxHost,
+  process: Process,
+  asked: string,
+  argv: readonly Buffer[],
+  depth = 0,
+): { path: string; real: string; argv: readonly Buffer[] } {
+  const found = findExisting({ host, process }, asked);
+  if (found.entry.status.kind !== 'file' || !isExecutable(process, found)) fail('EACCES');
+  const real = realPathOf(host, process, found);
+  const head = readReal(real, 0, HEAD_BYTES);
+  if (head.toString('latin1', 0, 5) === '\x7fELF\x02' && head[18] === MACHINE_X86_64)
+    return { path: found.path, real, argv };
+  const [, interpreter = '', option = ''] = /^#![ \t]*([^ \t\n]+)([^\n]*)/.exec(head.toString()) ?? fail('ENOEXEC');
+  if (depth === SCRIPTS_MAX) fail('ELOOP');
+  const words = [interpreter, option.trim(), asked].filter((word) => word !== '').map((word) => Buffer.from(word));
+  return binaryOf(host, process, interpreter, [...words, ...argv.slice(1)], depth + 1);
+}
+
+/**
+ * Gives a process a new program, and returns its one thread. All that survives exec is simulated, so the old real process
+ * is simply replaced by a new one.
+ */
+export function execute(
+  host: LinuxHost,
+  process: Process,
+  asked: string,
+  words: readonly Buffer[],
+  env: readonly Buffer[],
+): Thread {
+  const { path, real, argv } = binaryOf(host, process, asked, words);
+  const tracee = Tracee.spawn(host.addon, real, argv, env, host.randomBytes(16));
+  const { descriptors, actions, timers } = process;
+  for (const thread of process.threads) endThread(host, thread);
+  for (const fd of descriptors.closeOnExec) descriptors.close(fd);
+  for (const [signal, { handler }] of actions) if (handler !== IGNORE_HANDLER) actions.delete(signal);
+  for (const [id, timer] of timers) if (id !== ALARM_TIMER && timers.delete(id)) timer.set(0);
+  process.executable = path;
+  process.argv = argv;
+  process.env = env;
+  process.mappings = new Map();
+  process.hasExecuted = true;
+  process.parent?.childChanges.notify();
+  const thread = addThread(host, process, tracee);
+  thread.name = posix.basename(asked).slice(0, NAME_MAX);
+  return thread;
+}

@@ -1,0 +1,47 @@
+import type { Closable } from '../../kernel/calls.ts';
+import { Overlay } from '../../kernel/overlay.ts';
+import type { MappedFiles } from '../files/mapped-files.ts';
+import type { RealTree } from '../files/real-tree.ts';
+import { Storage } from '../files/storage.ts';
+import type { SocketOwner } from '../net/socket.ts';
+import { Steps } from '../steps.ts';
+import type { Launch, Surroundings } from '../surroundings.ts';
+import type { WaitQueue } from '../waiting.ts';
+
+/** What the jobs of a host share. */
+interface Shared {
+  readonly surroundings: Surroundings;
+  readonly mapped: MappedFiles;
+  readonly unlocked: WaitQueue;
+}
+
+/** One start of a program, with all the processes that descend from it. As in a container, they end with the first. */
+export class Job implements SocketOwner {
+  readonly surroundings: Surroundings;
+  readonly launch: Launch;
+  readonly tree: RealTree;
+  /** The number of cores that its processes are told of. */
+  readonly cores: number;
+  readonly overlay: Overlay;
+  readonly storage: Storage;
+  /** Undefined unless the trace is recorded. */
+  readonly steps: Steps | undefined;
+  readonly opened = new Set<Closable>();
+  isAlive = true;
+  firstPid = 0;
+
+  constructor({ surroundings, mapped, unlocked }: Shared, launch: Launch, tree: RealTree, cores: number) {
+    this.surroundings = surroundings;
+    this.launch = launch;
+    this.tree = tree;
+    this.cores = cores;
+    this.overlay = new Overlay(tree, surroundings.files.files);
+    this.steps = surroundings.world.trace.recording ? new Steps((text) => launch.note(text)) : undefined;
+    this.storage = new Storage(surroundings, this, mapped, unlocked);
+  }
+
+  /** The shared kernel's callbacks only fill buffers and wake threads. No code of the program runs in them. */
+  enter(action: () => void): void {
+    action();
+  }
+}

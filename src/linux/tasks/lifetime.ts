@@ -1,0 +1,97 @@
+/** How threads, processes and jobs begin and end. */
+import { LimitReached, SIGNAL } from '../abi.ts';
+import type { LinuxHost } from '../host.ts';
+import type { Tracee } from '../tracing/tracee.ts';
+import type { Job } from './job.ts';
+import { ACTION, IGNORE_HANDLER, ORIGIN, send, signalName, signalOf, tellParent } from './signals.ts';
+import { Process, Thread } from './tasks.ts';
+
+export const THREADS_MAX = 1_000;
+
+export function addProcess(host: LinuxHost, job: Job, parent: Process | null): Process {
+  const process = new Process(host.nextPid(), job, parent, host.clock.nowNs);
+  host.processes.set(process.pid, process);
+  process.descriptors.onClose = (file) => {
+    host.surroundings.files.locks.release(-process.pid, file.identity);
+    host.unlocked.notify();
+  };
+  return process;
+}
+
+export function addThread(host: LinuxHost, process: Process, tracee: Tracee): Thread {
+  const thread = new Thread(process.threads.size === 0 ? process.pid : host.nextPid(), process, tracee, host.enqueue);
+  process.threads.add(thread);
+  host.threads.set(thread.tid, thread);
+  if (host.threads.size > THREADS_MAX) throw new LimitReached(`has more than ${THREADS_MAX} threads and processes`);
+  thread.wake();
+  return thread;
+}
+
+export function endThread(host: LinuxHost, thread: Thread): void {
+  const { process } = thread;
+  thread.hasEnded = true;
+  thread.stopWaiting();
+  host.futexes.release(thread);
+  thread.tracee.end();
+  process.threads.delete(thread);
+  host.threads.delete(thread.tid);
+  // It may have been chosen to take a signal for the process.
+  if (process.pending.length > 0) for (const other of process.threads) other.wake();
+}
+
+function stopRunning(host: LinuxHost, process: Process): void {
+  process.hasEnded = true;
+  for (const thread of process.threads) endThread(host, thread);
+  for (const timer of process.timers.values()) timer.set(0);
+}
+
+export const processesOf = (host: LinuxHost, job: Job): Process[] =>
+  [...host.processes.values()].filter((each) => each.job === job);
+
+export const childrenOf = (host: LinuxHost, parent: Process): Process[] =>
+  [...host.processes.values()].filter((each) => each.parent === parent);
+
+/** `status` is what `wait` reports. */
+export function endProcess(host: LinuxHost, process: Process, status: number): void {
+  const { job, parent } = process;
+  if (process.pid === job.firstPid) {
+    const signal = status & 0x7f;
+    killJob(host, job);
+    closeJob(host, job);
+    const { diskError } = job.storage;
+    job.launch.onEnd(
+      signal === 0
+        ? { code: status >> 8, signal: '', diskError }
+        : { code: 128 + signal, signal: signalName(signal), diskError },
+    );
+    return;
+  }
+  stopRunning(host, process);
+  process.descriptors.closeAll();
+  for (const child of childrenOf(host, process)) {
+    child.parent = null;
+    if (child.hasEnded) host.processes.delete(child.pid);
+    else if (child.parentDeathSignal !== 0) send(child, signalOf(child.parentDeathSignal, ORIGIN.user, process.pid));
+  }
+  const action = parent?.actions.get(SIGNAL.SIGCHLD);
+  if (parent === null || action?.handler === IGNORE_HANDLER || (action?.flags ?? 0) & ACTION.noZombies)
+    host.processes.delete(process.pid);
+  tellParent(process, status);
+}
+
+/** Ends the real processes. What they have stored through mappings stays in the page cache. */
+export function killJob(host: LinuxHost, job: Job): void {
+  job.isAlive = false;
+  for (const process of processesOf(host, job)) stopRunning(host, process);
+  host.mapped.collectAll();
+  host.tidy();
+}
+
+/** Closes the files and connections of a job that has been killed, as a host that still has power does. */
+export function closeJob(host: LinuxHost, job: Job): void {
+  for (const process of processesOf(host, job)) {
+    process.descriptors.closeAll();
+    host.processes.delete(process.pid);
+  }
+  for (const each of job.opened) each.close();
+}

@@ -1,0 +1,106 @@
+/** Which signals are pending, and for whom. */
+import { ints, longs, SIGNAL, struct, USER_ID } from '../abi.ts';
+import type { PendingSignal, Process, Thread } from './tasks.ts';
+
+export const [DEFAULT_HANDLER, IGNORE_HANDLER] = [0, 1];
+// biome-ignore format: a table
+export const ACTION = {
+  noChildStops: 1, noZombies: 2, onStack: 0x0800_0000, restarts: 0x1000_0000, noDefer: 0x4000_0000, once: 1 << 31,
+} as const;
+/** Values of `si_code`. */
+export const ORIGIN = { user: 0, kernel: 0x80, timer: -2, thread: -6 } as const;
+export const SIGNAL_MAX = 64;
+export const INFO_BYTES = 128;
+/** The statuses of `wait` for a process that has continued, and the low byte of one that has stopped. */
+export const [CONTINUED, STOPPED] = [0xffff, 0x7f];
+
+/** Real-time signals are queued. Each of the others is pending at most once. */
+const FIRST_QUEUED = 32;
+const IGNORED: readonly number[] = [SIGNAL.SIGCHLD, SIGNAL.SIGCONT, SIGNAL.SIGURG, SIGNAL.SIGWINCH];
+export const STOPPING: readonly number[] = [SIGNAL.SIGSTOP, SIGNAL.SIGTSTP, SIGNAL.SIGTTIN, SIGNAL.SIGTTOU];
+
+export const bitOf = (signal: number): bigint => 1n << BigInt(signal - 1);
+export const BLOCKABLE = BigInt.asUintN(64, ~(bitOf(SIGNAL.SIGKILL) | bitOf(SIGNAL.SIGSTOP)));
+export const maskBytes = (mask: bigint): Uint8Array => new Uint8Array(BigUint64Array.of(mask).buffer);
+
+export function signalName(number: number): string {
+  return Object.entries(SIGNAL).find(([, each]) => each === number)?.[0] ?? `signal ${number}`;
+}
+
+export function signalOf(number: number, origin: number, pid = 0, value = 0): PendingSignal {
+  return { number, info: struct(INFO_BYTES, ints(number, 0, origin, 0, pid, pid && USER_ID), longs(value)) };
+}
+
+/** SIGCHLD for a status of `wait`. */
+export function childSignal(pid: number, status: number): PendingSignal {
+  const [EXITED, KILLED, HAS_STOPPED, HAS_CONTINUED] = [1, 2, 5, 6];
+  const low = status & 0x7f;
+  if (status === CONTINUED) return signalOf(SIGNAL.SIGCHLD, HAS_CONTINUED, pid, SIGNAL.SIGCONT);
+  if (low === 0 || low === STOPPED) return signalOf(SIGNAL.SIGCHLD, low === 0 ? EXITED : HAS_STOPPED, pid, status >> 8);
+  return signalOf(SIGNAL.SIGCHLD, KILLED, pid, low);
+}
+
+export function isIgnored(process: Process, number: number): boolean {
+  const handler = process.actions.get(number)?.handler ?? DEFAULT_HANDLER;
+  return handler === IGNORE_HANDLER || (handler === DEFAULT_HANDLER && IGNORED.includes(number));
+}
+
+export function discard(process: Process, numbers: readonly number[]): void {
+  for (const each of [process, ...process.threads])
+    each.pending = each.pending.filter(({ number }) => !numbers.includes(number));
+}
+
+/** Sends a signal to a process, or to one of its threads. */
+export function send(process: Process, signal: PendingSignal, thread?: Thread): void {
+  const { number } = signal;
+  if (process.hasEnded) return;
+  if (number === SIGNAL.SIGCONT || number === SIGNAL.SIGKILL) proceed(process, number === SIGNAL.SIGCONT);
+  const taker = (thread ? [thread] : [...process.threads]).find(({ blocked }) => !(blocked & bitOf(number)));
+  if (taker !== undefined && isIgnored(process, number)) return;
+  const { pending } = thread ?? process;
+  if (number >= FIRST_QUEUED || !pending.some((each) => each.number === number)) pending.push(signal);
+  process.signalled.notify();
+  taker?.wake();
+}
+
+function proceed(process: Process, isReported: boolean): void {
+  discard(process, STOPPING);
+  if (!process.isStopped) return;
+  process.isStopped = false;
+  for (const thread of process.threads) thread.wake();
+  if (isReported) tellParent(process, CONTINUED);
+}
+
+export function tellParent(process: Process, status: number): void {
+  const { parent } = process;
+  process.unreported = status;
+  if (parent === null) return;
+  const flags = parent.actions.get(SIGNAL.SIGCHLD)?.flags ?? 0;
+  if (process.hasEnded || !(flags & ACTION.noChildStops)) send(parent, childSignal(process.pid, status));
+  parent.childChanges.notify();
+}
+
+function lowest(pending: readonly PendingSignal[], wanted: bigint): PendingSignal | undefined {
+  return pending.filter(({ number }) => wanted & bitOf(number)).sort((one, other) => one.number - other.number)[0];
+}
+
+/** The next pending signal that a thread has not blocked, or the next of a set. */
+export function nextSignal(thread: Thread, set?: bigint): PendingSignal | undefined {
+  if (thread.pending.length + thread.process.pending.length === 0) return undefined;
+  const wanted = set ?? ~thread.blocked;
+  return lowest(thread.pending, wanted) ?? lowest(thread.process.pending, wanted);
+}
+
+export function takeSignal(thread: Thread, set?: bigint): PendingSignal | undefined {
+  const signal = nextSignal(thread, set);
+  if (signal === undefined) return undefined;
+  for (const each of [thread, thread.process]) each.pending = each.pending.filter((other) => other !== signal);
+  return signal;
+}
+
+/** Blocks other signals for the length of the current call. A null pointer leaves the mask as it is. */
+export function blockDuringCall(thread: Thread, maskAt: number): void {
+  if (maskAt === 0) return;
+  thread.blockedBefore = thread.blocked;
+  thread.blocked = thread.tracee.memory.mask(maskAt) & BLOCKABLE;
+}

@@ -1,0 +1,132 @@
+/** The state of processes and threads. All of it is simulated, and real Linux knows only their memory and registers. */
+import type { Closable } from '../../kernel/calls.ts';
+import type { Inode } from '../../kernel/inodes.ts';
+import type { IntervalTimer } from '../clock.ts';
+import { Descriptors } from '../files/descriptors.ts';
+import type { Tracee } from '../tracing/tracee.ts';
+import { type Listener, type Wait, WaitQueue } from '../waiting.ts';
+import type { Job } from './job.ts';
+
+export interface SignalAction {
+  readonly handler: number;
+  readonly flags: number;
+  readonly restorer: number;
+  readonly mask: bigint;
+}
+
+export interface PendingSignal {
+  readonly number: number;
+  /** Its `siginfo_t`. */
+  readonly info: Buffer;
+}
+
+/** A shared mapping that can be written: of a file on the disk, or of System V memory. */
+export interface Mapping {
+  readonly length: number;
+  readonly inode?: Inode;
+  readonly segment?: number;
+}
+
+export class Process {
+  readonly pid: number;
+  readonly job: Job;
+  readonly startedNs: number;
+  /** Null for the first process of a job, and for an orphan. */
+  parent: Process | null;
+  group: number;
+  session: number;
+  readonly threads = new Set<Thread>();
+  readonly descriptors = new Descriptors();
+  /** By address. Processes that share their memory share this object. */
+  mappings = new Map<number, Mapping>();
+  folder: string;
+  umask: number;
+  niceness: number;
+  executable: string;
+  argv: readonly Buffer[];
+  env: readonly Buffer[];
+  /** The soft and hard limits that the program has set, by resource. */
+  readonly limits: Map<number, Buffer>;
+  readonly actions: Map<number, SignalAction>;
+  pending: PendingSignal[] = [];
+  /** Notified when a signal becomes pending, even a blocked one. */
+  readonly signalled = new WaitQueue();
+  /** By the id of `timer_create`. The timer of `alarm` has {@link ALARM_TIMER}. */
+  readonly timers = new Map<number, IntervalTimer>();
+  parentDeathSignal = 0;
+  /** Notified when one of its children calls exec, stops, continues or ends. */
+  readonly childChanges = new WaitQueue();
+  /** The status that `wait` has not reported yet. */
+  unreported: number | null = null;
+  isStopped = false;
+  hasExecuted = false;
+  hasEnded = false;
+  /** The simulated time that its system calls have taken. It stands in for processor time. */
+  usedNs = 0;
+
+  constructor(pid: number, job: Job, parent: Process | null, nowNs: number) {
+    this.pid = pid;
+    this.job = job;
+    this.parent = parent;
+    this.startedNs = nowNs;
+    this.group = parent?.group ?? pid;
+    this.session = parent?.session ?? pid;
+    this.folder = parent?.folder ?? job.launch.folder;
+    this.umask = parent?.umask ?? 0o022;
+    this.niceness = parent?.niceness ?? 0;
+    this.executable = parent?.executable ?? '';
+    this.argv = parent?.argv ?? [];
+    this.env = parent?.env ?? [];
+    this.limits = new Map(parent?.limits);
+    this.actions = new Map(parent?.actions);
+    if (parent !== null) this.descriptors.inherit(parent.descriptors);
+  }
+}
+
+export const ALARM_TIMER = -1;
+
+export class Thread implements Listener {
+  readonly tid: number;
+  readonly process: Process;
+  readonly tracee: Tracee;
+  name = '';
+  /** The number of its latest system call. */
+  call = -1;
+  /** What that call waits for. */
+  wait: Wait | null = null;
+  timeout: Closable | null = null;
+  hasTimedOut = false;
+  /** How often in a row it has made that call before. */
+  repeats = 0;
+  isQueued = false;
+  hasEnded = false;
+  blocked = 0n;
+  /** The mask to put back when a call such as `ppoll` is over. */
+  blockedBefore: bigint | null = null;
+  pending: PendingSignal[] = [];
+  signalStack: { readonly address: number; readonly size: number } | null = null;
+  /** The addresses that `set_tid_address` and `set_robust_list` were given. */
+  clearsAt = 0;
+  robustListAt = 0;
+  private readonly enqueue: (thread: Thread) => void;
+
+  constructor(tid: number, process: Process, tracee: Tracee, enqueue: (thread: Thread) => void) {
+    this.tid = tid;
+    this.process = process;
+    this.tracee = tracee;
+    this.enqueue = enqueue;
+  }
+
+  wake(): void {
+    if (this.isQueued || this.hasEnded) return;
+    this.isQueued = true;
+    this.enqueue(this);
+  }
+
+  stopWaiting(): void {
+    if (this.wait?.on !== undefined) for (const queue of this.wait.on) queue.listeners.delete(this);
+    this.timeout?.close();
+    this.wait = this.timeout = null;
+    this.hasTimedOut = false;
+  }
+}

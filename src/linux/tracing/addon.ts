@@ -1,0 +1,38 @@
+import { readFileSync } from 'node:fs';
+
+/** The numbers of src/linux/native/layout.h. */
+export const SHARED_AT = 0x6fff_0000_0000;
+export const GATE_OFFSET = 0x1ff0;
+const CLOCK_OFFSET = 0x2000;
+/** The rest of the shared memory holds the arguments of the real calls that firedrill has a thread make. */
+export const ARGUMENTS_OFFSET = 0x2100;
+/** The instructions `syscall` and `int3`. */
+const GATE = [0x0f, 0x05, 0xcc];
+
+/** src/linux/native/tracer.c describes each function. A `tracee` is the memory of its `struct tracee`. */
+export interface Addon {
+  readonly shared: Buffer;
+  /** The `struct clock_page` in the shared memory. */
+  readonly clock: Float64Array;
+  spawn(tracee: Buffer, path: Buffer, argv: Buffer, env: Buffer): number;
+  duplicate(tracee: Buffer, child: Buffer, sharesMemory: number): number;
+  end(tracee: Buffer): void;
+  resume(tracee: Buffer): number;
+  perform(tracee: Buffer, words: Float64Array): number;
+  copy(pid: number, address: number, bytes: Uint8Array, length: number, writes: number): number;
+  vectors(pid: number, bytes: Uint8Array, writes: number): number;
+  identify(registers: Uint32Array): void;
+  limit(spinMsMax: number, residentBytesMax: number): void;
+  memoryFile(): number;
+  nextData(fd: number, offset: number): number;
+}
+
+export function loadAddon(addonPath: string, vdsoPath: string): Addon {
+  const module = { exports: {} as Addon };
+  process.dlopen(module, addonPath);
+  const { shared } = module.exports;
+  if (shared === undefined) throw new Error('the tracer could not get shared memory and a thread');
+  readFileSync(vdsoPath).copy(shared, 0, 0, GATE_OFFSET);
+  shared.set(GATE, GATE_OFFSET);
+  return { ...module.exports, clock: new Float64Array(shared.buffer, CLOCK_OFFSET, 3) };
+}

@@ -1,0 +1,114 @@
+import { fail, ints, PAGE_BYTES, readLong, readTime, TIMESPEC } from '../abi.ts';
+import type { Addon } from './addon.ts';
+
+const PATH_BYTES_MAX = 4_095;
+const TEXT_STEP_BYTES = 256;
+const RANGES_MAX = 1_024;
+
+/** An `iovec`. */
+export type Range = readonly [address: number, length: number];
+
+export const lengthOf = (ranges: readonly Range[]): number => ranges.reduce((sum, range) => sum + range[1], 0);
+
+/** The memory of a stopped thread. A bad address fails the system call with EFAULT. */
+export class Memory {
+  private readonly addon: Addon;
+  private readonly pid: number;
+  private readonly word = Buffer.alloc(16);
+
+  constructor(addon: Addon, pid: number) {
+    this.addon = addon;
+    this.pid = pid;
+  }
+
+  read(address: number, length: number): Buffer {
+    if (length < 0 || length > 0x7fff_ffff) fail('EINVAL');
+    return this.fill(Buffer.allocUnsafe(length), address, length);
+  }
+
+  /** Returns 0, which is the result of most calls that end with it. */
+  write(address: number, bytes: Uint8Array): 0 {
+    return this.tryWrite(address, bytes) ? 0 : fail('EFAULT');
+  }
+
+  /** For a pointer that may be null. */
+  writeIfAsked(address: number, bytes: Uint8Array): 0 {
+    return address === 0 ? 0 : this.write(address, bytes);
+  }
+
+  tryWrite(address: number, bytes: Uint8Array): boolean {
+    return bytes.length === 0 || this.addon.copy(this.pid, address, bytes, bytes.length, 1) === bytes.length;
+  }
+
+  /** As many of the bytes as can be read. */
+  peek(address: number, length: number): Buffer {
+    const bytes = Buffer.alloc(length);
+    return bytes.subarray(0, Math.max(0, this.addon.copy(this.pid, address, bytes, length, 0)));
+  }
+
+  int(address: number): number {
+    return this.fill(this.word, address, 4).readInt32LE(0);
+  }
+
+  long(address: number): number {
+    return readLong(this.fill(this.word, address, 8), 0);
+  }
+
+  mask(address: number): bigint {
+    return this.fill(this.word, address, 8).readBigUInt64LE(0);
+  }
+
+  /** In nanoseconds. A null pointer is a time without end. */
+  time(address: number, unitNs = TIMESPEC): number {
+    return address === 0 ? Infinity : readTime(this.fill(this.word, address, 16), 0, unitNs);
+  }
+
+  /** The bytes before the next NUL. */
+  terminated(address: number, lengthMax: number): Buffer {
+    const parts: Buffer[] = [];
+    for (let at = address; at - address <= lengthMax; ) {
+      const part = this.read(at, Math.min(TEXT_STEP_BYTES, PAGE_BYTES - (at % PAGE_BYTES)));
+      const end = part.indexOf(0);
+      if (end >= 0) return Buffer.concat([...parts, part.subarray(0, end)]);
+      parts.push(part);
+      at += part.length;
+    }
+    return fail('ENAMETOOLONG');
+  }
+
+  text(address: number): string {
+    return this.terminated(address, PATH_BYTES_MAX).toString();
+  }
+
+  ranges(address: number, count: number): Range[] {
+    if (count < 0 || count > RANGES_MAX) fail('EINVAL');
+    const bytes = this.read(address, 16 * count);
+    return Array.from({ length: count }, (_, index) => [readLong(bytes, 16 * index), readLong(bytes, 16 * index + 8)]);
+  }
+
+  gather(ranges: readonly Range[]): Buffer {
+    return Buffer.concat(ranges.map(([address, length]) => this.read(address, length)));
+  }
+
+  /** Returns the number of bytes. */
+  scatter(ranges: readonly Range[], bytes: Uint8Array): number {
+    let done = 0;
+    for (const [address, length] of ranges) {
+      this.write(address, bytes.subarray(done, done + length));
+      done += length;
+    }
+    return bytes.length;
+  }
+
+  /** Fills a buffer whose size is at `lengthAddress`, and puts the full length there, as for the address of a socket. */
+  writeSized(address: number, lengthAddress: number, bytes: Uint8Array): 0 {
+    if (address === 0) return 0;
+    const room = this.int(lengthAddress);
+    this.write(address, room < 0 ? fail('EINVAL') : bytes.subarray(0, room));
+    return this.write(lengthAddress, ints(bytes.length));
+  }
+
+  private fill(bytes: Buffer, address: number, length: number): Buffer {
+    return length === 0 || this.addon.copy(this.pid, address, bytes, length, 0) === length ? bytes : fail('EFAULT');
+  }
+}
