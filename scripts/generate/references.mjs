@@ -5,6 +5,7 @@ import { COMMANDS } from '../../src/cli/command-table.ts';
 import { allSystems } from '../../src/cluster/registry/registry.ts';
 import { MEANINGS } from '../../src/engine/meanings.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
+import { PROBED, SYSTEM_CALLS } from '../../src/linux/calls/table.ts';
 import { FAULTS as MONGODB_FAULTS } from '../../src/servers/mongodb/faults.ts';
 import { FAULTS as MYSQL_FAULTS } from '../../src/servers/mysql/faults.ts';
 import { OUTSIDE_FAULTS } from '../../src/servers/outside/faults.ts';
@@ -51,6 +52,25 @@ function commands() {
   return [table(['common option', 'meaning'], [...common]), ...COMMANDS.flatMap(command)];
 }
 
+function systemCalls() {
+  const names = (wanted) =>
+    [...SYSTEM_CALLS.values()]
+      .flatMap(({ name, treatment }) => (treatment === wanted ? [code(name)] : []))
+      .sort()
+      .join(', ');
+  const probed = PROBED.map((what) => what.replace(/^the system call (.*)/, '`$1`')).join(', ');
+  return [
+    '## Simulated',
+    'The simulation answers these. A flag or an option that it lacks is refused by name.',
+    names('simulated'),
+    '## Harmless',
+    `These change only the memory or registers of their caller, so Linux carries them out: ${names('harmless')}, and an anonymous \`mmap\`.`,
+    '## Refused',
+    `These fail with ENOSYS, as does any newer call, and the result names them. Runtimes try a few things and do without, so those are named only if a program seems to die of their lack: ${probed}.`,
+    names('refused'),
+  ];
+}
+
 function faults() {
   const groups = [
     ['Every system', FAULT_KINDS],
@@ -89,6 +109,7 @@ export const REFERENCES = {
   'docs/reference/commands.md': commands,
   'docs/reference/faults.md': faults,
   'docs/reference/properties.md': properties,
+  'docs/reference/system-calls.md': systemCalls,
 };
 
 /** A page with new blocks between its markers. */

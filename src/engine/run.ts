@@ -132,6 +132,7 @@ function pendingText(
     case 'vacuous':
       return ending.vacuous;
     case 'out-of-budget':
+      if (limitReached !== '') return LIMIT_REACHED + limitReached;
       return subject.undecided?.() === true && subject.drive !== undefined ? ending.vacuous : ending.pending;
     case 'out-of-model': {
       const [first] = budget.outOfModel;
@@ -142,7 +143,7 @@ function pendingText(
       return `memory: ${bytes} modelled bytes held, ${bytesMax} allowed (limits.memoryBytesMax of the plan)`;
     }
     default:
-      return limitReached === '' ? ending.pending : LIMIT_REACHED + limitReached;
+      return ending.pending;
   }
 }
 

@@ -12,6 +12,7 @@ import type { Journey } from '../journeys/journey.ts';
 import { KnownJourney } from '../journeys/run.ts';
 import { checkSetups } from '../journeys/setup.ts';
 import { joined, readJourneys, userHostsOf, withUserHosts } from '../journeys/system.ts';
+import { withAimedEndings } from '../linux/aimed.ts';
 import { secondsOf, withInstances } from '../races/instances.ts';
 import { RACES, withTrials } from '../races/system.ts';
 import { clusterKeys, clusterRules, STATE_OF_PROGRAMS } from '../replicated/form.ts';
@@ -190,7 +191,10 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     shown,
     outside?.hosts,
   );
-  const inCalls = (each: System) => withCallFaults(each, definition, first!.faults.calls.times, shown.baseline.fromUs);
+  const ofLinux = hosts.flatMap((programs, host) => (programs.some(({ image }) => image.commands) ? [host] : []));
+  const aimed = (each: System) => withAimedEndings(each, definition, ofLinux, shown.baseline);
+  const inCalls = (each: System) =>
+    withCallFaults(aimed(each), definition, first!.faults.calls.times, shown.baseline.fromUs);
   // Trying the episodes may load more files, and does not happen in every process.
   const isShared = sharesBoots(definition, hosts);
   const episodes = await episodesFor(faulty, definition, hosts);

@@ -2,6 +2,7 @@ import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { earlyAnswers, ROUTINE } from '../linux/moments.ts';
 import { lastRestartCause, notedMoments } from '../replicated/notes.ts';
 import { READY } from '../replicated/states.ts';
 import { type ProgramLine, programLines } from './story.ts';
@@ -39,6 +40,7 @@ const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
   [/^(finds ".*" false|starts again$)|^session .*: (BEGIN|connects)/, 0],
   // The further lines of a printed error.
   [/^prints (\s+at |\s+\w+: |\}$)/, 0],
+  [ROUTINE, 0],
   [/^crashes: /, 7],
   [/^exits with 0 /, 2.5],
   [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|with the request|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
@@ -51,7 +53,9 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
-  if (isOfCluster(run.finding)) return [...phaseMoments(run), ...nodeMoments(run, lines), ...notedMoments(run)];
+  const early = earlyAnswers(run, lines);
+  if (isOfCluster(run.finding))
+    return [...early, ...phaseMoments(run), ...nodeMoments(run, lines), ...notedMoments(run)];
   const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
@@ -67,6 +71,7 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const seen = new Map<string, number>();
   const said = lines.flatMap(({ place, host, site, text }): Moment[] => {
     const [, weight = 0] = WEIGHTS.find(([pattern]) => pattern.test(text)) ?? [];
+    if (early.some((each) => each.place === place)) return [];
     if (weight === 0 || (weight < 5 && isPoll(place, host))) return [];
     if (text.startsWith('exits with 0') && stuck.some((wait) => wait.place === place)) return [];
     const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
@@ -80,7 +85,7 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
       count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
     ];
   });
-  return [...phaseMoments(run), ...said, ...waits, ...notedMoments(run)];
+  return [...phaseMoments(run), ...said, ...early, ...waits, ...notedMoments(run)];
 }
 
 function phaseMoments(run: FailedRun): Moment[] {
