@@ -24,6 +24,7 @@ const LONG = [
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/users-bundles.test.ts',
   'test/examples/*.test.ts',
+  'test/linux/servers/*.test.ts',
   'test/services/correct-services.test.ts',
   'test/node/{children,fallbacks,like-node,prisma}.test.ts',
   'test/node/loading/loose-forms.test.ts',
@@ -33,9 +34,7 @@ const LONG = [
   'test/services/races/{search,commands,inside,isolate}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential,redis-edges}.test.ts',
-  'test/servers/{mongodb,mysql}{,-differential}.test.ts',
   'test/services/jobs.test.ts',
-  'test/servers/cached-migrations.test.ts',
   'test/services/record/{hook,record}.test.ts',
   'test/services/init/follow-ups.test.ts',
   'test/services/init/journey.test.ts',
@@ -43,6 +42,9 @@ const LONG = [
   'test/services/replicated/programs.test.ts',
   'test/tutorial.test.ts',
 ];
+
+/** Long tests too. MongoDB and MySQL use the processor even when idle, so each file gets a process with which they end. */
+const STORES = ['test/servers/{mongodb,mysql}{,-differential}.test.ts', 'test/servers/cached-migrations.test.ts'];
 
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
 const STARTERS = [
@@ -58,14 +60,20 @@ const TIDY = ['test/tidy.test.ts'];
 
 export default defineConfig({
   test: {
+    // vitest runs the projects in the order of their names, so the layer test comes first.
     projects: [
+      { extends: true, test: { name: 'layers', include: TIDY } },
       { extends: true, test: { name: 'programs', include: STARTERS } },
       {
         extends: true,
-        test: { name: 'sources', include: ['test/**/*.test.{ts,tsx}'], exclude: [...LONG, ...STARTERS, ...TIDY] },
+        test: {
+          name: 'sources',
+          include: ['test/**/*.test.{ts,tsx}'],
+          exclude: [...LONG, ...STORES, ...STARTERS, ...TIDY],
+        },
       },
-      { extends: true, test: { name: 'tidy', include: TIDY } },
       { extends: true, test: { name: 'long', include: LONG } },
+      { extends: true, test: { name: 'stores', include: STORES, isolate: true } },
     ],
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
     testTimeout: 180_000,

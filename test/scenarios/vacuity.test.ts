@@ -11,8 +11,8 @@ import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 const SEED = 3;
 
 /**
- * One incident each of a process, a disk and the network. CI runs all of them in the same three ways, with `firedrill run`,
- * `run --without faults` and `run --without resolve` (`.ci/run`).
+ * One incident each of a process, a disk and the network. `npm run test:all` runs all in the same three ways, with `firedrill run`,
+ * `run --without faults` and `run --without resolve`.
  */
 const HERE = new Set(['scn1-a-systemd', 'scn1-b-verify-corrupt', 'scn2-a-partition']);
 

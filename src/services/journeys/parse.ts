@@ -2,12 +2,14 @@
  * Reads the dialect of VS Code's REST Client. The extension's own parser is not published apart from the editor, and the
  * format is a few rules about lines. Parsing it here gives every error its line and column.
  */
-import { METHODS } from 'node:http';
 import { basename } from 'node:path';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { type Header, headerOf, type Journey, type Setup, type Step } from './journey.ts';
 import { REFERENCE } from './references.ts';
 import { type Line, Source } from './source.ts';
+
+// An import of this module would also load undici, which is a twentieth of a command's start.
+const { METHODS } = process.getBuiltinModule('node:http');
 
 const SEPARATOR = /^\s*###/;
 const COMMENT = /^\s*(#|\/\/)/;

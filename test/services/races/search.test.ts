@@ -8,6 +8,7 @@ import { REDIS } from '../../../src/servers/redis/server.ts';
 import { systemOf } from '../../fixtures/races/firedrill.config.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
 import { skipWithout } from '../../support/servers.ts';
+import { sweep } from '../../support/sweep.ts';
 
 skipWithout(POSTGRES);
 
@@ -32,7 +33,7 @@ async function failureOf(system, more = {}): Promise<RunFailure> {
 const messageOf = ({ failures }: RunFailure, site: string) => failures.find(({ failure }) => failure === site)!.message;
 
 describe('the search for races', { timeout: 900_000 }, () => {
-  it('finds each mistake of the buggy service once, notes the mild ones, and replays each in a new process', async () => {
+  it('finds each mistake of the buggy service once, notes the mild ones, and replays them in a new process', async () => {
     const found = await failureOf(systemOf('buggy'), { reports: projectFolder() });
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([
       'POST /orders races on products',
@@ -68,7 +69,9 @@ describe('the search for races', { timeout: 900_000 }, () => {
     // A test runner may show only the error.
     expect(found.message).toContain(users);
 
-    for (const { bundle } of found.failures) {
+    // The sample has a race, a death, a repeated call and a request that is left half done.
+    const sample = found.failures.filter(({ failure }) => /users|dies|repeats|transfers/.test(failure));
+    for (const { bundle } of sweep(sample, found.failures)) {
       const { code, out } = firedrillIn(ROOT, 'replay', bundle!, '--config', fixture('firedrill.config.ts'));
       expect([code, out]).toEqual([
         1,
