@@ -23,16 +23,23 @@ export interface BundleContent {
   /** What ran it: firedrill's version with its build, and Node's with its `v`. */
   readonly firedrill: string;
   readonly node: string;
+  /** Of a system with Linux programs: `System.environment`. */
+  readonly environment?: Readonly<Record<string, string>>;
   readonly plan: RunPlan;
   readonly expected: BundleExpected;
   /** The failure for which `explore` wrote it, as `firedrill accept` records it. */
   readonly failure?: FailureKey;
 }
 
-export function bundleContent(result: RunResult, firedrill: string, node: string): BundleContent {
+export function bundleContent(
+  result: RunResult,
+  firedrill: string,
+  node: string,
+  environment?: BundleContent['environment'],
+): BundleContent {
   const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
   const expected = { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
-  return { version: BUNDLE_VERSION, firedrill, node, plan, expected };
+  return { version: BUNDLE_VERSION, firedrill, node, ...(environment && { environment }), plan, expected };
 }
 
 /** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */

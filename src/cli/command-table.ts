@@ -197,6 +197,8 @@ const REPLAY: CommandRow = {
   positionals: [['bundle', 'a file from reports/runs (default: the newest)']],
   options: [
     flag('raw', 'show the last records of the trace before the failure, in place of the explanation'),
+    flag('strace', 'show the system calls of Linux programs; --from, --until and --node choose among them'),
+    value('export', "write the hosts' files to this new folder, as they are at --until or at the end"),
     value('from', 'show the trace from this virtual time on, such as 12.5s or 300ms'),
     value('until', 'show it up to this virtual time'),
     value('node', 'only this host, by number'),
@@ -219,6 +221,8 @@ const REPLAY: CommandRow = {
       bundle: text(values, 'bundle') ?? '',
       ...readPart(text(values, 'from'), text(values, 'until')),
       ...(isSet(values, 'raw') ? { raw: true } : {}),
+      ...(isSet(values, 'strace') ? { strace: true } : {}),
+      ...(text(values, 'export') === undefined ? {} : { exportTo: text(values, 'export')! }),
       node: readNode(text(values, 'node')),
       kinds: (text(values, 'kind') ?? '').split(',').filter((kind) => kind !== ''),
       json: isSet(values, 'json'),

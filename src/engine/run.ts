@@ -29,7 +29,7 @@ export interface RunOptions {
   /** For each of these ascending times, `act` is called once, just before the first event that comes later. */
   readonly pauses?: { readonly atUs: readonly Us[]; act(engine: Engine, atUs: Us): void };
   /** Hears of each system call of a Linux program, as a line with its time and host. */
-  onSystemCall?(line: string): void;
+  onSystemCall?(line: string, atUs: Us, host: number): void;
 }
 
 export interface RunOutcome {
@@ -69,8 +69,9 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
   return { subject: engine.subject, outcome };
 }
 
-function listenToCalls({ world }: Engine, hear: (line: string) => void): void {
-  world.onSystemCall = (host, line) => hear(`${(world.nowUs / 1e6).toFixed(6)} ${world.machines[host]!.name} ${line}`);
+function listenToCalls({ world }: Engine, hear: NonNullable<RunOptions['onSystemCall']>): void {
+  world.onSystemCall = (host, line) =>
+    hear(`${(world.nowUs / 1e6).toFixed(6)} ${world.machines[host]!.name} ${line}`, world.nowUs, host);
 }
 
 /** This stands in front of the world's step. An appointment in the queue would not be the same run. */

@@ -34,6 +34,8 @@ export interface System {
   readonly id: string;
   /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
   readonly digest?: string;
+  /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
+  readonly environment?: Readonly<Record<string, string>>;
   readonly firstRun?: FirstRun;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
   scripts?(): readonly CompiledScript[];

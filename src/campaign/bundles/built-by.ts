@@ -1,8 +1,11 @@
 import { addedSystems, usualSystemId } from '../../cluster/registry/registry.ts';
 import { buildWith } from '../bullmq/build.ts';
+import type { BundleContent } from '../bundle-form.ts';
 import type { Versions } from './versions.ts';
 
-type Written = Pick<Versions, 'firedrill'> & Partial<Versions> & { readonly plan?: { readonly system: string } };
+type Written = Pick<Versions, 'firedrill'> &
+  Partial<Versions> &
+  Pick<BundleContent, 'environment'> & { readonly plan?: { readonly system: string } };
 
 /**
  * Who ran something, as bundles and campaigns name it: the version and, as its build, a digest of the sources. Two
@@ -45,6 +48,25 @@ export function serverChanges(bundle: Written, own: Versions): string[] {
   });
 }
 
+export function environmentOf(system: string | undefined): BundleContent['environment'] {
+  return addedSystems().find(({ id }) => id === system)?.environment;
+}
+
+/** A sentence for each binary, library or part of the machine that differs from those on which a bundle was written. */
+export function environmentChanges({ environment: before, plan }: Written): string[] {
+  const now = environmentOf(plan?.system) ?? {};
+  const short = (value: string): string => `${value}`.replace(/^(sha256:.{12}).*/, '$1');
+  return Object.keys(before ? { ...before, ...now } : {}).flatMap((name) => {
+    const [was, is] = [before![name], now[name]];
+    if (was === is) return [];
+    if (was === undefined) return [`${name} is loaded now, and was not when the bundle was written`];
+    if (is === undefined) return [`${name} was loaded when the bundle was written, and is not now`];
+    return [
+      `${name.startsWith('/') ? name : `the ${name}`} differs from the bundle's: it was ${short(was)}, and is ${short(is)}`,
+    ];
+  });
+}
+
 /** What to say of a bundle that does not reproduce. */
 export function changedSince(bundle: Written & Versions, own: Versions): string {
   const { firedrill, node, plan } = bundle;
@@ -53,6 +75,8 @@ export function changedSince(bundle: Written & Versions, own: Versions): string 
     const remedy = `replay it on Node ${node}, for example with npx -p node@${node} firedrill replay`;
     return `the bundle was written on Node ${node} and this is Node ${own.node}, on which a seed is another run: ${remedy}`;
   }
+  if (environmentChanges(bundle).length > 0)
+    return 'the binaries or the machine differ, so this is another run; explore again to learn whether the failure is gone';
   if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
   return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;
 }

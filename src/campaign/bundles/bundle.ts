@@ -10,7 +10,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../scenarios/selection/plan-files.ts';
 import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
-import { builtBy } from './built-by.ts';
+import { builtBy, environmentOf } from './built-by.ts';
 import type { Versions } from './versions.ts';
 
 // biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
@@ -22,7 +22,7 @@ export {
 
 /** What a bundle says of a run. */
 export function bundleOf(result: RunResult, versions: Versions): BundleContent {
-  return bundleContent(result, builtBy(versions, result.plan.system), versions.node);
+  return bundleContent(result, builtBy(versions, result.plan.system), versions.node, environmentOf(result.plan.system));
 }
 
 /** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */

@@ -64,3 +64,9 @@ export class Images {
     return withCommands(await imageWithoutEntry(basename(argv[0]!), root, this.loading), argv, program);
   }
 }
+
+/** What a bundle records of the Linux programs among these. */
+export function environmentOf(images: readonly (Image | null)[]): { environment?: Record<string, string> } {
+  const parts = images.flatMap((image) => (image?.commands ? [image.commands.environment()] : []));
+  return parts.length === 0 ? {} : { environment: Object.assign({}, ...parts) };
+}

@@ -35,7 +35,7 @@ import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.
 import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
 import { hosted } from './hosted.ts';
-import { Images, isEntry, pathOf } from './images.ts';
+import { environmentOf, Images, isEntry, pathOf } from './images.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
@@ -182,6 +182,7 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
   const faulty = withServers(
     withBootSettings({
       ...withSources(system, hosts),
+      ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       scripts,
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: NOTHING_WITHHELD,

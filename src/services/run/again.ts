@@ -103,6 +103,9 @@ function writeBundle(path: string, system: System, result: RunResult, failure: F
   const built = `${version}+${buildWith(version, system.digest).build}`;
   const unfinished = `${path}.unfinished-${process.pid}`;
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(unfinished, bundleText({ ...bundleContent(result, built, process.version), failure }));
+  writeFileSync(
+    unfinished,
+    bundleText({ ...bundleContent(result, built, process.version, system.environment), failure }),
+  );
   renameSync(unfinished, path);
 }

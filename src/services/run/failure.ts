@@ -1,5 +1,6 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
 import { setImmediate } from 'node:timers/promises';
+import { differingCallLines } from '../../campaign/differing-call.ts';
 import { failureAt } from '../../campaign/shrink/failure.ts';
 import type { Attempt } from '../../campaign/shrink/search.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
@@ -73,9 +74,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
   const recorded = shrunk === null ? null : (source.recorded ?? (await runOn(system, plan, { recording: true })));
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
-    throw new NotRepeatable(
-      `${who} failed, and ended differently when it ran again: does a check or a process keep something between runs?`,
-    );
+    throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
   const before = result.plan.faults.length;
   const lines = [
@@ -92,6 +91,15 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     ...saved.lines(source.seed),
   ];
   return { ...found, message: lines.join('\n'), bundle: saved.bundle };
+}
+
+async function notRepeatable(system: System, { plan }: RunResult, who: string): Promise<NotRepeatable> {
+  const problem = `${who} failed, and ended differently when it ran again`;
+  if (system.environment === undefined)
+    return new NotRepeatable(`${problem}: does a check or a process keep something between runs?`);
+  return new NotRepeatable(
+    [`${problem}.`, ...(await differingCallLines((how) => runOn(system, plan, how)))].join('\n'),
+  );
 }
 
 /** Null when the run ends differently the second time. */

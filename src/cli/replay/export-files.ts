@@ -1,0 +1,77 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+
+export interface Exported {
+  readonly folder: string;
+  readonly atUs: Us;
+  readonly files: number;
+  /** The files with a sector that cannot be read, which are left out. */
+  readonly unreadable: readonly string[];
+}
+
+export function checkExportFolder(folder: string): void {
+  if (folder === '' || existsSync(folder))
+    throw new UserError(
+      `--export ${folder}: ${folder === '' ? 'no folder is named' : 'this exists already'}`,
+      'name a new folder',
+    );
+}
+
+function writeDisks(machines: readonly Machine[], folder: string, atUs: Us): Exported {
+  const unreadable: string[] = [];
+  let files = 0;
+  mkdirSync(folder, { recursive: true });
+  for (const { name: host, disk } of machines) {
+    // A name that begins with # is that of a deleted file which is still open.
+    for (const name of disk.files().filter((each) => !each.startsWith('#'))) {
+      const path = join(folder, host, join('/', name));
+      const bytes = disk.peekCached(name, 0, disk.fileSizeBytes(name));
+      mkdirSync(name.endsWith('/') ? path : dirname(path), { recursive: true });
+      if (bytes === null) unreadable.push(path);
+      else if (!name.endsWith('/')) {
+        writeFileSync(path, bytes);
+        files++;
+      }
+    }
+  }
+  return { folder, atUs, files, unreadable };
+}
+
+/** Runs a plan until a moment, and writes the files of one host or of all as programs would read them then. */
+export async function exportFiles(
+  plan: RunPlan,
+  runPlan: RunPlanFunction,
+  folder: string,
+  node: number | null,
+  untilUs: Us | null,
+): Promise<Exported> {
+  let engine: Engine | undefined;
+  let exported: Exported | undefined;
+  const write = (atUs: Us): Exported => {
+    try {
+      return writeDisks(
+        engine!.world.machines.filter(({ id }) => node === null || id === node),
+        folder,
+        atUs,
+      );
+    } catch (error) {
+      throw new UserError(`cannot write to ${folder}: ${systemReason(error)}`, 'name another folder for --export');
+    }
+  };
+  const act = (running: Engine, atUs: Us): void => {
+    engine = running;
+    if (atUs !== untilUs) return;
+    // What a program has stored through a mapping reaches the disk's cache when it ends.
+    for (const machine of engine.world.machines) machine.stop('oom-kill');
+    exported = write(atUs);
+    engine.giveUp('the files have been exported');
+  };
+  await runPlan(plan, { recording: false, pauses: { atUs: untilUs === null ? [-1] : [-1, untilUs], act } });
+  return exported ?? write(engine!.world.nowUs);
+}

@@ -1,0 +1,22 @@
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
+
+interface Part {
+  readonly fromUs: number | null;
+  readonly untilUs: number | null;
+  readonly node: number | null;
+}
+
+/** A listener for a run that puts the system calls within a part of it into `lines`. */
+export function collectCalls(
+  plan: RunPlan,
+  { fromUs, untilUs, node }: Part,
+  lines: string[],
+): (line: string, atUs: number, host: number) => void {
+  if (systemOf(plan.system).environment === undefined)
+    throw new UserError(`--strace: ${plan.system} has no Linux program`, 'use --raw to see the records of its trace');
+  return (line, atUs, host) => {
+    if (atUs >= (fromUs ?? 0) && atUs <= (untilUs ?? Infinity) && host === (node ?? host)) lines.push(line);
+  };
+}
