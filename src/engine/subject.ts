@@ -74,6 +74,8 @@ export interface Subject {
   remember?(): Remembered;
   /** Whether a property could not decide within its bounds: then the run is no proof (R21). */
   undecided?(): boolean;
+  /** Coverage points before this time trigger no fault. */
+  readonly bootUs?: Us;
   /** Abstract states that the run went through, as distinct numbers in ascending order (R25). */
   features?(): readonly number[];
 

@@ -1,4 +1,4 @@
-import { DOMAIN, mix3 } from '../sim/mix.ts';
+import { DOMAIN, mix3, scale } from '../sim/mix.ts';
 import { roundUp } from './abi.ts';
 import { FineClock } from './clock.ts';
 import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
@@ -16,6 +16,9 @@ const PIDS_OF_BOOT = 1_000;
 /** What programs are told, whatever the real machine has. */
 export const MEMORY_BYTES = 4 * 2 ** 30;
 export const KERNEL_RELEASE = '6.1.0-firedrill';
+
+/** The numbers enter keys. */
+const CHOICES = { thread: 0, preemption: 1, lateness: 2 } as const;
 
 /** A segment of System V shared memory. */
 export interface Segment {
@@ -64,6 +67,12 @@ export class LinuxHost implements TcpTable, UnixTable {
   /** For pipes, sockets and other things that need a number. */
   nextId(): number {
     return ++this.ids;
+  }
+
+  /** A number below `count`. It is keyed by the time, so that one more choice somewhere does not shift all later ones. */
+  choose(what: keyof typeof CHOICES, count: number): number {
+    const { world, machine } = this.surroundings;
+    return scale(mix3(world.seed, DOMAIN.linuxThreads, machine.id, CHOICES[what], this.clock.nowNs | 0), 0, count - 1);
   }
 
   randomBytes(length: number): Buffer {

@@ -1,4 +1,3 @@
-import { DOMAIN, mix2 } from '../sim/mix.ts';
 import { RECORD } from '../sim/trace.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
 import { describeCall } from './call-log.ts';
@@ -55,7 +54,7 @@ export class Scheduler {
         host.clock.at(host.clock.nowNs, this.run);
         return;
       }
-      const thread = queue.length === 1 ? queue.pop()! : queue.splice(this.draw(0) % queue.length, 1)[0]!;
+      const thread = queue.length === 1 ? queue.pop()! : queue.splice(host.choose('thread', queue.length), 1)[0]!;
       thread.isQueued = false;
       try {
         this.runThread(thread);
@@ -69,12 +68,6 @@ export class Scheduler {
     this.busyCalls = 0;
   };
 
-  /** Keyed by the time, so that one more choice somewhere does not shift all later ones. */
-  private draw(purpose: number): number {
-    const { world, machine } = this.surroundings;
-    return mix2(world.seed, DOMAIN.linuxThreads, 2 * machine.id + purpose, this.host.clock.nowNs | 0) >>> 8;
-  }
-
   private runThread(thread: Thread): void {
     const { host } = this;
     while (canRun(thread)) {
@@ -87,7 +80,10 @@ export class Scheduler {
       this.runToNextStop(thread);
       if (thread.wait !== null) {
         if (nextSignal(thread) === undefined) return;
-      } else if (host.clock.leadNs > LEAD_NS_MAX || (this.queue.length > 0 && this.draw(1) % PREEMPTS_ONE_IN === 0)) {
+      } else if (
+        host.clock.leadNs > LEAD_NS_MAX ||
+        (this.queue.length > 0 && host.choose('preemption', PREEMPTS_ONE_IN) === 0)
+      ) {
         thread.wake();
         return;
       }

@@ -16,6 +16,8 @@ export interface Divergence {
    * that trace had ended.
    */
   readonly records: { readonly first: TraceLine | null; readonly second: TraceLine | null } | null;
+  /** For Linux programs, the lines that show the first differing system call. */
+  readonly calls?: readonly string[];
 }
 
 /** What `--check-determinism` says. */
@@ -25,6 +27,7 @@ export function divergenceLines(divergences: readonly Divergence[], runs: number
   for (const each of divergences) {
     lines.push(`  ${each.scenario} ${each.variant} seed ${each.seed}: ${each.differences.join('; ')}`);
     lines.push(`    first difference ${windowText(each)}`);
+    lines.push(...(each.calls ?? []).map((line) => `    ${line}`));
     if (each.records === null) continue;
     lines.push(`    first run:  ${lineText(each.records.first)}`);
     lines.push(`    second run: ${lineText(each.records.second)}`);

@@ -155,6 +155,8 @@ export interface Definition<Part> {
   readonly faultMsMax?: number;
   /** The least time for which faults are injected. By default that is until the clients end, or 10,000 with a workload or without clients. */
   readonly durationMs?: number;
+  /** A time for the first boot, before which no client starts and no generated fault comes. By default faults hit the boot too. */
+  readonly bootMs?: number;
   /** A quiet time after the faults and the clients have ended, before the last restart. The default is 0. */
   readonly settleMs?: number;
   /** How long clients may still take when the faults have ended. The default is 600,000, or 60,000 with a workload. */

@@ -1,9 +1,11 @@
+import { environmentOf } from '../../campaign/bundles/built-by.ts';
 import {
   differences,
   divergenceWindow,
   fingerprint,
   firstDivergentRecords,
 } from '../../campaign/bundles/divergence.ts';
+import { differingCallLines } from '../../campaign/differing-call.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
 import { isLost } from '../../plan/result.ts';
 import type { Divergence } from '../../report/determinism.ts';
@@ -26,8 +28,11 @@ export async function findDivergences(
     const what = differences(fingerprint(left), fingerprint(right));
     if (what.length === 0) continue;
     const { plan } = left;
-    const parted = found.length < TRACED_MAX ? await firstDivergentRecords(plan, await engine.runPlan()) : undefined;
+    const runPlan = await engine.runPlan();
+    const parted = found.length < TRACED_MAX ? await firstDivergentRecords(plan, runPlan) : undefined;
+    const hasCalls = found.length < TRACED_MAX && environmentOf(plan.system) !== undefined;
     found.push({
+      ...(hasCalls && { calls: await differingCallLines((how) => runPlan(plan, how)) }),
       scenario: plan.scenario,
       variant: plan.variant,
       seed: plan.seed,

@@ -11,6 +11,8 @@ const [MONOTONIC, LAST_CLOCK] = [1, 11];
 const ABSOLUTE = 1;
 /** Linux lets a sleep end so much later, to wake several threads together. */
 export const TIMER_SLACK_NS = 50_000;
+/** A busy machine wakes a sleeper later still. This also spares most of the stops of runtimes that poll with short sleeps. */
+const LATE_NS_MAX = 600_000;
 const [NOTIFY_NOBODY, NOTIFY_THREAD] = [1, 4];
 
 const isProcessorClock = (id: number): boolean => id < 0 || id === 2 || id === 3;
@@ -39,12 +41,13 @@ function seconds({ host, memory }: Caller, at: number): number {
   return now;
 }
 
-function sleep({ host: { clock }, memory }: Caller, id: number, flags: number, at: number, leftAt: number): Outcome {
+function sleep({ host, memory }: Caller, id: number, flags: number, at: number, leftAt: number): Outcome {
+  const { clock } = host;
   const ns = at === 0 ? fail('EFAULT') : memory.time(at);
   const endNs = flags & ABSOLUTE ? clock.whenShows(timerClock(id), ns) : clock.nowNs + ns;
   const onSignal = (): undefined =>
     void memory.writeIfAsked(flags & ABSOLUTE ? 0 : leftAt, timeBytes(Math.max(0, endNs - clock.nowNs)));
-  return { deadlineNs: endNs + TIMER_SLACK_NS, signals: 'interrupt', onSignal };
+  return { deadlineNs: endNs + TIMER_SLACK_NS + host.choose('lateness', LATE_NS_MAX), signals: 'interrupt', onSignal };
 }
 
 function readTimer({ memory }: Caller, timer: IntervalTimer, at: number, unitNs = TIMESPEC): number {

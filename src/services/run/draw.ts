@@ -121,7 +121,7 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
     faults.push({
       label: 'rough',
       kind: 'net.degrade',
-      trigger: { kind: 'at', atUs: 0 },
+      trigger: { kind: 'at', atUs: (definition.bootMs ?? 0) * MS },
       target,
       durationUs: baseline.untilUs,
       params: rough,

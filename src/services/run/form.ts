@@ -54,6 +54,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     ),
     faultMsMax: milliseconds.min(1),
     durationMs: milliseconds,
+    bootMs: milliseconds,
     settleMs: milliseconds,
     timeoutMs: milliseconds,
     requireWork: z.boolean(),

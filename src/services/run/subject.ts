@@ -44,6 +44,7 @@ export abstract class UserSubject implements Subject, Judging {
   readonly members: readonly number[];
   readonly properties = [];
   readonly restUsMax: Us;
+  readonly bootUs: Us;
   readonly evidence: Evidence;
   readonly screen?: Screen;
   /** From the start of the run on. */
@@ -76,6 +77,7 @@ export abstract class UserSubject implements Subject, Judging {
     this.world = worldOf(engine.plan, options, hosts);
     this.servers = this.members = clientHosts.splice(0, Object.keys(definition.services).length);
     this.clients = clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
+    this.bootUs = (definition.bootMs ?? 0) * MS;
     this.restUsMax = (definition.timeoutMs ?? (definition.workload ? 60_000 : 600_000)) * MS;
     if (definition.state !== undefined) this.screen = SCREEN;
     this.surface = {
@@ -109,7 +111,7 @@ export abstract class UserSubject implements Subject, Judging {
     for (const { supervisor } of this.world.machines)
       Object.assign(supervisor, { policy: 'on-failure', delayUs: 100 * MS });
     for (const host of this.servers) this.machine(host).scheduleStart(0);
-    for (const host of this.clients) this.machine(host).scheduleStart(HEAD_START_US);
+    for (const host of this.clients) this.machine(host).scheduleStart(this.clientsStartUs);
   }
 
   drive(): string {
@@ -211,6 +213,10 @@ export abstract class UserSubject implements Subject, Judging {
     return this.world.machines[host] as Machine;
   }
 
+  private get clientsStartUs(): Us {
+    return Math.max(HEAD_START_US, this.bootUs);
+  }
+
   private endWork(): void {
     const meter = this.meter!;
     meter.stop();
@@ -223,7 +229,11 @@ export abstract class UserSubject implements Subject, Judging {
   private work(): boolean {
     const { engine, world } = this;
     const episodes = episodesOf(engine.plan);
-    for (let beganUs = 0; this.runEpisode(beganUs, this.episode >= episodes); beganUs = world.nowUs - HEAD_START_US) {
+    for (
+      let beganUs = this.clientsStartUs - HEAD_START_US;
+      this.runEpisode(beganUs, this.episode >= episodes);
+      beganUs = world.nowUs - HEAD_START_US
+    ) {
       if (this.episode >= episodes) return engine.advance(world.nowUs + (this.definition.settleMs ?? 0) * MS);
       if (!engine.advance(world.nowUs + RECOVERY_US)) break;
       const text = `the clients start again, for episode ${++this.episode} (\`episodes: 1\` runs them once)`;
