@@ -42,6 +42,7 @@ const READ_ONLY: readonly (readonly [level: number, number: number, name: string
     [SOCKET, 30, 'SO_ACCEPTCONN', ({ backlog }) => ints(Number(backlog !== null))],
     [SOCKET, 38, 'SO_PROTOCOL', (socket) => ints(protocolOf(socket))],
     [SOCKET, 39, 'SO_DOMAIN', ({ family }) => ints(family)],
+    [SOCKET, 56, 'SO_INCOMING_NAPI_ID', () => ints(0)],
     [TCP, 11, 'TCP_INFO', (socket) => struct(TCP_INFO_BYTES, Buffer.of(stateOf(socket)))],
   ];
 

@@ -100,6 +100,7 @@ export class TcpSocket extends Socket implements StreamEvents {
   }
 
   override shutDown(reading: boolean, writing: boolean): void {
+    this.noticeReset();
     if (this.backlog !== null) {
       if (reading) this.stopListening();
     } else if (this.state !== 'open' || (this.hasReadAll && this.hasWrittenAll)) fail('ENOTCONN');

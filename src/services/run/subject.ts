@@ -129,7 +129,7 @@ export abstract class UserSubject implements Subject, Judging {
 
   /** Where this run was at work. */
   get baseline(): Baseline {
-    const fromUs = Math.min(this.cluster.clients?.writes[0]?.callUs ?? HEAD_START_US, this.workedUs);
+    const fromUs = Math.min(this.cluster.clients?.writes[0]?.callUs ?? this.clientsStartUs, this.workedUs);
     return { fromUs, untilUs: this.workedUs, marks: [...this.marks.values()] };
   }
 
