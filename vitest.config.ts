@@ -40,6 +40,7 @@ const LONG = [
   'test/services/init/journey.test.ts',
   'test/services/sqlite/*.test.ts',
   'test/services/replicated/programs.test.ts',
+  'test/services/no-secret-leaves.test.ts',
   'test/tutorial.test.ts',
 ];
 

@@ -1,6 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
+import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
 import { workerFlags } from './worker-flags.ts';
@@ -179,7 +180,7 @@ export function lostResult(plan: RunPlan, reason: 'crashed' | 'hung', pending: s
     commands: [],
     certificates: [],
     alertToRecoveryUs: -1,
-    pending,
+    pending: masked(pending),
   };
 }
 

@@ -4,6 +4,7 @@ import type { System } from '../engine/system.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
+import { MASK, masked } from '../plan/secrets/masking.ts';
 import { covers, failureSignature } from './signature.ts';
 
 /** A day that the calendar has. */
@@ -78,11 +79,13 @@ export function keyText({ signature, code, detail }: FailureKey): string {
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
 export function waives(waiver: FailureKey, { key, exact }: Pick<KeyedFailure, 'key' | 'exact'>): boolean {
+  // A waiver may have been written before a value in it was known as a secret.
+  const signature = masked(waiver.signature);
   return (
     waiver.scenario === key.scenario &&
-    (covers(waiver.signature, exact) || covers(waiver.signature, key.signature)) &&
-    (waiver.code === undefined || unformatted(waiver.code) === unformatted(key.code ?? '')) &&
-    (waiver.detail === undefined || waiver.detail === key.detail)
+    (covers(signature, exact) || covers(signature, key.signature)) &&
+    (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
+    (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)
   );
 }
 
@@ -109,7 +112,9 @@ function codeAt(system: System, plan: FailedRun['plan'], { site, args }: Finding
 function detailOf({ property, site, args }: Finding): string {
   const isGeneral = property === 'INV-NO-EXCEPTION' || site.endsWith(' throws');
   const said = isGeneral ? args['error'] : property === 'INV-RECOVERS' ? args['pending'] : undefined;
+  // A secret counts as an id.
   return String(said ?? '')
+    .replace(MASK, '0')
     .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
     .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
     .replace(/[\w.@-]*\d[\w.@-]*/g, '#')

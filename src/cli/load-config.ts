@@ -28,9 +28,10 @@ export async function loadConfig(command: string, places: ScenarioPlaces, tell: 
     setActiveConfig(config);
   } catch (error) {
     if (!isFound || !isUserError(error)) throw error;
-    const hint = `${file} cannot be used; --no-config leaves it out`;
+    const culprit = /^(.+?\.(?:http|rest|sql|env\.json)):\d/.exec(error.message)?.[1];
+    const hint = culprit ? `${culprit} has an error` : `${file} cannot be used; --no-config leaves it out`;
     if (NEEDING.includes(command)) {
-      tell(hint);
+      if (culprit === undefined) tell(hint);
       throw error;
     }
     tell(`warning: ${hint}:\n${error.message}`);

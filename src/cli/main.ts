@@ -5,6 +5,9 @@
 /** The oldest Node of `engines` in package.json. A test keeps the two equal. */
 const NODE_MIN = [22, 18] as const;
 
+/** Becomes the masking of secrets when that is loaded. */
+let masked = (text: string): string => text;
+
 const version = process.versions.node;
 const [major = 0, minor = 0] = version.split('.').map(Number);
 if (major < NODE_MIN[0] || (major === NODE_MIN[0] && minor < NODE_MIN[1])) {
@@ -21,13 +24,16 @@ if (major < NODE_MIN[0] || (major === NODE_MIN[0] && minor < NODE_MIN[1])) {
 
 function lost(error: unknown): void {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  process.stderr.write(`firedrill: an error of firedrill itself, please report it (Node ${version}):\n${text}\n`);
+  process.stderr.write(
+    `firedrill: an error of firedrill itself, please report it (Node ${version}):\n${masked(text)}\n`,
+  );
   process.exit(70);
 }
 
 async function start(): Promise<void> {
   await import('../campaign/quick-load.ts');
   await (await import('../campaign/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
+  ({ masked } = await import('../plan/secrets/masking.ts'));
   const { processOutput } = await import('./terminal/output.ts');
   const { dispatch } = await import('./dispatch.ts');
   process.exitCode = await dispatch(process.argv.slice(2), processOutput());

@@ -1,6 +1,7 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
 import { LIMIT_REACHED } from '../plan/result.ts';
+import { hasSecrets, masked, maskedData } from '../plan/secrets/masking.ts';
 import { withoutAlerts } from '../plan/without.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
@@ -66,12 +67,20 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,
   });
-  return { subject: engine.subject, outcome };
+  return { subject: engine.subject, outcome: () => withoutSecrets(outcome()) };
+}
+
+/** The plan stays as it is, because it must run again. Records keep their identity, by which explanations find them. */
+function withoutSecrets(outcome: RunOutcome): RunOutcome {
+  if (!hasSecrets()) return outcome;
+  for (const record of outcome.records) if (record.text !== '') Object.assign(record, maskedData(record));
+  const { plan, ...said } = outcome.result;
+  return { ...outcome, result: { plan, ...maskedData(said) } };
 }
 
 function listenToCalls({ world }: Engine, hear: NonNullable<RunOptions['onSystemCall']>): void {
   world.onSystemCall = (host, line) =>
-    hear(`${(world.nowUs / 1e6).toFixed(6)} ${world.machines[host]!.name} ${line}`, world.nowUs, host);
+    hear(`${(world.nowUs / 1e6).toFixed(6)} ${world.machines[host]!.name} ${masked(line)}`, world.nowUs, host);
 }
 
 /** This stands in front of the world's step. An appointment in the queue would not be the same run. */

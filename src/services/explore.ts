@@ -1,4 +1,5 @@
 import { fileInStack } from '../engine/systems/defined.ts';
+import { maskedData, throwMasked } from '../plan/secrets/masking.ts';
 import type { DefinedSystem } from './definition.ts';
 import type { Explored, ExploreOptions, Replayed } from './results.ts';
 
@@ -10,12 +11,14 @@ import type { Explored, ExploreOptions, Replayed } from './results.ts';
  */
 export async function explore(system: DefinedSystem | URL, options?: ExploreOptions): Promise<Explored> {
   const test = fileInStack(/\.(?:test|spec)\.[cm]?[jt]sx?/);
-  return (await import('./run/exploration.ts')).exploreSeeds(await definedAt(system), options ?? {}, { test });
+  return (await import('./run/exploration.ts'))
+    .exploreSeeds(await definedAt(system), options ?? {}, { test })
+    .then(maskedData, throwMasked);
 }
 
 /** Runs one seed as `explore` did, unshrunk. It resolves whatever the verdict is. */
 export async function replay(system: DefinedSystem | URL, seed: number): Promise<Replayed> {
-  return (await import('./run/seeds.ts')).replaySeed(await definedAt(system), seed);
+  return (await import('./run/seeds.ts')).replaySeed(await definedAt(system), seed).catch(throwMasked);
 }
 
 async function definedAt(system: DefinedSystem | URL): Promise<DefinedSystem> {

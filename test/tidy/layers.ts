@@ -63,6 +63,8 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
   { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/services\/journeys\//] },
+  { name: /^dotenv$/, from: [/^src\/services\/dotenv/] },
+  { name: /^@secretlint\//, from: [/^src\/services\/record\//] },
   { name: /^letterparser$/, from: [/^src\/servers\/smtp\//] },
   { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/services\/record\//] },
   { name: /^openapi-sampler$/, from: [/^src\/services\/init\//] },

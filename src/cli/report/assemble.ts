@@ -1,4 +1,5 @@
 import type { LiteralFinding } from '../../plan/classified.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import {
   REPORT_VERSION,
   type ReportDetail,
@@ -64,7 +65,7 @@ export class ReportAssembly {
   async model(parts: AssembleParts, detailOf: (run: ReportRun) => Promise<ReportDetail | null>): Promise<ReportModel> {
     const { runs, leftOut } = this.sums.rows();
     const signatures = await withDetails(this.signatures.worstFirst(), detailOf);
-    return {
+    return maskedData({
       format: 'firedrill-report',
       version: REPORT_VERSION,
       kind: parts.kind,
@@ -84,6 +85,6 @@ export class ReportAssembly {
       runbookFindings: this.scenarios.findings(this.context),
       gate: parts.gate ?? null,
       problems: parts.problems ?? [],
-    };
+    });
   }
 }

@@ -1,4 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { bundleModel } from './bundle.ts';
@@ -17,7 +18,7 @@ export async function reportModel(options: ReportOptions, context: ReportContext
   if (campaign !== null) throw new UserError(`${what} is not a database`, 'leave out --campaign');
   switch (source.kind) {
     case 'report':
-      return source.model;
+      return maskedData(source.model);
     case 'run':
       return modelOfRuns(
         source.runs,

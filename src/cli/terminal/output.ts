@@ -1,3 +1,4 @@
+import { maskedDocument } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { plainPainted, plainText, withoutOrders } from '../../report/plain-text.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -31,7 +32,8 @@ export function columnsOf({ columns }: CommandOutput): number {
 /** A text as it may stand on a terminal and in a log. */
 export function printable(text: string, kind: TextKind = 'plain'): string {
   if (kind === 'document') return text;
-  return withoutOrders(kind === 'painted' ? plainPainted(text) : plainText(text));
+  const safe = maskedDocument(text);
+  return withoutOrders(kind === 'painted' ? plainPainted(safe) : plainText(safe));
 }
 
 /** Of a pipe and of a terminal that knows no size. */

@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
 import type { CommandRecord } from '../../plan/result.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';
@@ -136,7 +137,7 @@ export class Recorder implements Watcher {
     world.trace.record = (atUs, kind, host, a, b, c, text) => {
       const { length } = world.trace.records;
       if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(atUs, kind, host, a, b, c, text);
-      this.record(atUs, kind, host, a, c, text);
+      this.record(atUs, kind, host, a, c, masked(text));
     };
     const step = world.step.bind(world);
     world.step = () => {

@@ -1,8 +1,8 @@
 /** The variables of the service, with addresses turned to the simulated hosts. `.env` is never read: it holds secrets. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { parseEnv } from 'node:util';
 import { readText } from '../../plan/input/text.ts';
+import { parseDotenv } from '../dotenv.ts';
 import { prismaVariables } from './prisma.ts';
 import { isFile, type Package } from './project.ts';
 
@@ -70,7 +70,7 @@ export function composeOf(own: Package, root: string): Compose {
 export function declaredVariables(own: Package, compose: Compose): Variables {
   const below = own.find('*/**/{.env*,*.env,env[.-]*}').filter((path) => isInPackage(own, path));
   const file = bestFile([own.folder, '.', ...below.map(posix.dirname)], EXAMPLE);
-  const example = parseEnv(file === undefined ? inReadme(own) : readText(file, 'environment')) as Variables;
+  const example = parseDotenv(file === undefined ? inReadme(own) : readText(file, 'environment')) as Variables;
   const filled = (text: string): string =>
     text.replace(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name, fallback = '') => example[name] || fallback);
   // An example file often starts with SQLite, and a compose file shows how to choose PostgreSQL instead.

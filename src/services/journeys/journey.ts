@@ -1,5 +1,8 @@
 /** A journey is a list of HTTP requests that work, read from an `.http` file. docs/reference/journeys.md has the format. */
 
+/** How deep a JSON body may be nested, and variables that use variables. */
+export const NESTING_MAX = 500;
+
 export type Header = readonly [name: string, value: string];
 
 export interface Journey {

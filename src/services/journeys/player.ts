@@ -1,12 +1,23 @@
 import { DOMAIN, mix3 } from '../../sim/mix.ts';
 import { cookieHeader, type Jar, pairOf, withCookies } from './cookies.ts';
 import { freshValue, withFields } from './fields.ts';
-import { type Header, type HttpRequest, type HttpResponse, headerOf, type Journey, type Step } from './journey.ts';
+import {
+  type Header,
+  type HttpRequest,
+  type HttpResponse,
+  headerOf,
+  type Journey,
+  mediaTypeOf,
+  NESTING_MAX,
+  type Step,
+} from './journey.ts';
 import { valueIn } from './paths.ts';
 import { generatorOf, OF_REQUEST, REFERENCE, referencesIn } from './references.ts';
 import { requestOf } from './request.ts';
 
-/** A step needs a value that an earlier answer does not have. */
+const FILLED_MB_MAX = 16;
+
+/** A step cannot be sent, usually because it needs a value that an earlier answer does not have. */
 export class MissingValue extends Error {}
 
 /** By the index of a step, the places of the fields that differ for each user but the first. */
@@ -67,11 +78,17 @@ export class Player {
       const from = this.sourceOf(reference, step)!;
       return (logins.includes(from) ? actor : this).answered(reference, from);
     };
+    let length = 0;
     const fill = (text: string): string =>
-      text.replace(REFERENCE, (_, each: string) =>
-        each.startsWith('%') ? encodeURIComponent(textFor(each.slice(1))) : textFor(each),
-      );
+      text.replace(REFERENCE, (_, each: string) => {
+        const value = each.startsWith('%') ? encodeURIComponent(textFor(each.slice(1))) : textFor(each);
+        length += value.length;
+        if (length > FILLED_MB_MAX * 2 ** 20)
+          throw new MissingValue(`its variables grow beyond the limit of ${FILLED_MB_MAX} MB`);
+        return value;
+      });
     const request = requestOf(step, fill);
+    if (isTooDeep(request)) throw new MissingValue(`its JSON is nested deeper than the limit of ${NESTING_MAX}`);
     const url = URL.parse(request.url);
     if (url === null || !/^https?:$/.test(url.protocol)) throw new MissingValue(`${request.url} is not an HTTP URL`);
     const cookies = step.usesCookies ? cookieHeader(this.jar, url, this.unixMs()) : '';
@@ -121,6 +138,15 @@ export class Player {
     const seen = part === 'body' && message ? `: ${message.body.toString().replace(/\s+/g, ' ').slice(0, 300)}` : '';
     throw new MissingValue(`{{${reference}}} is not in the ${side} of line ${from.line}${seen}`);
   }
+}
+
+function isTooDeep({ headers, body }: HttpRequest): boolean {
+  if (body.length <= NESTING_MAX || !mediaTypeOf(headers).endsWith('json')) return false;
+  const brackets = String(body)
+    .replace(/\\./g, '')
+    .replace(/"[^"]*"|[^"[\]{}]+/g, '');
+  let depth = 0;
+  return [...brackets].some((sign) => (depth += '[{'.includes(sign) ? 1 : -1) > NESTING_MAX);
 }
 
 /** A cookie that the step names itself takes the place of the jar's. */

@@ -22,7 +22,7 @@ export function patternOf(path: string): RegExp | undefined {
   }
 }
 
-export const OF_ENVIRONMENT = /^\$(processEnv|dotenv)\s+([\w.-]+)$/;
+export const OF_ENVIRONMENT = /^\$(?:(processEnv|dotenv)\s+|env\.)([\w.-]+)$/;
 
 /** What generated values are made from. Both come from the simulation. */
 interface Surroundings {
@@ -53,12 +53,14 @@ function guid(around: Surroundings): string {
   return hex.replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12})/, '$1-$2-4$3-a$4-$5');
 }
 
+const integer: Generate = (around, min = '0', max = '1000') =>
+  `${Number(min) + Math.floor((around.random() / 2 ** 32) * (Number(max) - Number(min)))}`;
+
 const GENERATED: readonly (readonly [RegExp, Generate])[] = [
-  [/^\$guid$/, guid],
-  [
-    /^\$randomInt\s+(-?\d+)\s+(-?\d+)$/,
-    (around, min, max) => `${Number(min) + Math.floor((around.random() / 2 ** 32) * (Number(max) - Number(min)))}`,
-  ],
+  [/^\$(?:guid|uuid|random\.uuid)$/, guid],
+  [/^\$randomInt(?:\s+(-?\d+)\s+(-?\d+))?$/, integer],
+  [/^\$random\.integer\((-?\d+),\s*(-?\d+)\)$/, integer],
+  [/^\$isoTimestamp$/, (around) => timeOf(around).toISOString()],
   [new RegExp(String.raw`^\$timestamp${OFFSET}$`), (around, count, unit) => `${timeOf(around, count, unit).unix()}`],
   [new RegExp(String.raw`^\$(datetime|localDatetime)${FORMAT}${OFFSET}$`), dateText],
 ];
@@ -73,14 +75,9 @@ export function generatorOf(reference: string): ((around: Surroundings) => strin
 }
 
 /** The references in a text, and those in the variables that it uses. */
-export function referencesIn(
-  text: string,
-  variables: ReadonlyMap<string, string>,
-  found = new Set<string>(),
-): string[] {
-  for (const [, written = ''] of text.matchAll(REFERENCE)) {
-    const reference = written.replace(/^%/, '');
-    if (!found.has(reference)) referencesIn(variables.get(reference) ?? '', variables, found.add(reference));
-  }
+export function referencesIn(text: string, variables: ReadonlyMap<string, string>): string[] {
+  const direct = (each = ''): string[] => [...each.matchAll(REFERENCE)].map(([, name = '']) => name.replace(/^%/, ''));
+  const found = new Set(direct(text));
+  for (const reference of found) for (const inner of direct(variables.get(reference))) found.add(inner);
   return [...found];
 }

@@ -1,3 +1,4 @@
+import { unescape as decoded } from 'node:querystring';
 import { FORM_TYPE, type Header, type HttpRequest, headerOf, mediaTypeOf, type Step } from './journey.ts';
 
 /** Puts values in the place of each `{{...}}`. */
@@ -11,6 +12,9 @@ export function requestOf(step: Step, fill: Fill): HttpRequest {
   const isGraphQl = headerOf(all, 'x-request-type')?.toLowerCase() === 'graphql';
   const dropped = ['content-length', 'transfer-encoding', 'connection', ...(isGraphQl ? ['x-request-type'] : [])];
   const headers = all.filter(([name]) => !dropped.includes(name.toLowerCase()));
+  const { username, password } = URL.parse(url) ?? {};
+  if (username && headerOf(headers, 'authorization') === undefined)
+    headers.push(['Authorization', `Basic ${Buffer.from(decoded(`${username}:${password}`)).toString('base64')}`]);
   const body = isGraphQl ? graphQlBody(lines.map(String)) : bodyOf(lines, mediaTypeOf(headers));
   return { method: step.method, url, headers, body, followsRedirects: step.followsRedirects };
 }
@@ -37,11 +41,10 @@ function bodyOf(lines: readonly (string | Buffer)[], type: string): Buffer {
   return Buffer.concat(isMultipart || type.endsWith('ndjson') ? pieces : pieces.slice(0, -1));
 }
 
-/** The variables follow the query after an empty line. */
+/** The variables are the JSON object after the last operation or fragment. No part of a query begins as that does. */
 function graphQlBody(lines: readonly string[]): Buffer {
-  const gap = lines.findIndex((line) => line.trim() === '');
-  const query = lines.slice(0, gap < 0 ? undefined : gap).join('\n');
-  const variables = gap < 0 ? '{}' : lines.slice(gap + 1).join('\n');
-  const operationName = /^\s*(?:query|mutation)\s+(\w+)/.exec(query)?.[1];
+  const text = lines.join('\n');
+  const [, query = text, variables = '{}'] = /^(.*?\}[ \t]*)\n\s*(\{\s*["}].*)$/s.exec(text) ?? [];
+  const operationName = /^\s*(?:query|mutation)\s+(\w+)/m.exec(query)?.[1];
   return Buffer.from(`${JSON.stringify({ query, operationName }).slice(0, -1)},"variables":${variables}}`);
 }

@@ -1,10 +1,13 @@
 /** The text of an `.http` file while it is parsed: its variables, the files that it names, and its errors. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
-import { parseEnv } from 'node:util';
+import { readFileSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
 import type { Diagnostic } from '../../plan/input/diagnostics.ts';
+import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
 import { systemReason } from '../../plan/user-error.ts';
+import { parseDotenv } from '../dotenv.ts';
+import { ENVIRONMENTS_FILE, type Environments, environmentsOf, nearestFile } from './environments.ts';
+import { NESTING_MAX } from './journey.ts';
 import {
   ATTRIBUTE_PATH,
   generatorOf,
@@ -21,10 +24,12 @@ export interface Line {
   readonly text: string;
 }
 
-type Complaint = readonly [problem: string, remedy: string];
+export type Complaint = readonly [problem: string, remedy: string];
 
 const GENERATED_REMEDY =
   'use $guid, $randomInt MIN MAX, $timestamp, $datetime iso8601, $localDatetime iso8601, $processEnv NAME or $dotenv NAME';
+
+const IN_PROGRESS = -1;
 
 export class Source {
   readonly file: string;
@@ -34,8 +39,19 @@ export class Source {
   /** The names of the requests that have been parsed so far. */
   readonly names = new Set<string>();
   readonly hash = createHash('sha256');
+  /** By name, the references that the response handlers so far have defined. */
+  readonly captured = new Map<string, string>();
+  /** Whether the file was written for JetBrains or httpYac. */
+  readonly isOtherDialect: boolean;
+  /** From `# @env NAME`. */
+  environmentName: string | undefined;
+  /** For each variable that has been checked, how many variables deep its value is. */
+  private readonly heights = new Map<string, number>();
+  private knownEnvironments: Environments | undefined;
+  private dotenv: Record<string, string> | undefined;
 
-  constructor(file: string) {
+  constructor(file: string, isOtherDialect: boolean) {
+    this.isOtherDialect = isOtherDialect;
     this.file = file;
   }
 
@@ -60,9 +76,8 @@ export class Source {
 
   /** Reports each reference that cannot have a value in the request that is being parsed. `text` is the line's by default. */
   checkReferences(line: Line, text = line.text): void {
-    for (const { 0: written, index } of text.matchAll(REFERENCE)) {
-      const complaints = referencesIn(written, this.variables).map((each) => this.complaintAbout(each));
-      const complaint = complaints.find((each) => each !== undefined);
+    for (const { 1: written = '', index } of text.matchAll(REFERENCE)) {
+      const complaint = this.complaintAbout(this.meaningOf(written).replace(/^%/, ''));
       if (complaint !== undefined) this.reject(line, complaint, text === line.text ? index : undefined);
     }
     const open = /\{\{(?![^{}]*\}\})\s*[$%\w]/.exec(text);
@@ -78,12 +93,60 @@ export class Source {
     });
   }
 
-  private complaintAbout(reference: string): Complaint | undefined {
-    const value = this.variables.get(reference);
-    if (value !== undefined)
-      return referencesIn(value, this.variables).includes(reference)
-        ? [`the variable ${reference} is defined by itself`, 'give it a value']
-        : undefined;
+  /** The text with a reference to an answer in the place of each short name for one. */
+  expanded(text: string): string {
+    return text.replace(REFERENCE, (whole, name) =>
+      this.meaningOf(name) === name ? whole : `{{${this.meaningOf(name)}}}`,
+    );
+  }
+
+  /** A handler of JetBrains gives a value a name of its own. In httpYac, the name of a request stands for its answer. */
+  private meaningOf(reference: string): string {
+    const [, name = '', path] = /^(\w+)(?!\.(?:request|response)\b)((?:\.\w+|\[\d+\])+)$/.exec(reference) ?? [];
+    if (this.names.has(name) && !this.variables.has(reference)) return `${name}.response.body.$${path}`;
+    return this.captured.get(reference) ?? reference;
+  }
+
+  /** They are read only for a journey that needs them. */
+  get environments(): Environments {
+    return (this.knownEnvironments ??= environmentsOf(this.file, this.environmentName));
+  }
+
+  /** A variable of the file, or else of its environment. */
+  variable(name: string): string | undefined {
+    const isOwn = this.variables.has(name) || name.startsWith('$') || OF_REQUEST.test(name);
+    const given = isOwn ? undefined : this.environments.variables.get(name);
+    if (given !== undefined) {
+      (given.isPrivate ? declareSecret : declareVariable)(name, given.value);
+      this.variables.set(name, given.value);
+      this.hash.update(given.value);
+    }
+    return this.variables.get(name);
+  }
+
+  /** Each variable is checked once, at its first use, so parsing takes linear time. */
+  private complaintAboutVariable(name: string, value: string, depth: number): Complaint | undefined {
+    const known = this.heights.get(name);
+    if (known === IN_PROGRESS) return [`the variable ${name} is defined by itself`, 'give it a value'];
+    if (depth + (known ?? 1) > NESTING_MAX)
+      return [`variables are nested more than ${NESTING_MAX} deep`, 'write some values out'];
+    if (known !== undefined) return undefined;
+    this.heights.set(name, IN_PROGRESS);
+    const inner = referencesIn(value, new Map());
+    const complaint = inner.map((each) => this.complaintAbout(each, depth + 1)).find(Boolean);
+    this.heights.set(name, 1 + inner.reduce((most, each) => Math.max(most, this.heights.get(each) ?? 0), 0));
+    return complaint;
+  }
+
+  private undefinedVariable(name: string): Complaint {
+    const { names } = this.environments;
+    const choice = `choose one of ${names.join(', ')} in ${ENVIRONMENTS_FILE} with a line # @env NAME, or `;
+    return [`the variable ${name} is not defined`, `${names.length > 1 ? choice : ''}add a line @${name} = VALUE`];
+  }
+
+  private complaintAbout(reference: string, depth = 0): Complaint | undefined {
+    const value = this.variable(reference);
+    if (value !== undefined) return this.complaintAboutVariable(reference, value, depth);
     if (OF_ENVIRONMENT.test(reference)) return this.readEnvironment(reference);
     if (reference.startsWith('$')) {
       const [, min, max] = /^\$randomInt\s+(\S+)\s+(\S+)$/.exec(reference) ?? [];
@@ -95,7 +158,7 @@ export class Source {
     if (name === undefined)
       return /\.(request|response)\b/.test(reference)
         ? [`{{${reference}}} names no value`, 'write NAME.response.body.$.field or NAME.response.headers.NAME']
-        : [`the variable ${reference} is not defined`, `add a line @${reference} = VALUE`];
+        : this.undefinedVariable(reference);
     if (!this.names.has(name)) return [`no earlier request is called ${name}`, `put # @name ${name} above one`];
     const xPath = path.replace(/^asXml\./, '');
     if (part === 'body' && xPath.startsWith('/') && !ATTRIBUTE_PATH.test(xPath) && patternOf(path) === undefined)
@@ -108,19 +171,19 @@ export class Source {
 
   private readEnvironment(reference: string): Complaint | undefined {
     const [, kind, name = ''] = OF_ENVIRONMENT.exec(reference)!;
-    const value = (kind === 'dotenv' ? nearestDotenv(dirname(resolve(this.file))) : process.env)[name];
-    if (value === undefined)
+    const value = (kind === 'dotenv' ? (this.dotenv ??= nearestDotenv(this.file)) : process.env)[name];
+    if (typeof value !== 'string')
       return kind === 'dotenv'
         ? [`the nearest .env file does not set ${name}`, 'set it in a .env file beside this file or above it']
         : [`the environment variable ${name} is not set`, 'set it'];
+    (kind === 'dotenv' ? declareSecret : declareVariable)(name, value);
     this.environment.set(reference, value);
     this.hash.update(value);
     return undefined;
   }
 }
 
-function nearestDotenv(folder: string): NodeJS.Dict<string> {
-  const path = join(folder, '.env');
-  if (existsSync(path)) return parseEnv(readFileSync(path, 'utf8'));
-  return dirname(folder) === folder ? {} : nearestDotenv(dirname(folder));
+function nearestDotenv(journey: string): Record<string, string> {
+  const path = nearestFile('.env', journey);
+  return path === undefined ? {} : parseDotenv(readFileSync(path, 'utf8'));
 }

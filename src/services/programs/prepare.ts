@@ -39,6 +39,7 @@ import { environmentOf, Images, isEntry, pathOf } from './images.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
+import { declareSecretsOf } from './secrets.ts';
 import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
 import { withSources } from './sources.ts';
 import { type Compiled, ProgramsSubject } from './subject.ts';
@@ -213,6 +214,7 @@ export function preparePrograms(
   given: SystemDefinition,
   beforeRuns?: (parts: Parts) => void,
 ): Promise<System> {
+  declareSecretsOf(name, given);
   return orFallingBack(
     () => prepare(name, given, beforeRuns),
     (reason) => prepare(name, definitionWithout(given, reason), beforeRuns),

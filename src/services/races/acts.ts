@@ -1,5 +1,6 @@
 /** The statements and outside calls that requests cause, apart from the background work of the services. */
 import type { TrialPlan } from '../../plan/plan.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import type { Access, SteeredStatement, Stop } from '../../servers/data.ts';
 import type { OutsideRequest } from '../../servers/outside/protocol.ts';
 import type { RunDriver } from './driver.ts';
@@ -25,7 +26,7 @@ export interface Act {
 }
 
 export const isSamePlace = (one: Place, other: Place): boolean =>
-  one.shape === other.shape && one.earlier === other.earlier;
+  masked(one.shape) === masked(other.shape) && one.earlier === other.earlier;
 
 const NO_ACCESS: Access = { reads: [], writes: [], removes: [], refersTo: [], columns: [], filters: [], namespace: '' };
 
@@ -103,7 +104,7 @@ export class Watch {
   }
 
   private add(statement: SteeredStatement, call: OutsideRequest | undefined): Act {
-    const whole = statement.shape;
+    const whole = masked(statement.shape);
     const shape =
       whole.length <= SHAPE_LENGTH_MAX
         ? whole

@@ -1,6 +1,7 @@
 /** Turns effects into outcomes, which are equal when the effects differ only in generated values and times. */
 import { hash } from 'node:crypto';
 import { type Contents, EXPIRES, type Table } from '../../servers/data.ts';
+import { NESTING_MAX } from '../journeys/journey.ts';
 import { type Change, type Effects, parsed } from './effects.ts';
 import type { SystemProfile } from './profile.ts';
 
@@ -37,13 +38,15 @@ export type Hides = (entry: Omit<Entry, 'cells'>, path?: string) => boolean;
 const GENERATED = '<generated>';
 
 /** The leaves of a value by their paths, so that JSON is treated like columns. */
-export function leavesOf(value: unknown, path = ''): [path: string, value: unknown][] {
+export function leavesOf(value: unknown, path = '', depth = 0): [path: string, value: unknown][] {
   const inner = typeof value === 'string' && /^[[{]/.test(value) ? (parsed(value) ?? value) : value;
   if (inner === null || typeof inner !== 'object') return [[path, inner]];
+  // What is nested deeper than any journey may be would overflow the stack.
+  if (depth > NESTING_MAX) return [[path, '...']];
   return Object.entries(inner).flatMap(([name, each]) => {
     // The name of a field may itself be generated.
     const part = path !== '' && /\d{7}|^(?=.*\d)[\w-]{16,}$/.test(name) ? '*' : name;
-    return leavesOf(each, path === '' ? part : `${path}.${part}`);
+    return leavesOf(each, path === '' ? part : `${path}.${part}`, depth + 1);
   });
 }
 

@@ -1,7 +1,19 @@
 import { hash } from 'node:crypto';
 import type { TrialPlan } from '../../plan/plan.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 
 type Stored = TrialPlan['lessons'];
+
+/** The name of a Redis key or of an outside call may have a secret in it, which must not get into a plan. */
+class Names extends Set<string> {
+  override add(name: string): this {
+    return super.add(masked(name));
+  }
+
+  override has(name: string): boolean {
+    return super.has(masked(name));
+  }
+}
 
 /** What the search has learnt by watching the system. Columns are written `table.column`. A trial's plan carries it. */
 export class SystemProfile {
@@ -11,20 +23,20 @@ export class SystemProfile {
   /** Digests of the statements that the services also send while nobody asks for anything. */
   readonly background = new Set<string>();
   /** Columns that get a new id or token each time. Their values are compared up to renaming. */
-  readonly generated = new Set<string>();
+  readonly generated = new Names();
   /** Columns that differ between equal runs in another way, such as an elapsed time. They only count as set or unset. */
-  readonly arbitrary = new Set<string>();
+  readonly arbitrary = new Names();
   /** Tables and columns that keep changing while the system is idle. A name that ends in a colon is a prefix. */
-  readonly restless = new Set<string>();
+  readonly restless = new Names();
   /** Tables and columns that a slow timer has changed. */
-  readonly unsettled = new Set<string>();
+  readonly unsettled = new Names();
   /** Tables that only record what has happened. */
-  readonly logs = new Set<string>();
+  readonly logs = new Names();
   /** Columns that some statement reads, and those by which one chooses rows. */
-  readonly read = new Set<string>();
-  readonly filters = new Set<string>();
+  readonly read = new Names();
+  readonly filters = new Names();
   /** Outside calls whose failure the service passes over. */
-  readonly bestEffort = new Set<string>();
+  readonly bestEffort = new Names();
   /** Statements that only come after an answer. They decide where to hold a request, so a plan does not need them. */
   readonly late = new Set<string>();
   private readonly digests = new Map<string, string>();

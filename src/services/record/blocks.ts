@@ -24,7 +24,8 @@ const SKIPPED_HEADERS =
   /^(host|connection|content-length|transfer-encoding|accept-encoding|user-agent|postman-token|if-none-match|expect|priority|sec-.*)$/;
 const DEFAULT_HEADERS = ['accept: */*', 'accept-language: *', 'cookie: '];
 /** A line of a body that the format would read as something else. */
-const SYNTAX = /^\s*(#|\/\/|@\S+\s*=|<@?\w*\s|(GET|POST|PUT|PATCH|DELETE)\s)|\{\{|^\s|\s$(?![\s\S])/;
+const SYNTAX =
+  /^\s*(#|\/\/|@\S+\s*=|<@?(\s|\.|base64 |>)|<@|>|\?\?|===|\/\*|HTTP\/|gql\s|(GET|HEAD|OPTIONS|GRAPHQL|POST|PUT|PATCH|DELETE)\s)|\{\\?\{|^\s|\s$(?![\s\S])/;
 
 const READ_MAIL = { title: 'Read the mail', status: 200, method: 'GET', headers: [], body: '', leavesJar: false };
 
@@ -40,6 +41,7 @@ function bodyOf({ body, headers }: Exchange): string | Buffer {
       .trim()
       .replaceAll('\r\n', '\n')
       .replace(/(?<=\{)\{/g, '\\u007b');
+  else if (/xml|graphql/.test(type) && !/^multipart/.test(type)) text = text.trim().replaceAll('\r\n', '\n');
   // The player ends each line of a multipart body with CRLF.
   else if (/^multipart/.test(type) && !/(?<!\r)\n/.test(text)) text = text.replaceAll('\r\n', '\n').trimEnd();
   const isSyntax = SYNTAX.test(text) || text.split('\n').some((line) => SYNTAX.test(line.trim()));

@@ -1,7 +1,8 @@
 /** Puts what was observed into a config. */
 import { ConfigText, keyCode, NotEditable, quoted } from './config-text.ts';
 import { SCHEMA_FILE, SECRETS_FILE, standInFile } from './files.ts';
-import { type Material, VARIABLE } from './material.ts';
+import { VARIABLE } from './formats.ts';
+import type { Material } from './material.ts';
 import { isMysqlSchema } from './mysql.ts';
 import { isLoopback } from './recording.ts';
 import type { ObservedService } from './service.ts';

@@ -14,13 +14,14 @@ import { settle } from './boot.ts';
 import { EMPTY_CONFIG, hostsIn } from './config-changes.ts';
 import { ConfigText, NotEditable } from './config-text.ts';
 import { unusedTables } from './data.ts';
-import type { Files } from './files.ts';
+import { type Files, SECRETS_FILE } from './files.ts';
 import type { Exchange, Recording } from './recording.ts';
 import { type Hidden, mostThatWorks, Secrets } from './secrets.ts';
 import { type Draft, routesIn, select } from './selection.ts';
 import { type Launch, type ObservedService, observedService } from './service.ts';
 import { PARENT_FOLDER, Stage } from './stage.ts';
 import { Trial } from './trial.ts';
+import { withoutUninspected } from './uninspected.ts';
 import { CHANGES_NOTHING } from './verdict.ts';
 
 export interface Converted {
@@ -129,6 +130,7 @@ export async function convert(recording: Recording, { entry, progress }: Convert
     const scene = recording.scenes.find((each) => routesIn(each).size > 0 && each.data() !== undefined)!;
     const first = { exchanges: scene.exchanges, data: scene.data()! };
     const everything = new Secrets(trial.materialOf([{ ...first, exchanges: recording.exchanges.slice(0, 200) }]));
+    everything.declareVariables();
     progress('starting the service in the simulation');
     notes.push(...(await scrubbing(everything, settle(trial, launches, first, recording))));
     let plays = 0;
@@ -136,14 +138,12 @@ export async function convert(recording: Recording, { entry, progress }: Convert
       progress(`verifying journeys in the simulation (run ${++plays})`);
       return (await trial.verify({ material: trial.materialOf([draft]), kept: new Map() })).failed;
     });
-    const { hidden, changing, ...secrets } = await withoutSecrets(trial, drafts, recording, progress);
+    const { hidden, changing, uninspected, ...secrets } = await withoutSecrets(trial, drafts, recording, progress);
     const others = drafts.length === 0 ? [] : await otherJourneys(trial, hidden, config, notes);
     await stage.checkInterrupt();
     const folder = freeFolder();
     const { config: after, files } = trial.output(hidden, folder, others);
-    for (const [name, content] of files)
-      if (typeof content !== 'string')
-        notes.push(`${folder}/${name} is a body as it was sent, and was not searched for secrets.`);
+    notes.push(...uninspected.map((route) => uninspectedNote(route, folder)));
     const told = new Map([...reasons].map(([route, reason]) => [route, everything.scrubbed(reason)]));
     return {
       config: { file, before, after },
@@ -166,6 +166,9 @@ export async function convert(recording: Recording, { entry, progress }: Convert
     stage.close();
   }
 }
+
+const uninspectedNote = (route: string, folder: string): string =>
+  `A body of ${route} cannot be searched for secrets, so it is in ${folder}/${SECRETS_FILE}, which git ignores.`;
 
 /** A route is covered only if it changed data when the final files were played. */
 function coverageOf(
@@ -214,7 +217,7 @@ async function withoutSecrets(
     },
     secrets.doubtfulGroups,
   );
-  const hidden = secrets.hide(replaced);
+  const { hidden, routes: uninspected } = withoutUninspected(secrets.hide(replaced));
   const { failed, changing } = await trial.verify(hidden);
   const [failure] = failed;
   if (failure !== undefined)
@@ -225,6 +228,7 @@ async function withoutSecrets(
   return {
     hidden,
     changing,
+    uninspected,
     replaced: secrets.countIn(replaced),
     kept: secrets.groups.filter((group) => !replaced.has(group)),
   };

@@ -1,6 +1,8 @@
 /** Everything of a recording that goes into files, and a walk over each single value in it. */
 import type { Block } from './blocks.ts';
 import { type Data, namesIn, plainName } from './data.ts';
+import { body, inJson, isUnderstood, json, type Place, pairs, text, url, type Visit, within } from './formats.ts';
+import { UNINSPECTED } from './sensitive.ts';
 
 export interface Answer {
   readonly method: string;
@@ -27,92 +29,13 @@ export interface Material {
   readonly journeys: readonly JourneyMaterial[];
 }
 
-export interface Place {
-  readonly origin: 'environment' | 'request' | 'row' | 'outside answer' | 'schema';
-  /** The name of the variable, header or field. A column has its table before it, as in `users.email`. */
-  readonly key: string;
-  /** How a text is written in this place, such as with the escapes of JSON. */
-  encode(text: string): string;
-}
-
-export type Visit = (value: string, place: Place) => string;
-
-/** What a journey fills in. It is the same in every encoding. */
-export const VARIABLE = /(\{\{[^{}]+\}\})/;
-
-const around = (encode: Place['encode']) => (text: string) =>
-  text
-    .split(VARIABLE)
-    .map((part, at) => (at % 2 === 1 ? part : encode(part)))
-    .join('');
-
-/** Visits a value that is written in an encoding. It stays byte for byte as it is unless the visitor changes it. */
-function within(raw: string, value: string, encode: Place['encode'], place: Place, visit: Visit): string {
-  const changed = text(value, { ...place, encode: (each) => place.encode(encode(each)) }, visit);
-  return changed === value ? raw : around(encode)(changed);
-}
-
-const inJson = (value: string): string => JSON.stringify(value).slice(1, -1);
-const JSON_STRING = /"((?:[^"\\]|\\.)*)"(\s*:)?/g;
-
-function fromJson(raw: string): string {
-  try {
-    return JSON.parse(`"${raw}"`);
-  } catch {
-    return raw;
-  }
-}
-
-function text(value: string, place: Place, visit: Visit): string {
-  if (!/^\s*(\{\s*"|\[\s*["{[])/.test(value)) return visit(value, place);
-  let key = place.key;
-  // All that a column such as `credentials` holds is as secret as the column.
-  const outer = place.origin === 'row' || place.origin === 'environment' ? `${place.key}>` : '';
-  return value.replace(JSON_STRING, (whole, raw: string, colon?: string) => {
-    if (colon !== undefined) key = outer + raw;
-    return colon === undefined ? `"${within(raw, fromJson(raw), inJson, { ...place, key }, visit)}"` : whole;
-  });
-}
-
-const fromUrl = (raw: string): string => new URLSearchParams(`a=${raw.replaceAll('&', '%26')}`).get('a')!;
-const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());
-
-function pairs(value: string, place: Place, visit: Visit): string {
-  return value.replace(
-    /(\{\{[^{}]+\}\})|([^=&;\s{]+)=((?:\{\{[^{}]+\}\}|[^&;])*)/g,
-    (whole, variable, key: string, raw: string) =>
-      variable ? whole : `${key}=${within(raw, fromUrl(raw), inUrl, { ...place, key: fromUrl(key) }, visit)}`,
-  );
-}
-
-function url(value: string, place: Place, visit: Visit): string {
-  const [, path = '', query = ''] = /^((?:\{\{[^{}]+\}\}|[^?])*)(.*)$/s.exec(value)!;
-  let previous = '';
-  const visited = path.replace(/(?:\{\{[^{}]+\}\}|[^/])+/g, (raw) => {
-    // The word before a long segment says what it is, as in /tokens/VALUE.
-    const key = raw.length >= 16 ? previous : '';
-    previous = raw;
-    return within(raw, fromUrl(raw.replaceAll('+', '%2B')), inUrl, { ...place, key }, visit);
-  });
-  return visited + query.slice(0, 1) + pairs(query.slice(1), place, visit);
-}
-
-function body(value: string, type: string, place: Place, visit: Visit): string {
-  if (/urlencoded/.test(type)) return pairs(value, place, visit);
-  if (!/^multipart/.test(type)) return text(value, place, visit);
-  return value.replace(
-    /(\bname="([^"]*)".*\n(?:.+\n)*\n)([\s\S]*?)(?=\n--)/g,
-    (_, head, key, content) => head + text(content, { ...place, key }, visit),
-  );
-}
-
 const at = (origin: Place['origin'], key = ''): Place => ({ origin, key, encode: (value) => value });
 
 function header(name: string, value: string, visit: Visit): string {
   if (name === 'cookie')
-    return pairs(value, at('request'), (each, place) => visit(each, { ...place, key: `${place.key}_cookie` }));
+    return pairs(value, at('request'), (each, place) => visit(each, { ...place, key: `${place.key}_cookie` }), ';');
   const [, scheme = '', rest = ''] = /^([A-Za-z]+ (?=\S+$|\{\{))?(.*)$/s.exec(value)!;
-  return scheme + visit(rest, at('request', name));
+  return scheme + text(rest, at('request', name), visit);
 }
 
 const COPY_ESCAPES = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' } as Record<string, string>;
@@ -140,9 +63,10 @@ function statements(sql: string, origin: Place['origin'], visit: Visit): string 
     else if (token === '(') column = depth++ === 0 ? 0 : column;
     else if (token === ')') depth--;
     else if (token === ',') column += Number(depth === 1);
-    else if (raw === undefined) word = token;
-    if (raw === undefined) return token;
+    else if (raw === undefined && /\D/.test(token)) word = token;
+    if (raw === undefined && !/^\d+$/.test(token)) return token;
     const key = origin === 'schema' ? '' : columns[column] === undefined ? word : `${table}.${columns[column]}`;
+    if (raw === undefined) return key === '' ? token : visit(token, at(origin, key));
     return `'${within(raw, raw.replaceAll("''", "'"), (each) => each.replaceAll("'", "''"), at(origin, key), visit)}'`;
   });
 }
@@ -160,23 +84,11 @@ function redis([command = '', key = '', ...rest]: readonly string[], visit: Visi
   return [command, name, ...rest.map((word, index) => text(word, quoted(keyAt(index)), visit))];
 }
 
-/** A document in Extended JSON. The texts of ids, dates and numbers stay as they are. */
-function document(json: string, collection: string, visit: Visit): string {
-  const path: string[] = [];
-  let depth = 0;
-  return json.replace(new RegExp(`${JSON_STRING.source}|[{}]`, 'g'), (whole, raw?: string, colon?: string) => {
-    if (raw === undefined) depth += whole === '{' ? 1 : -1;
-    else if (colon !== undefined) path[depth - 1] = raw;
-    const fields = path.slice(0, depth);
-    if (raw === undefined || colon !== undefined || fields.some((name) => name.startsWith('$'))) return whole;
-    return `"${within(raw, fromJson(raw), inJson, at('row', `${plainName(collection)}.${fields.join('>')}`), visit)}"`;
-  });
-}
-
 function block(given: Block, visit: Visit): Block {
   const type = new Map(given.headers).get('content-type') ?? '';
   return {
     ...given,
+    title: visit(given.title, at('request')),
     url: url(given.url, at('request'), visit),
     headers: given.headers.map(([name, value]) => [name, header(name, value, visit)]),
     body: typeof given.body === 'string' ? body(given.body, type, at('request'), visit) : given.body,
@@ -188,7 +100,12 @@ export function mapValues(material: Material, visit: Visit): Material {
   const answer = (each: Answer): Answer => ({
     ...each,
     path: url(each.path, at('outside answer'), visit),
-    body: body(each.body, each.type ?? '', at('outside answer'), visit),
+    body: body(
+      each.body,
+      each.type ?? '',
+      at('outside answer', isUnderstood(each.body, each.type ?? '') ? '' : UNINSPECTED),
+      visit,
+    ),
   });
   return {
     env: Object.fromEntries(
@@ -211,7 +128,7 @@ export function mapValues(material: Material, visit: Visit): Material {
         redis: data.redis.map((words) => redis(words, visit)),
         mongodb: data.mongodb.map((each) => ({
           ...each,
-          documents: each.documents.map((json) => document(json, each.name, visit)),
+          documents: each.documents.map((document) => json(document, at('row'), visit, `${plainName(each.name)}.`)),
         })),
       },
     })),

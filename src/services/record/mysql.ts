@@ -34,7 +34,7 @@ export function mysqlDumpOf(definitions: readonly string[], tables: readonly Sav
 /** MySQL's strings have the same escapes as COPY. Numbers are strings too, because a number would choose a value of an ENUM by its place. */
 function sqlOf(cell: string): string {
   if (cell === '\\N') return 'NULL';
-  return /^\\\\x([0-9a-f]{2})*$/.test(cell)
+  return /^\\\\x([0-9a-f]{2}|\{\{\$dotenv \w+\}\})*$/.test(cell)
     ? `x'${cell.slice(3)}'`
     : `'${cell.replaceAll("'", "''").replaceAll('\0', '\\0')}'`;
 }

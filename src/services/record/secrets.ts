@@ -1,8 +1,11 @@
 /** The secrets and personal data of a recording, and the material with dummies or references in their places. */
 import { createHmac, hash } from 'node:crypto';
 import { compareSync, hashSync } from 'bcryptjs';
-import { type Material, mapValues, type Place, VARIABLE } from './material.ts';
-import { dummyOf, isPasswordName, isPersonalName, isSecretName, type Sensitive, sensitiveIn } from './sensitive.ts';
+import { declareSecret } from '../../plan/secrets/masking.ts';
+import { secretSpans } from '../../plan/secrets/names.ts';
+import { type Place, VARIABLE } from './formats.ts';
+import { type Material, mapValues } from './material.ts';
+import { dummyOf, isPasswordName, isPersonalName, isSecretAt, type Sensitive, sensitiveIn } from './sensitive.ts';
 
 interface Secret extends Sensitive {
   /** Where it was seen first. */
@@ -86,6 +89,12 @@ export class Secrets {
 
   countIn(groups: ReadonlySet<string>): number {
     return [...this.all.values()].filter(({ group }) => groups.has(group)).length;
+  }
+
+  /** Lets the masking know the secrets of the variables, which the config may have had in plain text until now. */
+  declareVariables(): void {
+    for (const { value, place, isPersonal } of this.all.values())
+      if (place.origin === 'environment' && !isPersonal) declareSecret(place.key, value);
   }
 
   /** The text without any of the secrets that can be recognised in it. */
@@ -179,21 +188,24 @@ export class Secrets {
     return this;
   }
 
-  /** A short secret is replaced only where it is the whole value of a place with a telling name, or a password in a URL. */
+  /** A short secret is replaced only where it is the whole value of a place with a telling name, or of such a setting in a text. */
   private rewritten(value: string, key: string, replace: (secret: Secret) => string): string {
     const whole = this.all.get(value);
     const isTelling = (): boolean =>
-      whole!.isPersonal ? /^$|name$/i.test(key) || isPersonalName(key) : isSecretName(key);
+      whole!.isPersonal ? /^$|name$/i.test(key) || isPersonalName(key) : isSecretAt(key, value);
     if (whole !== undefined && (isDistinct(value) || isTelling())) return replace(whole);
     const parts = value.split(VARIABLE).map((part, at) => {
       if (at % 2 === 1) return part;
-      return part
-        .split(/((?<=:\/\/[^\s:/@]*:)[^\s/]+(?=@)|(?<=(?:password|secret|token|key|sig)=)[^\s&;"']+)/)
-        .map((piece, index) =>
-          index % 2 === 1 && this.all.has(piece) ? replace(this.all.get(piece)!) : this.inside(piece, replace),
-        );
+      let [result, from] = ['', 0];
+      for (const [start, end] of secretSpans(part)) {
+        const secret = this.all.get(part.slice(start, end));
+        if (secret === undefined || isDistinct(secret.value)) continue;
+        result += this.inside(part.slice(from, start), replace) + replace(secret);
+        from = end;
+      }
+      return result + this.inside(part.slice(from), replace);
     });
-    return parts.flat().join('');
+    return parts.join('');
   }
 
   private inside(text: string, replace: (secret: Secret) => string): string {

@@ -1,38 +1,40 @@
 /** Recognises secrets and personal data by the name of their place and by their form, and makes dummies of the same form. */
 import { hash } from 'node:crypto';
+import { isSecretName, secretsWithin, snake } from '../../plan/secrets/names.ts';
+import { vendorKeysIn } from './vendor-keys.ts';
 
-const SECRET_NAME =
-  /secret|passw|passphrase|pwd|token|apikey|private|credential|signature|authoriz|jwt|encrypt|(^|_)(pass|key|salt|auth|cookie|session|sess|sid|dsn|hash|digest|otp|totp|pin|hmac|seed|webhook)s?($|_)/;
-/** These endings describe a secret, and hold none. */
-const ABOUT_A_SECRET =
-  /(^|_)(expir\w*|ttl|in|at|on|time|timeout|age|lifetime|duration|seconds|minutes|hours|days|ms|length|size|rounds|factor|type|kind|mode|method|name|path|file|dir|url|uri|host|port|domain|prefix|header|issuer|audience|alg|algorithm|provider|strategy|enabled|required|secure|status|store|driver|version|count|policy|site)$|(^|_)(idempotency|sort|foreign|primary|public)_key/;
+/** The key of a text whose format is not known. All of it counts as a secret. */
+export const UNINSPECTED = 'a text of unknown format';
+
 const PERSONAL_NAME =
-  /(^|_)(e_?mail(_address)?|(tele)?phone(_number)?|mobile|(first|last|middle|full|family|given|sur|real|display)_?name|(home_|billing_|shipping_|postal_|ip_)?address(_line)?_?\d?|street|ssn|social_security_number|iban|(credit_)?card(_number)?|passport(_number)?|tax_id|(date_of_)?birth(_?date|day)?|dob)$|^(user|customer|person|people|member|contact|employee|patient|client)s?_name$/;
+  /(^|_)(e_?mail(_address)?|((tele|cell)?phone|mobile|tel|fax)(_?(number|no))?s?|msisdn|(account|acct|routing|cc|licen[cs]e|insurance)_?(number|num|no)|bank_account|sort_code|national_id|post(al)?_?code|zip_?code|(first|last|middle|full|family|given|sur|real|display)_?name|(home_|billing_|shipping_|postal_|ip_)?address(es|_line)?_?\d?|street|ssn|social_security_number|iban|(credit_)?card(_?(number|no|holder))?|passport(_number)?|tax_id|(date_of_)?birth(_?date|day)?|dob)$|^(user|customer|person|people|member|contact|employee|patient|client)s?_name$/;
 const SECRET_FORM =
-  /eyJ[\w-]+\.eyJ[\w-]+\.[\w-]+|\$2[aby]\$\d\d\$[./\w]{53}|\$(?:argon2\w*|scrypt|pbkdf2[\w-]*)\$[\w$=,+/.-]+|-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]+?-----END [A-Z ]+-----|\b(?:[srp]k_(?:live|test)_|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk-(?=\w*[\dA-Z])|AKIA|AIza|SG\.)[\w.-]{12,}|(?<=:\/\/[^\s:/@]*:)[^\s/]+(?=@)|(?<=[?&;\s](?:password|\w*secret|\w*token|\w*key|sig)=)[^\s&;"']{4,}/g;
-const EMAIL = /[\w.+-]+@(?:[a-z\d-]+\.)+[a-z]{2,}/gi;
+  /eyJ[\w-]+\.eyJ[\w-]+\.[\w-]+|\$2[aby]\$\d\d\$[./\w]{53}|\$(?:argon2\w*|scrypt|pbkdf2[\w-]*)\$[\w$=,+/.-]+|-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]+?-----END [A-Z ]+-----|\b(?:[srp]k_(?:live|test)_|whsec_|gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk-(?=\w*[\dA-Z])|AKIA|ASIA(?=[A-Z\d]{16})|AIza|SG\.)[\w.-]{12,}/g;
+const EMAIL = /(?<![\w.+-])[\w.+-]+@(?:[a-z\d-]+\.)+[a-z]{2,}/gi;
 /** Nobody has an address in these domains (RFC 2606). */
 const RESERVED_DOMAIN = /[@.](example\.(com|org|net)|example|test|invalid|localhost)$/i;
 const PLAIN =
   /^(true|false|null|undefined|none|yes|no|on|off|\{\}|\[\]|\d{1,3}|\d+ ?(ms|s|m|h|d|days?))$|^\d{4}-\d\d-\d\d[T ]/i;
 
-const snake = (key: string): string =>
-  key
-    .replace(/([a-z\d])([A-Z])/g, '$1_$2')
-    .replace(/[^A-Za-z\d]+/g, '_')
-    .replace(/^_|_$/g, '')
-    .toLowerCase();
-
-/** `users.settings>apiKey` is a field inside a column. A table such as `sessions` makes its id and value secret. */
-export function isSecretName(key: string): boolean {
+/** The parts of a field such as `address` or `card` are as personal as the field, unless they only classify it. */
+export function isPersonalName(key: string): boolean {
   const [outer = '', ...inner] = key.split('>');
-  const own = /\.(id|value|code)$/.test(outer) ? outer : outer.replace(/^.*\./, '');
-  const names = [own, ...inner].map(snake);
-  return !ABOUT_A_SECRET.test(names.at(-1)!) && names.some((name) => SECRET_NAME.test(name));
+  const names = [key, outer.replace(/^.*\./, ''), ...inner].map(snake);
+  const isClass = /(^|_)(id|type|kind|status|country|currency|brand|at|month|year)$/.test(names.at(-1)!);
+  return (isClass ? names.slice(-1) : names).some((name) => PERSONAL_NAME.test(name));
 }
 
-export const isPersonalName = (key: string): boolean =>
-  [key, key.replace(/^.*[.>]/, '')].some((name) => PERSONAL_NAME.test(snake(name)));
+/** Whether the place alone makes a value secret. Bytes that are longer than an id cannot be inspected. */
+export function isSecretAt(key: string, value: string): boolean {
+  if (key === UNINSPECTED) return true;
+  if (key.endsWith('$binary>base64') && value.length > 24) return true;
+  return isSecretName(key) || (key === 'code' && /^(?=.*\d)\S{16,}$/.test(value));
+}
+
+function hasSecretInBase64(value: string): boolean {
+  const decoded = /^[\w+/-]{16,}=*$/.test(value) ? String(Buffer.from(value, 'base64')) : '';
+  return /^[\s -~]+$/.test(decoded) && sensitiveIn(decoded, '', false).length > 0;
+}
 
 export const isPasswordName = (key: string): boolean => /pass|pwd/i.test(key);
 
@@ -42,17 +44,21 @@ export interface Sensitive {
 }
 
 export function sensitiveIn(value: string, key: string, isVariable: boolean): Sensitive[] {
+  if (/^\d{3}$/.test(value) && /(^|_)(cv[vc]2?|security_code)$/.test(snake(key))) return [{ value, isPersonal: false }];
   if (value.length < 3 || PLAIN.test(value)) return [];
-  const forms: string[] = value.match(SECRET_FORM) ?? [];
+  if (/^\\x[\da-f]{34,}$/i.test(value)) return [{ value: value.slice(2), isPersonal: false }];
+  const inner = secretsWithin(value, isVariable).filter((each) => !PLAIN.test(each));
+  const forms = [...(value.match(SECRET_FORM) ?? []), ...vendorKeysIn(value), ...inner];
   // A variable with a long random value is a key, whatever its name is.
   const isRandom =
     isVariable &&
     /^(?=.*\d)(?=.*[A-Za-z])[\w+=-][\w+/=-]{19,}$/.test(value) &&
     !/(^|_)(NAME|DB|DATABASE|BUCKET|HOST)$|PUBLIC_KEY/.test(key);
-  const isHook = isVariable && /^https:\/\/.*\/(?=\w*\d)[\w-]{20,}/.test(value);
   const isUrlWithLogin = /^\w+:\/\//.test(value) && forms.length > 0;
-  if ((isSecretName(key) && !isUrlWithLogin && value.length >= 4) || isRandom) return [{ value, isPersonal: false }];
-  if (isHook) forms.push(...(value.match(/(?<=\/)(?=\w*\d)[\w-]{20,}/g) ?? []));
+  // The address beside a password, as in `credentials.email`, needs an address as its dummy.
+  const isAddress = value.match(EMAIL)?.[0] === value && !isSecretName(key.replace(/.*>/, ''));
+  const isNamed = isSecretAt(key, value) && !isUrlWithLogin && !isAddress && value.length >= 4;
+  if (isNamed || isRandom || hasSecretInBase64(value)) return [{ value, isPersonal: false }];
   const addresses = isUrlWithLogin ? [] : (value.match(EMAIL) ?? []);
   const personal =
     addresses.length === 0 && isPersonalName(key) && !isVariable

@@ -1,7 +1,7 @@
 /** What a recording shows of the service: how it starts, its variables, its stores and the outside APIs that it calls. */
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import { parseEnv } from 'node:util';
+import { parseDotenv } from '../dotenv.ts';
 import { near, type Package } from '../init/project.ts';
 import type { Peer } from './events.ts';
 import type { Answer } from './material.ts';
@@ -65,7 +65,7 @@ export function observedService(recording: Recording, project: Package): Observe
   // Some libraries read such a file without filling process.env.
   const env = Object.assign(
     {},
-    ...files.toReversed().map(({ text }) => parseEnv(text)),
+    ...files.toReversed().map(({ text }) => parseDotenv(text)),
     ownVariables(seen, recording, project, servers),
   );
   const unknown = servers.filter(({ protocol, isInRequest }) => protocol === 'unknown' && isInRequest);

@@ -64,7 +64,7 @@ function cellOf(value: unknown): string {
 /** A text that looks like a number becomes one, and the column's type then turns it back. */
 function sqlOf(cell: string): string {
   if (cell === '\\N') return 'NULL';
-  if (/^\\\\x([0-9A-F]{2})*$/.test(cell)) return `x'${cell.slice(3)}'`;
+  if (/^\\\\x([0-9A-F]{2}|\{\{\$dotenv \w+\}\})*$/.test(cell)) return `x'${cell.slice(3)}'`;
   if (/^(0|-?[1-9]\d{0,17})$/.test(cell) || (/^-?\d+\.\d{1,9}$/.test(cell) && String(Number(cell)) === cell))
     return cell;
   return literal(cell.replace(/\\[\\nrt]/g, (pair) => JSON.parse(`"${pair}"`)));

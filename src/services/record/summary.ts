@@ -46,7 +46,7 @@ function secretLines({ secrets: { replaced, kept, file } }: RecordReport): strin
     ...(file === null
       ? []
       : [
-          `The journeys do not replay with a dummy for ${kept.join(', ')}.`,
+          ...(kept.length === 0 ? [] : [`The journeys do not replay with a dummy for ${kept.join(', ')}.`]),
           `The real values are in ${file}, which git ignores. For CI, store that file's text as the secret FIREDRILL_SECRETS, and run this first:`,
           `  printf '%s\\n' "$FIREDRILL_SECRETS" > ${file}`,
         ]),

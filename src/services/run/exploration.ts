@@ -9,6 +9,7 @@ import { keyText } from '../../campaign/waivers.ts';
 import type { System } from '../../engine/system.ts';
 import { configOf } from '../../engine/systems/defined.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
@@ -111,7 +112,8 @@ class Exploration {
   constructor(system: System, options: ExploreOptions, setting: Setting) {
     const { config, test, isStepped, variables = process.env } = setting;
     const { reports = variables['FIREDRILL_REPORTS'] || 'reports', shrinkRuns = 150, shrinkMs = 60_000 } = options;
-    const say = (text: string): void => void process.stderr.write(`firedrill: ${system.id}: ${plainText(text)}\n`);
+    const say = (text: string): void =>
+      void process.stderr.write(`firedrill: ${system.id}: ${plainText(masked(text))}\n`);
     const origin = { config, test, reports: reports && pathOf(reports) };
     const watcher = setting.watcher ?? { tell: say, progress: say };
     this.system = system;

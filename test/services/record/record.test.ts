@@ -243,8 +243,8 @@ server.listen(isRecorded ? 0 : 3000, '127.0.0.1', async () => {
   const { covered, journeys, notes } = JSON.parse(stdout);
   expect(covered.sort()).toEqual(['POST /pictures', 'POST /texts']);
   const journey = read(folder, journeys[0].file);
-  expect(journey).toMatch(/name="title"\n\nholiday\n.*\n< \.\/\S+\.body\n/s);
-  expect(notes.join()).toContain('was not searched for secrets');
+  expect(journey).toMatch(/name="title"\n\nholiday\n.*\n<base64 \{\{\$dotenv UNINSPECTED_BODY_2\}\}\n/s);
+  expect(notes.join()).toContain('POST /pictures cannot be searched for secrets');
   expect(journey).not.toContain(btoa('ann:PLANTED-partner-key'));
   expect(read(folder, 'firedrill.config.ts')).not.toMatch(/planted|host=/i);
 });

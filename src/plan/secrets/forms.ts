@@ -1,0 +1,103 @@
+/** The forms in which a secret can appear in a text: escaped, encoded, or cut short. */
+
+/** A shorter text cannot be told from chance. */
+export const LENGTH_MIN = 4;
+
+export interface Form {
+  readonly name: string;
+  readonly text: string;
+  /** For each character, the ways to write it. Encoders disagree about which characters they escape. */
+  readonly letters: readonly (readonly string[])[];
+}
+
+const OTHER_SPELLINGS: Readonly<Record<string, readonly string[]>> = {
+  ' ': ['+'],
+  '\n': [' '],
+  '\t': [' '],
+  '/': ['\\/'],
+  '&': ['&amp;'],
+  '<': ['&lt;'],
+  '>': ['&gt;'],
+  '"': ['&quot;', '""'],
+  "'": ['&apos;', '&#39;', '&#x27;', "''", "\\'"],
+};
+
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+/** One character for each byte of its UTF-8. */
+const bytesOf = (text: string): string[] =>
+  Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte));
+const hexOf = (letter: string): string => letter.charCodeAt(0).toString(16).padStart(2, '0');
+
+function spellingsOf(letter: string): string[] {
+  if (/[a-z\d]/i.test(letter)) return [letter];
+  const bytes = bytesOf(letter);
+  const percent = bytes.map((byte) => `%${hexOf(byte)}`).join('');
+  const inUrls = [percent, percent.toUpperCase(), encodeURIComponent(percent.toUpperCase())];
+  const unicode = letter.replace(/./gs, (unit) => `\\u${hexOf(unit).padStart(4, '0')}`);
+  const escapes = [inJson(letter), inJson(inJson(letter)), encodeURIComponent(inJson(letter)), unicode];
+  return [...new Set([letter, bytes.join(''), ...inUrls, ...escapes, ...(OTHER_SPELLINGS[letter] ?? [])])];
+}
+
+/** A file of secrets may have a value in the encoding of the place where it is used: a URL, JSON, SQL or XML. */
+export const decodingsOf = (value: string): string[] => [
+  new URLSearchParams(`value=${value.replace(/[&+]/g, encodeURIComponent)}`).get('value')!,
+  value.replace(/\\["\\/nrt]/g, (pair) => JSON.parse(`"${pair}"`)),
+  value.replaceAll("''", "'").replace(/&#(\d\d);/g, (_, code) => String.fromCharCode(code)),
+];
+
+export function formsOf(name: string, value: string): Form[] {
+  const bytes = bytesOf(value);
+  // Inside a longer text, as in `user:password`, base64 depends on the offset, and shares its ends with the neighbours.
+  const inner = [0, 1, 2].map((offset) =>
+    btoa(' '.repeat(offset) + bytes.join('')).slice(
+      Math.ceil((offset * 4) / 3),
+      Math.floor(((offset + bytes.length) * 4) / 3),
+    ),
+  );
+  const base64 = [btoa(bytes.join('')), ...inner];
+  const urlSafe = base64.map((text) => text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''));
+  const encoded = [...base64, ...urlSafe, bytes.map(hexOf).join('')].filter(({ length }) => length >= 7);
+  return [...new Set([value, ...encoded])].map((text) => ({ name, text, letters: [...text].map(spellingsOf) }));
+}
+
+/** A regular expression for the first characters of a form. */
+export function startOf({ letters }: Form): string {
+  const literal = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+  return letters
+    .slice(0, LENGTH_MIN)
+    .map((spellings) => `(?:${spellings.map(literal).join('|')})`)
+    .join('');
+}
+
+/** Where the form ends if the text has it at `from`, and otherwise -1. */
+export function endOf(form: Form, text: string, from: number): number {
+  let ends = [from];
+  let count = 0;
+  for (const spellings of form.letters) {
+    const next = ends.flatMap((at) =>
+      spellings.filter((each) => text.startsWith(each, at)).map(({ length }) => at + length),
+    );
+    if (next.length === 0) break;
+    ends = [...new Set(next)];
+    count++;
+  }
+  const end = Math.max(...ends);
+  const [before, after] = [text.slice(Math.max(0, from - 7), from), text.slice(end, end + 3)];
+  const isThere =
+    count === form.letters.length ? isMeant(form.text, before, after) : isCutOff(form.text.slice(0, count), after);
+  return isThere ? end : -1;
+}
+
+/** A secret that is an ordinary word or a small number counts only by itself, and a short one only in the place of a value. */
+function isMeant(secret: string, before: string, after: string): boolean {
+  if (!/^([A-Za-z][a-z_-]{0,10}|\d{1,11}|.{1,5})$/.test(secret)) return true;
+  if (/\w$|\d\.$/.test(before) || /^\.?\w/.test(after)) return false;
+  return /^(.{8,}|\d{6,})$/.test(secret) || /([='"]|= |Bearer )$/.test(before) || after.startsWith('@');
+}
+
+/** Traces shorten long values. Without an ellipsis, the beginning of a secret counts if no other text is likely to have it. */
+function isCutOff(beginning: string, after: string): boolean {
+  const own = beginning.replace(/^\w+:\/\/[^/]*/, '');
+  if (after === '...') return own.length >= LENGTH_MIN;
+  return own.length >= 20 || (own.length >= 8 && /[a-z][A-Z\d]|\d[A-Za-z]/.test(own) && !/^\w/.test(after));
+}

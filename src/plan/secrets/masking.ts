@@ -1,0 +1,123 @@
+/**
+ * The one place that knows the user's secrets, and puts their names in their place. A run works with the real values, so
+ * its hash does not change. Its findings and its trace are masked as they leave it, before any format packs or escapes them.
+ */
+import { decodingsOf, endOf, type Form, formsOf, LENGTH_MIN, startOf } from './forms.ts';
+import { isSecretName, secretsWithin } from './names.ts';
+
+interface Known {
+  /** By value. A public name has no forms. */
+  readonly forms: Map<string, readonly Form[]>;
+  /** Finds the places at which a form may begin. It is null without secrets, and undefined after a change. */
+  starts: RegExp | null | undefined;
+}
+
+/** A config may have loaded another copy of firedrill than the command did. */
+const shared = globalThis as unknown as Record<symbol, Known | undefined>;
+const known: Known = (shared[Symbol.for('firedrill.secrets')] ??= { forms: new Map(), starts: null });
+
+export const MASK = /<secret:[\w.-]*>/g;
+
+/** Everybody knows these values, and firedrill's own messages use them as words. */
+const USUAL =
+  /^(postgres(ql)?|mysql|mongo(db)?|redis|root|admin|guest|user|pass(word)?|secret|token|test|example|localhost|firedrill|true|false|null|none|(en|dis)abled|required)$/i;
+/** A private key fits in these limits. Of a longer value, such as an upload, traces show only the beginning. */
+const LENGTH_MAX = 8_192;
+const WORDS_MAX = 100;
+
+/** From now on, the value appears as `<secret:NAME>`. So do its parts that a program may use alone. */
+export function declareSecret(name: string, whole: string): void {
+  const value = whole.slice(0, LENGTH_MAX);
+  const words = value
+    .split(/[\s,]+/)
+    .filter(({ length }) => length >= 16)
+    .slice(0, WORDS_MAX);
+  for (const text of [value.trim(), ...decodingsOf(value.trim()), ...words, ...secretsWithin(value, true)]) {
+    if (text.length < LENGTH_MIN || USUAL.test(text) || known.forms.has(text)) continue;
+    known.forms.set(text, formsOf(name.replace(/[^\w.-]/g, '_'), text));
+    known.starts = undefined;
+  }
+}
+
+/** Declares the value if the name is that of a secret, and otherwise only the passwords and keys inside it. */
+export function declareVariable(name: string, value: string): void {
+  const isAddress = /^\w+:\/\/[\w.:-]+\/?$/.test(value) || /^(OLD)?PWD$/.test(name);
+  for (const secret of isSecretName(name) && !isAddress ? [value] : secretsWithin(value, true))
+    declareSecret(name, secret);
+}
+
+/** Commands and file names need the names of a system and its hosts, even if a password is the same word. */
+export function declarePublic(names: readonly string[]): void {
+  for (const name of names) known.forms.set(name, []);
+  known.starts = undefined;
+}
+
+export function forgetSecrets(): void {
+  known.forms.clear();
+  known.starts = null;
+}
+
+export function hasSecrets(): boolean {
+  if (known.starts === undefined) {
+    const starts = new Set([...known.forms.values()].flat().map(startOf));
+    known.starts = starts.size === 0 ? null : new RegExp([`(${MASK.source})`, ...starts].join('|'), 'g');
+  }
+  return known.starts !== null;
+}
+
+export function masked(text: string): string {
+  if (!hasSecrets()) return text;
+  const starts = known.starts!;
+  let [result, from] = ['', 0];
+  for (let match = starts.exec(text); match !== null; match = starts.exec(text)) {
+    const { 1: earlierMask, index } = match;
+    if (earlierMask !== undefined) continue;
+    const { name, end } = longestAt(text, index);
+    starts.lastIndex = Math.max(end, index + 1);
+    if (end < 0) continue;
+    result += `${text.slice(from, index)}<secret:${name}>`;
+    from = end;
+  }
+  return result + text.slice(from);
+}
+
+function longestAt(text: string, from: number): { name: string; end: number } {
+  let longest = { name: '', end: -1 };
+  for (const form of [...known.forms.values()].flat()) {
+    const end = endOf(form, text, from);
+    if (end > longest.end) longest = { name: form.name, end };
+  }
+  return longest;
+}
+
+/** Masks every text in plain data. */
+export function maskedData<Value>(value: Value): Value {
+  if (!hasSecrets()) return value;
+  if (typeof value === 'string') return masked(value) as Value;
+  if (Array.isArray(value)) return value.map(maskedData) as Value;
+  if (Object.prototype.toString.call(value) !== '[object Object]') return value;
+  // A key of letters alone is a field of our own formats.
+  const keyOf = (key: string): string => (/^[a-z]{1,16}$/i.test(key) ? key : masked(key));
+  return Object.fromEntries(Object.entries(value!).map(([key, each]) => [keyOf(key), maskedData(each)])) as Value;
+}
+
+/** Masks a text that may be JSON, or lines of JSON, so that it stays valid. */
+export function maskedDocument(text: string): string {
+  if (!hasSecrets() || !/^(\{\s*"|\[\s*[{"]).*[\]}]\s*$/s.test(text)) return masked(text);
+  try {
+    return text.replace(/("[^"\\]*(?:\\.[^"\\]*)*")(:?)/g, (whole, literal: string, colon: string) => {
+      const value: string = JSON.parse(literal);
+      const changed = colon === '' ? masked(value) : Object.keys(maskedData({ [value]: 0 }))[0];
+      return changed === value ? whole : JSON.stringify(changed) + colon;
+    });
+  } catch {
+    return masked(text);
+  }
+}
+
+/** Throws the error again without secrets. A test runner prints its stack and its fields. */
+export function throwMasked(error: unknown): never {
+  if (error instanceof Error)
+    for (const key of Object.getOwnPropertyNames(error)) Reflect.set(error, key, maskedData(Reflect.get(error, key)));
+  throw error;
+}

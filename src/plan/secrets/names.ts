@@ -1,0 +1,61 @@
+/** Recognises secrets by the name that they go by. Masking and `record` share these rules. */
+
+const SECRET_NAME =
+  /secret|passw|passphrase|passcode|pwd|token|(api|access|account|auth|license|master|signing)key|private|credential|signature|authoriz|jwt|encrypt|mnemonic|sess(ion)?id|(access|backup|mfa|pin|recovery|reset|security|verification)_?(code|answer)|(^|_)(pass|pw|key|salt|pepper|auth|bearer|cookie|session|sess|sid|sig|dsn|hash|digest|otp|totp|pin|cvv|cvc|hmac|seed|webhook)s?\d?($|_)/;
+/** These endings describe a secret, and hold none. */
+const ABOUT_A_SECRET =
+  /(^|_)(expir\w*|ttl|in|at|on|time|timeout|age|lifetime|duration|seconds|minutes|hours|days|ms|length|size|limit|rounds|factor|type|kind|mode|method|name|path|file|dir|url|uri|host|port|domain|prefix|header|issuer|audience|alg|algorithm|provider|strategy|enabled|required|secure|status|store|driver|version|count|policy|site|source|mechanism)$|(^|_)(idempotency|sort|foreign|primary|public)_key|^(max|total|prompt|completion|input|output)_tokens$/;
+
+/** The password of a URL, a long key in the place of its user, the logins of Go's and Oracle's drivers, and a bearer token. */
+const LOGINS = [
+  /:\/\/[^\s:/@]*:([^\s/]+)@/dg,
+  /(?:https?|wss?|nats|rediss?):\/\/([^\s:/@]{12,})(?::[^\s/]*)?@/dg,
+  /^\w+:(\S+)@(?:tcp|unix)\(/dg,
+  /\bjdbc:oracle:\w+:\w+\/(\S+)@/dg,
+  /\bBearer ([\w.~+/=-]{12,})/dg,
+];
+/** A name and its sign, as in connection strings, queries, options, and code. After a colon, prose would follow without quotes. */
+const SETTING = /(?<![\w.-])([\w.-]+)(?:["']?\s*:\s*(?=["'])| *= *)/g;
+const VALUE = /"((?:[^"\\]|\\.|"")*)"|'((?:[^'\\]|\\.|'')*)'|\{((?:[^}]|\}\})*)\}|((?:(?![&,][\w.-]+=)[^\s;"])+)/dy;
+/** Between semicolons, a value may have spaces. */
+const VALUE_IN_LIST = /([^;"'{\n][^;\n]*)/dy;
+
+export const snake = (key: string): string =>
+  key
+    .replace(/([a-z\d])([A-Z])/g, '$1_$2')
+    .replace(/[^A-Za-z\d]+/g, '_')
+    .replace(/^_|_$/g, '')
+    .toLowerCase();
+
+/** `users.settings>apiKey` is a field inside a column. A table such as `sessions` makes its id and value secret. */
+export function isSecretName(key: string): boolean {
+  const [outer = '', ...inner] = key.split('>');
+  const own = /\.(id|value|code)$/.test(outer) ? outer : outer.replace(/^.*\./, '');
+  const names = [own, ...inner].map(snake);
+  return !ABOUT_A_SECRET.test(names.at(-1)!) && names.some((name) => SECRET_NAME.test(name));
+}
+
+export type Span = readonly [from: number, to: number];
+
+/** Where a text has logins and settings with a secret's name. The spans are in order, and do not overlap. */
+export function secretSpans(text: string): Span[] {
+  const matches = LOGINS.flatMap((pattern) => [...text.matchAll(pattern)]);
+  const isList = /;\s*[\w ]+=/.test(text);
+  for (const { 0: setting, 1: name = '', index } of text.matchAll(SETTING)) {
+    if (!isSecretName(name)) continue;
+    VALUE.lastIndex = VALUE_IN_LIST.lastIndex = index + setting.length;
+    const value = (isList && VALUE_IN_LIST.exec(text)) || VALUE.exec(text);
+    if (value !== null && value[0].length >= 4) matches.push(value);
+  }
+  const found = matches.map(({ indices }): Span => indices!.findLast(Boolean)!);
+  const spans: Span[] = [];
+  for (const span of found.sort(([one], [other]) => one - other))
+    if (span[0] >= (spans.at(-1)?.[1] ?? 0)) spans.push(span);
+  return spans;
+}
+
+/** The secrets that are a part of a text. In a variable, a long random segment of a URL counts too, as in a webhook. */
+export function secretsWithin(text: string, isVariable: boolean): string[] {
+  const segments = isVariable && text.startsWith('https://') ? text.match(/(?<=\/)(?=\w*\d)[\w-]{20,}/g) : null;
+  return [...secretSpans(text).map((span) => text.slice(...span)), ...(segments ?? [])];
+}

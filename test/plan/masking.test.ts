@@ -1,0 +1,68 @@
+import fc from 'fast-check';
+import { beforeEach, expect, it } from 'vitest';
+import { declareSecret, forgetSecrets, masked, maskedDocument, throwMasked } from '../../src/plan/secrets/masking.ts';
+import { UserError } from '../../src/plan/user-error.ts';
+import { declareSecretsOf } from '../../src/services/programs/secrets.ts';
+
+beforeEach(forgetSecrets);
+
+const inJson = (text: string) => JSON.stringify(text).slice(1, -1);
+const ENCODERS = [
+  (text: string) => text,
+  inJson,
+  (text: string) => inJson(inJson(text)),
+  encodeURI,
+  encodeURIComponent,
+  (text: string) => String(new URLSearchParams({ a: text })).slice(2),
+  (text: string) => text.replaceAll("'", "''"),
+  ...(['base64', 'base64url', 'hex', 'latin1'] as const).map(
+    (form) => (text: string) => Buffer.from(text).toString(form),
+  ),
+];
+
+it('masks any secret in each encoding, and only once', () => {
+  const unit = fc.constantFrom(...'aZ7 "\'\\%+/&=<ä😀');
+  const property = fc.property(fc.string({ unit, minLength: 6 }), (middle) => {
+    forgetSecrets();
+    declareSecret('KEY', `k${middle}9`);
+    for (const encode of ENCODERS) expect(masked(masked(`(${encode(`k${middle}9`)})`))).toBe('(<secret:KEY>)');
+    for (const user of ['a', 'an', 'ann'])
+      expect(masked(Buffer.from(`${user}:k${middle}9!`).toString('base64'))).toMatch(/^.{1,6}<secret:KEY>.{0,6}$/);
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+it.each([
+  ['madeUp0123456789', "key = 'madeUp...'", "key = '<secret:KEY>...'"],
+  ['madeUp0123456789', 'made up, madeUp0123', 'made up, <secret:KEY>'],
+  ['shop', "shop-swarm has 'shop', app:shop@db", "shop-swarm has '<secret:KEY>', app:<secret:KEY>@db"],
+  ['made\\"Up12', 'got made"Up12', 'got <secret:KEY>'],
+  ['postgres', "'postgres'", "'postgres'"],
+  ['4821', 'pin=4821 after 4821 events', 'pin=<secret:KEY> after 4821 events'],
+  ['redis://:madeUp123@cache', 'redis://other, AUTH madeUp123', 'redis://other, AUTH <secret:KEY>'],
+])('with the secret %s, masks %s', (secret, text, expected) => {
+  declareSecret('KEY', secret);
+  expect(masked(text)).toBe(expected);
+});
+
+it('keeps JSON valid, and masks all of an error', async () => {
+  declareSecret('PIN', '12345678');
+  expect(maskedDocument('{"events": 12345678, "a": "12345678"}')).toBe('{"events": 12345678, "a": "<secret:PIN>"}');
+  const error = await Promise.reject(new UserError('got 12345678', ''))
+    .catch(throwMasked)
+    .catch((each) => each);
+  expect(error.stack + error.message + error.problem).not.toContain('12345678');
+});
+
+it('finds the secrets of every program in a definition, and leaves names alone', () => {
+  const env = {
+    API_KEY: 'madeUp01',
+    DB: 'Server=db;Password=made Up02;A=b',
+    DB_PASSWORD: 'inventory',
+    TOKEN_TTL: '3600000',
+  };
+  declareSecretsOf('inventory', { services: { api: [{ entry: 'a.js', env, args: ['--token', 'madeUp03'] }] } });
+  expect(masked('madeUp01 made Up02 madeUp03 inventory 3600000')).toBe(
+    '<secret:API_KEY> <secret:DB> <secret:token> inventory 3600000',
+  );
+});
