@@ -55,6 +55,8 @@ export class Cluster {
     this.claims = new Claims(engine, evidence, properties, run.evaluate);
     this.damage = limitsDamage(definition) ? new DamageBudget(world, definition) : undefined;
     for (const host of subject.servers) noteLosses(world, world.machines[host]!);
+    // If each replica keeps a random part of its unsynced data, one of them nearly always has what the others have lost.
+    if (hasClients && engine.plan.seed % 2 === 1) for (const { disk } of this.nodes) disk.losesAll = true;
     Object.assign(subject.surface, {
       cluster: this,
       primaryHost: () => this.states?.leader ?? -1,

@@ -31,7 +31,7 @@ export function losePower(context: DiskContext, directory: Directory, label: str
     const { core, host } = context;
     const draw = mix4(core.seed, DOMAIN.powerLossFate, labelHash, host, DIRECTORY_KEY, directory.nextSequence);
     const pending = directory.pendingCount;
-    const kept = scale(context.drawn(draw), 0, pending);
+    const kept = context.losesAll ? 0 : scale(context.drawn(draw), 0, pending);
     const { decisions = null } = core;
     if (decisions === null) directory.lose(kept);
     else directory.lose(decisions.directory(core.nowUs, label, host, directory.nextSequence, kept, pending));
@@ -88,7 +88,7 @@ function decide(
   const { core, host } = context;
   sector.version++;
   const draw = mix5(core.seed, DOMAIN.powerLossFate, labelHash, host, file.hash, sector.index, version);
-  const part = context.drawn(draw) >>> 16;
+  const part = context.losesAll ? Infinity : context.drawn(draw) >>> 16;
   let fate: SectorFate = 'lost';
   if (part < options.survivePer65536) fate = 'written';
   else if (part < options.survivePer65536 + options.tearPer65536) fate = 'torn';
