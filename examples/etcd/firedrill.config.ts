@@ -20,5 +20,21 @@ const node = (name: string) => ({
 export default defineSystem({
   name: 'etcd',
   services: Object.fromEntries(names.map((name) => [name, node(name)])),
-  clients: { alice: { entry: new URL('./client.ts', import.meta.url), args: names } },
+  workload: { kind: 'key-value', adapter: new URL('./adapter.ts', import.meta.url), everyMs: 500 },
+  state: {
+    // The status API gives the term of the last applied entry. This page has role and term from one moment.
+    port: 2379,
+    path: '/debug/vars',
+    everyMs: 500,
+    read({ json }) {
+      const { raftState, term, commit } = json['raft.status'];
+      const role = raftState === 'StateLeader' ? 'leader' : raftState === 'StateFollower' ? 'follower' : 'candidate';
+      // A node that is shutting down reports zeros.
+      return term === 0 ? null : { role, term, commit_number: commit };
+    },
+  },
+  // A node that is killed in the first milliseconds of its very first boot never starts again.
+  bootMs: 100,
+  durationMs: 5_000,
+  http: 'portable',
 });

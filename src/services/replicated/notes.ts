@@ -57,7 +57,9 @@ function lossMoments(run: FailedRun, suspectFromUs: number): Moment[] {
 }
 
 function lossText(notes: readonly { readonly text: string }[], shownMax: number): string {
-  const all = [...new Set(notes.map(({ text }) => text))];
+  // Servers create and remove many files that hold no data.
+  const rankOf = (text: string): number => (text.startsWith('the rename') ? 0 : text.includes('a write to') ? 1 : 2);
+  const all = [...new Set(notes.map(({ text }) => text))].sort((one, other) => rankOf(one) - rankOf(other));
   return listText([...all.slice(0, shownMax), ...(all.length > shownMax ? ['more'] : [])]);
 }
 

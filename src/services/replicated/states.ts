@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
-import type { Look } from '../../engine/look.ts';
+import type { Look, Screen } from '../../engine/look.ts';
 import { leaveNote } from '../../engine/narrator.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -67,6 +67,18 @@ export class NodeStates {
     return Math.max(-1, ...[...this.current.values()].map(({ commit_number = -1 }) => commit_number));
   }
 
+  /** The views leave out a number that no node has reported. */
+  get screen(): Screen {
+    const headOf = (field: keyof NodeState, head: string): string =>
+      [...this.latest.values()].some(({ state }) => state[field] !== undefined) ? head : '';
+    const heads = {
+      term: headOf('term', 'term'),
+      held: headOf('op_number', 'op'),
+      settled: headOf('commit_number', 'commit'),
+    };
+    return { heads, columns: [] };
+  }
+
   /** Takes what the user's function reads of a node. `life` changes whenever the node's process does. */
   take(node: Machine, life: number, read: () => unknown): void {
     const state = this.validated(node, read);
@@ -97,7 +109,7 @@ export class NodeStates {
   look({ name }: Machine): Look | null {
     const state = this.current.get(name);
     if (state === undefined) return null;
-    const { role = 'node', term = 0, commit_number: settled = 0, op_number: held = settled } = state;
+    const { role = 'node', term = 0, commit_number: settled = 0, op_number: held = 0 } = state;
     const look = { leads: role === 'leader', role, term, held, settled };
     return role === 'candidate' ? { ...look, phase: 'view-change', status: 'election' } : { ...look, phase: 'normal' };
   }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
+import type { Screen } from '../../engine/look.ts';
 import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
@@ -58,6 +59,7 @@ export async function systemFrom(
   });
   let baseline: Baseline | null = null;
   let aimed: Aimed;
+  let screen: Screen | undefined;
   const system: System = {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
@@ -82,13 +84,14 @@ export async function systemFrom(
         );
       }
       if (baseline !== null) collectGarbageIfDue();
-      return build(engine, options, baseline);
+      return Object.assign(build(engine, options, baseline), screen && { screen });
     },
   };
   const { subject, result } = await runOn(system, blank(Reflect.get(definition, FIRST_SEED) ?? 0), {
     recording: false,
   });
   baseline = subject.baseline;
+  screen = subject.cluster.states?.screen;
   aimed = new Aimed(definition, baseline, traffic);
   const texts = [result.traceHash, definition.atEnd, ...code()];
   const digest = createHash('sha256').update(texts.join()).digest('hex').slice(0, 8);

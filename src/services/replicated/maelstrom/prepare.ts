@@ -32,7 +32,9 @@ export function prepareMaelstrom(name: string, definition: MaelstromDefinition, 
     'txn-list-append': { kind: 'transactions', isolation },
   } as const;
   const names = Array.from({ length: nodes }, (_, at) => `n${at}`);
-  const bridge = { entry: beside('bridge'), args: [names.join(), ...command], env };
+  // Node is simulated in this process, which is much faster than to trace its executable.
+  const tools = command[0] === 'node' ? {} : { tools: command.slice(0, 1) };
+  const bridge = { ...tools, entry: beside('bridge'), args: [names.join(), ...command], env };
   return preparePrograms(name, {
     root: dirname(file),
     faults: ['net.partition'],
