@@ -8,7 +8,7 @@ const REPORT =
 /** A frame of a stack: `file.go:12`, `(File.java:12)` or `File "file.py", line 12`. */
 const FRAME = /([\w./@+-]+\.(?:go|rs|java|scala|kt|py|c|cc|cpp|h|zig))(?::|", line )(\d+)/;
 /** The frames of a runtime or of a logger, which are the same for every crash. */
-const PLUMBING = /(^|\/)(runtime|zap|zapcore|capnslog|logrus|rustc|python3[.\d]*)[/@]|(^|\/)log(ger)?\.go/;
+const PLUMBING = /(^|\/)(runtime|zap|zapcore|capnslog|logrus|rustc|python3[.\d]*)[/@]|(^|\/)(log\/log|logger)\.go/;
 const NETWORK_ERROR =
   /connection (refused|reset|timed out)|broken pipe|no route to host|i\/o timeout|name resolution|server misbehaving/i;
 const LACK = /not implemented|not supported|unsupported|protocol not available|no locks available|ENOSYS/i;

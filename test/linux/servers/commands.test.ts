@@ -1,0 +1,70 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { appendFileSync, chmodSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { firedrillIn } from '../../support/firedrill.ts';
+import { userProject } from '../../support/user-project.ts';
+import { compiled } from '../kit.ts';
+
+const tools = compiled({ forbid: ['forbid.c'], cases: ['cases.c'] });
+const MAIN = join(import.meta.dirname, '../../../src/cli/main.ts');
+
+function project(server: string, more = ''): string {
+  const folder = userProject({
+    'server.sh': `#!/bin/sh\n${server}\nexec sleep infinity\n`,
+    changing: '0000',
+    'firedrill.config.js': `import { writeFileSync } from 'node:fs';
+      import { defineSystem } from 'firedrill/node';
+      let runs = 1000;
+      export default defineSystem({ services: { db: { command: ['./server.sh'], mounts: ['${tools}'] } }, durationMs: 2000, ${more} });`,
+  });
+  chmodSync(join(folder, 'server.sh'), 0o755);
+  return folder;
+}
+
+it('a replay prints system calls, exports files at a moment, and names a changed executable', () => {
+  const folder = project(
+    'echo early >data; sleep 1; echo late >data',
+    "faults: [], atEnd: ({ fail }) => fail('always')",
+  );
+  expect(firedrillIn(folder, 'explore', '--reports', 'reports').code).toBe(1);
+  const { out } = firedrillIn(folder, 'replay', '--strace', '--until', '500ms', '--export', 'reports/files');
+  expect(out).toMatch(/^0\.\d{6} db \[1000\] write\(1<\/app\/data>, "early\\n", 6\) = 6$/m);
+  expect(out).not.toContain('"late\\n"');
+  expect(out).toContain('reproduced: hash');
+  expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');
+  expect(firedrillIn(folder, 'replay', '--export', 'reports/files').code).toBe(64);
+  appendFileSync(join(folder, 'server.sh'), '# changed\n');
+  expect(firedrillIn(folder, 'replay').err).toMatch(/\/app\/server\.sh differs from the bundle's: it was sha256:/);
+});
+
+it('a failure that does not replay exits with 3, and shows the first differing call', () => {
+  const folder = project(
+    'head changing',
+    "faults: [], atEnd({ fail }) { writeFileSync('changing', String(runs++)); fail('always'); }",
+  );
+  const { code, out, err } = firedrillIn(folder, 'explore');
+  expect(out + err).toMatch(/first differ at system call \d+:\n.* read\(3<\/app\/changing>, "100\d"/);
+  expect(code).toBe(3);
+});
+
+it('where ptrace is forbidden, the exit code is 64 with the remedy', () => {
+  const { status, stderr } = spawnSync(join(tools, 'forbid'), [process.execPath, MAIN, 'explore'], {
+    cwd: project(''),
+    encoding: 'utf8',
+  });
+  expect(stderr).toContain('seccomp=unconfined');
+  expect(status).toBe(64);
+});
+
+it('no program outlives a firedrill that is killed', async () => {
+  const running = () =>
+    spawnSync('sh', ['-c', 'cat /proc/[0-9]*/cmdline'], { encoding: 'utf8' }).stdout.split(`${tools}/cases\0`).length -
+    1;
+  const cwd = project(`${tools}/cases append_for_ever & sleep 1; ${tools}/cases spin`);
+  const child = spawn(process.execPath, [MAIN, 'explore'], { cwd, stdio: 'ignore' });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  await expect.poll(running, { timeout: 120_000, interval: 200 }).toBe(2);
+  child.kill('SIGKILL');
+  await expect.poll(running, { timeout: 60_000 }).toBe(0);
+});
