@@ -1,5 +1,5 @@
 // Tries servers in several languages as Linux programs: whether each boots and serves, and whether seeds with faults replay.
-// They are Debian's packages, except mongod and qdrant, which conda-forge has and which must be in PATH.
+// They are Debian's packages, except mongod and weed, which conda-forge has and which must be in PATH.
 //   node scripts/compare/linux-servers.mjs [--logs] [NAME...]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -65,7 +65,7 @@ const SERVERS = {
     ask: curl('db'),
     answer: 'Hello world',
   },
-  qdrant: { command: ['qdrant', '--disable-telemetry'], ask: curl('db:6333/collections'), answer: '"status":"ok"' },
+  seaweedfs: { command: ['weed', 'master', '-mdir=/mnt', '-ip=db', '-ip.bind=0.0.0.0'], ask: curl('db:9333/cluster/status'), answer: '"IsLeader":true' },
 };
 
 async function attempt({ ask, answer, ...db }, root, showsLogs) {

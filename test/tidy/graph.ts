@@ -76,6 +76,7 @@ const BEGINS = [
   'src/services/bench/service.ts',
   'src/services/bench/large.ts',
   'src/services/bench/buyer.ts',
+  'src/services/bench/counter.ts',
   'src/services/record/hook/hook.ts',
   'src/services/record/hook/mongodb-dump.ts',
   'src/services/record/hook/mysql-dump.ts',

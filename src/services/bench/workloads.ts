@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { lend } from '../../engine/systems/known.ts';
 import type { Workload } from '../../engine/workload.ts';
-import type { SystemDefinition } from '../programs/definition.ts';
+import type { LinuxProgram, SystemDefinition } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
 import { isServerPart } from '../servers/definition.ts';
 import { postgres } from '../servers/postgres.ts';
@@ -17,6 +17,19 @@ function asking(...args: string[]): SystemDefinition {
 const ACCOUNTS = 'CREATE TABLE accounts AS SELECT 0 AS cents; CREATE TABLE ledger (at timestamptz)';
 const ORDERS = 'CREATE TABLE orders (id serial, item text)';
 const TELLER = beside('teller');
+
+const MEMBERS = ['n1', 'n2', 'n3'];
+const etcd = (name: string): LinuxProgram => ({
+  command: [
+    'etcd',
+    `--name=${name}`,
+    '--listen-client-urls=http://0.0.0.0:2379',
+    '--listen-peer-urls=http://0.0.0.0:2380',
+    `--advertise-client-urls=http://${name}:2379`,
+    `--initial-advertise-peer-urls=http://${name}:2380`,
+    `--initial-cluster=${MEMBERS.map((each) => `${each}=http://${each}:2380`).join()}`,
+  ],
+});
 
 const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
   ['node-tcp', 1, asking('tcp', '10000')],
@@ -42,12 +55,13 @@ const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemD
     },
   ],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
+  ['linux-etcd', 2, { services: Object.fromEntries(MEMBERS.map((name) => [name, etcd(name)])), clients: { counter: { entry: beside('counter'), args: MEMBERS } }, faults: ['process.crash', 'process.pause'], faultMsMax: 2_000, bootMs: 100 }],
 ];
 
-/** Ordinary Node programs: long runs, and short ones under faults. Each is loaded when it is measured. */
+/** Ordinary programs: long runs, and short ones under faults. Each is loaded when it is measured. */
 export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
   name,
-  needsServer: Object.values(definition.services).some(isServerPart),
+  needsServer: Object.values(definition.services).some((part) => isServerPart(part) || 'command' in Object(part)),
   async prepare(): Promise<Workload> {
     const system = await preparePrograms(name, definition);
     // The benchmark looks the system up by its name, and must find the one that has all kinds of faults.

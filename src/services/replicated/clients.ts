@@ -141,7 +141,14 @@ export class WorkloadClients {
     if (broken === undefined && this.writes.length > 0) return;
     const why = this.errors.get(broken ?? '') ?? this.lastError;
     const remedy = 'check the port and the requests in the adapter, and that the nodes find each other';
-    this.reject(`had no successful ${broken ?? 'write'} in the run without faults: ${why}`, remedy);
+    this.reject(`had no successful ${broken ?? 'write'} in the run without faults: ${why}${this.complaint()}`, remedy);
+  }
+
+  /** A node that cannot start usually says why. */
+  private complaint(): string {
+    const lines = this.evidence.logs(0);
+    const line = lines.find((each) => /\b(error|fatal|invalid|unknown|not defined)\b/i.test(each)) ?? lines.at(-1);
+    return line === undefined ? '' : `\n${this.engine.world.machines[0]!.name} printed: ${line}`;
   }
 
   private reject(problem: string, remedy = REMEDY): void {
