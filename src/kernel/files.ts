@@ -368,7 +368,9 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     const bytes = disk.peekCached(name, 0, disk.fileSizeBytes(name)) ?? new Uint8Array(0);
     disk.setFill(0);
     disk.createFile(to, 0);
-    disk.poke(to, 0, bytes, false);
+    // A log is often made long in advance. Its unwritten end takes no memory, and neither must that of its copy.
+    disk.poke(to, 0, bytes.subarray(0, disk.writtenBytes(name)), false);
+    if (disk.fileSizeBytes(to) < bytes.length) disk.truncateFile(to, bytes.length);
     disk.setFill(fillBytes);
     this.inodes.byFile.set(disk.identityOf(to)!, this.inode(name));
     return bytes;

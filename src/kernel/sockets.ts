@@ -6,7 +6,7 @@ import type { TurnClock } from './clock.ts';
 import { Connection, type Wire } from './connection.ts';
 import type { Owner } from './owner.ts';
 import { addressOf, hostAt, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
-import { destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
+import { ANY_IPV4, destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
 
 /** Linux's ip_local_port_range. */
 const PORT_MIN = 32_768;
@@ -199,7 +199,8 @@ export class Sockets implements Wire {
 
   private take(ports: Ports, owner: Owner, at: Address, receiver: Receiver): Bound | string {
     const address = at.path ?? (isWildcard(at.address) ? '' : destinationOf(at.address));
-    if (at.path === undefined && address !== '' && this.hostAt(address) !== this.host.id) return 'EADDRNOTAVAIL';
+    if (at.path === undefined && address !== '' && address !== ANY_IPV4 && this.hostAt(address) !== this.host.id)
+      return 'EADDRNOTAVAIL';
     const port = at.path === undefined ? at.port || this.freePort() : UNIX_PORT;
     const giveBack = owner.isAlive ? ports.take(address, port, receiver) : null;
     if (giveBack === null) return 'EADDRINUSE';
@@ -212,7 +213,7 @@ export class Sockets implements Wire {
 const unixAddress = (path: string): Address => ({ address: '', port: 0, path });
 
 /** The address from which a host sends to `destination`. */
-function sourceOf(host: number, destination: string): string {
+export function sourceOf(host: number, destination: string): string {
   if (!isLoopback(destination)) return addressOf(host);
   return destination === '::1' ? destination : LOOPBACK;
 }

@@ -4,7 +4,7 @@ import { readLong } from './abi.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, systemCall } from './calls/table.ts';
 import { AT_FDCWD } from './files/paths.ts';
-import { FAMILY } from './net/socket.ts';
+import { FAMILY } from './net/addresses.ts';
 import type { Thread } from './tasks/tasks.ts';
 
 /** Longer data is left out whole. A cut could split a secret, whose halves would then not be masked. */

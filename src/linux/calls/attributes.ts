@@ -1,12 +1,12 @@
 /** The calls that read and change what is known about a file. */
 import type { FileCall } from '../../kernel/calls.ts';
-import { checked, fail, longs, readLong, struct, TIMESPEC, TIMEVAL, USER_ID } from '../abi.ts';
+import { checked, ERRNO, fail, longs, readLong, struct, TIMESPEC, TIMEVAL, USER_ID } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { changeAt } from '../files/opening.ts';
 import { AT_FDCWD, findExisting, isExecutable } from '../files/paths.ts';
 import { type Status, statBytes, statxBytes } from '../files/status.ts';
 import type { Outcome } from '../waiting.ts';
-import type { Caller, Calls } from './call.ts';
+import type { Caller, Calls, Handler } from './call.ts';
 import { fromHere } from './names.ts';
 
 const [NO_FOLLOW, EMPTY_PATH] = [0x100, 0x1000];
@@ -89,13 +89,23 @@ function statDisk({ process, memory }: Caller, { file }: Target, at: number): nu
 }
 
 /** Setting an extended attribute is refused, so no file has any. */
-const NO_EXTENDED_ATTRIBUTES: Calls = Object.fromEntries(
-  ['', 'l', 'f'].flatMap((prefix): [string, Calls[string]][] => [
-    [`${prefix}getxattr`, [prefix === 'f' ? 'fs' : 'ss', () => fail('ENODATA')]],
-    [`${prefix}removexattr`, [prefix === 'f' ? 'fs' : 'ss', () => fail('ENODATA')]],
-    [`${prefix}listxattr`, [prefix === 'f' ? 'f' : 's', () => 0]],
-  ]),
-);
+function withoutExtendedAttributes(
+  prefix: string,
+  kind: string,
+  find: (caller: Caller, file: number) => Target,
+): Calls {
+  const giving =
+    (result: number): Handler =>
+    (caller, file) => {
+      find(caller, file);
+      return result;
+    };
+  return {
+    [`${prefix}getxattr`]: [`${kind}s`, giving(-ERRNO.ENODATA)],
+    [`${prefix}removexattr`]: [`${kind}s`, giving(-ERRNO.ENODATA)],
+    [`${prefix}listxattr`]: [kind, giving(0)],
+  };
+}
 
 export const ATTRIBUTE_CALLS: Calls = {
   stat: ['sp', (caller, pathAt, at) => stat(caller, named(caller, pathAt), at)],
@@ -124,5 +134,7 @@ export const ATTRIBUTE_CALLS: Calls = {
   ],
   utimes: ['sp', (caller, pathAt, at) => setTimes(caller, named(caller, pathAt), at, TIMEVAL)],
   utimensat: ['fspx', setTimesAt],
-  ...NO_EXTENDED_ATTRIBUTES,
+  ...withoutExtendedAttributes('', 's', named),
+  ...withoutExtendedAttributes('l', 's', (caller, pathAt) => named(caller, pathAt, NO_FOLLOW)),
+  ...withoutExtendedAttributes('f', 'f', opened),
 };

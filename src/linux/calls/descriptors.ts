@@ -1,20 +1,30 @@
 /** Making, copying, closing and setting up descriptors. */
-import { fail, ints, PAGE_BYTES, roundUp, unsupported } from '../abi.ts';
+import { fail, ints, PAGE_BYTES, roundUp, SIGNAL, unsupported } from '../abi.ts';
 import { EventFile } from '../files/counters.ts';
 import { FLAG, type OpenFile } from '../files/open-file.ts';
 import { Pipe, PipeEnd } from '../files/pipe.ts';
 import { askInterfaces } from '../net/interfaces.ts';
 import { Socket } from '../net/socket.ts';
-import type { Outcome } from '../waiting.ts';
+import { ORIGIN, send, signalOf } from '../tasks/signals.ts';
+import type { Listener, Outcome } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { LOCK_COMMANDS, lockRange, lockWhole } from './locks.ts';
 
-const F = { DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, DUPFD_CLOEXEC: 1030, SETPIPE_SZ: 1031, GETPIPE_SZ: 1032 };
+const F = {
+  DUPFD: 0,
+  GETFD: 1,
+  SETFD: 2,
+  GETFL: 3,
+  SETFL: 4,
+  SETOWN: 8,
+  DUPFD_CLOEXEC: 1030,
+  SETPIPE_SZ: 1031,
+  GETPIPE_SZ: 1032,
+};
 const [FIONREAD, FIONBIO, FIONCLEX, FIOCLEX, FICLONE] = [0x541b, 0x5421, 0x5450, 0x5451, 0x4004_9409];
 const TERMINAL_REQUESTS = 0x54;
-/** SIOCOUTQ and FIOASYNC have numbers among those of terminals. */
-const ON_ANY_SOCKET = [0x5411, 0x5452];
-const CHANGEABLE_FLAGS = FLAG.O_APPEND | FLAG.O_NONBLOCK | FLAG.O_DIRECT;
+const [SIOCOUTQ, FIOASYNC] = [0x5411, 0x5452];
+const CHANGEABLE_FLAGS = FLAG.O_APPEND | FLAG.O_NONBLOCK | FLAG.O_DIRECT | FLAG.O_ASYNC;
 const CLOSE_RANGE_CLOEXEC = 4;
 
 function setCloseOnExec({ descriptors }: Caller, fd: number, closes: boolean): number {
@@ -24,8 +34,22 @@ function setCloseOnExec({ descriptors }: Caller, fd: number, closes: boolean): n
 }
 
 function setFlags(file: OpenFile, which: number, flags: number): number {
-  if (flags & FLAG.O_ASYNC) unsupported('O_ASYNC', 'EINVAL');
   file.flags = (file.flags & ~which) | (flags & which);
+  return 0;
+}
+
+/** The listeners that send SIGIO for files with O_ASYNC. */
+const owners = new WeakMap<OpenFile, Listener>();
+
+function setOwner({ host }: Caller, file: OpenFile, pid: number): number {
+  if (pid < 0) unsupported('F_SETOWN with a process group', 'EINVAL');
+  const wake = (events: number): void => {
+    const owner = host.processes.get(pid);
+    if (owner && events !== 0 && file.flags & FLAG.O_ASYNC) send(owner, signalOf(SIGNAL.SIGIO, ORIGIN.kernel));
+  };
+  if (owners.has(file)) file.changes.listeners.delete(owners.get(file)!);
+  owners.set(file, { wake });
+  file.changes.listeners.add(owners.get(file)!);
   return 0;
 }
 
@@ -46,6 +70,8 @@ function control(caller: Caller, fd: number, command: number, argument: number):
       return file.flags;
     case F.SETFL:
       return setFlags(file, CHANGEABLE_FLAGS, value);
+    case F.SETOWN:
+      return setOwner(caller, file, value);
     case F.SETPIPE_SZ:
     case F.GETPIPE_SZ:
       if (!(file instanceof PipeEnd)) fail('EBADF');
@@ -63,10 +89,11 @@ function controlDevice(caller: Caller, fd: number, request: number, at: number):
   const file = descriptors.get(fd);
   if (request === FIONREAD) return memory.write(at, ints(file.unreadBytes()));
   if (request === FIONBIO) return setFlags(file, FLAG.O_NONBLOCK, memory.int(at) === 0 ? 0 : FLAG.O_NONBLOCK);
+  if (request === FIOASYNC) return setFlags(file, FLAG.O_ASYNC, memory.int(at) === 0 ? 0 : FLAG.O_ASYNC);
   if (request === FIOCLEX || request === FIONCLEX) return setCloseOnExec(caller, fd, request === FIOCLEX);
   // These are Linux's own answers: ext4 cannot share blocks, and no descriptor is a terminal.
   if (request === FICLONE) fail('EOPNOTSUPP');
-  if (((request >> 8) & 0xff) === TERMINAL_REQUESTS && !ON_ANY_SOCKET.includes(request)) fail('ENOTTY');
+  if (((request >> 8) & 0xff) === TERMINAL_REQUESTS && request !== SIOCOUTQ) fail('ENOTTY');
   const answer = file instanceof Socket ? askInterfaces(host.surroundings.machine.id, memory, request, at) : undefined;
   return answer ?? unsupported(`ioctl with the request 0x${(request >>> 0).toString(16)}`, 'ENOTTY');
 }

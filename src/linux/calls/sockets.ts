@@ -3,10 +3,11 @@ import type { Address } from '../../kernel/calls.ts';
 import { fail, ints, unsupported } from '../abi.ts';
 import { makeSpecialFile } from '../files/opening.ts';
 import { find, findExisting } from '../files/paths.ts';
+import { ANYWHERE, FAMILY } from '../net/addresses.ts';
 import { UdpSocket } from '../net/datagrams.ts';
 import { NetlinkSocket } from '../net/interfaces.ts';
 import { getOption, setOption } from '../net/options.ts';
-import { ANYWHERE, FAMILY, SOCKET_TYPE, Socket } from '../net/socket.ts';
+import { SOCKET_TYPE, Socket } from '../net/socket.ts';
 import { TcpSocket } from '../net/tcp.ts';
 import { UnixSocket } from '../net/unix.ts';
 import type { Outcome } from '../waiting.ts';
@@ -36,10 +37,11 @@ function make({ host, process }: Caller, family: number, typeAndFlags: number, p
     return new UnixSocket(host, type, process.pid);
   if (family === FAMILY.netlink && protocol === 0)
     return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
-  if (family !== FAMILY.inet)
-    unsupported(family === FAMILY.inet6 ? 'IPv6' : `a socket of the family ${family}`, 'EAFNOSUPPORT');
-  if (type === stream && (protocol === 0 || protocol === TCP)) return new TcpSocket(process.job, host);
-  if (type === datagram && (protocol === 0 || protocol === UDP)) return new UdpSocket(process.job, host.nextId());
+  if (family !== FAMILY.inet && family !== FAMILY.inet6)
+    unsupported(`a socket of the family ${family}`, 'EAFNOSUPPORT');
+  if (type === stream && (protocol === 0 || protocol === TCP)) return new TcpSocket(process.job, host, family);
+  if (type === datagram && (protocol === 0 || protocol === UDP))
+    return new UdpSocket(process.job, host.nextId(), family);
   return unsupported(
     protocol === MULTIPATH_TCP ? 'Multipath TCP' : `a socket of the type ${type} and the protocol ${protocol}`,
     'EPROTONOSUPPORT',

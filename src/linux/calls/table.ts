@@ -42,7 +42,6 @@ const SIMULATED: Calls = {
  */
 export const PROBED: readonly string[] = [
   ...['clone3', 'rseq', 'pidfd_open', 'get_mempolicy', 'pkey_alloc'].map((name) => `the system call ${name}`),
-  'IPv6',
   'Multipath TCP',
   'O_TMPFILE',
 ];

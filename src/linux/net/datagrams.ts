@@ -1,10 +1,10 @@
-import { type Address, type DatagramPort, LOOPBACK } from '../../kernel/calls.ts';
-import { addressOf, isLoopback } from '../../kernel/packet.ts';
+import type { Address, DatagramPort } from '../../kernel/calls.ts';
 import { destinationOf, isWildcard } from '../../kernel/ports.ts';
+import { sourceOf } from '../../kernel/sockets.ts';
 import { checked, fail, unsupported } from '../abi.ts';
 import { POLL } from '../files/open-file.ts';
 import { answerQuery, NAME_SERVER } from './name-server.ts';
-import { FAMILY, type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
+import { type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
 
 const DATAGRAM_BYTES_MAX = 65_507;
 /** About so many small datagrams fit into Linux's default receive buffer. Further ones are dropped. */
@@ -38,22 +38,24 @@ export class UdpSocket extends DatagramSocket {
   private readonly owner: SocketOwner;
   private port: DatagramPort | null = null;
 
-  constructor(owner: SocketOwner, id: number) {
-    super(id, FAMILY.inet, SOCKET_TYPE.datagram);
+  constructor(owner: SocketOwner, id: number, family: number) {
+    super(id, family, SOCKET_TYPE.datagram);
     this.owner = owner;
   }
 
   bind(at: Address): void {
     const { owner } = this;
     if (this.port !== null) fail('EINVAL');
-    this.port = checked(owner.surroundings.sockets.bind(owner, at, (from, bytes) => this.arrives(from, bytes)));
+    this.port = checked(
+      owner.surroundings.sockets.bind(owner, this.claim(at), (from, bytes) => this.arrives(from, bytes)),
+    );
     this.local = { address: at.address, port: this.port.port };
   }
 
   override connect(to: Address): number {
     if (this.port === null) this.bind(this.local);
     this.remote = { address: destinationOf(to.address), port: to.port };
-    const source = isLoopback(this.remote.address) ? LOOPBACK : addressOf(this.owner.surroundings.machine.id);
+    const source = sourceOf(this.owner.surroundings.machine.id, this.remote.address);
     if (isWildcard(this.local.address)) this.local = { address: source, port: this.local.port };
     return 0;
   }

@@ -3,8 +3,9 @@ import { type Address, LOOPBACK } from '../../kernel/calls.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import { fail, ints, roundUp, struct, unsupported } from '../abi.ts';
 import type { Memory } from '../tracing/memory.ts';
+import { ANYWHERE, FAMILY, inetBytes, ipBytes } from './addresses.ts';
 import { DatagramSocket } from './datagrams.ts';
-import { ANYWHERE, FAMILY, inetBytes, ipBytes, type Message, SOCKET_TYPE } from './socket.ts';
+import { type Message, SOCKET_TYPE } from './socket.ts';
 
 interface Interface {
   readonly index: number;

@@ -1,7 +1,7 @@
 /** The name server of the simulated network. Programs reach it with their own resolvers, through /etc/resolv.conf. */
 import { addressOf, hostAt } from '../../kernel/packet.ts';
 import type { Surroundings } from '../surroundings.ts';
-import { ipBytes } from './socket.ts';
+import { ipBytes } from './addresses.ts';
 
 export const NAME_SERVER = { address: '127.0.0.53', port: 53 } as const;
 

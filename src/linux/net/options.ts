@@ -1,13 +1,14 @@
 import { fail, ints, readTime, struct, TIMEVAL, USER_ID, unsupported } from '../abi.ts';
-import { FAMILY, SOCKET_TYPE, type Socket } from './socket.ts';
+import { FAMILY } from './addresses.ts';
+import { SOCKET_TYPE, type Socket } from './socket.ts';
 import { UnixSocket } from './unix.ts';
 
-const [IP, SOCKET, TCP, UDP] = [0, 1, 6, 17];
+const [IP, SOCKET, TCP, UDP, IPV6] = [0, 1, 6, 17, 41];
 const [TCP_ESTABLISHED, TCP_CLOSE, TCP_LISTEN] = [1, 7, 10];
 const TCP_INFO_BYTES = 232;
 
 /**
- * The options that can be set. Reuse, keep-alive, lingering and timeouts take effect. The others only tune performance, or
+ * The options that can be set. Reuse, keep-alive, lingering, timeouts and IPV6_V6ONLY take effect. The others only tune performance, or
  * ask for reports of things that never happen here, so they are merely remembered.
  */
 // biome-ignore format: a table
@@ -22,11 +23,12 @@ const SETTABLE: readonly (readonly [level: number, number: number, name: string,
   [TCP, 1, 'TCP_NODELAY'], [TCP, 2, 'TCP_MAXSEG', ints(1_448)], [TCP, 3, 'TCP_CORK'], [TCP, 9, 'TCP_DEFER_ACCEPT'],
   [TCP, 12, 'TCP_QUICKACK', ints(1)], [TCP, 23, 'TCP_FASTOPEN'], [TCP, 25, 'TCP_NOTSENT_LOWAT'],
   [IP, 1, 'IP_TOS'], [IP, 2, 'IP_TTL', ints(64)], [IP, 10, 'IP_MTU_DISCOVER', ints(1)], [IP, 11, 'IP_RECVERR'],
+  [IPV6, 26, 'IPV6_V6ONLY'], [IPV6, 16, 'IPV6_UNICAST_HOPS', ints(64)], [IPV6, 67, 'IPV6_TCLASS'],
   [IP, 24, 'IP_BIND_ADDRESS_NO_PORT'], [IP, 49, 'IP_MULTICAST_ALL', ints(1)],
 ];
 
 const protocolOf = ({ family, type }: Socket): number =>
-  family !== FAMILY.inet ? 0 : type === SOCKET_TYPE.stream ? TCP : UDP;
+  family !== FAMILY.inet && family !== FAMILY.inet6 ? 0 : type === SOCKET_TYPE.stream ? TCP : UDP;
 const stateOf = ({ backlog, remote }: Socket): number => (backlog ? TCP_LISTEN : remote ? TCP_ESTABLISHED : TCP_CLOSE);
 
 const READ_ONLY: readonly (readonly [level: number, number: number, name: string, read: (socket: Socket) => Buffer])[] =

@@ -1,15 +1,15 @@
 import type { Address } from '../../kernel/calls.ts';
 import type { Owner } from '../../kernel/owner.ts';
-import { ERRNO, type ErrorName, fail, struct } from '../abi.ts';
+import { ANY_IPV4 } from '../../kernel/ports.ts';
+import { ERRNO, type ErrorName, fail } from '../abi.ts';
 import { OpenFile } from '../files/open-file.ts';
 import { madeUpStatus, type Status } from '../files/status.ts';
 import type { Steps } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
 import type { Outcome } from '../waiting.ts';
+import { ANYWHERE, FAMILY, inetBytes, readInet } from './addresses.ts';
 
-export const FAMILY = { none: 0, unix: 1, inet: 2, inet6: 10, netlink: 16 } as const;
 export const SOCKET_TYPE = { stream: 1, datagram: 2, raw: 3, packets: 5 } as const;
-export const ANYWHERE: Address = { address: '0.0.0.0', port: 0 };
 
 /** A program, to its sockets. */
 export interface SocketOwner extends Owner {
@@ -26,20 +26,13 @@ export interface Message {
   readonly files?: readonly OpenFile[] | undefined;
 }
 
-export const ipBytes = (address: string): Buffer => Buffer.from(address.split('.').map(Number));
-
-/** A `sockaddr_in`. */
-export function inetBytes({ address, port }: Address): Buffer {
-  return struct(16, Buffer.of(FAMILY.inet, 0, port >> 8, port & 0xff), ipBytes(address));
-}
-
 export abstract class Socket extends OpenFile {
   readonly name: string;
   readonly family: number;
   readonly type: number;
   /** The options that the program has set, by name. */
   readonly options = new Map<string, Buffer>();
-  local: Address = ANYWHERE;
+  local: Address;
   remote: Address | null = null;
   /** The connections that wait to be accepted. Null unless it listens. */
   backlog: Socket[] | null = null;
@@ -50,6 +43,7 @@ export abstract class Socket extends OpenFile {
     this.name = `socket:[${id}]`;
     this.family = family;
     this.type = type;
+    this.local = family === FAMILY.inet6 ? { address: '::', port: 0 } : ANYWHERE;
   }
 
   abstract bind(at: Address): void;
@@ -85,13 +79,11 @@ export abstract class Socket extends OpenFile {
   }
 
   encode(address: Address): Buffer {
-    return inetBytes(address);
+    return inetBytes(address, this.family);
   }
 
   decode(bytes: Buffer): Address {
-    if (bytes.length < 16) fail('EINVAL');
-    if (bytes.readUInt16LE(0) !== FAMILY.inet) fail('EAFNOSUPPORT');
-    return { address: bytes.subarray(4, 8).join('.'), port: bytes.readUInt16BE(2) };
+    return readInet(bytes, this.family);
   }
 
   override read(length: number): Uint8Array | null {
@@ -106,6 +98,12 @@ export abstract class Socket extends OpenFile {
 
   override status(): Status {
     return madeUpStatus('socket', this.name, 0o777);
+  }
+
+  /** What binding to an address takes, in the terms of the shared kernel. */
+  protected claim({ address, port }: Address): Address {
+    if (address === ANYWHERE.address) return { address: ANY_IPV4, port };
+    return { address: address === '::' && this.option('IPV6_V6ONLY') !== 0 ? '::1' : address, port };
   }
 
   protected failIfError(): void {

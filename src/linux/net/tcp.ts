@@ -1,13 +1,13 @@
 import type { Address, Bound, StreamEvents } from '../../kernel/calls.ts';
 import type { Connection } from '../../kernel/connection.ts';
 import { hostAt, isLoopback, NO_BYTES } from '../../kernel/packet.ts';
-import { destinationOf, isWildcard } from '../../kernel/ports.ts';
+import { ANY_IPV4, destinationOf, isWildcard } from '../../kernel/ports.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { checked, ERRNO, type ErrorName, fail } from '../abi.ts';
 import { ByteQueue } from '../files/byte-queue.ts';
 import { POLL, WOULD_BLOCK } from '../files/open-file.ts';
 import type { Outcome } from '../waiting.ts';
-import { FAMILY, type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
+import { type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
 
 /** Linux's default for tcp_rmem. */
 const RECEIVE_BYTES = 131_072;
@@ -33,8 +33,8 @@ export class TcpSocket extends Socket implements StreamEvents {
   private hasReadAll = false;
   private hasWrittenAll = false;
 
-  constructor(owner: SocketOwner, table: TcpTable) {
-    super(table.nextId(), FAMILY.inet, SOCKET_TYPE.stream);
+  constructor(owner: SocketOwner, table: TcpTable, family: number) {
+    super(table.nextId(), family, SOCKET_TYPE.stream);
     this.owner = owner;
     this.table = table;
   }
@@ -190,11 +190,14 @@ export class TcpSocket extends Socket implements StreamEvents {
     return -(this.takeError() || ERRNO.ECONNABORTED);
   }
 
-  private othersAt({ address, port }: Address): TcpSocket[] {
-    const overlaps = (other: string): boolean => other === address || isWildcard(other) || isWildcard(address);
-    return [...this.table.bound].filter(
-      (each) => each !== this && each.local.port === port && overlaps(each.local.address),
-    );
+  private othersAt(at: Address): TcpSocket[] {
+    const covers = (one: string, other: string): boolean =>
+      one === other || one === '::' || (one === ANY_IPV4 && other !== '::1');
+    const own = this.claim(at).address;
+    return [...this.table.bound].filter((each) => {
+      const { address, port } = each.claim(each.local);
+      return each !== this && port === at.port && (covers(own, address) || covers(address, own));
+    });
   }
 
   /** The other listeners that share its port through SO_REUSEPORT. */
@@ -204,10 +207,10 @@ export class TcpSocket extends Socket implements StreamEvents {
 
   private takePort(): void {
     const { owner } = this;
-    const bound = owner.surroundings.sockets.listen(owner, this.local, (end) => {
+    const bound = owner.surroundings.sockets.listen(owner, this.claim(this.local), (end) => {
       const listeners = [this, ...this.fellowListeners()];
       const chosen = listeners[end.remote.port % listeners.length]!;
-      const socket = new TcpSocket(owner, this.table);
+      const socket = new TcpSocket(owner, this.table, chosen.family);
       socket.connection = end as Connection;
       socket.local = end.local;
       socket.wasAccepted = true;

@@ -2,7 +2,8 @@ import type { Address } from '../../kernel/calls.ts';
 import { NO_BYTES } from '../../kernel/packet.ts';
 import { ERRNO, fail } from '../abi.ts';
 import { POLL, WOULD_BLOCK } from '../files/open-file.ts';
-import { FAMILY, type Message, SOCKET_TYPE, Socket } from './socket.ts';
+import { FAMILY } from './addresses.ts';
+import { type Message, SOCKET_TYPE, Socket } from './socket.ts';
 
 /** Linux's default for the send buffer. */
 const BUFFER_BYTES = 212_992;

@@ -6,7 +6,7 @@ import type { Job } from './job.ts';
 import { ACTION, IGNORE_HANDLER, ORIGIN, send, signalName, signalOf, tellParent } from './signals.ts';
 import { Process, Thread } from './tasks.ts';
 
-export const THREADS_MAX = 1_000;
+const THREADS_MAX = 1_000;
 
 export function addProcess(host: LinuxHost, job: Job, parent: Process | null): Process {
   const process = new Process(host.nextPid(), job, parent, host.clock.nowNs);
@@ -45,7 +45,7 @@ function stopRunning(host: LinuxHost, process: Process): void {
   for (const timer of process.timers.values()) timer.set(0);
 }
 
-export const processesOf = (host: LinuxHost, job: Job): Process[] =>
+const processesOf = (host: LinuxHost, job: Job): Process[] =>
   [...host.processes.values()].filter((each) => each.job === job);
 
 export const childrenOf = (host: LinuxHost, parent: Process): Process[] =>

@@ -16,7 +16,8 @@ const VECTORS_OFFSET = 456;
 const VECTOR_BYTES_MAX = 2_696;
 const RED_ZONE_BYTES = 128;
 const DIRECTION_FLAG = 0x400;
-export const [STACK_IN_USE, STACK_DISABLED] = [1, 2];
+const STACK_IN_USE = 1;
+export const STACK_DISABLED = 2;
 
 export function isOnSignalStack({ signalStack, tracee }: Thread): boolean {
   const rsp = tracee.get(REGISTER.rsp);

@@ -2,7 +2,8 @@
 import { ints, longs, SIGNAL, struct, USER_ID } from '../abi.ts';
 import type { PendingSignal, Process, Thread } from './tasks.ts';
 
-export const [DEFAULT_HANDLER, IGNORE_HANDLER] = [0, 1];
+const DEFAULT_HANDLER = 0;
+export const IGNORE_HANDLER = 1;
 // biome-ignore format: a table
 export const ACTION = {
   noChildStops: 1, noZombies: 2, onStack: 0x0800_0000, restarts: 0x1000_0000, noDefer: 0x4000_0000, once: 1 << 31,

@@ -1,4 +1,5 @@
-import { fail, ints, PAGE_BYTES, readLong, readTime, TIMESPEC } from '../abi.ts';
+import { isUtf8 } from 'node:buffer';
+import { fail, ints, PAGE_BYTES, readLong, readTime, TIMESPEC, unsupported } from '../abi.ts';
 import type { Addon } from './addon.ts';
 
 const PATH_BYTES_MAX = 4_095;
@@ -77,7 +78,8 @@ export class Memory {
   }
 
   text(address: number): string {
-    return this.terminated(address, PATH_BYTES_MAX).toString();
+    const bytes = this.terminated(address, PATH_BYTES_MAX);
+    return isUtf8(bytes) ? bytes.toString() : unsupported('a path that is not UTF-8', 'EILSEQ');
   }
 
   ranges(address: number, count: number): Range[] {

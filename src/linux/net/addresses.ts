@@ -1,0 +1,35 @@
+/** Internet addresses. Hosts reach each other over IPv4, and the only IPv6 address that they have is `::1`. */
+import type { Address } from '../../kernel/calls.ts';
+import { fail, struct } from '../abi.ts';
+
+export const FAMILY = { none: 0, unix: 1, inet: 2, inet6: 10, netlink: 16 } as const;
+export const ANYWHERE: Address = { address: '0.0.0.0', port: 0 };
+
+const IPV6 = new Map([
+  ['::', Buffer.alloc(16)],
+  ['::1', Buffer.alloc(16).fill(1, 15)],
+]);
+/** How an IPv4 address begins on an IPv6 socket. */
+const MAPPED = Buffer.alloc(12).fill(0xff, 10);
+
+export const ipBytes = (address: string): Buffer => Buffer.from(address.split('.').map(Number));
+
+/** A `sockaddr_in` or a `sockaddr_in6`. */
+export function inetBytes({ address, port }: Address, family: number = FAMILY.inet): Buffer {
+  const head = Buffer.of(family, 0, port >> 8, port & 0xff);
+  if (family === FAMILY.inet) return struct(16, head, ipBytes(address));
+  return struct(28, struct(8, head), IPV6.get(address) ?? Buffer.concat([MAPPED, ipBytes(address)]));
+}
+
+export function readInet(bytes: Buffer, family: number): Address {
+  if (bytes.length < 16) fail('EINVAL');
+  const [given, port] = [bytes.readUInt16LE(0), bytes.readUInt16BE(2)];
+  if (given === FAMILY.inet) return { address: bytes.subarray(4, 8).join('.'), port };
+  if (given !== family) fail('EAFNOSUPPORT');
+  const ip = bytes.length < 24 ? fail('EINVAL') : bytes.subarray(8, 24);
+  if (MAPPED.equals(ip.subarray(0, 12))) return { address: ip.subarray(12).join('.'), port };
+  return {
+    address: [...IPV6].find(([, each]) => each.equals(ip))?.[0] ?? ip.toString('hex').replace(/.{4}\B/g, '$&:'),
+    port,
+  };
+}
