@@ -165,6 +165,9 @@ export class Scheduler {
       return;
     }
     thread.wait = outcome;
+    // A sync that a power loss cuts short would otherwise leave no line.
+    if (outcome.signals === 'wait' && outcome.on !== undefined)
+      world.onSystemCall?.(machine.id, this.lines.get(thread)!(NO_RESULT).replace(/= \?$/, '<unfinished ...>'));
     if (outcome.on !== undefined) for (const queue of outcome.on) queue.listeners.add(thread);
     if (outcome.deadlineNs === undefined) return;
     thread.timeout = this.host.clock.at(outcome.deadlineNs, () => {
