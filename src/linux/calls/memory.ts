@@ -4,6 +4,7 @@ import { DiskFile } from '../files/disk-file.ts';
 import { MemoryFile } from '../files/mapped-files.ts';
 import { FLAG } from '../files/open-file.ts';
 import { ReadOnlyFile } from '../files/plain-files.ts';
+import { replaceRandomDevice } from '../tracing/random-device.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
@@ -32,8 +33,11 @@ function map(
   if (!file.isReadable) fail('EACCES');
   if (file.name === '/dev/zero') return thread.tracee.perform('mmap', at, length, rights, flags | MAP.anonymous, -1, 0);
   if (file instanceof ReadOnlyFile && file.entry.real !== undefined) {
-    if (rights & PROT.execute) process.job.tree.loaded.set(file.name, file.entry.real);
-    return mapReal(file.entry.real, FLAG.O_RDONLY);
+    const address = mapReal(file.entry.real, FLAG.O_RDONLY);
+    if (address < 0 || !(rights & PROT.execute)) return address;
+    process.job.tree.loaded.set(file.name, file.entry.real);
+    replaceRandomDevice(thread.tracee, file.entry.real, { address, length, offset, rights });
+    return address;
   }
   if (!(file instanceof DiskFile) || file.inode.kind !== 'file') fail('ENODEV');
   const isWritable =
