@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readAttestation } from '../../src/cli/gate/attestation.ts';
+import { sweep } from '../support/sweep.ts';
 import { ROOT } from '../tidy/source.ts';
 
 interface Step {
@@ -99,9 +100,11 @@ describe('examples/ci in a project that only depends on firedrill', () => {
   }, 900_000);
 
   it('both workflows end red for the bank that charges twice', () => {
-    const env = { BANK: './bank.ts', POLICY: 'firedrill.gate.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
+    const env = { BANK: './bank.ts', POLICY: 'fewer.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
+    const policy = readFileSync(join(project, 'firedrill.gate.yaml'), 'utf8');
+    writeFileSync(join(project, env.POLICY), sweep(policy.replace('seeds: 300', 'seeds: 40'), policy));
     for (const name of ['github-nightly.yml', 'github-gate.yml']) {
-      const script = withSeeds(scripts(yaml(name) as Workflow)[0]!, '1..100');
+      const script = withSeeds(scripts(yaml(name) as Workflow)[0]!, sweep('1..10', '1..100'));
       expect(run(script, env, 1)).toContain('charged twice');
     }
   }, 900_000);

@@ -78,7 +78,8 @@ it('a test without a config can accept its failure, until the entry expires', ()
 const { accepted } = await explore(${system(`atEnd({ fail }) { fail('known'); }`)}, { seeds: 2, shrinkRuns: 0 });
 console.log(accepted);`,
   });
-  const test = () => spawnSync(process.execPath, ['a.test.js'], { cwd, env: {}, encoding: 'utf8' });
+  const env = { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] };
+  const test = () => spawnSync(process.execPath, ['a.test.js'], { cwd, env, encoding: 'utf8' });
   const bundle = /Accept it: npx firedrill accept (\S+)/.exec(test().stderr)[1];
   expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x', '--expires', '9999-01-01').code).toBe(0);
   expect(test()).toMatchObject({ status: 0, stdout: '2\n' });

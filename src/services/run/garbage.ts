@@ -1,6 +1,6 @@
 /**
- * V8 lets a gigabyte of dead runs pile up before it collects its old generation. And if it is due when a snapshot is
- * copied, every copy pays for it. So the processes that firedrill starts collect between runs.
+ * V8 lets a gigabyte of dead runs pile up before it collects its old generation. So the processes that firedrill
+ * starts collect between runs.
  */
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
