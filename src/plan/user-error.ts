@@ -1,3 +1,5 @@
+import type { Diagnosis } from './diagnosis.ts';
+
 /**
  * A mistake of the user: bad arguments, a bad file, an environment that does not let us write. Printed as it stands,
  * exit code 64. `code` tells it from our own bugs without a class test.
@@ -6,14 +8,23 @@ export class UserError extends Error {
   readonly code: 'bad-input';
   readonly problem: string;
   readonly remedy: string;
+  declare readonly diagnosis?: Diagnosis;
+  /** The kind of store whose set-up scripts or migration have failed with this error. */
+  declare readonly schemaOf?: string;
 
-  constructor(problem: string, remedy: string) {
+  constructor(problem: string, remedy: string, diagnosis?: Diagnosis) {
     super(`${problem}\n  remedy: ${remedy}`);
     this.name = 'UserError';
     this.code = 'bad-input';
     this.problem = problem;
     this.remedy = remedy;
+    if (diagnosis !== undefined) this.diagnosis = diagnosis;
   }
+}
+
+/** Throws an error again, with the note that it came from making the schema of a store. */
+export function failSchemaOf(store: string, error: unknown): never {
+  throw isUserError(error) ? Object.assign(error, { schemaOf: store }) : error;
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Diagnosis } from '../../plan/diagnosis.ts';
 import type { Us } from '../../sim/time.ts';
 import { MS } from '../../sim/time.ts';
 
@@ -8,7 +9,11 @@ export interface Denial {
   readonly site: string | null;
   /** For a module that cannot be loaded. Without one, something was used that is not simulated. */
   readonly remedy?: string;
+  readonly diagnosis?: Diagnosis | undefined;
 }
+
+export const problemOf = ({ message, site }: Denial, thrownAt: string): string =>
+  site === null ? message : `${site || thrownAt}: ${message}`;
 
 /** A program that prints an error and exits may first flush its log. */
 const LAST_WORDS_US = 100 * MS;

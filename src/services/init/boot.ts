@@ -1,7 +1,9 @@
 /** Boots a system once with the observer in its service, and tries the service's routes if it answers. */
+
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
-import { isUserError } from '../../plan/user-error.ts';
+import type { Diagnosis } from '../../plan/diagnosis.ts';
+import { failSchemaOf, isUserError, type UserError } from '../../plan/user-error.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { earlyEndOf } from '../journeys/failure.ts';
 import { type HttpRequest, type HttpResponse, headerOf, noAnswer } from '../journeys/journey.ts';
@@ -23,6 +25,9 @@ export interface Boot {
   readonly reached: 'no schema' | 'no answer' | 'answers';
   /** Why it got no further; '' if the service answered to the end. */
   readonly failure: string;
+  readonly diagnosis?: Diagnosis | undefined;
+  /** The kind of store that has no schema. */
+  readonly store?: string | undefined;
   readonly observed: readonly Observed[];
   /** What the service printed. */
   readonly printed: readonly string[];
@@ -36,6 +41,8 @@ export interface Boot {
   readonly values: Line['values'];
 }
 
+type Failure = Pick<UserError, 'message' | 'diagnosis' | 'schemaOf'>;
+
 /** What a boot has got to, also if the run then ends with an error. */
 interface Progress {
   watched: Watched;
@@ -43,7 +50,7 @@ interface Progress {
   line: Line;
   tables: Tables;
   source: string;
-  failure: string;
+  failure: Failure | undefined;
 }
 
 /** It is TypeScript until firedrill is built. In the project's folder it finds the project's packages. */
@@ -58,15 +65,12 @@ const [WAITS_MAX, WAIT_SECONDS_MAX] = [6, 900];
 /** Opens systems that share their real servers, because a migration may take longer than all boots. */
 export class Systems {
   private readonly servers = new Map<string, ReturnType<ServerPart['prepare']>>();
-  /** Whether the latest system failed while its servers were set up. */
-  hasNoSchema = false;
 
   open(definition: SystemDefinition): Promise<OpenSystem> {
     const services = Object.entries(definition.services).map(([host, part]) => [
       host,
       isServerPart(part) ? this.shared(part) : part,
     ]);
-    this.hasNoSchema = false;
     return openSystem({ ...definition, services: Object.fromEntries(services) });
   }
 
@@ -80,8 +84,8 @@ export class Systems {
       const key = JSON.stringify([host, part.server, part.options]);
       if (!this.servers.has(key)) this.servers.set(key, part.prepare(host, ...rest));
       return this.servers.get(key)!.catch((error) => {
-        this.hasNoSchema = part.server === 'postgres' || /^(mysql: |mongodb: the migration)/.test(error.message);
         this.servers.delete(key);
+        if (part.server === 'postgres') failSchemaOf('postgres', error);
         throw error;
       });
     };
@@ -118,7 +122,7 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
     await system.drive((run, subject) => {
       watched = new Watched(run, subject, host, answers.port, db);
       failure = watched.awaitService();
-      if (failure !== '') return;
+      if (failure !== undefined) return;
       line = new Line(watched);
       const routes = routesOf(line, answers.hints);
       source = routes.source;
@@ -130,17 +134,19 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
       tour = new Tour(line, routes, { headers: options.headers ?? [], env, mailHost, tables, passwords, origins });
       tour.run();
     });
-    failure = watched!.subject.evidence.mistake?.message || earlyEndOf(watched!.subject) || failure;
+    const message = earlyEndOf(watched!.subject);
+    failure = watched!.subject.evidence.mistake ?? (message === '' ? failure : { message });
   } catch (error) {
     if (!isUserError(error)) throw error;
-    failure = error.message;
-    systems.hasNoSchema ||= failure.startsWith('sqlite: ');
+    failure = error;
   }
-  const reached = systems.hasNoSchema ? 'no schema' : tour === undefined ? 'no answer' : 'answers';
+  const reached = failure?.schemaOf ? 'no schema' : tour === undefined ? 'no answer' : 'answers';
   const visits = [...(tour?.visits.values() ?? [])];
   return {
     reached,
-    failure: (failure ?? '').replace(/firedrill-observer\.\w+:\d+( via |: )/g, ''),
+    failure: (failure?.message ?? '').replace(/firedrill-observer\.\w+:\d+( via |: )/g, ''),
+    diagnosis: failure?.diagnosis,
+    store: failure?.schemaOf,
     ...readLog(watched?.logs() ?? []),
     sqlErrors: watched?.sqlErrors ?? [],
     listens: watched?.listens,
@@ -189,8 +195,8 @@ class Watched {
     return this.run.player(0).unixMs();
   }
 
-  /** Lets time pass until the service has listened for a moment. Returns why it does not, or ''. */
-  awaitService(from = 0): string {
+  /** Lets time pass until the service has listened for a moment. Returns why it does not. */
+  awaitService(from = 0): Failure | undefined {
     const { engine } = this.run;
     const untilUs = engine.world.nowUs + BOOT_US_MAX;
     for (let sinceUs = Infinity; engine.world.nowUs < untilUs && engine.advance(engine.world.nowUs + PAUSE_US); ) {
@@ -203,9 +209,10 @@ class Watched {
       // Ports from 9000 on are mostly those of metrics.
       this.listens = all.find(({ port }) => port === this.port) ?? all.find(({ port }) => port < 9_000) ?? all[0]!;
       this.port = this.listens.port;
-      return '';
+      return undefined;
     }
-    return `the service has not listened for HTTP after ${BOOT_US_MAX / SECOND} s`;
+    const message = `the service has not listened for HTTP after ${BOOT_US_MAX / SECOND} s`;
+    return { message, diagnosis: { code: 'not-listening' } };
   }
 
   ask(request: HttpRequest): HttpResponse {
@@ -223,16 +230,17 @@ class Watched {
     const ending = endingIn(readLog(lines.slice(from)).observed);
     if (ending === undefined) return response;
     this.awaitService(lines.findLastIndex((line) => line.includes('{"exits":')) + 1);
-    return noAnswer(ending);
+    return noAnswer(ending.message);
   }
 }
 
-function endingIn(observed: readonly Observed[]): string | undefined {
+function endingIn(observed: readonly Observed[]): Failure | undefined {
   const code = observed.find(({ exits }) => exits !== undefined)?.exits;
   if (code === undefined) return undefined;
   const crash = observed.findLast((each) => each.crash)?.crash;
-  if (crash === undefined) return `the service exits with ${code}`;
+  if (crash === undefined)
+    return { message: `the service exits with ${code}`, diagnosis: { code: 'exits', status: code } };
   const site = /\/app\/((?!node_modules|firedrill-observer)[^\s():]+:\d+)/.exec(crash)?.[1];
   const message = crash.replace(/\n\s+at .*/g, '').slice(0, 2_000);
-  return `the service crashes${site === undefined ? '' : ` at ${site}`}: ${message}`;
+  return { message: `the service crashes${site === undefined ? '' : ` at ${site}`}: ${message}` };
 }

@@ -8,9 +8,9 @@ import { type Answers, type Ask, answersOf, type InitOptions } from './answers.t
 import { type Boot, boot, Systems, serviceHostOf } from './boot.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
-import { neededChanges } from './follow-ups.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
+import { neededChanges } from './repairs/rules.ts';
 import { settle } from './settle.ts';
 import { companionsOf, configText, definitionFor, firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
@@ -167,7 +167,8 @@ async function advised(answers: Answers, systems: Systems, theirs: SystemDefinit
     port: seen.listens?.port ?? first.port,
     unreachable: Object.keys(theirs.outside ?? {}),
   };
-  const advice = [...new Set(neededChanges({ ...setup, servers: {} }, seen, answers).map(({ advice }) => advice))];
+  const needed = neededChanges({ setup: { ...setup, servers: {} }, boot: seen, answers });
+  const advice = [...new Set(needed.flatMap((each) => each.advice ?? []))];
   // A connection to an unknown host ends a run, although the observer has let the service go on.
   const isFatal = seen.failure !== '' || seen.observed.some(({ fails }) => fails?.isUnknown && fails.port > 0);
   return { setup, boot: seen, changes: [], obstacles: isFatal ? advice : [] };

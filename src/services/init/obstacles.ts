@@ -3,15 +3,15 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
-import { connectionsOf } from './follow-ups.ts';
 import type { Entry } from './journey-text.ts';
 import { mongoClientOf } from './mongodb.ts';
 import { mysqlClientOf } from './mysql.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
+import { connectionsOf } from './repairs/connections.ts';
 import { missingSqlite } from './sqlite.ts';
 import { unsupportedStores } from './stores.ts';
-import { hasWrite, lacksTables } from './symptoms.ts';
+import { hasWrite, lacksOwnModule, lacksTables } from './symptoms.ts';
 import { CONFIG, JOURNEY } from './templates.ts';
 
 const LOG_LINES = 8;
@@ -83,9 +83,7 @@ export function bootObstacles(boot: Boot, { own, service: { built }, tooling }: 
       `${boot.reached === 'answers' ? 'The run ended while the routes were tried' : 'The service does not answer'}: ${boot.failure}`,
       ...(refused.length > 0 ? [`It could not connect to ${some(refused)}.`] : []),
       ...(printed.length > 0 ? ['The service last printed:', ...printed] : []),
-      ...(own.uses('prisma') && /Cannot find module '\./.test(boot.failure)
-        ? ["If that is Prisma's client, run prisma generate."]
-        : []),
+      ...(own.uses('prisma') && lacksOwnModule(boot) ? ["If that is Prisma's client, run prisma generate."] : []),
       ...(isUnbuilt ? [`It ran from its source. If it needs ${built}, run ${tooling.manager} run build.`] : []),
     ].join('\n'),
   ];

@@ -2,12 +2,13 @@
 import type { SystemDefinition } from '../programs/definition.ts';
 import type { Answers } from './answers.ts';
 import { type Boot, boot, type Systems } from './boot.ts';
-import { migrationChanges, neededChanges, possibleChanges } from './follow-ups.ts';
 import { notGenerated } from './obstacles.ts';
+import { migrationChanges } from './repairs/database.ts';
+import { neededChanges, possibleChanges } from './repairs/rules.ts';
 import { type Change, firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
 import { complaintOf, hasWrite, lacksColumns, lacksTables } from './symptoms.ts';
-import { withJoinedVariables } from './variables.ts';
+import { sentencesOf } from './variables.ts';
 
 export interface Settled {
   readonly setup: Setup;
@@ -19,7 +20,7 @@ export interface Settled {
   readonly obstacles: readonly string[];
 }
 
-type State = Omit<Settled, 'obstacles'>;
+type State = Pick<Settled, 'setup' | 'boot'> & { readonly changes: readonly Change[] };
 
 const BOOTS_MAX = 40;
 const STAGES = ['no schema', 'no answer', 'answers'];
@@ -53,10 +54,13 @@ export async function settle(
     const setup = changes.reduce((each, { apply }) => apply(each), state.setup);
     if (setup.turnSeconds !== undefined) process.env['FIREDRILL_TURN_SECONDS'] ??= String(setup.turnSeconds);
     tell(`boot ${++boots} of the simulated service ...`);
-    const texts = [...state.changes, ...changes.map(({ text }) => text)];
-    const next = { setup, changes: texts, boot: await boot(systems, definitionFor(setup), answers) };
-    const needed = new Map(neededChanges(setup, next.boot, answers).map((each) => [each.text, each]));
-    for (const text of texts) needed.delete(text);
+    const next = {
+      setup,
+      changes: [...state.changes, ...changes],
+      boot: await boot(systems, definitionFor(setup), answers),
+    };
+    const needed = new Map(neededChanges({ ...next, answers }).map((each) => [each.text, each]));
+    for (const { text } of next.changes) needed.delete(text);
     return needed.size > 0 && boots < BOOTS_MAX ? after(next, [...needed.values()]) : next;
   };
   const others = [...answers.migrations.slice(1), ...answers.lastResorts];
@@ -68,13 +72,13 @@ export async function settle(
     // What has not helped against one obstacle may help against the next.
     const here = (change: Change): string =>
       [seen.reached, setup.migrations.map(nameOfMigration), keyOf(change)].join();
-    const possible = possibleChanges(setup, seen, answers).find(
+    const possible = possibleChanges({ ...state, answers }).find(
       (each) => !made.has(keyOf(each)) && !rejected.has(here(each)),
     );
     const hasFailed = seen.reached === 'no schema' && setup.migrations.length > 0;
     const needsTables = !hasFailed && (lacksTables(seen) || lacksColumns(seen)) && !hasWrite(seen) && others.length > 0;
     // A service that migrates first asks for its table of migrations, which is no sign of a missing schema.
-    if (possible !== undefined && (!needsTables || possible.text === migrationChanges(setup, seen)[0]?.text)) {
+    if (possible !== undefined && (!needsTables || possible.text === migrationChanges(state)[0]?.text)) {
       const next = await after(state, [possible]);
       if (isFurther(next.boot, seen, possible)) state = next;
       if (state === next) made.add(keyOf(possible));
@@ -83,18 +87,19 @@ export async function settle(
       // At last it goes on without a schema, to see what else is in the way.
       if (hasFailed) failed ??= state;
       let next = await after({ ...state, setup: { ...setup, migrations: others.splice(0, 1) } }, []);
-      const [remedy] = hasFailed ? [] : migrationChanges(next.setup, next.boot);
+      const [remedy] = hasFailed ? [] : migrationChanges(next);
       if (remedy !== undefined) next = await after(next, [remedy]);
       const isComplete = next.boot.reached !== 'no schema' && !lacksTables(next.boot);
       if (hasFailed || (isComplete && (lacksTables(seen) || !lacksColumns(next.boot)))) state = next;
     } else break;
   }
-  state = { ...state, changes: withJoinedVariables(state.changes) };
   return settled(state, failed, notGenerated(answers).length > 0);
 }
 
 /** A migration that fails is left out only if the service does without it, and if it does not just wait for a build. */
-function settled({ setup: last, boot: seen, changes }: State, failed: State | undefined, needsBuild: boolean): Settled {
+function settled(state: State, failed: State | undefined, needsBuild: boolean): Settled {
+  const { setup: last, boot: seen } = state;
+  const changes = sentencesOf(state.changes);
   const { listens } = seen;
   const setup =
     listens === undefined

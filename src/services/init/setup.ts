@@ -1,4 +1,5 @@
 /** The system that `init` writes, as plain data. It becomes a definition for trying it out, and at last the text of the config. */
+
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Program, SystemDefinition } from '../programs/definition.ts';
@@ -60,8 +61,12 @@ export interface Setup {
 export interface Change {
   /** A sentence about the config as it is afterwards. Each change is made only once. */
   readonly text: string;
+  /** What the user should change, if the config is theirs. */
+  readonly advice?: string;
   /** Tells changes with the same text apart. */
   readonly key?: string;
+  /** The variables that it gives made-up values, and the reason. */
+  readonly madeUp?: { readonly why: string; readonly names: readonly string[] };
   /** Set if another failure would be no sign of progress. */
   readonly mustAnswer?: boolean;
   apply(setup: Setup): Setup;

@@ -1,5 +1,14 @@
 /** What a boot says about why the service does not work. */
+import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
+import type { Setup } from './setup.ts';
+
+/** What a repair rule decides on. */
+export interface Situation {
+  readonly setup: Setup;
+  readonly boot: Boot;
+  readonly answers: Answers;
+}
 
 const PRINTED_LINES = 60;
 
@@ -14,6 +23,11 @@ export function complaintOf({ failure, printed, reached, visits, observed }: Boo
     '\n',
   );
 }
+
+export const hasErrors = (boot: Boot): boolean => complaintOf(boot).trim() !== '';
+
+export const lacksOwnModule = ({ diagnosis }: Boot): boolean =>
+  diagnosis?.code === 'missing-module' && diagnosis.request.startsWith('.');
 
 export const hasWrite = ({ visits }: Boot): boolean =>
   visits.some(({ works, isWrite, mayHaveWritten }) => works && isWrite && mayHaveWritten);

@@ -1,14 +1,11 @@
 /** Values for the variables that a boot shows to be missing or wrong. */
 import { generateKeyPairSync } from 'node:crypto';
-import type { Answers } from './answers.ts';
-import type { Boot } from './boot.ts';
 import { placeholderFor, requiredValueFor } from './environment.ts';
-import { type Change, type Setup, withEnv } from './setup.ts';
-import { complaintOf, hasWrite } from './symptoms.ts';
+import { type Change, withEnv } from './setup.ts';
+import { complaintOf, hasWrite, type Situation } from './symptoms.ts';
 
 type Values = readonly (readonly [name: string, value: string | undefined])[];
 
-const MADE_UP = /^These variables have made-up values, because the service ([^:]+): (.*)\.$/;
 /** Validators write a few lines about each variable. */
 const COMPLAINT_LENGTH_MAX = 240;
 
@@ -73,7 +70,7 @@ function keysFor(complaint: string, names: readonly string[]): Values[] {
 }
 
 /** The most likely first: the variables that an error names, then those with a usual value, and at last all without a default. */
-export function variableChanges(setup: Setup, boot: Boot, answers: Answers): Change[] {
+export function variableChanges({ setup, boot, answers }: Situation): Change[] {
   const complaint = complaintOf(boot);
   const wanted = { port: setup.port, ...Object.fromEntries(Object.keys(setup.servers).map((kind) => [kind, true])) };
   const { env } = setup.service;
@@ -87,9 +84,11 @@ export function variableChanges(setup: Setup, boot: Boot, answers: Answers): Cha
     const given = Object.fromEntries(
       values.filter(([name, value]) => value && value !== env[name] && !Object.hasOwn(answers.options.env ?? {}, name)),
     ) as Record<string, string>;
-    const text = `These variables have made-up values, because the service ${why}: ${Object.keys(given).join(', ')}.`;
+    const madeUp = { why, names: Object.keys(given) };
     const key = JSON.stringify(given);
-    return key === '{}' ? [] : [{ text, key, apply: (now) => withEnv(now, given) }];
+    return key === '{}'
+      ? []
+      : [{ text: sentenceFor(why, madeUp.names), key, madeUp, apply: (now) => withEnv(now, given) }];
   };
   const mayMiss = complaint.trim() !== '' || (!hasWrite(boot) && boot.visits.some(({ works }) => !works));
   const unset = mayMiss ? own.filter((name) => !env[name] && !name.startsWith('npm_') && sources.includes(name)) : [];
@@ -124,11 +123,13 @@ export function variableChanges(setup: Setup, boot: Boot, answers: Answers): Cha
   ];
 }
 
-/** A service that names one missing variable at each boot would otherwise get a sentence for each. */
-export function withJoinedVariables(changes: readonly string[]): string[] {
-  return [...Map.groupBy(changes, (text) => MADE_UP.exec(text)?.[1] ?? text).values()].map(([first, ...others]) => {
-    if (!MADE_UP.test(first!)) return first!;
-    const names = new Set([first!, ...others].flatMap((text) => MADE_UP.exec(text)![2]!.split(', ')));
-    return `${first!.slice(0, first!.indexOf(': '))}: ${[...names].join(', ')}.`;
+const sentenceFor = (why: string, names: readonly string[]): string =>
+  `These variables have made-up values, because the service ${why}: ${[...new Set(names)].join(', ')}.`;
+
+/** A service that names one missing variable at each boot gets one sentence for all of them. */
+export function sentencesOf(changes: readonly Change[]): string[] {
+  return [...Map.groupBy(changes, ({ madeUp, text }) => madeUp?.why ?? text)].map(([key, group]) => {
+    const names = group.flatMap(({ madeUp }) => madeUp?.names ?? []);
+    return names.length === 0 ? key : sentenceFor(key, names);
   });
 }

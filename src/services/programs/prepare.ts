@@ -5,6 +5,7 @@ import type { BuildOptions, System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
+import { failSchemaOf } from '../../plan/user-error.ts';
 import { CHECKS } from '../checks/watch.ts';
 import { CLIENT_FAULTS } from '../definition.ts';
 import { checkFirstPlay } from '../journeys/failure.ts';
@@ -140,7 +141,10 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
   const compiled = async (program: AnyProgram): Promise<Compiled> => {
     const own = { given: givenFiles(program), image: await images.of(program) };
     const upgrade = await images.ofUpgrade(program);
-    return { ...program, ...own, upgrade, databases: await databasesOf(program, own, definition, builderOf) };
+    const databases = await databasesOf(program, own, definition, builderOf).catch((error) =>
+      failSchemaOf('sqlite', error),
+    );
+    return { ...program, ...own, upgrade, databases };
   };
   const programs = await Promise.all(
     partsOf(definition).map(async ([host, part]) => {

@@ -205,5 +205,6 @@ export function runawayError({ cause }: Runaway, place: string, host: string, se
   return new UserError(
     `${place}: the program has not returned to the event loop after ${turnSeconds()} s of processor time ${where}`,
     'look for an endless loop; if the work is that long, raise FIREDRILL_TURN_SECONDS',
+    { code: 'long-turn' },
   );
 }

@@ -7,6 +7,7 @@ import { type Installation, Kernel } from '../../node/kernel/kernel.ts';
 import type { RunContext, Unit } from '../../node/kernel/unit.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { leaveRealm } from '../../node/realm/realm.ts';
+import type { Diagnosis } from '../../plan/diagnosis.ts';
 import { isNoSpace, UserError } from '../../plan/user-error.ts';
 import type { OutsideRun } from '../../servers/outside/run.ts';
 import { requireSpace } from '../../servers/space.ts';
@@ -278,17 +279,17 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.engine.report('INV-RECOVERS', `${unit.image.name} exits with ${code}`, { on: this.machine(host).name });
   }
 
-  refused(host: number, what: string, site: string, remedy?: string): void {
-    this.diedOf(host, `${site}: ${what} is not simulated`, remedy);
+  refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void {
+    this.diedOf(host, `${site}: ${what} is not simulated`, remedy, diagnosis);
   }
 
   unsupported(what: string, site: string): string {
     return this.uses.add(what, site);
   }
 
-  diedOf(host: number, problem: string, remedy?: string): void {
+  diedOf(host: number, problem: string, remedy?: string, diagnosis?: Diagnosis): void {
     const run = `(host ${this.machine(host).name}, seed ${this.engine.plan.seed})`;
-    this.evidence.abandon(this.uses.error(`${problem} ${run}`, remedy));
+    this.evidence.abandon(this.uses.error(`${problem} ${run}`, remedy, diagnosis));
   }
 
   violated(host: number, name: string, detail: string, site: string): void {

@@ -1,4 +1,5 @@
 import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../node/sources.ts';
+import type { Diagnosis } from '../../plan/diagnosis.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { UnsupportedUse } from '../results.ts';
 
@@ -59,9 +60,9 @@ export class UnsupportedUses {
   }
 
   /** The error that ends a run without a verdict. It names all other uses too, so that one pass finds them all. */
-  error(problem = '', remedy = DO_WITHOUT): UserError {
+  error(problem = '', remedy = DO_WITHOUT, diagnosis?: Diagnosis): UserError {
     const others = this.list.map(lineOf).filter((line) => !problem.startsWith(line));
-    return new UserError([problem, ...others].filter((line) => line !== '').join('\n'), remedy);
+    return new UserError([problem, ...others].filter((line) => line !== '').join('\n'), remedy, diagnosis);
   }
 
   private addLoose(formAndSite: string): void {

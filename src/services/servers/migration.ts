@@ -1,5 +1,7 @@
 /** A project's own migration program, run as a client of a database in a simulation without faults. */
+
 import { z } from 'zod';
+import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Repeatable, Server } from '../../servers/server.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
@@ -69,5 +71,6 @@ export async function runMigration<Effect>(
       '\n  ',
     ),
     `correct it; it reaches the database as ${url}, and must end by itself`,
+    diagnosisOfMigration(result.findings[0]),
   );
 }

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { readText } from '../../plan/input/text.ts';
 import { START_WALL_MS } from '../../plan/plan.ts';
+import { failSchemaOf } from '../../plan/user-error.ts';
 import { MongoServer } from '../../servers/mongodb/server.ts';
 import { commandsIn, type Script } from '../../servers/mongodb/setup.ts';
 import type { Server } from '../../servers/server.ts';
@@ -64,7 +65,7 @@ export async function prepareMongo(
     return server;
   } catch (error) {
     server.close();
-    throw error;
+    failSchemaOf('mongodb', error);
   }
 }
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { failSchemaOf, UserError } from '../../plan/user-error.ts';
 import { MysqlServer } from '../../servers/mysql/server.ts';
 import type { Server } from '../../servers/server.ts';
 import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
@@ -47,7 +47,7 @@ export async function prepareMysql(
     return server;
   } catch (error) {
     server.close();
-    throw error;
+    failSchemaOf('mysql', error);
   }
 }
 

@@ -1,9 +1,11 @@
 /** The databases with which a program's host starts: from `sqlite.setup`, `sqlite.migrate` and a journey's `@setup`. */
+
 import { posix } from 'node:path';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import { HOME } from '../../kernel/calls.ts';
 import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
+import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
 import { InputError } from '../../plan/input/diagnostics.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Server } from '../../servers/server.ts';
@@ -172,7 +174,11 @@ async function migrated(
   if (finding !== undefined || engine.exhausted) {
     const words = finding === undefined ? ['it does not end'] : [finding.site, ...Object.values(finding.args)];
     const lines = [`sqlite: the migration fails: ${words.join(', ')}`, ...subject.evidence.logs(id).slice(-LOG_LINES)];
-    throw new UserError(lines.join('\n  '), 'correct `sqlite.migrate`; the program must end by itself');
+    throw new UserError(
+      lines.join('\n  '),
+      'correct `sqlite.migrate`; the program must end by itself',
+      diagnosisOfMigration(finding),
+    );
   }
   const names = disk.files().filter((name) => !name.startsWith('#'));
   const contentOf = (name: string) => disk.peekCached(name, 0, disk.fileSizeBytes(name))!;

@@ -61,11 +61,9 @@ export const isPlaceholder = (value: unknown): boolean => placeholders.has(value
 function placeholder(attempt: Attempt, isRoot: boolean): Loose {
   const use = (): never => {
     state().failures.push(attempt);
-    const site = here();
-    return unsupported(
-      attempt.what,
-      site.includes('node_modules/') || attempt.site === '' ? site : `${site} via ${attempt.site}`,
-    );
+    const caller = here();
+    const site = caller.includes('node_modules/') || attempt.site === '' ? caller : `${caller} via ${attempt.site}`;
+    return unsupported(attempt.what, site, { code: 'native-addon', site });
   };
   const members = new Map<string | symbol, unknown>([
     [Symbol.toPrimitive, use],
@@ -111,7 +109,8 @@ export function loadAddon(path: string): unknown {
   const attempt = attemptAt(path);
   if (isFatalHere() && life.host.isOffered()) return standIn(attempt);
   state().failures.push(attempt);
-  return unsupported(attempt.what);
+  const site = here();
+  return unsupported(attempt.what, site, { code: 'native-addon', site });
 }
 
 /** A package has asked for a `.node` file that is not there, as when it was installed on another platform than Linux. */

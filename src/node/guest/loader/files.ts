@@ -179,6 +179,7 @@ export function notFound({ code, message }: Failure, request: string, parent: So
   const remedy = isPath(request)
     ? 'fix the path, or give the program a `root` that holds the file, and keep the file out of `exclude`'
     : 'install the package, or name a stand-in under `substitutes`';
-  if (!isData || site !== '') life.host.cannotLoad(message, site, remedy);
+  if (!isData || site !== '')
+    life.host.cannotLoad(message, site, remedy, { code: 'missing-module', request, site: parent.path });
   return coded(code, message);
 }

@@ -2,6 +2,7 @@ import { type Address, LOOPBACK } from '../../../../kernel/calls.ts';
 import { required } from '../../library/library.ts';
 import { refuse } from '../../runtime/errors.ts';
 import { life } from '../../runtime/life.ts';
+import { here } from '../../runtime/sites.ts';
 
 const MAPPED = '::ffff:';
 
@@ -22,11 +23,17 @@ export const isUnreachable = (address: string): boolean =>
 export function destinationOf(given: string, port: number): Address {
   const address = { '0.0.0.0': LOOPBACK, '::': '::1' }[plain(given)] ?? plain(given);
   const isKnown = address.startsWith('127.') || isUnreachable(address) || life.host.resolve(address) !== null;
-  return isKnown ? { address, port } : beyond(`${address}:${port}`);
+  return isKnown ? { address, port } : beyond(address, port);
 }
 
-export function beyond(what: string, remedy?: string): never {
-  return refuse(`the network beyond the system's hosts (${what})`, remedy);
+export function beyond(host: string, port: number, remedy?: string): never {
+  const what = port === 0 ? host : `${host}:${port}`;
+  return refuse(`the network beyond the system's hosts (${what})`, remedy, {
+    code: 'unknown-host',
+    host,
+    port,
+    site: here(),
+  });
 }
 
 /** Fills the object that `getsockname` and `getpeername` are given. A socket of IPv6 shows IPv4 as mapped addresses. */

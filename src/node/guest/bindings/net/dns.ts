@@ -34,7 +34,7 @@ function getaddrinfo(request: Resource, name: string, family: number, hints: num
   // Only `net.connect` gives this hint by itself. A program that went on without its peer would prove nothing.
   if (isUnknown(name) && hints & HINTS.AI_ADDRCONFIG) {
     try {
-      beyond(name, remedyFor(name.toLowerCase()));
+      beyond(name, 0, remedyFor(name.toLowerCase()));
     } catch {
       // The run is over. No answer comes, because a program that retries at once on an error would never let it end.
       return 0;

@@ -1,0 +1,15 @@
+/**
+ * Why a program cannot run, as data. Code that reacts to an error reads this, so that the message is free to change.
+ * A `site` is a place in the program, such as `server.js:3 via node_modules/pg/lib/client.js:80`.
+ */
+export type Diagnosis =
+  /** The port is 0 if only the name was looked up. */
+  | { readonly code: 'unknown-host'; readonly host: string; readonly port: number; readonly site: string }
+  | { readonly code: 'native-addon'; readonly site: string }
+  | { readonly code: 'missing-module'; readonly request: string; readonly site: string }
+  | { readonly code: 'exits'; readonly status: number }
+  | { readonly code: 'long-turn' | 'never-ends' | 'not-listening' };
+
+/** A migration that has not succeeded was still running, unless the run's first finding says something else. */
+export const diagnosisOfMigration = (finding: { readonly args: object } | undefined): Diagnosis | undefined =>
+  finding === undefined || 'pending' in finding.args ? { code: 'never-ends' } : undefined;
