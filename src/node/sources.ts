@@ -136,6 +136,8 @@ export interface Sources {
   readonly keepsPackages: boolean;
   /** Whether the loose forms are errors, as in Node. */
   readonly isStrict: boolean;
+  /** Whether the real project lacks this module too, so that it is not merely hidden from the program. */
+  isAbsent(path: string): boolean;
   /** Whether a module of the real Node has an export. */
   builtinHas(id: string, name: string): boolean;
   isSubstitute(path: string): boolean;

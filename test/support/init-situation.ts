@@ -13,6 +13,7 @@ export const bootWith = (given: Partial<Boot> = {}): Boot => ({
   reached: 'no answer',
   failure: 'some words',
   observed: [],
+  denials: [],
   printed: [],
   sqlErrors: [],
   visits: [],

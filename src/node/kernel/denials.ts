@@ -34,8 +34,14 @@ const packageFileOf = (site: string | null): string | undefined => /(node_module
 export class Denials {
   private readonly given: (Denial & { readonly atUs: Us })[] = [];
   private readonly lastWords: { text: string; readonly atUs: Us }[] = [];
+  private readonly listener: (diagnosis: Diagnosis) => void;
+
+  constructor(listener: (diagnosis: Diagnosis) => void) {
+    this.listener = listener;
+  }
 
   add(denial: Denial, atUs: Us): void {
+    if (denial.diagnosis !== undefined) this.listener(denial.diagnosis);
     if (this.given.push({ ...denial, atUs }) > KEPT_MAX) this.given.shift();
   }
 

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
@@ -30,6 +30,11 @@ export class Project {
     if (isLeading) return { path: '', target: virtual, isFolder: true, size: FOLDER_BYTES };
     return this.mounts.real(virtual) === null ? null : this.lookedUp(virtual);
   }
+
+  readonly isAbsent = memo((module): boolean => {
+    const real = this.mounts.real(module);
+    return real !== null && !existsSync(real) && !existsSync(`${real}.js`);
+  });
 
   /** The names in a folder, sorted. */
   readonly names = memo((folder): readonly string[] => {

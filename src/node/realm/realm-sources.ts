@@ -18,6 +18,7 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     isSubstitute: memo((path) => code.resolver.isSubstitute(path)),
     isStrict: code.isStrict,
     isBuiltin,
+    isAbsent: project.isAbsent,
     builtinHas: (id, name) => name in Object(process.getBuiltinModule(id)),
     withImports,
     resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),

@@ -9,7 +9,7 @@ import { mongoVariables, needsMongo } from './mongodb.ts';
 import { mysqlVariables, needsMysql } from './mysql.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
-import { type Launch, otherServicesOf, scriptedService, serviceOf } from './scripts.ts';
+import { type Launch, mainFileOf, otherServicesOf, rejectFramework, scriptedService, serviceOf } from './scripts.ts';
 import { sqliteFileOf, usesSqlite } from './sqlite.ts';
 import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
 
@@ -167,7 +167,9 @@ async function packageOf(here: Package, options: InitOptions, ask: Ask): Promise
 async function launchFor(own: Package, options: InitOptions, ask: Ask): Promise<Launch> {
   const found = options.entry === undefined ? serviceOf(own) : undefined;
   if (found !== undefined) return found;
-  const entry = options.entry ?? (await ask('Which file starts the service (such as server.ts)?'));
+  if (options.entry === undefined) rejectFramework([own, ...own.members()]);
+  // A boot shows whether the package's main file listens.
+  const entry = options.entry ?? ((await ask('Which file starts the service (such as server.ts)?')) || mainFileOf(own));
   if (isFile(entry)) return { entry: near(entry), args: [], env: {} };
   throw new UserError(
     entry === ''

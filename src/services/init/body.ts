@@ -20,6 +20,8 @@ const nameOf = (path: Path): string => path.findLast((key) => !/^\d+$/.test(key)
 
 export class BodySearch {
   body: unknown;
+  /** The fields at the top of the body that the service has looked for. */
+  readonly sought: string[] = [];
   private readonly operation: Operation;
   private readonly line: Line;
   private readonly recall: Recall;
@@ -56,6 +58,7 @@ export class BodySearch {
     const around = new RegExp(`^(data|input|payload|params|user|${resourceOf(this.operation.path)})$`);
     // An update of an account could end the session that the journey has.
     const wanted = missed.filter((path) => this.operation.method === 'POST' || !/password/i.test(nameOf(path)));
+    this.sought.push(...wanted.filter(({ length }) => length === 1).flat());
     const [only, ...others] = wanted;
     if (only?.length !== 1 || others.length > 0 || !around.test(singular(only[0]!)))
       return wanted.filter((path) => this.advance(path, '')).length > 0;

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Diagnosis } from '../../plan/diagnosis.ts';
-import { failSchemaOf, isUserError, type UserError } from '../../plan/user-error.ts';
+import { failSchemaOf, isUserError, UserError } from '../../plan/user-error.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { earlyEndOf } from '../journeys/failure.ts';
 import { type HttpRequest, type HttpResponse, headerOf, noAnswer } from '../journeys/journey.ts';
@@ -25,7 +25,12 @@ export interface Boot {
   readonly reached: 'no schema' | 'no answer' | 'answers';
   /** Why it got no further; '' if the service answered to the end. */
   readonly failure: string;
+  /** The two parts of `failure`, if it is an error of firedrill. */
+  readonly problem?: string;
+  readonly remedy?: string;
   readonly diagnosis?: Diagnosis | undefined;
+  /** The errors that firedrill gave the service, including those that it caught. */
+  readonly denials: readonly Diagnosis[];
   /** The kind of store that has no schema. */
   readonly store?: string | undefined;
   readonly observed: readonly Observed[];
@@ -61,6 +66,8 @@ const BOOT_US_MAX = 120 * SECOND;
 const [WARM_UP_US, PAUSE_US] = [SECOND, 50 * MS];
 /** A tour waits so often for a rate limit to end, and each time at most so long. */
 const [WAITS_MAX, WAIT_SECONDS_MAX] = [6, 900];
+
+const withoutObserver = (text: string): string => text.replace(/firedrill-observer\.\w+:\d+( via |: )/g, '');
 
 /** Opens systems that share their real servers, because a migration may take longer than all boots. */
 export class Systems {
@@ -144,8 +151,10 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
   const visits = [...(tour?.visits.values() ?? [])];
   return {
     reached,
-    failure: (failure?.message ?? '').replace(/firedrill-observer\.\w+:\d+( via |: )/g, ''),
+    failure: withoutObserver(failure?.message ?? ''),
+    ...(failure instanceof UserError && { problem: withoutObserver(failure.problem), remedy: failure.remedy }),
     diagnosis: failure?.diagnosis,
+    denials: watched?.denials ?? [],
     store: failure?.schemaOf,
     ...readLog(watched?.logs() ?? []),
     sqlErrors: watched?.sqlErrors ?? [],
@@ -163,6 +172,7 @@ class Watched {
   listens: Observed['listens'];
   port: number;
   readonly sqlErrors: string[] = [];
+  readonly denials: Diagnosis[] = [];
   commits: number | undefined;
   private readonly run: JourneyRun;
   private readonly host: number;
@@ -173,6 +183,7 @@ class Watched {
     this.subject = subject;
     this.host = subject.evidence.machine(host).id;
     this.port = port;
+    subject.onDenial = (each) => this.denials.push(each);
     const { faults } = subject.realServers;
     const meter = faults.listener;
     const dbId = db === undefined ? undefined : subject.evidence.machine(db).id;
@@ -241,6 +252,6 @@ function endingIn(observed: readonly Observed[]): Failure | undefined {
   if (crash === undefined)
     return { message: `the service exits with ${code}`, diagnosis: { code: 'exits', status: code } };
   const site = /\/app\/((?!node_modules|firedrill-observer)[^\s():]+:\d+)/.exec(crash)?.[1];
-  const message = crash.replace(/\n\s+at .*/g, '').slice(0, 2_000);
+  const message = crash.replace(/\n\s+at .*/g, '');
   return { message: `the service crashes${site === undefined ? '' : ` at ${site}`}: ${message}` };
 }

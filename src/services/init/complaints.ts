@@ -38,6 +38,13 @@ function placeIn(body: unknown, path: Path): Path {
   return leavesOf(body).find(([at]) => normal(at.at(-1)!) === normal(path[0]!))?.[0] ?? [...inside, ...path];
 }
 
+/** A key may be a field with the name of the broken rule behind it, as in `emailisNotEmpty: 'email should not be empty'`. */
+function fieldIn(key: string, message: string): string {
+  const [word = ''] = /^\w+/.exec(message) ?? [];
+  const rule = /^[._:-]?(is[A-Z]|m(in|ax)(Length)?$|length$|matches$|required$)/;
+  return word !== '' && key.startsWith(word) && rule.test(key.slice(word.length)) ? word : key;
+}
+
 /** The first errors that a service has printed. The keys of a structured log, such as `hostname`, are no fields of the body. */
 export function errorsAmong(printed: readonly string[]): string {
   const messagesIn = (line: string): unknown[] => {
@@ -71,7 +78,7 @@ export function complaintsIn(
   const inValue = (value: unknown, key: string, isField = false): Complaint[] => {
     if (typeof value === 'string') {
       if (pathOf(key).length > 0 && !MESSAGES.test(key) && (isField || !ENVELOPE.test(key)))
-        return [{ path: resolved(pathOf(key)), text: value }];
+        return [{ path: resolved(pathOf(fieldIn(key, value))), text: value }];
       if (/^\s*[[{]/.test(value) && jsonOf(value) !== undefined) return inValue(jsonOf(value), '');
       return /^(stack|path|url|instance|name|code)$/.test(key)
         ? []

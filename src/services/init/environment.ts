@@ -121,7 +121,7 @@ type Server = 'postgres' | 'redis' | 'mail';
 const RULES: readonly (readonly [name: RegExp, needs: Server | '', value: string, always?: true])[] = [
   [/^(\w+_)?(REDIS|VALKEY)\w*_HOST(NAME)?$/, 'redis', 'cache', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_PORT$/, 'redis', '6379', true],
-  [/^(\w+_)?(REDIS|VALKEY)\w*(?<!USE|HAS|ENABLE|REQUIRE)_PASS(WORD)?$/, 'redis', '', true],
+  [/^(\w+_)?(REDIS|VALKEY)\w*_PASS(WORD)?$/, 'redis', '', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_UR[LI]$/, 'redis', 'redis://cache:6379'],
   [named(`${DB}HOST(NAME)?`), 'postgres', 'db', true],
   [named(`${DB}(DIALECT|TYPE|DRIVER|ENGINE)`), 'postgres', 'postgres'],
@@ -149,8 +149,16 @@ export type Wanted = Readonly<Partial<Record<Server, boolean>>> & { readonly por
 
 const inCapitals = (name: string): string => name.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase();
 
+const SWITCH =
+  /(^|_)(USE|IS|HAS|NO|SKIP|FORCE|REQUIRE|BYPASS|IGNORE|MOCK|FAKE)_|(^|_)((EN|DIS)ABLED?|DEBUG|CI|DRY_RUN|READ_?ONLY|MAINTENANCE)(_|$)/;
+
+/** Whether the name is that of a variable that turns something on or off. */
+export const isSwitchName = (name: string): boolean => SWITCH.test(inCapitals(name));
+
 const ruleFor = (name: string, wanted: Wanted) =>
-  RULES.find(([rule, needs]) => rule.test(inCapitals(name)) && (needs === '' || wanted[needs]));
+  isSwitchName(name)
+    ? undefined
+    : RULES.find(([rule, needs]) => rule.test(inCapitals(name)) && (needs === '' || wanted[needs]));
 
 /** Values for variables that a service turns out to need. A variable that switches something on has none. */
 const PLACEHOLDERS: readonly (readonly [name: RegExp, value: string])[] = [
@@ -172,12 +180,13 @@ const NUMERIC = /ROUNDS?$|_COST$|_(MINUTES|HOURS|DAYS|MS|SECONDS|TTL)$|EXPIR(ES?
 /** For a variable that an error names. These values would be wrong for one that has a default. */
 export function requiredValueFor(name: string): string {
   if (/LOG\w*_LEVEL$/.test(name)) return 'info';
-  if (/(^|_)(ENABLED?|SSL|SECURE|LOGGING|DEBUG|SYNC\w*)(_|$)/.test(name)) return 'false';
+  if (isSwitchName(name) || /(^|_)(SSL|SECURE|LOGGING|SYNC\w*)(_|$)/.test(name)) return 'false';
   if (/REGION$/.test(name)) return 'us-east-1';
   return /(^|_)(MAX|MIN|LIMIT|SIZE|COUNT|PORT)(_|$)/.test(name) ? '1000' : 'placeholder';
 }
 
 export function placeholderFor(name: string, wanted: Wanted): string | undefined {
+  if (isSwitchName(name)) return undefined;
   if (PORT_NAME.test(name)) return String(wanted.port);
   return ruleFor(name, wanted)?.[2] ?? PLACEHOLDERS.find(([pattern]) => pattern.test(inCapitals(name)))?.[1];
 }
@@ -206,7 +215,7 @@ export function serviceVariables(declared: Variables, used: readonly string[], w
     else if (name === 'NODE_ENV' && name in declared && !/^[a-z]+$/.test(given)) variables[name] = 'development';
     else if (PORT_NAME.test(name)) variables[name] = String(wanted.port);
     else if (value !== undefined && (always || isUnusable)) variables[name] = value;
-    else if (name in declared && NUMERIC.test(name) && !/^\d/.test(given))
+    else if (name in declared && NUMERIC.test(name) && !isSwitchName(name) && !/^(\d|true$|false$)/.test(given))
       variables[name] = placeholderFor(name, wanted)!;
     // As in `v<X>` or `http://localhost:<port>`.
     else if (name in declared) variables[name] = given.replace(/(?<=\S)<[\w -]+>/g, '1');

@@ -1,4 +1,5 @@
 /** The run without faults with which `init` ends. */
+
 import { readConfig } from '../../campaign/config.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -6,6 +7,7 @@ import { ExerciseSum } from '../../report/exercised.ts';
 import { explanation } from '../../report/findings.ts';
 import { definitionOf } from '../journeys/defined.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
+import { excerptOf } from '../run/excerpt.ts';
 import { headline, systemOf } from '../run/seeds.ts';
 import { runOn } from '../run/system.ts';
 import { isServerPart } from '../servers/definition.ts';
@@ -24,8 +26,6 @@ export interface FirstRun {
   readonly writes: readonly string[];
 }
 
-const LOG_LINES = 8;
-
 export async function firstRun(config: string): Promise<FirstRun> {
   try {
     const [defined] = await readConfig(config);
@@ -43,12 +43,10 @@ export async function firstRun(config: string): Promise<FirstRun> {
     if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings, notes };
     const [finding] = result.findings;
     const host = subject.world.machine(SERVICE);
-    const printed = (host === null ? [] : subject.evidence.logs(host.id))
-      .slice(-LOG_LINES)
-      .map((line) => `  ${line.slice(0, 200)}`);
+    const printed = excerptOf(host === null ? [] : subject.evidence.logs(host.id)).map((line) => `  ${line}`);
     const problem = [
       `The run fails even without faults: ${finding === undefined ? explanation(result) : headline(finding)}`,
-      ...(printed.length > 0 ? ['The service last printed:', ...printed] : []),
+      ...(printed.length > 0 ? ['The service printed:', ...printed] : []),
     ];
     return { verdict: 'failed', problems: [problem.join('\n')], warnings, notes, writes: [] };
   } catch (error) {

@@ -36,13 +36,14 @@ export interface InitReport {
 }
 
 /** What trying the service out has given. */
-interface Tried {
+interface BootOutcome {
   readonly setup: Setup;
   readonly seen?: Boot;
   readonly entries: readonly Entry[];
   readonly changes: readonly string[];
   /** The system cannot pass with any of these. */
   readonly obstacles: readonly string[];
+  readonly undone?: readonly string[];
 }
 
 type Tell = (line: string) => void;
@@ -59,7 +60,7 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   const theirs = isOurs || blockers.length > 0 ? undefined : await definitionIn(config);
   const hasJourney = isOurs || (theirs?.journeys ?? []).some((each) => basename(String(each)) === JOURNEY);
   const wantsJourney = hasJourney && mayWrite(JOURNEY);
-  const untried: Tried = { setup: firstSetup(answers), entries: [], changes: [], obstacles: [] };
+  const untried: BootOutcome = { setup: firstSetup(answers), entries: [], changes: [], obstacles: [] };
   const mayTry = blockers.length === 0 && (isOurs || wantsJourney);
   let tried = mayTry ? await tryOut(answers, theirs, wantsJourney, files, tell) : untried;
   const { setup, entries } = tried;
@@ -98,7 +99,7 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
     firstRun: verdict,
     writes: run?.writes ?? [],
     missing,
-    notes: run?.notes ?? [],
+    notes: [...(tried.undone ?? []), ...(run?.notes ?? [])],
     next: nextCommand(answers, verdict),
   };
 }
@@ -120,7 +121,7 @@ async function tryOut(
   wantsJourney: boolean,
   files: Files,
   tell: Tell,
-): Promise<Tried> {
+): Promise<BootOutcome> {
   const unused = new Set<string>();
   const systems = new Systems();
   try {
@@ -131,26 +132,26 @@ async function tryOut(
       }
       return theirs ?? definitionFor(setup);
     };
-    const {
-      setup,
-      boot: seen,
-      changes,
-      obstacles,
-    } = theirs === undefined
-      ? await settle(answers, systems, definitionWith, tell)
-      : await advised(answers, systems, theirs);
+    let boots = 0;
+    const bootWith = (setup: Setup): Promise<Boot> => {
+      if (setup.turnSeconds !== undefined) process.env['FIREDRILL_TURN_SECONDS'] ??= String(setup.turnSeconds);
+      tell(`boot ${++boots} of the simulated service ...`);
+      return boot(systems, definitionWith(setup), answers);
+    };
+    const settled = theirs === undefined ? await settle(answers, bootWith) : await advised(answers, systems, theirs);
+    const { setup, boot: seen, changes, obstacles, undone = [] } = settled;
     const definition = definitionWith(setup);
     for (const [path] of companionsOf(setup)) unused.delete(path);
     const found = wantsJourney ? entriesOf(seen.visits) : [];
     const all = [...obstacles, ...bootObstacles(seen, answers)];
-    if (all.length > 0 || found.length === 0) return { setup, seen, entries: found, changes, obstacles: all };
+    if (all.length > 0 || found.length === 0) return { setup, seen, entries: found, changes, obstacles: all, undone };
     tell('playing the journey ...');
     const entries = await verified(
       found,
       (each) => journeyText(each, seen.values, setup.port),
       await systems.open(definition),
     );
-    return { setup, seen, entries, changes, obstacles: [] };
+    return { setup, seen, entries, changes, obstacles: [], undone };
   } finally {
     await systems.close();
     files.takeBack(unused);
@@ -181,7 +182,7 @@ function openReads(entries: readonly Entry[]): string[] {
   );
 }
 
-function foundOf({ runner, tooling }: Answers, { setup, seen }: Tried): InitReport['found'] {
+function foundOf({ runner, tooling }: Answers, { setup, seen }: BootOutcome): InitReport['found'] {
   const { service, port, servers, migrations } = setup;
   return {
     service: `${service.entry}, port ${port}`,

@@ -205,7 +205,7 @@ const PACKAGES: readonly (readonly [file: RegExp, watch: (exported: Loose) => vo
   [/\/find-my-way\/index\.js$/, watchFindMyWay],
   [/\/pg\/lib\/client\.js$/, watchPg],
   [/\/joi\/lib\/errors\.js$/, watchJoi],
-  [/\/class-validator\/cjs\/validation\/Validator\.js$/, watchClassValidator],
+  [/\/class-validator\/(cjs\/)?validation\/Validator\.js$/, watchClassValidator],
 ];
 
 watch(Object(Module)._extensions, '.js', (_, [module, file]) =>
@@ -223,8 +223,8 @@ async function watchEsModule(name: string, use: (exported: Loose) => void): Prom
 
 // Requests
 
-/** `init` sends one request at a time. This is its body, with the fields that were read from it and are not there. */
-let latest = { body: '', missed: new Set<string>() };
+/** `init` sends one request at a time. These are the JSON texts of its body and its parts, and the fields that were missed. */
+let latest = { texts: new Map<string, readonly string[]>(), missed: new Set<string>() };
 /** The objects of bodies, with their paths. */
 const watched = new WeakMap<object, readonly string[]>();
 const NOT_FIELDS =
@@ -232,16 +232,24 @@ const NOT_FIELDS =
 
 function watchedBody(value: Loose, path: readonly string[]): unknown {
   if (typeof value !== 'object' || value === null || watched.has(value) || ArrayBuffer.isView(value)) return value;
-  const { missed } = latest;
   for (const key of Object.keys(value)) value[key] = watchedBody(value[key], [...path, key]);
-  if (Array.isArray(value)) return value;
+  return Array.isArray(value) ? value : watchedObject(value, path);
+}
+
+function watchedObject(value: object, path: readonly string[]): object {
+  const { missed } = latest;
+  const noting = (read: Loose) => (target: object, key: string | symbol) => {
+    const name = typeof key === 'string' && !(key in target) && !(key in {}) && !NOT_FIELDS.test(key) ? key : '';
+    if (name !== '' && !missed.has([...path, name].join())) report({ field: [...path, name] });
+    missed.add([...path, name].join());
+    return read(target, key);
+  };
   const proxy = new Proxy(value, {
-    get(target, key) {
-      const name = typeof key === 'string' && !(key in target) && !(key in {}) && !NOT_FIELDS.test(key) ? key : '';
-      if (name !== '' && !missed.has([...path, name].join())) report({ field: [...path, name] });
-      missed.add([...path, name].join());
-      return target[key];
-    },
+    get: noting(Reflect.get),
+    has: noting(Reflect.has),
+    getOwnPropertyDescriptor: noting(Reflect.getOwnPropertyDescriptor),
+    // Without this trap, to set a field would count as looking for it.
+    set: (target, key, field) => Reflect.set(target, key, field),
   });
   watched.set(proxy, path);
   return proxy;
@@ -261,12 +269,24 @@ globalThis.structuredClone = new Proxy(structuredClone, {
   },
 });
 
+// A handler often reads from a copy of the body.
+watch(JSON, 'stringify', (_, [value], text) => watched.has(value) && latest.texts.set(text, watched.get(value)!));
+Object.assign = new Proxy(Object.assign, {
+  apply(assign, self, args) {
+    const path = watched.get(args.findLast((each) => watched.has(each)));
+    const isCopy = path !== undefined && args[0]?.constructor === Object && Object.keys(args[0]).length === 0;
+    const result = Reflect.apply(assign, self, args);
+    return isCopy ? watchedObject(result, path) : result;
+  },
+});
+
 JSON.parse = (text, reviver) => {
   const value = parse(text, reviver);
-  if (text === '' || text !== latest.body) return value;
-  latest.body = '';
+  const path = latest.texts.get(text);
+  if (path === undefined) return value;
+  latest.texts.delete(text);
   report({ parsed: true });
-  return watchedBody(value, []);
+  return watchedBody(value, path);
 };
 
 subscribe('http.server.request.start', ({ request, response }: Loose) => {
@@ -280,7 +300,7 @@ subscribe('http.server.request.start', ({ request, response }: Loose) => {
     },
   });
   if (request.headers['x-firedrill-body'] === undefined) return;
-  latest = { body: decodeURIComponent(request.headers['x-firedrill-body']), missed: new Set() };
+  latest = { texts: new Map([[decodeURIComponent(request.headers['x-firedrill-body']), []]]), missed: new Set() };
   if (!/urlencoded/.test(request.headers['content-type'])) return;
   let body: unknown;
   const set = (value: unknown): void => void (body = watchedBody(value, []));
@@ -342,7 +362,7 @@ process.on('exit', (code) => report({ exits: code }));
 const unset = new Set<string>();
 process.env = new Proxy(process.env, {
   get(target, name) {
-    if (typeof name === 'string' && /^[A-Z][A-Z0-9_]+$/.test(name) && !target[name] && !unset.has(name)) {
+    if (typeof name === 'string' && /^[A-Za-z]\w+$/.test(name) && !target[name] && !unset.has(name)) {
       unset.add(name);
       const caller = new Error().stack
         ?.split('\n')

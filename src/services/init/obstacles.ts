@@ -1,6 +1,8 @@
 /** Says what is in the way of a system that works, all at once. */
+
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
+import { excerptOf } from '../run/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import type { Entry } from './journey-text.ts';
@@ -11,10 +13,8 @@ import { isFile, Package } from './project.ts';
 import { connectionsOf } from './repairs/connections.ts';
 import { missingSqlite } from './sqlite.ts';
 import { unsupportedStores } from './stores.ts';
-import { hasWrite, lacksOwnModule, lacksTables } from './symptoms.ts';
-import { CONFIG, JOURNEY } from './templates.ts';
-
-const LOG_LINES = 8;
+import { complaintOf, hasWrite, lacksOwnModule, lacksTables } from './symptoms.ts';
+import { CONFIG, commandOf, JOURNEY } from './templates.ts';
 
 const some = (names: readonly string[]): string =>
   `${names.slice(0, 8).join(', ')}${names.length > 8 ? ` and ${names.length - 8} more` : ''}`;
@@ -63,13 +63,10 @@ export function notGenerated({ own, migrations: [migration], tooling }: Answers)
   ];
 }
 
-export function bootObstacles(boot: Boot, { own, service: { built }, tooling }: Answers): string[] {
+export function bootObstacles(boot: Boot, answers: Answers): string[] {
   if (boot.failure === '') return [];
   if (boot.reached === 'no schema') return [boot.failure];
-  const printed = boot.printed
-    .filter((line) => !/^\s+at /.test(line))
-    .slice(-LOG_LINES)
-    .map((line) => `  ${line.slice(0, 200)}`);
+  const printed = excerptOf(boot.printed).map((line) => `  ${line}`);
   const refused = [
     ...new Set(
       connectionsOf(boot)
@@ -77,16 +74,39 @@ export function bootObstacles(boot: Boot, { own, service: { built }, tooling }: 
         .map(({ host, port }) => `${host}:${port}`),
     ),
   ];
-  const isUnbuilt = boot.reached === 'no answer' && built !== undefined && !isFile(built);
   return [
     [
-      `${boot.reached === 'answers' ? 'The run ended while the routes were tried' : 'The service does not answer'}: ${boot.failure}`,
+      `${boot.reached === 'answers' ? 'The run ended while the routes were tried' : 'The service does not answer'}: ${boot.problem ?? boot.failure}`,
       ...(refused.length > 0 ? [`It could not connect to ${some(refused)}.`] : []),
-      ...(printed.length > 0 ? ['The service last printed:', ...printed] : []),
-      ...(own.uses('prisma') && lacksOwnModule(boot) ? ["If that is Prisma's client, run prisma generate."] : []),
-      ...(isUnbuilt ? [`It ran from its source. If it needs ${built}, run ${tooling.manager} run build.`] : []),
+      ...(printed.length > 0 ? ['The service printed:', ...printed] : []),
+      ...stepAfter(boot, answers),
     ].join('\n'),
   ];
+}
+
+/** One thing to do about a failed boot. */
+function stepAfter(boot: Boot, answers: Answers): string[] {
+  const {
+    own,
+    service: { built },
+    tooling,
+  } = answers;
+  const copies = own
+    .find('**/*.{js,ts,json,yml,yaml}.{example,sample,dist}', '**/*.{example,sample}.{js,ts,json,yml,yaml}')
+    .map((from) => ({ from, to: from.replace(/\.(example|sample|dist)(?=(\.\w+)?$)/, '') }))
+    .filter(({ to }) => !existsSync(to));
+  if (copies.some(({ to }) => complaintOf(boot).includes(parse(to).name)))
+    return [
+      `The project has only examples of some files. Copy ${copies.map(({ from, to }) => `${from} to ${to}`).join(', and ')}.`,
+    ];
+  if (own.uses('next'))
+    return [`firedrill cannot run Next.js. To test a part that runs without it, name its file with --entry FILE.`];
+  if (own.uses('prisma') && lacksOwnModule(boot)) return ["If that is Prisma's client, run prisma generate."];
+  if (boot.reached === 'no answer' && built !== undefined && !isFile(built))
+    return [`It ran from its source. If it needs ${built}, run ${tooling.manager} run build.`];
+  return boot.remedy !== undefined
+    ? [`remedy: ${boot.remedy}`]
+    : [`It has only the variables in ${CONFIG}. If it needs another, run ${commandOf(answers)} init --env NAME=VALUE.`];
 }
 
 export function requestObstacles(entries: readonly Entry[]): string[] {

@@ -1,6 +1,8 @@
 /** Works out which file a script of package.json runs. */
+
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { UserError } from '../../plan/user-error.ts';
 import { isFile, Package } from './project.ts';
 
 export interface Launch {
@@ -186,4 +188,31 @@ export function serviceOf(own: Package): Launch | undefined {
     deployedService(own) ??
     (usual === undefined ? scriptedService(own, ANY_PROGRAM) : { ...usual, args: [], env: {} })
   );
+}
+
+/** The file that `node .` runs; '' if there is none. */
+export const mainFileOf = (own: Package): string => programOf(own, '.')?.entry ?? '';
+
+/** The commands of frameworks that compile the service with native code, or run it outside Node. */
+const FRAMEWORKS = new Map([
+  ['next', 'Next.js'],
+  ['nuxt', 'Nuxt'],
+  ['nuxi', 'Nuxt'],
+  ['wrangler', 'Cloudflare Workers'],
+  ['serverless', 'Serverless'],
+  ['sls', 'Serverless'],
+  ['meteor', 'Meteor'],
+  ['deno', 'Deno'],
+]);
+
+export function rejectFramework(packages: readonly Package[]): void {
+  for (const each of packages) {
+    const { start = '', dev = '' } = each.manifest.scripts ?? {};
+    const command = `${start} ${dev}`.split(/\s+/).find((word) => FRAMEWORKS.has(word));
+    if (command !== undefined)
+      throw new UserError(
+        `${each.path('package.json')} starts the service with ${FRAMEWORKS.get(command)}, and firedrill cannot run its command ${command}`,
+        'if a part of the project is a plain Node server, name its file with --entry FILE',
+      );
+  }
 }

@@ -23,6 +23,8 @@ const wantsOrigin = ({ response, printed }: Answer): boolean =>
 export class Sender {
   /** The ways to present the token. The first is in use. */
   credentials: Header[] = [];
+  /** The token of the login, without a scheme. */
+  token: string | undefined;
   csrf: Header[] = [];
   private readonly line: Line;
   private readonly options: SenderOptions;
@@ -37,6 +39,7 @@ export class Sender {
 
   takeToken(ways: Header[]): void {
     [this.credentials, this.trials.schemes] = [ways, 0];
+    this.token = headerOf(ways, 'token');
   }
 
   /** Until one way to present the token has worked, a denied request tries the others. */
@@ -51,7 +54,10 @@ export class Sender {
       this.keys = [];
     }
     if (!isDenied(first.response) || this.trials.schemes++ >= TRIALS_MAX) return first;
-    for (const credential of this.credentials.slice(1)) {
+    const { token } = this;
+    const sought = new Set(first.observed.flatMap(({ header }) => header ?? []));
+    const inSought = token === undefined ? [] : [...sought].map((name): Header => [name, token]);
+    for (const credential of [...this.credentials.slice(1), ...inSought]) {
       const other = this.attempt(bare, credential);
       if (isDenied(other.response) || other.response.status >= 500) continue;
       this.credentials = [credential];

@@ -1,13 +1,12 @@
 /** Boots the service again and again, and follows up on what each boot shows, until nothing is left to try. */
-import type { SystemDefinition } from '../programs/definition.ts';
 import type { Answers } from './answers.ts';
-import { type Boot, boot, type Systems } from './boot.ts';
+import type { Boot } from './boot.ts';
 import { notGenerated } from './obstacles.ts';
 import { migrationChanges } from './repairs/database.ts';
 import { neededChanges, possibleChanges } from './repairs/rules.ts';
 import { type Change, firstSetup, type Setup } from './setup.ts';
-import { nameOfMigration } from './stores.ts';
-import { complaintOf, hasWrite, lacksColumns, lacksTables } from './symptoms.ts';
+import { type Migrations, nameOfMigration } from './stores.ts';
+import { complaintOf, hasWrite, headlineOf, lacksColumns, lacksTables } from './symptoms.ts';
 import { sentencesOf } from './variables.ts';
 
 export interface Settled {
@@ -18,87 +17,133 @@ export interface Settled {
   readonly changes: readonly string[];
   /** What is in the way beside the failure of `boot`, such as a migration that fails. */
   readonly obstacles: readonly string[];
+  /** The guesses that only led to another error, in sentences. */
+  readonly undone?: readonly string[];
 }
 
-type State = Pick<Settled, 'setup' | 'boot'> & { readonly changes: readonly Change[] };
+interface State {
+  readonly setup: Setup;
+  readonly boot: Boot;
+  readonly changes: readonly Change[];
+  /** The ways to make the schema that are left to try. */
+  readonly schemas: readonly Migrations[];
+  /** The changes that have not helped. */
+  readonly rejected: readonly string[];
+  /** The first state in which the migration failed. */
+  readonly failed?: State | undefined;
+  /** The latest guess that has only led to another error, and the state to return to if nothing comes of it. */
+  readonly unproven?: { readonly guess: Change; readonly before: State } | undefined;
+}
 
 const BOOTS_MAX = 40;
 const STAGES = ['no schema', 'no answer', 'answers'];
 
-/** A boot that fails for another reason has got past the first one. */
-function isFurther(next: Boot, last: Boot, { mustAnswer }: Change): boolean {
-  const step = STAGES.indexOf(next.reached) - STAGES.indexOf(last.reached);
-  if (step !== 0 || mustAnswer) return step > 0;
-  const plain = (text: string): string => text.replace(/\w*\d\w*/g, '');
-  if (next.reached !== 'answers') {
-    const reason = ({ failure, printed }: Boot): string => plain([failure, ...printed.slice(-10)].join());
-    return reason(next) !== reason(last);
-  }
-  if (hasWrite(next) !== hasWrite(last)) return hasWrite(next);
+/** Positive if the next boot has got further than the last. */
+function gainOf(next: Boot, last: Boot): number {
   const working = ({ visits }: Boot): number => visits.filter(({ works }) => works).length;
-  const gain = working(next) - working(last);
-  return gain > 0 || (gain === 0 && !hasWrite(last) && plain(complaintOf(next)) !== plain(complaintOf(last)));
+  const step = STAGES.indexOf(next.reached) - STAGES.indexOf(last.reached);
+  return step || Number(hasWrite(next)) - Number(hasWrite(last)) || working(next) - working(last);
+}
+
+/** The error of a boot, without times and ids. */
+function reasonOf(boot: Boot): string {
+  const text = boot.reached === 'answers' ? complaintOf(boot) : [boot.failure, ...boot.printed.slice(-10)].join();
+  return text.replace(/\w*\d\w*/g, '');
 }
 
 const keyOf = ({ key, text }: Change): string => key ?? text;
 
-export async function settle(
-  answers: Answers,
-  systems: Systems,
-  definitionFor: (setup: Setup) => SystemDefinition,
-  tell: (line: string) => void,
-): Promise<Settled> {
-  let boots = 0;
-  /** Makes the changes, and then all that follow from the boots. */
-  const after = async (state: Omit<State, 'boot'>, changes: readonly Change[]): Promise<State> => {
-    const setup = changes.reduce((each, { apply }) => apply(each), state.setup);
-    if (setup.turnSeconds !== undefined) process.env['FIREDRILL_TURN_SECONDS'] ??= String(setup.turnSeconds);
-    tell(`boot ${++boots} of the simulated service ...`);
-    const next = {
-      setup,
-      changes: [...state.changes, ...changes],
-      boot: await boot(systems, definitionFor(setup), answers),
-    };
-    const needed = new Map(neededChanges({ ...next, answers }).map((each) => [each.text, each]));
-    for (const { text } of next.changes) needed.delete(text);
-    return needed.size > 0 && boots < BOOTS_MAX ? after(next, [...needed.values()]) : next;
-  };
-  const others = [...answers.migrations.slice(1), ...answers.lastResorts];
-  const [made, rejected] = [new Set<string>(), new Set<string>()];
-  let state = await after({ setup: firstSetup(answers), changes: [] }, []);
-  let failed: State | undefined;
-  while (boots < BOOTS_MAX) {
-    const { setup, boot: seen } = state;
-    // What has not helped against one obstacle may help against the next.
-    const here = (change: Change): string =>
-      [seen.reached, setup.migrations.map(nameOfMigration), keyOf(change)].join();
-    const possible = possibleChanges({ ...state, answers }).find(
-      (each) => !made.has(keyOf(each)) && !rejected.has(here(each)),
-    );
-    const hasFailed = seen.reached === 'no schema' && setup.migrations.length > 0;
-    const needsTables = !hasFailed && (lacksTables(seen) || lacksColumns(seen)) && !hasWrite(seen) && others.length > 0;
-    // A service that migrates first asks for its table of migrations, which is no sign of a missing schema.
-    if (possible !== undefined && (!needsTables || possible.text === migrationChanges(state)[0]?.text)) {
-      const next = await after(state, [possible]);
-      if (isFurther(next.boot, seen, possible)) state = next;
-      if (state === next) made.add(keyOf(possible));
-      else rejected.add(here(possible));
-    } else if (hasFailed || needsTables) {
-      // At last it goes on without a schema, to see what else is in the way.
-      if (hasFailed) failed ??= state;
-      let next = await after({ ...state, setup: { ...setup, migrations: others.splice(0, 1) } }, []);
-      const [remedy] = hasFailed ? [] : migrationChanges(next);
-      if (remedy !== undefined) next = await after(next, [remedy]);
-      const isComplete = next.boot.reached !== 'no schema' && !lacksTables(next.boot);
-      if (hasFailed || (isComplete && (lacksTables(seen) || !lacksColumns(next.boot)))) state = next;
-    } else break;
+/** What has not helped against one obstacle may help against the next. */
+const trialOf = ({ boot, setup }: State, change: Change): string =>
+  [boot.reached, setup.migrations.map(nameOfMigration), keyOf(change)].join();
+
+class Search {
+  boots = 0;
+  /** The guesses that were taken back, each with the boot that it led to. */
+  readonly undone = new Map<string, { readonly guess: Change; readonly boot: Boot }>();
+  private readonly answers: Answers;
+  private readonly bootWith: (setup: Setup) => Promise<Boot>;
+
+  constructor(answers: Answers, bootWith: Search['bootWith']) {
+    this.answers = answers;
+    this.bootWith = bootWith;
   }
-  return settled(state, failed, notGenerated(answers).length > 0);
+
+  /** Makes the changes, and then all that follow from the boots. */
+  async after(state: Omit<State, 'boot'>, changes: readonly Change[]): Promise<State> {
+    const setup = changes.reduce((each, { apply }) => apply(each), state.setup);
+    this.boots++;
+    const boot = await this.bootWith(setup);
+    const unproven = state.unproven && gainOf(boot, state.unproven.before.boot) > 0 ? undefined : state.unproven;
+    const next = { ...state, setup, boot, unproven, changes: [...state.changes, ...changes] };
+    const needed = new Map(neededChanges({ ...next, answers: this.answers }).map((each) => [each.text, each]));
+    for (const { text } of next.changes) needed.delete(text);
+    return needed.size > 0 && this.boots < BOOTS_MAX ? this.after(next, [...needed.values()]) : next;
+  }
+
+  /** Undefined when nothing is left to try. */
+  async step(state: State): Promise<State | undefined> {
+    const { setup, boot, schemas } = state;
+    if (this.boots >= BOOTS_MAX) return this.undo(state);
+    const tried = [...state.changes.map((each) => trialOf(state, each)), ...state.rejected, ...this.undone.keys()];
+    const possible = possibleChanges({ ...state, answers: this.answers }).find(
+      (each) => !tried.includes(trialOf(state, each)),
+    );
+    const hasFailed = boot.reached === 'no schema' && setup.migrations.length > 0;
+    const needsTables =
+      !hasFailed && (lacksTables(boot) || lacksColumns(boot)) && !hasWrite(boot) && schemas.length > 0;
+    // A service that migrates first asks for its table of migrations, which is no sign of a missing schema.
+    if (possible !== undefined && (!needsTables || possible.text === migrationChanges(state)[0]?.text))
+      return this.attempt(state, possible);
+    if (needsTables) return this.completeSchema(state);
+    // At last it goes on without a schema, to see what else is in the way.
+    return this.undo(state) ?? (hasFailed ? this.nextSchema({ ...state, failed: state.failed ?? state }) : undefined);
+  }
+
+  private async attempt(state: State, change: Change): Promise<State> {
+    const next = await this.after(state, [change]);
+    const gain = gainOf(next.boot, state.boot);
+    if (gain > 0) return next;
+    // A boot that fails for another reason may have got past the first one.
+    if (gain === 0 && !change.mustAdvance && !hasWrite(state.boot) && reasonOf(next.boot) !== reasonOf(state.boot))
+      return change.isGuess ? { ...next, unproven: { guess: change, before: state } } : next;
+    return { ...state, rejected: [...state.rejected, trialOf(state, change)] };
+  }
+
+  private undo({ unproven, boot }: State): State | undefined {
+    if (unproven) this.undone.set(trialOf(unproven.before, unproven.guess), { guess: unproven.guess, boot });
+    return unproven?.before;
+  }
+
+  private nextSchema({ setup, schemas, ...rest }: State): Promise<State> {
+    return this.after({ ...rest, setup: { ...setup, migrations: schemas.slice(0, 1) }, schemas: schemas.slice(1) }, []);
+  }
+
+  private async completeSchema(state: State): Promise<State> {
+    let next = await this.nextSchema(state);
+    const [remedy] = migrationChanges(next);
+    if (remedy !== undefined) next = await this.after(next, [remedy]);
+    const hasTables = next.boot.reached !== 'no schema' && !lacksTables(next.boot);
+    return hasTables && (lacksTables(state.boot) || !lacksColumns(next.boot))
+      ? next
+      : { ...state, schemas: next.schemas };
+  }
+}
+
+export async function settle(answers: Answers, bootWith: (setup: Setup) => Promise<Boot>): Promise<Settled> {
+  const search = new Search(answers, bootWith);
+  const schemas = [...answers.migrations.slice(1), ...answers.lastResorts];
+  let state = await search.after({ setup: firstSetup(answers), changes: [], schemas, rejected: [] }, []);
+  for (let next = await search.step(state); next !== undefined; next = await search.step(state)) state = next;
+  const undone = [...search.undone.values()]
+    .filter(({ boot }) => gainOf(state.boot, boot) <= 0)
+    .map(({ guess, boot }) => `A guess was tried and taken back: "${guess.text}" It led to: ${headlineOf(boot)}`);
+  return { ...settled(state, notGenerated(answers).length > 0), undone };
 }
 
 /** A migration that fails is left out only if the service does without it, and if it does not just wait for a build. */
-function settled(state: State, failed: State | undefined, needsBuild: boolean): Settled {
-  const { setup: last, boot: seen } = state;
+function settled(state: State, needsBuild: boolean): Settled {
+  const { setup: last, boot: seen, failed } = state;
   const changes = sentencesOf(state.changes);
   const { listens } = seen;
   const setup =

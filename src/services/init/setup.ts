@@ -67,8 +67,10 @@ export interface Change {
   readonly key?: string;
   /** The variables that it gives made-up values, and the reason. */
   readonly madeUp?: { readonly why: string; readonly names: readonly string[] };
+  /** Set if no error has asked for it. It may cause an error of its own, so it stays only if the service gets further in the end. */
+  readonly isGuess?: boolean;
   /** Set if another failure would be no sign of progress. */
-  readonly mustAnswer?: boolean;
+  readonly mustAdvance?: boolean;
   apply(setup: Setup): Setup;
 }
 

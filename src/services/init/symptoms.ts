@@ -1,4 +1,5 @@
 /** What a boot says about why the service does not work. */
+import { isErrorLine } from '../run/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import type { Setup } from './setup.ts';
@@ -22,6 +23,14 @@ export function complaintOf({ failure, printed, reached, visits, observed }: Boo
   return [failure, ...broken.flatMap(({ response, errors = [] }) => [response.error ?? response.body, ...errors])].join(
     '\n',
   );
+}
+
+export function headlineOf(boot: Boot): string {
+  const lines = complaintOf(boot)
+    .trim()
+    .split('\n')
+    .filter((line) => !/^\s+at /.test(line));
+  return (lines.find(isErrorLine) ?? lines.at(-1)!).slice(0, 300) || 'no request that writes';
 }
 
 export const hasErrors = (boot: Boot): boolean => complaintOf(boot).trim() !== '';

@@ -84,39 +84,60 @@ const ABOUT = '// FIREDRILL_SEED=17 replays one seed. FIREDRILL_SEEDS=5000 or FI
 const UNLESS_RECORDED = '  if (process.env.FIREDRILL_RECORD) return; // firedrill record is watching the other tests.';
 const TITLE = "'the service survives faults'";
 
+const ON_REQUEST = `// A search takes a while and may find a bug. To leave your other tests as they were, it runs only with one of these variables.
+const isWanted = process.env.FIREDRILL_SEED || process.env.FIREDRILL_SEEDS || process.env.FIREDRILL_FOR;
+const search = isWanted ? test : test.skip;
+`;
+
 /** Beside the project's own tests and named like them, because its runner may look nowhere else. */
+function testPath({ runner, own }: Answers, other: string | undefined): string {
+  // These runners would load a test of node:test, and fail on it.
+  if (
+    runner === 'node' &&
+    own.uses('mocha', 'ava', 'tap', 'tape', 'jasmine', 'uvu', '@hapi/lab', '@japa/runner', '@playwright/test')
+  )
+    return 'firedrill.check.mjs';
+  const ending = /\.(test|spec)\.\w+$/.exec(other ?? '')?.[0] ?? (runner === 'jest' ? '.test.js' : '.test.mjs');
+  const needsModule = runner === 'node' && own.manifest.type !== 'module';
+  return posix.join(posix.dirname(other ?? '.'), `firedrill${needsModule ? ending.replace(/\w+$/, 'mjs') : ending}`);
+}
+
 export function testFile(answers: Answers): readonly [path: string, text: string] {
   const { runner, own } = answers;
-  const other = own.find('**/*.{test,spec}.{js,mjs,cjs,ts,mts}').find((each) => !/e2e/.test(each));
-  const isModule = own.manifest.type === 'module';
-  const ending = /\.(test|spec)\.\w+$/.exec(other ?? '')?.[0] ?? (runner === 'jest' ? '.test.js' : '.test.mjs');
-  const needsModule = runner === 'node' && !isModule;
-  const path = posix.join(
-    posix.dirname(other ?? '.'),
-    `firedrill${needsModule ? ending.replace(/\w+$/, 'mjs') : ending}`,
+  const others = own.find('**/*.{test,spec}.{js,mjs,cjs,ts,mts}');
+  const path = testPath(
+    answers,
+    others.find((each) => !/e2e/.test(each)),
   );
-  if (runner === 'jest') return [path, jestText(answers, isModule || /\.(m?ts|mjs)$/.test(path))];
+  const hasTests =
+    others.length > 0 || own.find('**/{test,tests,__tests__,spec}/**', '**/*[.-]{test,spec}.*', 'test.*').length > 0;
+  const start = `${ABOUT}\n${hasTests ? `${ON_REQUEST}\nsearch` : 'test'}(${TITLE}`;
+  // The project's compiler options may lack the types of Node, or forbid import.meta.
+  const head = path.endsWith('ts') ? '// @ts-nocheck\n' : '';
+  if (runner === 'jest') return [path, head + jestText(answers, path, start, others[0])];
   const config = posix.relative(posix.dirname(path), CONFIG);
   return [
     path,
-    `import { test } from '${runner === 'vitest' ? 'vitest' : 'node:test'}';
-import { explore } from 'firedrill/node';
+    `${head}import { test } from '${runner === 'vitest' ? 'vitest' : 'node:test'}';
 
-${ABOUT}
-test(${TITLE}, { timeout: ${runner === 'vitest' ? '0' : 'Infinity'} }, async () => {
+${start}, async () => {
 ${UNLESS_RECORDED}
+  const { explore } = await import('firedrill/node');
   await explore(new URL(${quoted(config.startsWith('.') ? config : `./${config}`)}, import.meta.url), { seeds: 50 });
-});
+}${runner === 'vitest' ? ', 0' : ''});
 `,
   ];
 }
 
-function jestText(answers: Answers, hasImports: boolean): string {
-  return `${hasImports ? "import { spawnSync } from 'node:child_process';" : "const { spawnSync } = require('node:child_process');"}
-
+/** Up to version 26, Jest cannot resolve the prefix `node:`. */
+function jestText(answers: Answers, path: string, start: string, other: string | undefined): string {
+  const hasImports = /\.(m?ts|mjs)$/.test(path) || (answers.own.manifest.type === 'module' && !path.endsWith('.cjs'));
+  const load = (name: string, from: string): string =>
+    hasImports ? `import { ${name} } from '${from}';\n` : `const { ${name} } = require('${from}');\n`;
+  const lacksGlobals = other !== undefined && readFileSync(other, 'utf8').includes('@jest/globals');
+  return `${load('spawnSync', 'child_process')}${lacksGlobals ? load('test', '@jest/globals') : ''}
 // Jest loads modules in a sandbox of its own, so firedrill runs in a child process.
-${ABOUT}
-test(${TITLE}, () => {
+${start}, () => {
 ${UNLESS_RECORDED}
   const { status, stdout, stderr } = spawnSync('${commandOf(answers)} explore --config ${CONFIG}', {
     shell: true,

@@ -9,7 +9,7 @@ import type { Operation } from './openapi.ts';
 import type { Routes } from './routes.ts';
 import { type Attempt, isDenied, Sender, type SenderOptions } from './sender.ts';
 import type { Tables } from './tables.ts';
-import { another, textFor } from './values.ts';
+import { another, textFor, valuesByName } from './values.ts';
 
 /** The last attempt at a route. */
 export interface Visit extends Draft {
@@ -35,7 +35,7 @@ export interface TourOptions extends SenderOptions {
 }
 
 const REGISTER =
-  /(regist(er|ration|ro)|sign[-_]?up|create[-_]?(admin|user|account)|setup)(\/\w+|[-_]?(local|email|user|account))?$|\/(users?|accounts?|customers)(\/(create|add|new))?\/?$/i;
+  /(regist(er|ration|ro)|sign[-_]?up|create[-_]?(admin|user|account)|setup|bootstrap|install|first[-_]?(run|user))(\/\w+|[-_]?(local|email|user|account))?$|\/(users?|accounts?|customers)(\/(create|add|new))?\/?$/i;
 const LOGIN =
   /(log[-_]?in|sign[-_]?in|authenticat\w+)([-_/]?(local|email|password|user|account))?$|\/(sessions?|tokens?|auth)\/?$/i;
 const PLAIN_ACCOUNT = { username: null, email: null, password: null };
@@ -45,7 +45,7 @@ const CONFIRM = /confirm|verif|activat/i;
 const LEAVING = /log[-_]?out|sign[-_]?out|revoke|password|refresh/i;
 const REMOVING = /(\/admin)?\/(delete|remove|destroy|ban|block|deactivate|disable|archive|cancel|close)\b/i;
 const OWN_ACCOUNT = /^(user|account|profile|session|token|authentication)$/;
-const [ATTEMPTS_MAX, REPEATS_MAX] = [24, 4];
+const [ATTEMPTS_MAX, REPEATS_MAX, WRAPPERS_MAX] = [24, 4, 3];
 /** These bound the time for a service with hundreds of routes. */
 const REQUESTS_MAX = 2_000;
 
@@ -226,6 +226,7 @@ export class Tour {
       ...refresh,
       ...this.fromMail(name),
       ...this.memory.forField(name),
+      ...(/^(access_?|auth_?)?token$/i.test(name) && this.sender.token ? [this.sender.token] : []),
     ].slice(0, 2);
   }
 
@@ -277,15 +278,13 @@ export class Tour {
     let first: Attempt | undefined;
     const { tables } = this.options;
     const stated = bodies.length > 0 ? bodies : [...this.updatesFor(operation), {}];
-    for (const body of [
-      ...stated,
-      ...(method === 'POST' && !LOGIN.test(target) ? tables.bodiesFor(operation.path) : []),
-    ]) {
-      const last = this.refine(
-        operation,
-        target,
-        new BodySearch(operation, body, this.line, recall, tables, this.visits.size + 1),
-      );
+    const starts = [...stated, ...(method === 'POST' && !LOGIN.test(target) ? tables.bodiesFor(operation.path) : [])];
+    for (const body of starts) {
+      const search = new BodySearch(operation, body, this.line, recall, tables, this.visits.size + 1);
+      const last = this.refine(operation, target, search);
+      // Reads from a text are not seen, so each field that got one is tried as an object too.
+      if (body === stated.at(-1) && search.sought.length <= WRAPPERS_MAX)
+        starts.push(...search.sought.filter((name) => !valuesByName(name, 0)).map((name) => ({ [name]: {} })));
       if (works(last.response, operation)) return last;
       first ??= last;
       if (isDenied(last.response) || last.response.status === 404 || this.line.sent > REQUESTS_MAX) break;

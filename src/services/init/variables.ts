@@ -1,13 +1,15 @@
 /** Values for the variables that a boot shows to be missing or wrong. */
 import { generateKeyPairSync } from 'node:crypto';
-import { placeholderFor, requiredValueFor } from './environment.ts';
+import { isSwitchName, placeholderFor, requiredValueFor } from './environment.ts';
 import { type Change, withEnv } from './setup.ts';
-import { complaintOf, hasWrite, type Situation } from './symptoms.ts';
+import { complaintOf, hasErrors, hasWrite, type Situation } from './symptoms.ts';
 
 type Values = readonly (readonly [name: string, value: string | undefined])[];
 
 /** Validators write a few lines about each variable. */
 const COMPLAINT_LENGTH_MAX = 240;
+const DEMANDS = /required|missing|must |expected|invalid/i;
+const SINGLE_TRIALS_MAX = 4;
 
 let pair: { readonly privateKey: string; readonly publicKey: string } | undefined;
 
@@ -69,57 +71,82 @@ function keysFor(complaint: string, names: readonly string[]): Values[] {
   ];
 }
 
-/** The most likely first: the variables that an error names, then those with a usual value, and at last all without a default. */
-export function variableChanges({ setup, boot, answers }: Situation): Change[] {
-  const complaint = complaintOf(boot);
+const sourcesOf = ({ answers }: Situation): string => [...answers.own.sources().values()].join('\n');
+
+/** The variables without a value that the project's own code has read in this boot, in their order. */
+const ownReads = ({ boot }: Situation): string[] =>
+  boot.observed.flatMap(({ variable, isOwn }) => (isOwn ? variable! : []));
+
+/** A switch is off without a value. Any value may turn it on, even the text `false`. */
+function isSwitch(name: string, sources: string): boolean {
+  const read = String.raw`[\w.['"]*\b${name}\b['"\]]*`;
+  const tested = String.raw`(\bif \(|Boolean\(|&& )${read}( \|\||\))|!!${read}|[ (]${read} (&&|\? |[!=]==? ['"](true|false|[01])['"])`;
+  return isSwitchName(name) || new RegExp(tested).test(sources);
+}
+
+function usualValueOf(name: string, { setup }: Situation, sources: string): string | undefined {
   const wanted = { port: setup.port, ...Object.fromEntries(Object.keys(setup.servers).map((kind) => [kind, true])) };
-  const { env } = setup.service;
+  return new RegExp(`\\b${name}\\b\\S* ===? ['"](dev|local)['"]`).exec(sources)?.[1] ?? placeholderFor(name, wanted);
+}
+
+function changeTo({ setup, answers }: Situation, values: Values, why: string, isGuess = false): Change[] {
+  const isNew = ([name, value]: Values[number]): boolean =>
+    Boolean(value) && value !== setup.service.env[name] && !Object.hasOwn(answers.options.env ?? {}, name);
+  const given = Object.fromEntries(values.filter(isNew)) as Record<string, string>;
+  const names = Object.keys(given);
+  if (names.length === 0) return [];
+  const [text, key] = [sentenceFor(why, names), JSON.stringify(given)];
+  return [{ text, key, isGuess, madeUp: { why, names }, apply: (now) => withEnv(now, given) }];
+}
+
+/** Those of the variables that may get a value although no error names them. */
+function guessable(names: readonly string[], { setup, boot }: Situation, sources: string): string[] {
+  const mayMiss = hasErrors(boot) || (!hasWrite(boot) && boot.visits.some(({ works }) => !works));
+  return [...new Set(mayMiss ? names : [])].filter(
+    (name) =>
+      !setup.service.env[name] && !name.startsWith('npm_') && sources.includes(name) && !isSwitch(name, sources),
+  );
+}
+
+/** The most likely first: the variables that an error names, and then those with a usual value. */
+export function variableChanges(situation: Situation): Change[] {
+  const { setup, boot, answers } = situation;
+  const [complaint, sources, { env }] = [complaintOf(boot), sourcesOf(situation), setup.service];
   const read = boot.observed.flatMap(({ variable }) => variable ?? []);
-  const own = [...answers.unset, ...boot.observed.flatMap(({ variable, isOwn }) => (isOwn ? variable! : []))];
-  const sources = [...answers.own.sources().values()].join('\n');
+  const own = [...answers.unset, ...ownReads(situation)];
   const named = [...namedIn(complaint, (name) => name in env || isVariable(name, sources, own, read))];
-  const usualValue = (name: string): string | undefined =>
-    new RegExp(`\\b${name}\\b\\S* ===? ['"](dev|local)['"]`).exec(sources)?.[1] ?? placeholderFor(name, wanted);
-  const change = (values: Values, why: string): Change[] => {
-    const given = Object.fromEntries(
-      values.filter(([name, value]) => value && value !== env[name] && !Object.hasOwn(answers.options.env ?? {}, name)),
-    ) as Record<string, string>;
-    const madeUp = { why, names: Object.keys(given) };
-    const key = JSON.stringify(given);
-    return key === '{}'
-      ? []
-      : [{ text: sentenceFor(why, madeUp.names), key, madeUp, apply: (now) => withEnv(now, given) }];
-  };
-  const mayMiss = complaint.trim() !== '' || (!hasWrite(boot) && boot.visits.some(({ works }) => !works));
-  const unset = mayMiss ? own.filter((name) => !env[name] && !name.startsWith('npm_') && sources.includes(name)) : [];
-  const hasDefault = (name: string): boolean => new RegExp(`\\b${name}\\b\\S* ?(\\|\\||\\?|&&|[!=]=)`).test(sources);
-  const anyValue = (name: string): string => usualValue(name) || requiredValueFor(name);
-  const [missing, rejected] = [named.filter(([name]) => !env[name]), named.filter(([name]) => env[name])];
+  const usual = (name: string): string | undefined => usualValueOf(name, situation, sources);
+  const usualValues = (names: readonly string[]): Values => names.map((name) => [name, usual(name)]);
+  // A log may also name a switch to say that a feature is off, or how to get around a check.
+  const isDemanded = (name: string, text: string): boolean =>
+    DEMANDS.test(text) || new RegExp(`(required|missing).*${name}`, 'i').test(complaint);
+  const missing: Values = named
+    .filter(([name, text]) => !env[name] && (!isSwitch(name, sources) || isDemanded(name, text)))
+    .map(([name, text]) => [name, valueAskedFor(text, usual(name)) ?? (usual(name) || requiredValueFor(name))]);
+  const rejected = named.filter(([name]) => env[name]);
+  const corrected: Values = rejected.map(([name, text]) => [name, valueAskedFor(text, usual(name))]);
+  const keys = keysFor(complaint, [...Object.keys(env), ...own]);
   return [
-    ...change(
-      missing.map(([name, text]) => [name, valueAskedFor(text, usualValue(name)) ?? anyValue(name)]),
-      'needs them',
-    ),
-    ...change(
-      rejected.map(([name, text]) => [name, valueAskedFor(text, usualValue(name))]),
-      'rejects their earlier values',
-    ),
-    ...keysFor(complaint, [...Object.keys(env), ...own]).flatMap((values) => change(values, 'needs real keys')),
-    ...change(
-      unset.map((name) => [name, usualValue(name)]),
-      'needs them',
-    ),
-    ...change(
-      rejected.map(([name]) => [name, usualValue(name)]),
-      'rejects their earlier values',
-    ),
-    ...change(
-      // A switch is off without a value, and the text `false` may turn it on.
-      unset
-        .filter((name) => !hasWrite(boot) && !hasDefault(name) && anyValue(name) !== 'false')
-        .map((name) => [name, anyValue(name)]),
-      'needs them',
-    ),
+    ...changeTo(situation, missing, 'needs them'),
+    ...changeTo(situation, corrected, 'rejects their earlier values'),
+    ...keys.flatMap((values) => changeTo(situation, values, 'needs real keys')),
+    ...changeTo(situation, usualValues(guessable(own, situation, sources)), 'needs them', true),
+    ...changeTo(situation, usualValues(rejected.map(([name]) => name)), 'rejects their earlier values', true),
+  ];
+}
+
+/** The last resort, for variables whose names suggest no value. Each is tried alone, so that only a needed one keeps its value. */
+export function arbitraryValues(situation: Situation): Change[] {
+  if (hasWrite(situation.boot) || !hasErrors(situation.boot)) return [];
+  const sources = sourcesOf(situation);
+  const hasDefault = (name: string): boolean => new RegExp(`\\b${name}\\b\\S* ?(\\|\\||\\?|[!=]=)`).test(sources);
+  const values: Values = guessable(ownReads(situation).reverse(), situation, sources)
+    .filter((name) => !hasDefault(name) && requiredValueFor(name) !== 'false')
+    .map((name) => [name, usualValueOf(name, situation, sources) || requiredValueFor(name)]);
+  return [
+    ...values.slice(0, SINGLE_TRIALS_MAX).flatMap((each) => changeTo(situation, [each], 'needs them')),
+    // One check may ask for several.
+    ...changeTo(situation, values, 'needs them').map((change) => ({ ...change, mustAdvance: true })),
   ];
 }
 

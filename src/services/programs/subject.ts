@@ -60,6 +60,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   readonly faults: ProgramFaults;
   readonly sqlite: SqliteRun;
   readonly fallbacks: Fallbacks;
+  onDenial?: (diagnosis: Diagnosis) => void;
   private readonly isStrict: boolean;
   private readonly placed: readonly PlacedServer[];
   protected readonly uses = new UnsupportedUses();

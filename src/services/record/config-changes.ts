@@ -116,6 +116,16 @@ export function changedConfig(text: string, changes: Changes): string {
   return config.text;
 }
 
+const ADDRESS = /HOST|PORT|SERVER|UR[LI]|SECURE/i;
+const VARIABLES_OF = { smtp: /SMTP|MAIL/i, redis: /REDIS|VALKEY/i, mongodb: /MONGO/i } as const;
+
+/** Tests often replace the client of a server, and give it a dummy address. The config's own address then stays. */
+function leadsToUnseenServer(config: ConfigText, service: ObservedService, hosts: Hosts, name: string): boolean {
+  return (['smtp', 'redis', 'mongodb'] as const)
+    .filter((kind) => service[kind] === undefined && config.get(['services', hosts[kind]]) !== undefined)
+    .some((kind) => VARIABLES_OF[kind].test(name) && ADDRESS.test(name));
+}
+
 function setProgram(config: ConfigText, { service, hosts, material, guessed, isDraft }: Changes, entry: string): void {
   const api = ['services', hosts.api];
   if (!config.isObject(api)) config.set(api, '{}');
@@ -127,12 +137,15 @@ function setProgram(config: ConfigText, { service, hosts, material, guessed, isD
     config.declare('env', '{\n}', "This is all of the service's environment.");
     config.set(env, 'env');
   }
+  const kept = new Set<string>();
   for (const name of config.keys(env)) {
     const code = config.get([...env, name])!;
     const isOld = isDraft || (name in guessed && code === quoted(guessed[name]!)) || /\bsecret\('/.test(code);
-    if (isOld && !(name in material.env)) config.remove([...env, name]);
+    if (!code.includes('secret(') && leadsToUnseenServer(config, service, hosts, name)) kept.add(name);
+    else if (isOld && !(name in material.env)) config.remove([...env, name]);
   }
-  for (const [name, value] of Object.entries(material.env)) config.set([...env, name], stringCode(value));
+  for (const [name, value] of Object.entries(material.env))
+    if (!kept.has(name)) config.set([...env, name], stringCode(value));
   // The simulation hides such files. The service gets one with the same variables, in case it reads only that.
   const variables = /^\w+$/.test(config.get(env) ?? '') ? config.get(env) : undefined;
   if (variables === undefined || service.envFiles.length === 0) return;

@@ -7,6 +7,7 @@ import type { Repeatable, Server } from '../../servers/server.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
 import { partsFor, preparePrograms } from '../programs/prepare.ts';
 import { isDebugged } from '../run/evidence.ts';
+import { excerptOf } from '../run/excerpt.ts';
 import { FIRST_SEED, runOn } from '../run/system.ts';
 import { MigrationCache } from './migration-cache.ts';
 
@@ -16,10 +17,6 @@ export const MIGRATIONS = z.union(
   [MIGRATE, z.array(MIGRATE)],
   'expected a file, { entry, args, env }, or a list of these',
 );
-/** Of a failed migration's output, so many last lines are shown. */
-const LOG_LINES = 15;
-const ERROR_LINES = 3;
-const ERROR_LINE = /^(?!\s+at ).*error\b.*: ./i;
 
 /** The database: the function that defined it, its host, and the URL under which the program reaches it. */
 interface Migrated {
@@ -63,9 +60,7 @@ export async function runMigration<Effect>(
   const { result, subject } = await runOn(system, system.draw(shared[FIRST_SEED]), { recording: false });
   const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
   const printed = subject.evidence.logs(subject.evidence.machine(client).id);
-  // The message of an error often comes before a long stack, or before a list of its fields.
-  const errors = printed.slice(0, -LOG_LINES).filter((line) => ERROR_LINE.test(line));
-  const lines = [...errors.slice(0, ERROR_LINES), ...printed.slice(-LOG_LINES)];
+  const lines = excerptOf(printed);
   throw new UserError(
     [`${definedBy}: the migration of ${host} fails: ${[site, ...Object.values(args)].join(', ')}`, ...lines].join(
       '\n  ',

@@ -16,6 +16,7 @@ import type { AnyProgram, Program, SystemDefinition } from '../programs/definiti
 import type { GivenFile } from '../programs/files.ts';
 import type { Compiled } from '../programs/subject.ts';
 import type { Baseline } from '../run/draw.ts';
+import { excerptOf } from '../run/excerpt.ts';
 import { startMsOf } from '../run/form.ts';
 import { partsOf, type UserSubject } from '../run/subject.ts';
 import { FIRST_SEED, systemFrom } from '../run/system.ts';
@@ -23,7 +24,6 @@ import { requireBuild } from './build.ts';
 
 /** The preparation lies so far before the start of a run. */
 const EARLIER_MS = 60_000;
-const LOG_LINES = 15;
 const MIGRATION = 'migration';
 
 /** A system needs a service, and a migration needs none. */
@@ -173,7 +173,7 @@ async function migrated(
   const [finding] = engine.findings;
   if (finding !== undefined || engine.exhausted) {
     const words = finding === undefined ? ['it does not end'] : [finding.site, ...Object.values(finding.args)];
-    const lines = [`sqlite: the migration fails: ${words.join(', ')}`, ...subject.evidence.logs(id).slice(-LOG_LINES)];
+    const lines = [`sqlite: the migration fails: ${words.join(', ')}`, ...excerptOf(subject.evidence.logs(id))];
     throw new UserError(
       lines.join('\n  '),
       'correct `sqlite.migrate`; the program must end by itself',

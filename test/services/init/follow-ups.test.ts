@@ -63,3 +63,13 @@ ${WRITES} app.listen(3000);`;
   expect(made).toMatchObject({ code: 0, writes: ['POST /lists'], found: { postgres: 'yes, schema from schema.sql' } });
   expect(read('firedrill.http')).toContain('Origin: https://shop.example.com\nX-CSRF-Token: {{get-csrf');
 });
+
+it('replaces an addon whose error is caught, and finds fields in copies and wrappers of a body', () => {
+  const server = `const save = async (res, title) => title ? res.json(await one("INSERT INTO lists (title, kind) VALUES ($1, 'b') RETURNING id", title)) : res.sendStatus(400);
+app.post('/copies', (req, res) => save(res, JSON.parse(JSON.stringify(req.body.copy ?? {})).caption));
+app.post('/merges', (req, res) => save(res, Object.assign({}, req.body).caption));
+app.post('/wrappers', (req, res) => save(res, req.body.envelope?.caption));
+try { require('images'); app.listen(3000); } catch { console.log('a plugin is broken'); setInterval(() => {}, 9000); }`;
+  const addon = { 'node_modules/images/index.js': "require('./images.node');", 'node_modules/images/images.node': '' };
+  expect(project(server, addon).init().writes).toEqual(['POST /copies', 'POST /merges', 'POST /wrappers']);
+});

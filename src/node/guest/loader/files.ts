@@ -179,6 +179,8 @@ export function notFound({ code, message }: Failure, request: string, parent: So
   const remedy = isPath(request)
     ? 'fix the path, or give the program a `root` that holds the file, and keep the file out of `exclude`'
     : 'install the package, or name a stand-in under `substitutes`';
+  // A child or a thread whose own file does not exist fails in production too, and its parent may expect that.
+  if (request === life.host.argv[0] && sources.isAbsent(request)) return coded(code, message);
   if (!isData || site !== '')
     life.host.cannotLoad(message, site, remedy, { code: 'missing-module', request, site: parent.path });
   return coded(code, message);

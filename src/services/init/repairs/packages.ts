@@ -4,7 +4,7 @@ import type { Boot } from '../boot.ts';
 import { OLDER_NODE, REMOVED_FROM_NODE } from '../companions.ts';
 import { type Change, type Setup, withEnv } from '../setup.ts';
 import { isStoreClient } from '../stores.ts';
-import { complaintOf, type Situation } from '../symptoms.ts';
+import { complaintOf, hasWrite, type Situation } from '../symptoms.ts';
 
 /** Packages that only find and load the native addon of another. */
 const ADDON_LOADERS = /^(bindings|node-gyp-build.*|(@mapbox\/)?node-pre-gyp|require-in-the-middle|pirates)$/;
@@ -60,6 +60,15 @@ function standInFor(name: string | undefined, setup: Setup): Change[] {
 
 export const fatalAddon = ({ setup, boot }: Situation): Change[] =>
   boot.reached === 'answers' ? [] : standInFor(addonPackageOf(boot.diagnosis), setup);
+
+/** A framework may catch the error of an addon. So does a package that can do without its own, and the latest is tried first. */
+export function caughtAddons({ setup, boot }: Situation): Change[] {
+  if (hasWrite(boot)) return [];
+  const names = new Set(boot.denials.toReversed().flatMap((each) => addonPackageOf(each) ?? []));
+  return [...names].flatMap((name) =>
+    standInFor(name, setup).map((change) => ({ ...change, isGuess: !outputOf(boot).includes(name) })),
+  );
+}
 
 /** The service dies while it sets up the client of an outside service, for which the project has no usable credentials. */
 export function outsideClients({ setup: { standIns }, boot, answers: { own } }: Situation): Change[] {

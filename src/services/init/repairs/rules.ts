@@ -1,10 +1,10 @@
 /** The rules by which `init` changes the system after a boot. */
 import type { Change } from '../setup.ts';
 import { hasErrors, hasWrite, lacksRows, type Situation } from '../symptoms.ts';
-import { variableChanges } from '../variables.ts';
+import { arbitraryValues, variableChanges } from '../variables.ts';
 import { emptyAnswers, missingHosts } from './connections.ts';
 import { madeUpRoles, migrationChanges, prerequisites, seedRows } from './database.ts';
-import { fatalAddon, olderNode, outsideClients, packageVariables } from './packages.ts';
+import { caughtAddons, fatalAddon, olderNode, outsideClients, packageVariables } from './packages.ts';
 import {
   builtEntry,
   developmentMode,
@@ -12,10 +12,16 @@ import {
   emptyEnvFiles,
   longerTurns,
   missingFiles,
+  missingFolders,
   otherEntries,
 } from './start.ts';
 
 type Rule = (situation: Situation) => Change[];
+
+const guess =
+  (rule: Rule): Rule =>
+  (situation) =>
+    rule(situation).map((change) => ({ ...change, isGuess: true }));
 
 const RULES: Readonly<Record<'needed' | 'possible', readonly Rule[]>> = {
   /** These changes follow from what was seen. They are made together. */
@@ -32,15 +38,18 @@ const RULES: Readonly<Record<'needed' | 'possible', readonly Rule[]>> = {
   /** These may help, the most likely first. Each change is tried alone, and taken back if it does not. */
   possible: [
     migrationChanges,
+    caughtAddons,
     variableChanges,
-    dockerSecrets,
-    builtEntry,
+    guess(dockerSecrets),
+    guess(builtEntry),
+    guess(missingFolders),
     seedRows,
     madeUpRoles,
     emptyAnswers,
-    developmentMode,
+    guess(developmentMode),
     outsideClients,
     otherEntries,
+    guess(arbitraryValues),
   ],
 };
 

@@ -36,6 +36,15 @@ export function missingFiles({ boot }: Situation): Change[] {
   });
 }
 
+/** Git keeps no empty folders. */
+export function missingFolders({ boot }: Situation): Change[] {
+  const found = complaintOf(boot).matchAll(/ENOENT[^\n]*?(?:scandir|opendir) '(?:\/app\/|\.\/)?([\w/.-]+?)\/?'/g);
+  return [...found].map(([, path]) => ({
+    text: `The programs get an empty folder ${path}, because they list it.`,
+    apply: (now) => ({ ...now, files: { ...now.files, [`${path}/`]: '' } }),
+  }));
+}
+
 export function dockerSecrets({ setup, boot }: Situation): Change[] {
   const paths = new Set(boot.observed.flatMap(({ secret }) => (secret && !(secret in setup.files) ? secret : [])));
   if (hasWrite(boot) || paths.size === 0) return [];
@@ -76,7 +85,7 @@ export function otherEntries({ setup: { service }, boot, answers: { otherService
   if (reached === 'answers' || !(hasEnded || diagnosis?.code === 'not-listening' || lacksOwnModule(boot))) return [];
   return otherServices.map((other) => ({
     text: `The service starts from ${other.entry}, because ${service.entry} does not listen.`,
-    mustAnswer: !hasEnded,
+    mustAdvance: !hasEnded,
     apply: (now) => ({ ...now, service: { ...other, env: { ...other.env, ...now.service.env } } }),
   }));
 }
