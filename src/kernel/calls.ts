@@ -4,6 +4,8 @@ import type { Us } from '../sim/time.ts';
 export interface Address {
   readonly address: string;
   readonly port: number;
+  /** When binding a datagram socket: others that set this too may have the same port. */
+  readonly isShared?: boolean;
   /** Of a Unix socket, whose address is '' and whose port is 0: absolute, or abstract with a leading NUL. */
   readonly path?: string;
 }
@@ -47,7 +49,8 @@ export interface StreamEnd extends Closable {
 }
 
 export interface DatagramPort extends Bound {
-  send(to: Address, bytes: Uint8Array): void;
+  /** A connected socket gives `onRefused`, and so learns that nothing is bound to the peer's port. */
+  send(to: Address, bytes: Uint8Array, onRefused?: () => void): void;
 }
 
 export interface FileStatus {

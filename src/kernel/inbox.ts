@@ -5,6 +5,8 @@ import { NO_BYTES, NO_EDGES, NO_SITES, type Packet } from './packet.ts';
 /** libuv reads at most so much with one call. */
 const READ_BYTES = 65_536;
 const NEAR_BYTES = 8;
+/** The end of an HTTP head or of a chunked body is this long. */
+const DELIMITER_BYTES = 4;
 
 /** The receive buffer of a TCP connection. Segments go in, in any order; a stream without boundaries comes out. */
 export class Inbox {
@@ -47,10 +49,11 @@ export class Inbox {
   }
 
   /**
-   * Where a read of `readyBytes` is cut short. Half of the cuts are near an end of the bytes or of a message among them,
-   * where lengths and delimiters are. `draw` is 32 random bits.
+   * Where a read of `readyBytes` is cut short. A third of the cuts split the final delimiter. Half of the others are near
+   * an end of the bytes or of a message among them, where lengths and delimiters are. `draw` is 32 random bits.
    */
   cut(readyBytes: number, draw: number): number {
+    if (((draw >>> 14) & 0xff) % 3 === 0) return readyBytes - scale(draw, 1, Math.min(readyBytes - 1, DELIMITER_BYTES));
     const count = scale(draw, 1, draw & 1 ? readyBytes - 1 : Math.min(readyBytes - 1, NEAR_BYTES));
     const inner = draw & 1 ? [] : this.edges.filter((edge) => edge > this.offset && edge < this.offset + readyBytes);
     const edge = inner[((draw >>> 2) & 0xfff) % (inner.length + 1)];

@@ -3,7 +3,7 @@ import { digestBytes } from '../sim/disk/digest.ts';
 import { LOOPBACK, type Site } from './calls.ts';
 
 /** The numbers enter keys and hashes. */
-const TAGS = { syn: 1, accept: 2, data: 3, fin: 4, ack: 5, reset: 6, probe: 7, datagram: 8 } as const;
+const TAGS = { syn: 1, accept: 2, data: 3, fin: 4, ack: 5, reset: 6, probe: 7, datagram: 8, unreachable: 9 } as const;
 
 /** Headers of IP and TCP. */
 const HEADER_BYTES = 40;
@@ -25,7 +25,7 @@ export interface Flow {
 export interface Packet extends Message, Flow {
   readonly kind: keyof typeof TAGS;
   readonly sequence: number;
-  /** How many of the peer's segments the sender's program has read. */
+  /** How many of the peer's segments the sender's program has read. In a datagram it is 1 if the socket is connected. */
   readonly read: number;
   readonly bytes: Uint8Array;
   /** Where the sender wrote its whole stream. It is for traces only, and in no hash. */
@@ -68,7 +68,10 @@ export function reversed({ connection, fromPort, toPort, address }: Flow): Flow 
 
 /** What a host answers to a packet that none of its programs waits for. */
 export function rebuff(packet: Packet): Packet | null {
-  const isIgnored = packet.kind === 'reset' || packet.kind === 'datagram' || packet.kind === 'ack';
+  // Only a connected socket would notice the ICMP message.
+  if (packet.kind === 'datagram')
+    return packet.read === 0 ? null : packetOf('unreachable', reversed(packet), packet.sequence);
+  const isIgnored = packet.kind === 'reset' || packet.kind === 'unreachable' || packet.kind === 'ack';
   return isIgnored ? null : packetOf('reset', reversed(packet));
 }
 

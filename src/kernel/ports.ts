@@ -14,9 +14,16 @@ export function destinationOf(address: string): string {
   return address.replace(/^::ffff:/i, '');
 }
 
+interface Taker {
+  /** '' for a wildcard. */
+  readonly name: string;
+  readonly receiver: Receiver;
+  readonly isShared: boolean;
+}
+
 /** The ports of one protocol on one host. A port is shared by those who took it for different addresses. */
 export class Ports {
-  private readonly taken = new Map<number, Map<string, Receiver>>();
+  private readonly taken = new Map<number, Taker[]>();
 
   clear(): void {
     this.taken.clear();
@@ -31,17 +38,23 @@ export class Ports {
   }
 
   find(address: string, port: number): Receiver | undefined {
-    const takers = this.taken.get(port);
-    return takers?.get(address) ?? takers?.get('') ?? (address === '::1' ? undefined : takers?.get(ANY_IPV4));
+    // As on Linux, the latest of those who share an address gets its datagrams.
+    const takers = this.taken.get(port) ?? [];
+    return (takers.findLast(({ name }) => name === address) ?? takers.findLast(({ name }) => name === ''))?.receiver;
   }
 
   /** Returns what gives the port back, or null when it is taken. */
-  take(address: string, port: number, receiver: Receiver): (() => void) | null {
+  take(address: string, port: number, receiver: Receiver, isShared = false): (() => void) | null {
     const name = isWildcard(address) ? '' : address;
-    if (name === '' ? this.has(port) : this.find(name, port) !== undefined) return null;
-    const takers = this.taken.get(port) ?? new Map<string, Receiver>();
-    if (name === ANY_IPV4 && [...takers.keys()].some((other) => other !== '::1')) return null;
-    this.taken.set(port, takers.set(name, receiver));
-    return () => void (takers.delete(name) && takers.size === 0 && this.taken.delete(port));
+    const takers = this.taken.get(port) ?? [];
+    const rivals = takers.filter((each) => name === '' || each.name === '' || each.name === name);
+    if (rivals.some((each) => !isShared || !each.isShared)) return null;
+    const taker = { name, receiver, isShared };
+    this.taken.set(port, [...takers, taker]);
+    return () => {
+      const others = this.taken.get(port)?.filter((each) => each !== taker) ?? [];
+      if (others.length > 0) this.taken.set(port, others);
+      else this.taken.delete(port);
+    };
   }
 }

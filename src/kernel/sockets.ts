@@ -103,12 +103,15 @@ export class Sockets implements Wire {
 
   bind(owner: Owner, at: Address, receive: (from: Address, bytes: Uint8Array) => void): DatagramPort | string {
     const { host } = this;
-    const bound = this.take(this.bound, owner, at, (from, { address, fromPort, bytes }) => {
-      owner.enter(() => receive({ address: sourceOf(from, address), port: fromPort }, bytes));
+    let refused: (() => void) | undefined;
+    const bound = this.take(this.bound, owner, at, (from, { kind, address, fromPort, bytes }) => {
+      if (kind === 'unreachable') owner.enter(() => refused?.());
+      else owner.enter(() => receive({ address: sourceOf(from, address), port: fromPort }, bytes));
     });
     if (typeof bound === 'string') return bound;
     const counts: number[] = [];
-    const send = (to: Address, bytes: Uint8Array): void => {
+    const send = (to: Address, bytes: Uint8Array, onRefused?: () => void): void => {
+      refused = onRefused;
       const address = destinationOf(to.address);
       const peer = this.hostAt(address);
       if (peer < 0 || !owner.isAlive) return;
@@ -119,15 +122,17 @@ export class Sockets implements Wire {
         address,
       };
       counts[peer] = (counts[peer] ?? 0) + 1;
-      this.send(peer, packetOf('datagram', flow, counts[peer], 0, Buffer.from(bytes)));
+      this.send(peer, packetOf('datagram', flow, counts[peer], onRefused ? 1 : 0, Buffer.from(bytes)));
     };
     return { ...bound, send };
   }
 
   receive(from: number, packet: Packet): void {
     const { kind, address, toPort } = packet;
-    if (kind === 'datagram') {
-      this.bound.find(address, toPort)?.(from, packet);
+    if (kind === 'datagram' || kind === 'unreachable') {
+      const receiver = this.bound.find(kind === 'datagram' ? address : sourceOf(this.host.id, address), toPort);
+      if (receiver === undefined) this.rebuff(from, packet);
+      else receiver(from, packet);
       return;
     }
     const connection = this.connections.get(keyOf(from, packet.connection, toPort));
@@ -202,7 +207,7 @@ export class Sockets implements Wire {
     if (at.path === undefined && address !== '' && address !== ANY_IPV4 && this.hostAt(address) !== this.host.id)
       return 'EADDRNOTAVAIL';
     const port = at.path === undefined ? at.port || this.freePort() : UNIX_PORT;
-    const giveBack = owner.isAlive ? ports.take(address, port, receiver) : null;
+    const giveBack = owner.isAlive ? ports.take(address, port, receiver, at.isShared) : null;
     if (giveBack === null) return 'EADDRINUSE';
     const bound = { port, close: () => void (owner.opened.delete(bound) && giveBack()) };
     owner.opened.add(bound);

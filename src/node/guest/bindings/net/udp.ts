@@ -11,6 +11,8 @@ import { buffers } from './stream.ts';
 const DATAGRAM_BYTES_MAX = 65_507;
 /** Linux's default size of a socket's buffers. It reports twice of what a program sets. */
 const BUFFER_BYTES = 212_992;
+/** The flags of libuv. */
+const [REUSE_ADDRESS, REUSE_PORT] = [4, 256];
 
 const isForMany = (address: string): boolean => /^(22[4-9]|23\d)\.|\.255$|^ff/i.test(address);
 const within = (value: number, min: number): number => (value >= min && value <= 255 ? 0 : errno('EINVAL'));
@@ -27,13 +29,13 @@ class UDP extends Handle {
     super('UDPWRAP');
   }
 
-  bind(address: string, port: number): number {
-    return familyOf(address) === 4 ? this.#bind(address, port) : errno('EINVAL');
+  bind(address: string, port: number, flags: number): number {
+    return familyOf(address) === 4 ? this.#bind(address, port, flags) : errno('EINVAL');
   }
 
-  bind6(address: string, port: number): number {
+  bind6(address: string, port: number, flags: number): number {
     this.#isIpv6 = true;
-    return familyOf(address) === 6 ? this.#bind(plain(address), port) : errno('EINVAL');
+    return familyOf(address) === 6 ? this.#bind(plain(address), port, flags) : errno('EINVAL');
   }
 
   connect(address: string, port: number): number {
@@ -61,7 +63,7 @@ class UDP extends Handle {
     if (isUnreachable(to.address)) return errno('ENETUNREACH');
     if (bytes.length > DATAGRAM_BYTES_MAX) return errno('EMSGSIZE');
     note(() => `sends to ${to.address}:${to.port} ${glimpse(bytes)}`);
-    this.#port?.send(to, bytes);
+    this.#port?.send(to, bytes, to === this.#peer ? () => this.#refusedBy(to) : undefined);
     return bytes.length + 1;
   }
 
@@ -136,8 +138,13 @@ class UDP extends Handle {
     this.#port?.close();
   }
 
-  #bind(address: string, port: number): number {
-    const bound = life.host.bind({ address, port: Number(port) }, (from, bytes) => {
+  #refusedBy(peer: Address): void {
+    if (this.#isReceiving && this.#peer === peer) Resource.call(this, 'onmessage', errno('ECONNREFUSED'), this);
+  }
+
+  #bind(address: string, port: number, flags: number): number {
+    const isShared = (flags & (REUSE_ADDRESS | REUSE_PORT)) !== 0;
+    const bound = life.host.bind({ address, port: Number(port), isShared }, (from, bytes) => {
       const peer = this.#peer;
       if (!this.#isReceiving || (peer !== null && (peer.port !== from.port || peer.address !== from.address))) return;
       const sender = {};
@@ -158,5 +165,5 @@ for (const name of MULTICAST.split(' ')) UDP.prototype[name] = () => unsupported
 export const udpBinding = (): object => ({
   UDP,
   SendWrap: requestClass('UDPSENDWRAP'),
-  constants: { UV_UDP_IPV6ONLY: 1, UV_UDP_REUSEPORT: 256 },
+  constants: { UV_UDP_IPV6ONLY: 1, UV_UDP_REUSEPORT: REUSE_PORT },
 });
