@@ -1,6 +1,8 @@
 /** Sets firedrill up for a project: finds a system that boots, generates a journey for it, and checks both. */
+
 import { basename, dirname } from 'node:path';
 import { findConfig, readConfig } from '../../campaign/config.ts';
+import { shellWord } from '../../plan/shell-word.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../journeys/defined.ts';
 import type { Program, SystemDefinition } from '../programs/definition.ts';
@@ -213,5 +215,6 @@ function nextCommand(answers: Answers, verdict: InitReport['firstRun']): string 
   const script =
     Object.keys(scripts).find((name) => /^(test.)?(e2e|integration|api)$/.test(name)) ??
     (hasTests && 'test' in scripts ? 'test' : 'start');
+  if (!(script in scripts)) return `${command} record -- node ${shellWord(answers.service.entry)}`;
   return `${command} record -- ${tooling.manager} ${/^(test|start)$/.test(script) ? script : `run ${script}`}`;
 }
