@@ -27,6 +27,11 @@ const lineOf = (folder: string, name: string, text: string): string =>
   }`;
 
 describe.for(RELEASES.length > 0 ? RELEASES : ['5 and 6'])('Prisma %s', (release) => {
+  it("reads the pool's parameters as the native engine does, and looks at one idle connection", async () => {
+    const { logs, reason } = await run(prismaProject(release), 'pool.cjs');
+    expect([reason, logs('c')]).toEqual(['', ['2']]);
+  });
+
   it("runs on the WebAssembly engine, with the native engine's codes and the user's lines", async () => {
     const folder = prismaProject(release);
     const { logs, reason, unsupported, caveats, story } = await run(folder, 'features.cjs');

@@ -36,7 +36,7 @@ async function outcomeOf(name: string, strikes: object[], { seed = 1, url = 'mon
 }
 
 describe('MongoDB in virtual time', () => {
-  it.each(['waits', 'lifetime', 'conflicts', 'expiry', 'streams'])('%s', async (name) => {
+  it.each(['waits', 'lifetime', 'conflicts', 'expiry', 'streams', 'concerns'])('%s', async (name) => {
     expect(await replay(system([name]), 1)).toMatchObject({ reason: '', verdict: 'passed' });
   });
 

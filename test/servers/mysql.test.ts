@@ -34,6 +34,14 @@ describe('MySQL in virtual time', { timeout: 300_000 }, () => {
     expect(await replay(system([name]), 1)).toMatchObject({ reason: '', verdict: 'passed' });
   });
 
+  it.each([
+    ['mysql.down', 0],
+    ['process.crash', 0],
+    ['net.partition', 1],
+  ])('after %s, a MEMORY table has %d rows', async (fault, count) => {
+    expect((await outcomeOf('memory', { fault, forMs: 500 })).printed).toBe(count);
+  });
+
   it('shows statements with their values and lines, and who waits for whom', async () => {
     const { story } = await replay(system(['deadlock']), 1);
     expect(story).toMatch(

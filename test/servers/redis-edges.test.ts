@@ -40,6 +40,22 @@ it.each([
   expect(await logsOf('hundredKeys', { strikes }, { persist: 'rdb' })).toEqual([keys]);
 });
 
+it.each([
+  [10_000, false],
+  [60_000, true],
+])('a power loss at %d ms spares what a crashed server had not synced: %s', async (atMs, isSpared) => {
+  let keys: unknown;
+  const strikes = [
+    { fault: 'process.crash', host: 'cache', atMs: 1_800 },
+    { fault: 'host.power-loss', host: 'cache', atMs },
+  ] as const;
+  const atEnd = ({ command }) => {
+    keys = command('cache', 'DBSIZE');
+  };
+  await logsOf('fiveKeys', { strikes, atEnd }, { persist: 'everysec' });
+  expect(keys === 5).toBe(isSpared);
+});
+
 it('names the settings that have no effect', async () => {
   const part = redis({ config: { 'slowlog-log-slower-than': 10, hz: 20, 'aof-load-truncated': 'no' } });
   expect((await part.prepare('cache', { cache: part })).caveat).toMatch(

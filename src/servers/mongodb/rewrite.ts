@@ -1,6 +1,6 @@
 /** Takes out of a command what the real server would decide by chance, and names what cannot be simulated. */
 import { type Doc, doc, docOf, integerOf, isTrue, listOf, nameOf, Raw, TYPE, type Value } from './bson.ts';
-import { AT_ONCE } from './real.ts';
+import { dropValidConcerns } from './concerns.ts';
 import { commandName, isEnding, isSchemaChange, isWrite, walk } from './statement.ts';
 import { textOf } from './values.ts';
 
@@ -52,13 +52,8 @@ export function unsupportedIn(command: Doc): string {
 export function rewritten(given: Doc, chance: Chance): Doc {
   const command = new Map(given);
   const name = commandName(command);
-  for (const field of ['$clusterTime', '$readPreference', 'maxTimeMS', 'commitQuorum', 'writeConcern'])
-    command.delete(field);
-  // On one member, which runs one command at a time, every level reads the same.
-  if (command.has('readConcern')) command.set('readConcern', new Map());
-  const writesOut = listOf(command.get('pipeline')).some((each) => /^\$(out|merge)$/.test(nameOf(docOf(each))));
-  if (isEnding(name) || (!command.has('autocommit') && (isWrite(name) || isSchemaChange(name) || writesOut)))
-    command.set('writeConcern', doc(AT_ONCE));
+  for (const field of ['$clusterTime', '$readPreference']) command.delete(field);
+  dropValidConcerns(command);
   const change = (field: string, how: (each: Doc) => Value | Value[]): void => {
     const list = command.get(field);
     if (Array.isArray(list))

@@ -46,7 +46,7 @@ export class MysqlProcess implements ServerProcess, Front {
   inject(kind: string): boolean {
     if (kind === FAULT.kill && this.open.size === 0) return false;
     if (kind === FAULT.kill) this.endSessions('the session is killed', 'close');
-    if (kind === FAULT.down) this.endSessions('MySQL is killed', 'reset');
+    if (kind === FAULT.down) this.loseMemory('MySQL is killed', 'reset');
     this.heal();
     return true;
   }
@@ -56,7 +56,7 @@ export class MysqlProcess implements ServerProcess, Front {
     const { host, run } = this;
     const isReadOnly = host.inForce(FAULT.readOnly) !== undefined;
     if (isReadOnly !== this.isReadOnly) {
-      this.endSessions('MySQL is restarted', 'close');
+      this.loseMemory('MySQL is restarted', 'close');
       this.setReadOnly(isReadOnly);
     }
     if (host.inForce(FAULT.down) === undefined)
@@ -71,7 +71,7 @@ export class MysqlProcess implements ServerProcess, Front {
   stop(cause: string): void {
     if (!this.run.real.isRunning || !this.run.isLatest()) return;
     if (cause === 'end-of-run') this.run.real.release();
-    else this.endSessions('MySQL stops');
+    else this.loseMemory('MySQL stops');
     if (this.isReadOnly) this.setReadOnly(false);
   }
 
@@ -106,6 +106,11 @@ export class MysqlProcess implements ServerProcess, Front {
         };
       },
     );
+  }
+
+  private loseMemory(why: string, how?: 'close' | 'reset'): void {
+    this.endSessions(why, how);
+    this.run.tables.emptyMemoryTables();
   }
 
   private endSessions(why: string, how?: 'close' | 'reset'): void {

@@ -7,7 +7,7 @@ import { FAULTS } from './faults.ts';
 import { Installation, type Settings } from './install.ts';
 import { MysqlProcess } from './process.ts';
 import { RealMysql } from './real.ts';
-import { type Database, type Snapshot, Tables } from './tables.ts';
+import { type Database, type Snapshot, Tables, unloggedEnginesIn } from './tables.ts';
 import { SqlError } from './thread.ts';
 
 /** `setup` runs in this database until it names another. Programs get copies of it under the names that they log in with. */
@@ -28,8 +28,6 @@ export class MysqlServer implements Server {
   readonly version: string;
   readonly faults = FAULTS;
   readonly usesDisk = false;
-  readonly caveat =
-    'MySQL ran each statement in one step up to a lock wait, and never purged deleted rows during a run, so races inside a statement or with the purge were not tested.';
   digest: string;
   private readonly real: RealMysql;
   private readonly tables: Tables;
@@ -93,6 +91,13 @@ export class MysqlServer implements Server {
     this.digest = hash('sha256', this.digest + digest);
     this.isMigrating = false;
     effect();
+  }
+
+  get caveat(): string {
+    const steps =
+      'MySQL ran each statement in one step up to a lock wait, and never purged deleted rows during a run, so races inside a statement or with the purge were not tested.';
+    const engines = unloggedEnginesIn(this.snapshot).join(' and ');
+    return engines === '' ? steps : `${steps} What a crash does to tables of ${engines} is not simulated.`;
   }
 
   beginRun(): ServerRun {

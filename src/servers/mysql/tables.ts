@@ -39,8 +39,15 @@ export interface Database {
 export type Snapshot = ReadonlyMap<string, Database>;
 
 const tablesOf = ({ entities }: Schema): Entity[] => [...entities.values()].filter(({ kind }) => kind === 'TABLE');
+const engineOf = ({ sql }: Entity): string => /^\).* ENGINE=(\w+)/m.exec(sql)?.[1] ?? '';
 const areEqual = (one: Result, other: Result): boolean =>
   one.rows.length === other.rows.length && one.rows.every((row, at) => row.equals(other.rows[at]!));
+
+/** The storage engines in use that have no log to recover from. */
+export function unloggedEnginesIn(snapshot: Snapshot): string[] {
+  const engines = [...snapshot.values()].flatMap(({ schema }) => tablesOf(schema).map(engineOf));
+  return ['MyISAM', 'ARCHIVE', 'CSV'].filter((each) => engines.includes(each));
+}
 
 /** It is told of every statement, so that it reads and restores only the tables that may have changed. */
 export class Tables {
@@ -100,6 +107,16 @@ export class Tables {
       this.unread.add(name);
       this.worn.add(name);
     }
+  }
+
+  /** A restart leaves such tables without rows. No session may be open. */
+  emptyMemoryTables(): void {
+    this.readSchemas();
+    for (const [database, { schema }] of this.known)
+      for (const { name } of tablesOf(schema).filter((each) => engineOf(each) === 'MEMORY')) {
+        this.ask(`TRUNCATE ${quoted(database)}.${quoted(name)}`);
+        this.wrote([name.toLowerCase()]);
+      }
   }
 
   /** What is committed. */

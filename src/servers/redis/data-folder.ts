@@ -9,15 +9,21 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { SECOND, type Us } from '../../sim/time.ts';
 
 const AOF_FOLDER = 'appendonlydir';
 const MANIFEST = 'appendonly.aof.manifest';
+/** Linux's defaults: every five seconds it writes the pages that have been dirty for 30. */
+const [WRITE_BACK_EVERY_US, DIRTY_US_MAX] = [5 * SECOND, 30 * SECOND];
 
 /** The real folder in which the server keeps its snapshot and its append-only file (AOF) during a run. */
 export class DataFolder {
   /** How much of the newest AOF the server has synced. A power loss can take only what lies behind that. */
   syncedBytes = 0;
   private readonly path: string;
+  /** The sizes that the AOF has had, the oldest first. */
+  private sizes: { readonly path: string; readonly bytes: number; readonly atUs: Us }[] = [];
+  private notedUs: Us = 0;
 
   constructor(path: string) {
     this.path = path;
@@ -28,19 +34,29 @@ export class DataFolder {
     rmSync(this.path, { recursive: true, force: true });
     mkdirSync(this.path);
     writeFileSync(join(this.path, 'redis.conf'), config);
-    this.syncedBytes = 0;
+    this.syncedBytes = this.notedUs = 0;
+    this.sizes = [];
+  }
+
+  /** Notes what has been written by now. Linux writes that back in time, also if the server never syncs it. */
+  noteSize(nowUs: Us, hasEnded = false): void {
+    if (!hasEnded && nowUs < this.notedUs + WRITE_BACK_EVERY_US) return;
+    this.notedUs = nowUs;
+    const file = this.newestFile();
+    if (file !== undefined && file.bytes > this.syncedBytes) this.sizes.push({ ...file, atUs: nowUs });
   }
 
   /** Cuts the AOF. `keep` chooses how many of its unsynced bytes have reached the disk. Returns how many are lost. */
-  losePower(keep: (unsyncedBytes: number) => number): number {
-    const folder = join(this.path, AOF_FOLDER);
-    const manifest = existsSync(join(folder, MANIFEST)) ? readFileSync(join(folder, MANIFEST), 'utf8') : '';
-    const newest = [...manifest.matchAll(/^file (\S+) .*type i\b/gm)].at(-1)?.[1];
-    const unsynced = newest === undefined ? 0 : statSync(join(folder, newest)).size - this.syncedBytes;
+  losePower(nowUs: Us, keep: (unsyncedBytes: number) => number): number {
+    const file = this.newestFile();
+    if (file === undefined) return 0;
+    const old = this.sizes.splice(0).findLast(({ path, atUs }) => path === file.path && atUs + DIRTY_US_MAX <= nowUs);
+    this.syncedBytes = Math.max(this.syncedBytes, Math.min(old?.bytes ?? 0, file.bytes));
+    const unsynced = file.bytes - this.syncedBytes;
     if (unsynced <= 0) return 0;
     const kept = keep(unsynced);
     this.syncedBytes += kept;
-    truncateSync(join(folder, newest!), this.syncedBytes);
+    truncateSync(file.path, this.syncedBytes);
     return unsynced - kept;
   }
 
@@ -60,6 +76,7 @@ export class DataFolder {
     for (const name of readdirSync(this.path))
       if (name !== 'redis.conf') rmSync(join(this.path, name), { recursive: true });
     this.syncedBytes = 0;
+    this.sizes = [];
     const base = 'appendonly.aof.1.base.rdb';
     if (hasAof) {
       mkdirSync(join(this.path, AOF_FOLDER));
@@ -81,5 +98,12 @@ export class DataFolder {
       .slice(-3)
       .join('\n')
       .replace(/^.*? [#*] /gm, '');
+  }
+
+  private newestFile(): { path: string; bytes: number } | undefined {
+    const folder = join(this.path, AOF_FOLDER);
+    const manifest = existsSync(join(folder, MANIFEST)) ? readFileSync(join(folder, MANIFEST), 'utf8') : '';
+    const name = [...manifest.matchAll(/^file (\S+) .*type i\b/gm)].at(-1)?.[1];
+    return name === undefined ? undefined : { path: join(folder, name), bytes: statSync(join(folder, name)).size };
   }
 }

@@ -117,10 +117,12 @@ export class Front {
   killProcess(): void {
     if (this.real.isUp && this.alarm.maySkipSnapshot) this.real.run(this.host, () => 'its timers');
     this.real.kill();
+    this.real.data.noteSize(this.host.nowUs, true);
   }
 
   /** Lets the server do what is queued, at the present time. */
   run(doing = (): string => 'its timers', isBusy = false): void {
+    this.real.data.noteSize(this.host.nowUs);
     if (this.real.isUp) this.deliver(this.real.run(this.host, doing), isBusy);
     // It may have ended during `ask`, for example because it could not write an eviction to a full disk.
     else if (this.undelivered.at(-1)?.kind === KIND.EXIT) this.deliver(this.undelivered.splice(0), false);

@@ -47,7 +47,7 @@ export class RedisProcess implements ServerProcess {
     else this.front.killProcess();
     if (cause !== 'power-loss') return;
     // Half of the time nothing unsynced survives. Otherwise the file ends anywhere, and the server drops a torn command.
-    const lostBytes = real.data.losePower((bytes) =>
+    const lostBytes = real.data.losePower(this.host.nowUs, (bytes) =>
       this.host.random() % 2 === 0 ? 0 : this.host.random() % (bytes + 1),
     );
     if (lostBytes > 0)

@@ -1,4 +1,5 @@
 import type { Datasource } from '../../../plan/prisma-datasource.ts';
+import { CAVEAT } from '../../sources.ts';
 import { life } from '../runtime/life.ts';
 import { type Call, inBackground } from './calls.ts';
 import { Connection } from './connection.ts';
@@ -19,6 +20,7 @@ export class Pool {
   private readonly limit: number;
   private readonly idle: { readonly connection: Connection; readonly since: number }[] = [];
   private readonly checked = new WeakMap<Connection, number>();
+  private readonly opened = new WeakMap<Connection, number>();
   private readonly waiting = new Set<() => void>();
   private taken = 0;
   private isClosed = false;
@@ -26,6 +28,8 @@ export class Pool {
   constructor(source: Datasource) {
     this.source = source;
     this.limit = this.option('connection_limit', CONNECTIONS);
+    if (this.option('socket_timeout', 1) === 0)
+      life.host.mark(`${CAVEAT}Prisma's socket_timeout=0 ran as no timeout. The native engine may time out at once.`);
   }
 
   take(call: Call): Promise<Connection> {
@@ -51,7 +55,7 @@ export class Pool {
           )
           .then(cancel);
       };
-      if (this.taken < this.limit) begin();
+      if (this.limit === 0 || this.taken < this.limit) begin();
       else this.waiting.add(begin);
     });
   }
@@ -78,14 +82,20 @@ export class Pool {
     if (next !== undefined && this.waiting.delete(next)) next();
   }
 
+  /** It looks at one idle connection only. If that is of no use, it opens a new one. */
   private async find(call: Call): Promise<Connection> {
     const idleSeconds = this.option('max_idle_connection_lifetime', IDLE_SECONDS) || Infinity;
-    for (let each = this.idle.pop(); each !== undefined; each = this.idle.pop()) {
-      if (nowSeconds() - each.since < idleSeconds && (await this.works(each.connection, call))) return each.connection;
+    const lifeSeconds = this.option('max_connection_lifetime', 0) || Infinity;
+    const each = this.idle.pop();
+    if (each !== undefined) {
+      const isFresh =
+        nowSeconds() - each.since < idleSeconds && nowSeconds() - this.opened.get(each.connection)! < lifeSeconds;
+      if (isFresh && (await this.works(each.connection, call))) return each.connection;
       each.connection.close();
     }
     const connection = new Connection(this.source);
     await connection.logIn(call);
+    this.opened.set(connection, nowSeconds());
     this.checked.set(connection, nowSeconds());
     return connection;
   }
