@@ -215,6 +215,8 @@ function nextCommand(answers: Answers, verdict: InitReport['firstRun']): string 
   const script =
     Object.keys(scripts).find((name) => /^(test.)?(e2e|integration|api)$/.test(name)) ??
     (hasTests && 'test' in scripts ? 'test' : 'start');
-  if (!(script in scripts)) return `${command} record -- node ${shellWord(answers.service.entry)}`;
+  // Without a script, `npm start` runs server.js.
+  if (!(script in scripts) && answers.service.entry !== 'server.js')
+    return `${command} record -- node ${shellWord(answers.service.entry)}`;
   return `${command} record -- ${tooling.manager} ${/^(test|start)$/.test(script) ? script : `run ${script}`}`;
 }

@@ -57,6 +57,10 @@ const keyOf = ({ key, text }: Change): string => key ?? text;
 const trialOf = ({ boot, setup }: State, change: Change): string =>
   [boot.reached, setup.migrations.map(nameOfMigration), keyOf(change)].join();
 
+/** A service may check its variables one after the other, so a value is tried again after each new error. */
+const rejectionOf = (state: State, change: Change): string =>
+  trialOf(state, change) + (change.madeUp ? reasonOf(state.boot) : '');
+
 class Search {
   boots = 0;
   /** The guesses that were taken back, each with the boot that it led to. */
@@ -85,9 +89,9 @@ class Search {
   async step(state: State): Promise<State | undefined> {
     const { setup, boot, schemas } = state;
     if (this.boots >= BOOTS_MAX) return this.undo(state);
-    const tried = [...state.changes.map((each) => trialOf(state, each)), ...state.rejected, ...this.undone.keys()];
+    const tried = [...state.changes.map((each) => trialOf(state, each)), ...this.undone.keys()];
     const possible = possibleChanges({ ...state, answers: this.answers }).find(
-      (each) => !tried.includes(trialOf(state, each)),
+      (each) => !tried.includes(trialOf(state, each)) && !state.rejected.includes(rejectionOf(state, each)),
     );
     const hasFailed = boot.reached === 'no schema' && setup.migrations.length > 0;
     const needsTables =
@@ -107,7 +111,7 @@ class Search {
     // A boot that fails for another reason may have got past the first one.
     if (gain === 0 && !change.mustAdvance && !hasWrite(state.boot) && reasonOf(next.boot) !== reasonOf(state.boot))
       return change.isGuess ? { ...next, unproven: { guess: change, before: state } } : next;
-    return { ...state, rejected: [...state.rejected, trialOf(state, change)] };
+    return { ...state, rejected: [...state.rejected, rejectionOf(state, change)] };
   }
 
   private undo({ unproven, boot }: State): State | undefined {
