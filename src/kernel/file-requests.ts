@@ -7,6 +7,8 @@ import type { Owner } from './owner.ts';
 import { NO_BYTES } from './packet.ts';
 
 type Done = (result: unknown) => void;
+/** Asked when a change of names has waited for the disk. If it returns a result, the change is not made. */
+export type Instead = () => string | 0 | undefined;
 
 /** Whether a call goes through the file system's journal, and so waits for the disk. */
 export function changesNames(call: FileCall): boolean {
@@ -68,7 +70,7 @@ export class FileRequests {
     return result;
   }
 
-  begin(owner: Owner, call: FileCall, done: Done): void {
+  begin(owner: Owner, call: FileCall, done: Done, instead?: Instead): void {
     const { files, host } = this;
     if (call[0] === 'write') this.write(owner, call, done);
     else if (call[0] === 'read') {
@@ -91,7 +93,7 @@ export class FileRequests {
         '',
         0,
         NO_BYTES,
-        this.token(() => owner.isAlive && done(this.now(owner, call))),
+        this.token(() => owner.isAlive && done(instead?.() ?? this.now(owner, call))),
         0,
       );
   }

@@ -227,7 +227,8 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     if (error !== undefined) return error;
     const bytes = this.copy(name, to);
     const durable = disk.peekDurable(name, 0, bytes.length);
-    if (durable !== null && Buffer.compare(durable, bytes) === 0) disk.syncFile(to);
+    // What was synced under the old name must survive under the new one, even if more was written since.
+    if (disk.hasDurableData(name) || (durable !== null && Buffer.compare(durable, bytes) === 0)) disk.syncFile(to);
     return this.change(name, { isLinked: true });
   }
 
@@ -365,12 +366,13 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   private copy(name: string, to: string): Uint8Array {
     const { disk } = this;
     const { fillBytes } = disk;
-    const bytes = disk.peekCached(name, 0, disk.fileSizeBytes(name)) ?? new Uint8Array(0);
+    const written = disk.peekCached(name, 0, disk.writtenBytes(name));
+    const [bytes, size] = written === null ? [new Uint8Array(0), 0] : [written, disk.fileSizeBytes(name)];
     disk.setFill(0);
     disk.createFile(to, 0);
     // A log is often made long in advance. Its unwritten end takes no memory, and neither must that of its copy.
-    disk.poke(to, 0, bytes.subarray(0, disk.writtenBytes(name)), false);
-    if (disk.fileSizeBytes(to) < bytes.length) disk.truncateFile(to, bytes.length);
+    disk.poke(to, 0, bytes, false);
+    if (disk.fileSizeBytes(to) < size) disk.truncateFile(to, size);
     disk.setFill(fillBytes);
     this.inodes.byFile.set(disk.identityOf(to)!, this.inode(name));
     return bytes;

@@ -21,6 +21,8 @@ export interface Real {
   readonly target: string;
   readonly isFolder: boolean;
   readonly size: number;
+  /** What its copy on the disk must keep, because programs have seen it. */
+  readonly kept?: { readonly ino: number; readonly mode: number };
 }
 
 /** The real files below a host's disk, by the paths that programs use. */
@@ -143,6 +145,7 @@ export class Overlay {
     this.copyUp(posix.dirname(path));
     const real = this.project.at(path);
     if (real !== null) this.files.adopt(path, real.isFolder ? null : (this.project.bytes(path) ?? new Uint8Array(0)));
+    if (real?.kept) Object.assign(this.files.inode(real.isFolder ? `${path}/` : path), real.kept);
   }
 
   private copyTree(path: string): void {

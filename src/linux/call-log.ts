@@ -1,4 +1,5 @@
 /** System calls as text, in the manner of `strace -f -y`. */
+import { isUtf8 } from 'node:buffer';
 import { getSystemErrorName } from 'node:util';
 import { readLong } from './abi.ts';
 import { NO_RESULT } from './calls/call.ts';
@@ -13,9 +14,14 @@ const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\
 
 const hex = (value: number): string => `0x${value.toString(16)}`;
 
-function quoted(bytes: Buffer): string {
-  const escaped = (letter: string): string => ESCAPES[letter] ?? `\\${letter.charCodeAt(0).toString(8)}`;
-  return `"${bytes.toString('latin1').replace(/[^ -~]|["\\]/g, escaped)}"`;
+/** Letters in UTF-8 stay as they are, so that a secret which has some is still recognised and masked. */
+export function quoted(bytes: Buffer): string {
+  const escaped = (part: string): string => {
+    const raw = Buffer.from(part, 'latin1');
+    if (isUtf8(raw) && /^[^\p{C}"\\]$/u.test(raw.toString())) return raw.toString();
+    return ESCAPES[part] ?? [...raw].map((byte) => `\\${byte.toString(8)}`).join('');
+  };
+  return `"${bytes.toString('latin1').replace(/[\xc2-\xf4][\x80-\xbf]{1,3}|[^ -~]|["\\]/g, escaped)}"`;
 }
 
 const untilNul = (bytes: Buffer): Buffer => (bytes.includes(0) ? bytes.subarray(0, bytes.indexOf(0)) : bytes);

@@ -45,6 +45,8 @@ export class LinuxHost implements TcpTable, UnixTable {
   readonly segments = new Map<number, Segment>();
   /** Puts a thread into the scheduler's queue. */
   readonly enqueue: (thread: Thread) => void;
+  /** The thread that runs, or that ran last. */
+  running: Thread | undefined;
   private readonly incarnation: number;
   private pids: number;
   private ids = 0;

@@ -10,8 +10,12 @@ const FRAME = /([\w./@+-]+\.(?:go|rs|java|scala|kt|py|c|cc|cpp|h|zig))(?::|", li
 /** The frames of a runtime or of a logger, which are the same for every crash. */
 const PLUMBING = /(^|\/)(runtime|zap|zapcore|capnslog|logrus|rustc|python3[.\d]*)[/@]|(^|\/)(log\/log|logger)\.go/;
 const NETWORK_ERROR =
-  /connection (refused|reset|timed out)|broken pipe|no route to host|i\/o timeout|name resolution|server misbehaving/i;
+  /connection (refused|reset|timed out|aborted|closed)|closed (the )?connection|network is unreachable|SocketTimeoutException|(TimeoutError:|urlopen error) timed out|broken pipe|no route to host|i\/o timeout|name resolution|server misbehaving/i;
 const LACK = /not implemented|not supported|unsupported|protocol not available|no locks available|ENOSYS/i;
+/** How the loader, shells and the usual parsers of options refuse to start. */
+const NOT_FOUND = /error while loading shared libraries|not found|No such file|Permission denied/;
+const BAD_USAGE =
+  /^\s*usage( of \S+)?:|(unrecognized|unknown|invalid|illegal|unexpected) (option|flag|argument)|flag provided but not defined|not found \(required by/i;
 const FRAMES_SHOWN = 4;
 const LAST_LINES = 10;
 
@@ -23,7 +27,9 @@ export interface Crash {
   readonly frames: readonly string[];
 }
 
-export function crashIn(lines: readonly string[], { code, signal, diskError }: Ending): Crash | undefined {
+export function crashIn(lines: readonly string[], ending: Ending): Crash | undefined {
+  const { code, diskError, signalOfChild = '' } = ending;
+  const signal = ending.signal || signalOfChild;
   const start = lines.findLastIndex((line) => REPORT.test(line));
   if (signal === '' ? code === 0 || start < 0 : !CRASH_SIGNALS.test(signal)) return undefined;
   const report = start < 0 ? [] : lines.slice(start);
@@ -52,6 +58,12 @@ export function crashIn(lines: readonly string[], { code, signal, diskError }: E
     code: diskError || (NETWORK_ERROR.test(error) ? 'ECONNRESET' : ''),
     frames: frames.slice(0, FRAMES_SHOWN),
   };
+}
+
+/** The line which shows that a command is wrong. A client may print a server's complaint, so its words alone do not count. */
+export function refusalIn(lines: readonly string[], { code, signal }: Ending, isService: boolean): string | undefined {
+  if (code === 126 || code === 127) return lines.findLast((line) => NOT_FOUND.test(line));
+  return isService && signal === '' ? lines.find((line) => BAD_USAGE.test(line)) : undefined;
 }
 
 /** The line in which a program that is about to die complains of something that its machine lacks. */

@@ -70,6 +70,7 @@ export class Scheduler {
 
   private runThread(thread: Thread): void {
     const { host } = this;
+    host.running = thread;
     while (canRun(thread)) {
       if (thread.wait !== null) {
         if (this.tryToFinish(thread, thread.wait)) continue;
@@ -136,7 +137,9 @@ export class Scheduler {
     const caller = { host: this.host, thread, process, memory: tracee.memory, descriptors: process.descriptors };
     const at = (index: number): number => argumentOf(tracee, kinds, index);
     try {
-      return handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
+      const outcome = handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
+      if (typeof outcome !== 'number' && kinds[0] === 'f') thread.file = process.descriptors.find(at(0));
+      return outcome;
     } catch (error) {
       return resultOf(thread, error);
     }
@@ -159,6 +162,8 @@ export class Scheduler {
   private settle(thread: Thread, outcome: Outcome): void {
     const { world, machine } = this.surroundings;
     if (typeof outcome === 'number') {
+      if (thread.file !== undefined && thread.process.job.isAlive) thread.process.descriptors.releaseFor(thread);
+      thread.file = undefined;
       if (outcome !== NO_RESULT) thread.tracee.set(REGISTER.rax, outcome);
       world.trace.fold(world.nowUs, RECORD.note, machine.id, thread.tid, thread.call, outcome | 0);
       world.onSystemCall?.(machine.id, this.lines.get(thread)!(outcome));

@@ -36,6 +36,10 @@ export interface Ending {
   readonly signal: string;
   /** The latest error of the disk that the program was given, or ''. */
   readonly diskError: string;
+  /** The signal that has killed a descendant, if the exit code passes it on as a shell does. Otherwise ''. */
+  readonly signalOfChild: string;
+  /** Whether descendants were still running. */
+  readonly leavesOthers: boolean;
 }
 
 /** One start of a program. */

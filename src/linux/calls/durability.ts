@@ -49,14 +49,16 @@ function truncateAt(caller: Caller, pathAt: number, size: number): Outcome {
 }
 
 /** The simulated disk reserves the whole size of a file, and nothing beyond it. */
-function allocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
+function allocate({ descriptors, host }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
   const file = seekable(descriptors.get(fd));
   if (offset < 0 || length <= 0) fail('EINVAL');
   if (!(file instanceof DiskFile) || !file.isWritable) fail('EBADF');
   const { size } = file.status();
-  const zeros = mode & (PUNCH_HOLE | ZERO_RANGE) ? Math.min(length, size - offset) : 0;
+  host.mapped.collect(file.inode, offset, length);
+  const written = Math.min(size, host.surroundings.machine.disk.writtenBytes(file.name));
+  const zeros = mode & (PUNCH_HOLE | ZERO_RANGE) ? Math.min(length, written - offset) : 0;
   if (mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) unsupported(`fallocate with the mode ${mode}`, 'EOPNOTSUPP');
-  const grow = (): Outcome => (mode & KEEP_SIZE || offset + length <= size ? 0 : file.truncate(offset + length));
+  const grow = (): Outcome => (mode & KEEP_SIZE || offset + length <= size ? 0 : file.truncate(offset + length, true));
   return then(zeros > 0 ? file.store(offset, new Uint8Array(zeros), offset) : 0, grow);
 }
 

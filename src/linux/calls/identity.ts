@@ -4,6 +4,7 @@ import { DESCRIPTORS_MAX } from '../files/descriptors.ts';
 import { ENDLESS_READ_BYTES } from '../files/plain-files.ts';
 import { RESIDENT_BYTES, TICK_NS } from '../files/process-folder.ts';
 import { KERNEL_RELEASE, MEMORY_BYTES } from '../host.ts';
+import { checkedSignal } from '../tasks/signals.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { processOf, USAGE_BYTES } from './processes.ts';
 import { TIMER_SLACK_NS } from './time.ts';
@@ -52,7 +53,7 @@ function limit(caller: Caller, pid: number, resource: number, at: number, oldAt:
 function controlProcess({ thread, process, memory }: Caller, operation: number, argument: number): number {
   if (operation === PR_SET_NAME) thread.name = memory.peek(argument, 15).toString().split('\0')[0]!;
   else if (operation === PR_GET_NAME) memory.write(argument, struct(16, Buffer.from(thread.name)));
-  else if (operation === PR_SET_PDEATHSIG) process.parentDeathSignal = argument;
+  else if (operation === PR_SET_PDEATHSIG) process.parentDeathSignal = checkedSignal(argument);
   else return FIXED_ANSWERS.get(operation) ?? unsupported(`prctl with the operation ${operation}`, 'EINVAL');
   return 0;
 }

@@ -4,6 +4,7 @@ import { DiskFile } from '../files/disk-file.ts';
 import { MemoryFile } from '../files/mapped-files.ts';
 import { FLAG } from '../files/open-file.ts';
 import { ReadOnlyFile } from '../files/plain-files.ts';
+import { MEMORY_BYTES } from '../host.ts';
 import { replaceRandomDevice } from '../tracing/random-device.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -42,12 +43,7 @@ function map(
   if (!(file instanceof DiskFile) || file.inode.kind !== 'file') fail('ENODEV');
   const isWritable =
     (flags & MAP.shared) !== 0 && file.isWritable && (rights === PROT.none || (rights & PROT.write) !== 0);
-  const address = mapReal(host.mapped.map(file.handle, isWritable), isWritable ? FLAG.O_RDWR : FLAG.O_RDONLY);
-  if (address < 0 || !isWritable) return address;
-  // Unmapping is not seen, so the newest mapping at an address is the one that counts.
-  process.mappings.delete(address);
-  process.mappings.set(address, { length, inode: file.inode });
-  return address;
+  return mapReal(host.mapped.map(file.handle, isWritable), isWritable ? FLAG.O_RDWR : FLAG.O_RDONLY);
 }
 
 function syncMapping({ host, process, thread }: Caller, at: number, length: number, flags: number): Outcome {
@@ -55,11 +51,14 @@ function syncMapping({ host, process, thread }: Caller, at: number, length: numb
   // Linux checks the arguments. The real file is only memory, so nothing else happens.
   let outcome: Outcome = thread.tracee.perform('msync', at, length, flags);
   if (outcome < 0 || !(flags & MS_SYNC)) return outcome;
-  const known = [...process.mappings].findLast(([address, each]) => at >= address && at < address + each.length)?.[1];
-  // After `mremap` the address is unknown. Syncing too much can hide a bug, but never shows a false one.
-  for (const [inode, handle] of host.mapped.writable) {
-    if (known !== undefined && known.inode !== inode) continue;
-    outcome = then(outcome, () => new DiskFile(storage, handle).sync());
+  // Only Linux knows what is mapped where, because `munmap` and `mremap` cause no stop.
+  for (const { range, rights, inode } of thread.tracee.mappings()) {
+    const [from = 0, until = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
+    if (!rights.endsWith('s') || until <= at || from >= at + length) continue;
+    outcome = then(outcome, () => {
+      const handle = host.mapped.handleOf(inode);
+      return handle === undefined ? 0 : new DiskFile(storage, handle).sync();
+    });
   }
   return outcome;
 }
@@ -80,6 +79,7 @@ function getSegment({ host }: Caller, key: number, size: number, flags: number):
   }
   if (key !== IPC.private && !(flags & IPC.create)) fail('ENOENT');
   if (size <= 0) fail('EINVAL');
+  if (size > MEMORY_BYTES) fail('ENOMEM');
   const made = host.nextPid();
   host.segments.set(made, { key, size, memory: new MemoryFile(host.addon, size) });
   return made;

@@ -46,6 +46,7 @@ function makeNode(caller: Caller, folder: number, pathAt: number, mode: number):
 
 function remove(caller: Caller, folder: number, pathAt: number, flags: number): Outcome {
   const { path } = existing(caller, folder, pathAt);
+  if (flags & AT_REMOVEDIR && posix.basename(caller.memory.text(pathAt)) === '.') fail('EINVAL');
   return changeAt(caller, flags & AT_REMOVEDIR ? ['rmdir', path] : ['unlink', path], () => {
     caller.host.mapped.dropDeleted();
     return 0;
@@ -68,11 +69,13 @@ function rename(
   if (to.path.startsWith(`${from.path}/`)) fail('EINVAL');
   if (from.path.startsWith(`${to.path}/`)) fail('ENOTEMPTY');
   if (from.entry.status.ino === to.entry?.status.ino) return 0;
-  return changeAt(caller, ['rename', from.path, to.path], () => {
+  const finish = (): number => {
     for (const each of caller.host.processes.values())
       if (`${each.folder}/`.startsWith(`${from.path}/`)) each.folder = to.path + each.folder.slice(from.path.length);
     return 0;
-  });
+  };
+  const instead = (): string | undefined => (flags !== 0 && entryAt(caller, to.path) !== null ? 'EEXIST' : undefined);
+  return changeAt(caller, ['rename', from.path, to.path], finish, instead);
 }
 
 function link(caller: Caller, folder: number, pathAt: number, toFolder: number, toAt: number, flags: number): Outcome {

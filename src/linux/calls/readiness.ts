@@ -7,6 +7,7 @@ import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const [ADD, REMOVE, MODIFY] = [1, 2, 3];
+const FD_SETSIZE = 1_024;
 /** What counts for each of the three sets of `select`. */
 const SELECTED = [POLL.in | POLL.hangUp | POLL.error, POLL.out | POLL.error, POLL.urgent];
 
@@ -58,13 +59,16 @@ function poll(caller: Caller, at: number, length: number, timeoutNs: number, mas
 
 function select(
   caller: Caller,
-  length: number,
+  given: number,
   sets: readonly number[],
   timeAt: number,
   unitNs: number,
   maskAt: number,
 ): Outcome {
   const { memory, descriptors, host } = caller;
+  // Programs pass their limit on descriptors with a smaller set. Linux reads only as much as its table has.
+  const length =
+    given <= FD_SETSIZE ? given : Math.min(given, Math.max(FD_SETSIZE, (descriptors.numbers.at(-1) ?? 0) + 1));
   const size = length < 0 ? fail('EINVAL') : roundUp(length, 64) / 8;
   const asked: { set: number; fd: number; file: OpenFile }[] = [];
   for (const [set, at] of sets.entries()) {

@@ -5,6 +5,7 @@ import {
   BLOCKABLE,
   bitOf,
   blockDuringCall,
+  checkedSignal,
   discard,
   INFO_BYTES,
   isIgnored,
@@ -22,16 +23,24 @@ import { type Caller, type Calls, NO_RESULT } from './call.ts';
 
 const SIGNAL_STACK_BYTES_MIN = 2_048;
 
-/** A signalfd. It reads the signals of the process that made it. */
+/** A signalfd. It reads the signals of whichever thread uses it. */
 class SignalFile extends OpenFile implements Listener {
   readonly name = 'anon_inode:[signalfd]';
   set = 0n;
-  private readonly thread: Thread;
+  private readonly host: Caller['host'];
+  private readonly users = new Set<Process>();
 
-  constructor(thread: Thread) {
+  constructor(host: Caller['host']) {
     super();
-    this.thread = thread;
+    this.host = host;
+  }
+
+  /** Returns the calling thread, and listens to its process from now on. */
+  private user(): Thread {
+    const thread = this.host.running!;
+    this.users.add(thread.process);
     thread.process.signalled.listeners.add(this);
+    return thread;
   }
 
   wake(): void {
@@ -39,18 +48,18 @@ class SignalFile extends OpenFile implements Listener {
   }
 
   override poll(): number {
-    return nextSignal(this.thread, this.set) === undefined ? 0 : POLL.in;
+    return nextSignal(this.user(), this.set) === undefined ? 0 : POLL.in;
   }
 
   override read(length: number): Uint8Array | null {
-    const info = length < INFO_BYTES ? fail('EINVAL') : takeSignal(this.thread, this.set)?.info;
+    const info = length < INFO_BYTES ? fail('EINVAL') : takeSignal(this.user(), this.set)?.info;
     if (info === undefined) return null;
     const [numberAndCode, sender, status] = [info.subarray(0, 12), info.subarray(16, 24), info.subarray(24, 28)];
     return struct(INFO_BYTES, numberAndCode, sender, ints(0, 0, 0, 0, 0), status, status, info.subarray(24, 32));
   }
 
   protected override close(): void {
-    this.thread.process.signalled.listeners.delete(this);
+    for (const { signalled } of this.users) signalled.listeners.delete(this);
   }
 }
 
@@ -95,7 +104,7 @@ function setStack({ thread, memory }: Caller, at: number, oldAt: number): number
 
 /** Signal 0 only asks whether there is a receiver. */
 function sendTo(receivers: readonly Process[], signal: PendingSignal, thread?: Thread): number {
-  if (signal.number < 0 || signal.number > SIGNAL_MAX) fail('EINVAL');
+  checkedSignal(signal.number);
   if (receivers.length === 0) fail('ESRCH');
   if (signal.number !== 0) for (const receiver of receivers) send(receiver, signal, thread);
   return 0;
@@ -142,13 +151,13 @@ function listPending({ thread, process, memory }: Caller, at: number): number {
 }
 
 function makeSignalFile(
-  { thread, descriptors, memory }: Caller,
+  { host, descriptors, memory }: Caller,
   fd: number,
   setAt: number,
   _size: number,
   flags: number,
 ): number {
-  const file = fd === -1 ? new SignalFile(thread) : descriptors.get(fd);
+  const file = fd === -1 ? new SignalFile(host) : descriptors.get(fd);
   if (!(file instanceof SignalFile)) fail('EINVAL');
   file.set = memory.mask(setAt) & BLOCKABLE;
   return fd === -1 ? descriptors.add(file, flags) : fd;

@@ -86,6 +86,7 @@ function accept(caller: Caller, fd: number, at: number, lengthAt: number, flags:
   const listener = socketOf(caller, fd);
   if (listener.type === SOCKET_TYPE.datagram) fail('EOPNOTSUPP');
   return whenReady(caller, listener, listener.isBlocking, listener.readTimeoutNs, () => {
+    if (caller.descriptors.isFull) fail('EMFILE');
     const socket = (listener.backlog ?? fail('EINVAL')).shift();
     if (socket === undefined) return undefined;
     caller.memory.writeSized(at, lengthAt, socket.encode(socket.remote ?? ANYWHERE));

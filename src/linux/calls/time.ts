@@ -2,7 +2,7 @@
 import { fail, ints, longs, readLong, readTime, SIGNAL, TIMESPEC, TIMEVAL, timeBytes, unsupported } from '../abi.ts';
 import { IntervalTimer, isWallClock } from '../clock.ts';
 import { TimerFile } from '../files/counters.ts';
-import { ORIGIN, send, signalOf } from '../tasks/signals.ts';
+import { checkedSignal, ORIGIN, send, signalOf } from '../tasks/signals.ts';
 import { ALARM_TIMER } from '../tasks/tasks.ts';
 import type { Outcome } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -87,6 +87,7 @@ function makeTimer({ host, process, memory }: Caller, clockId: number, eventAt: 
   const id = host.nextId();
   const event = eventAt === 0 ? ints(id, 0, SIGNAL.SIGALRM, 0, 0) : memory.read(eventAt, 20);
   const [value, number, how] = [readLong(event, 0), event.readInt32LE(8), event.readInt32LE(12)];
+  if (how !== NOTIFY_NOBODY && checkedSignal(number) === 0) fail('EINVAL');
   const thread = how === NOTIFY_THREAD ? (host.threads.get(event.readInt32LE(16)) ?? fail('EINVAL')) : undefined;
   const ring = (): void => {
     if (how !== NOTIFY_NOBODY) send(process, signalOf(number, ORIGIN.timer, 0, value), thread);

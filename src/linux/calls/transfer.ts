@@ -65,7 +65,7 @@ function readable({ descriptors }: Caller, fd: number): OpenFile {
 /** An offset of -1 is the file's own position. */
 function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
   const file = readable(caller, fd);
-  const length = checkedOffset(lengthOf(ranges));
+  const length = lengthOf(ranges);
   if (offset !== -1) return caller.memory.scatter(ranges, seekable(file).readAt(checkedOffset(offset), length));
   return whenReady(caller, file, file.isBlocking, file.readTimeoutNs, () => {
     const bytes = file.read(length);
@@ -126,7 +126,7 @@ function seek({ descriptors }: Caller, fd: number, offset: number, whence: numbe
   // A file system may report a file as having no holes.
   if ((whence === SEEK_DATA || whence === SEEK_HOLE) && offset >= size) fail('ENXIO');
   const position = [offset, file.position + offset, size + offset, offset, size][whence] ?? fail('EINVAL');
-  file.position = checkedOffset(position);
+  file.position = Number.isSafeInteger(position) ? checkedOffset(position) : fail('EINVAL');
   return position;
 }
 

@@ -10,9 +10,15 @@ export class Descriptors {
   /** Closing any descriptor of a file ends the POSIX locks that the process has on it. */
   onClose: ((file: OpenFile) => void) | null = null;
   private readonly files: (OpenFile | undefined)[] = [];
+  /** The files whose descriptors were closed during a call, by the thread that makes it. */
+  private readonly kept = new Map<object, OpenFile>();
 
   get numbers(): number[] {
     return this.files.flatMap((file, fd) => (file === undefined ? [] : [fd]));
+  }
+
+  get isFull(): boolean {
+    return this.files.length >= this.limit && this.numbers[this.limit - 1] === this.limit - 1;
   }
 
   find(fd: number): OpenFile | undefined {
@@ -51,7 +57,17 @@ export class Descriptors {
     return 0;
   }
 
+  keepFor(thread: object, file: OpenFile): void {
+    if (!this.kept.has(thread)) this.kept.set(thread, file.hold());
+  }
+
+  releaseFor(thread: object): void {
+    this.kept.get(thread)?.release();
+    this.kept.delete(thread);
+  }
+
   closeAll(): void {
+    for (const thread of this.kept.keys()) this.releaseFor(thread);
     for (const fd of this.numbers) this.close(fd);
   }
 

@@ -59,16 +59,18 @@ export class DiskFile extends SeekableFile {
     return bytes.length === 0 ? 0 : this.store(offset, bytes, offset);
   }
 
-  truncate(size: number): Outcome {
-    return this.storage.change(['ftruncate', this.handle, size], () => {
+  truncate(size: number, onlyGrows = false): Outcome {
+    const finish = (): number => {
       this.storage.mapped.refresh(this.inode, 0, 0);
       return 0;
-    });
+    };
+    const instead = (): 0 | undefined => (onlyGrows && this.status().size >= size ? 0 : undefined);
+    return this.storage.change(['ftruncate', this.handle, size], finish, instead);
   }
 
   sync(): Outcome {
     const { storage, handle } = this;
-    storage.checked(['fsync', handle], storage.mapped.collect(this.inode) || undefined);
+    storage.checked(['fsync', handle], storage.mapped.writeOut(this.inode) || undefined);
     return storage.change(['fsync', handle]);
   }
 

@@ -1,4 +1,4 @@
-import { closeSync, ftruncateSync, readSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
 import { OPEN } from '../../kernel/calls.ts';
 import type { Files } from '../../kernel/files.ts';
 import type { Inode } from '../../kernel/inodes.ts';
@@ -14,11 +14,13 @@ export class MemoryFile {
   readonly fd: number;
   /** The path by which a traced thread opens it. */
   readonly path: string;
+  readonly realInode: number;
 
   constructor(addon: Addon, size: number) {
     this.fd = addon.memoryFile();
     if (this.fd < 0) throw new LimitReached('has mapped more files than firedrill may have open (ulimit -n)');
     this.path = `/proc/${process.pid}/fd/${this.fd}`;
+    this.realInode = fstatSync(this.fd).ino;
     ftruncateSync(this.fd, size);
   }
 
@@ -50,9 +52,9 @@ export class MappedFiles {
     this.disk = disk;
   }
 
-  /** The descriptors of the files that have been mapped for writing, with their inodes. */
-  get writable(): [Inode, number][] {
-    return [...this.copies].filter(([, copy]) => copy.isWritable).map(([inode, { handle }]) => [inode, handle]);
+  /** The descriptor of the file whose copy has this real inode number. */
+  handleOf(realInode: number): number | undefined {
+    return [...this.copies.values()].find(({ memory }) => memory.realInode === realInode)?.handle;
   }
 
   /** Returns the real path to map. */
@@ -63,7 +65,7 @@ export class MappedFiles {
       const size = this.disk.fileSizeBytes(name);
       const memory = new MemoryFile(this.addon, size);
       this.copies.set(inode, { memory, handle: this.files.open(name, OPEN.O_RDWR) as number, isWritable });
-      if (!this.refresh(inode, 0, size)) {
+      if (!this.refresh(inode, 0, Math.min(size, this.disk.writtenBytes(name)))) {
         this.drop(inode);
         fail('EIO');
       }
@@ -89,11 +91,22 @@ export class MappedFiles {
     return true;
   }
 
+  /** Takes over what programs have stored in a range. It is in the page cache already, so no armed fault may refuse it. */
+  collect(inode: Inode, offset = 0, length = Infinity): void {
+    const { faults } = this.disk;
+    const { armed } = faults;
+    faults.armed = 0;
+    this.writeOut(inode, offset, length);
+    faults.armed = armed;
+  }
+
   /** Writes to the disk what programs have changed in a range through their mappings. Returns an errno, or ''. */
-  collect(inode: Inode, offset = 0, length = Infinity): string {
+  writeOut(inode: Inode, offset = 0, length = Infinity): string {
     const copy = this.copies.get(inode);
     if (!copy?.isWritable) return '';
     const { fd } = copy.memory;
+    // The thread that has truncated the file may not have run again yet.
+    this.refresh(inode, 0, 0);
     const now = Buffer.allocUnsafe(STEP_BYTES);
     let at = this.addon.nextData(fd, offset - (offset % PAGE_BYTES));
     for (; at >= 0 && at < offset + length; at = this.addon.nextData(fd, at + STEP_BYTES)) {
@@ -117,7 +130,8 @@ export class MappedFiles {
   dropDeleted(): void {
     for (const [inode, { handle }] of this.copies) {
       const name = this.nameOf(handle);
-      if (name.startsWith('#') && this.files.holders(name).length === 1) this.drop(inode);
+      const isUnused = name.startsWith('#') && this.files.holders(name).length === 1;
+      if (isUnused && this.files.twins(name).length === 0) this.drop(inode);
     }
   }
 

@@ -1,5 +1,6 @@
 /** Opening and changing what is at a path. A real file is first copied to the simulated disk, and never changed itself. */
 import type { FileCall } from '../../kernel/calls.ts';
+import type { Instead } from '../../kernel/file-requests.ts';
 import { PASSED } from '../../kernel/overlay.ts';
 import { checked, fail, unsupported } from '../abi.ts';
 import type { Outcome } from '../waiting.ts';
@@ -14,7 +15,12 @@ import { ReadOnlyFile } from './plain-files.ts';
 const OPENING_FLAGS = FLAG.O_CREAT | FLAG.O_EXCL | FLAG.O_TRUNC | FLAG.O_CLOEXEC;
 
 /** Carries out a call of the shared kernel whose paths are resolved. */
-export function changeAt(viewer: Viewer, call: FileCall, finish?: (result: number) => Outcome): Outcome {
+export function changeAt(
+  viewer: Viewer,
+  call: FileCall,
+  finish?: (result: number) => Outcome,
+  instead?: Instead,
+): Outcome {
   const { overlay, storage } = viewer.process.job;
   const path = call[1] as string;
   const before = entryAt(viewer, path);
@@ -22,8 +28,7 @@ export function changeAt(viewer: Viewer, call: FileCall, finish?: (result: numbe
   if (isKernelPath(path) || before?.text !== undefined || (hasSecondPath && isKernelPath(call[2]))) fail('EACCES');
   const answer = overlay.answer(call);
   if (answer !== PASSED) checked(answer);
-  if (before?.real !== undefined) storage.files.chmod(path, before.status.mode);
-  return storage.change(call, finish);
+  return storage.change(call, finish, instead);
 }
 
 /** Makes the file of a Unix socket or of a named pipe, and gives `finish` its inode number. */
@@ -85,8 +90,10 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   if (flags & FLAG.O_PATH) return add(new ReadOnlyFile(path, entry));
   if (kind === 'link' || kind === 'socket') fail(kind === 'link' ? 'ELOOP' : 'ENXIO');
   if (kind === 'folder' && (changes || flags & FLAG.O_CREAT)) fail('EISDIR');
-  if (entry.open !== undefined)
-    return kind === 'device' ? add(entry.open()) : descriptors.add(entry.open(), flags & FLAG.O_CLOEXEC);
+  const opened = entry.open?.();
+  // A deleted file that is opened through /proc/PID/fd gets a position of its own.
+  if (opened instanceof DiskFile) return job.storage.change(['open', opened.name, forKernel], addHandle);
+  if (opened !== undefined) return kind === 'device' ? add(opened) : descriptors.add(opened, flags & FLAG.O_CLOEXEC);
   if (kind === 'pipe') return openNamedPipe(viewer, { path, entry }, flags);
   if (!entry.isOnDisk && !changes) return add(new ReadOnlyFile(path, entry));
   if (!entry.isOnDisk || flags & FLAG.O_TRUNC) return changeAt(viewer, ['open', path, forKernel], addHandle);

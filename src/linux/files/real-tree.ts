@@ -1,4 +1,4 @@
-import { lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { Project, Real } from '../../kernel/overlay.ts';
@@ -56,6 +56,7 @@ export class RealTree implements Project {
         target: path,
         isFolder: entry.status.kind === 'folder',
         size: entry.status.size,
+        kept: { ino: entry.status.ino, mode: entry.status.mode },
       }
     );
   }
@@ -82,11 +83,23 @@ export class RealTree implements Project {
     return this.mounts.some((mount) => isWithin(path, mount)) && !HIDDEN.test(path);
   }
 
+  /** The project hides links that leave it. A virtual environment of Python needs the one to its interpreter. */
+  private linkToInstalled(path: string): Entry | null {
+    const folder = this.project.at(posix.dirname(path))?.path;
+    const link = `${folder}/${posix.basename(path)}`;
+    const target = folder ? attempt(() => realpathSync(link)) : null;
+    if (target === null || target === link || !this.isMounted(target)) return null;
+    const status = this.entry(target)?.status;
+    if (status?.kind !== 'file' || !(status.mode & 0o100)) return null;
+    return { status: madeUpStatus('link', path, 0o777, target.length), target };
+  }
+
   private lookUp(path: string): Entry | null {
     const isOfProject = isWithin(path, HOME);
     if (!isOfProject && !this.isMounted(path))
       return path === '/' || this.ends.some((end) => isWithin(end, path)) ? folderAt(path) : null;
     const real = isOfProject ? this.project.at(path)?.path : path;
+    if (real === undefined) return this.linkToInstalled(path);
     const found = real ? attempt(() => lstatSync(real, { throwIfNoEntry: false })) : null;
     if (!real || !found) return null;
     if (found.isDirectory()) return folderAt(path);

@@ -1,4 +1,5 @@
 import type { FileCall } from '../../kernel/calls.ts';
+import type { Instead } from '../../kernel/file-requests.ts';
 import type { Files } from '../../kernel/files.ts';
 import type { Owner } from '../../kernel/owner.ts';
 import { checked, LimitReached } from '../abi.ts';
@@ -45,7 +46,7 @@ export class Storage {
   }
 
   /** A call that changes the disk. Its thread waits for the device, and faults can hit before and after it. */
-  change(call: FileCall, finish: (result: number) => Outcome = () => 0): Outcome {
+  change(call: FileCall, finish: (result: number) => Outcome = () => 0, instead?: Instead): Outcome {
     const { host, owner } = this;
     const [name, file] = call;
     const path = typeof file === 'string' ? file : this.pathOf(file);
@@ -58,12 +59,14 @@ export class Storage {
     if (call[0] === 'write') owner.steps?.writes(path, call[2].length);
     if (name === 'fsync') owner.steps?.beginsSync(path);
     if (name in COVERAGE_POINTS) host.sockets.passes(COVERAGE_POINTS[name]!);
-    host.files.begin(owner, call, (result) => {
+    const onDone = (result: unknown): void => {
       answer = { result };
       if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path);
       if (call[0] === 'rename' && result === undefined) owner.steps?.renames(path, call[2]);
       done.notify();
-    });
+    };
+    // Once a process is seen to be dead, none of its calls may take effect any more.
+    host.files.begin(owner, call, onDone, () => (done.listeners.size === 0 ? 'EINTR' : instead?.()));
     const retry = (): Outcome | undefined => {
       if (answer === undefined) return undefined;
       host.conditions.calls.passes(host.machine.id, 'after', name, path);

@@ -1,4 +1,5 @@
 import type { Address, DatagramPort } from '../../kernel/calls.ts';
+import { NO_BYTES } from '../../kernel/packet.ts';
 import { destinationOf, isWildcard } from '../../kernel/ports.ts';
 import { sourceOf } from '../../kernel/sockets.ts';
 import { checked, fail, unsupported } from '../abi.ts';
@@ -14,13 +15,23 @@ const isSame = (one: Address, other: Address): boolean => one.address === other.
 
 export abstract class DatagramSocket extends Socket {
   private readonly queue: Message[] = [];
+  private hasReadAll = false;
 
   receive(_length: number, peeks: boolean): Message | null {
-    return (peeks ? this.queue[0] : this.queue.shift()) ?? null;
+    return (
+      (peeks ? this.queue[0] : this.queue.shift()) ?? (this.hasReadAll && this.isBlocking ? { bytes: NO_BYTES } : null)
+    );
+  }
+
+  /** Programs wake their reader in this way, which works even though the call fails without a peer. */
+  override shutDown(reading: boolean, writing: boolean): void {
+    this.hasReadAll ||= reading;
+    this.changes.notify();
+    super.shutDown(reading, writing);
   }
 
   override poll(): number {
-    return POLL.out | (this.queue.length > 0 ? POLL.in : 0);
+    return POLL.out | (this.queue.length > 0 || this.hasReadAll ? POLL.in : 0);
   }
 
   override unreadBytes(): number {

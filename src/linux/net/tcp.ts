@@ -30,6 +30,7 @@ export class TcpSocket extends Socket implements StreamEvents {
   private wasAccepted = false;
   /** A `connect` that did not wait reports its end when it is called again. */
   private owesResult = false;
+  private hasPeerEnded = false;
   private hasReadAll = false;
   private hasWrittenAll = false;
 
@@ -103,7 +104,7 @@ export class TcpSocket extends Socket implements StreamEvents {
     this.noticeReset();
     if (this.backlog !== null) {
       if (reading) this.stopListening();
-    } else if (this.state !== 'open' || (this.hasReadAll && this.hasWrittenAll)) fail('ENOTCONN');
+    } else if (this.state !== 'open' || (this.hasPeerEnded && this.hasWrittenAll)) fail('ENOTCONN');
     else {
       this.hasReadAll ||= reading;
       this.hasWrittenAll ||= writing;
@@ -151,7 +152,7 @@ export class TcpSocket extends Socket implements StreamEvents {
   }
 
   onEnd(): void {
-    this.hasReadAll = true;
+    this.hasReadAll = this.hasPeerEnded = true;
     this.changes.notify();
   }
 

@@ -27,6 +27,8 @@ export class Job implements SocketOwner {
   /** Undefined unless the trace is recorded. */
   readonly steps: Steps | undefined;
   readonly opened = new Set<Closable>();
+  /** The signals that have killed any of its processes. */
+  readonly fatalSignals = new Set<number>();
   isAlive = true;
   firstPid = 0;
 

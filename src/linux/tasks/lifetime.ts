@@ -12,6 +12,7 @@ export function addProcess(host: LinuxHost, job: Job, parent: Process | null): P
   const process = new Process(host.nextPid(), job, parent, host.clock.nowNs);
   host.processes.set(process.pid, process);
   process.descriptors.onClose = (file) => {
+    for (const thread of process.threads) if (thread.file === file) process.descriptors.keepFor(thread, file);
     host.surroundings.files.locks.release(-process.pid, file.identity);
     host.unlocked.notify();
   };
@@ -31,6 +32,7 @@ export function endThread(host: LinuxHost, thread: Thread): void {
   const { process } = thread;
   thread.hasEnded = true;
   thread.stopWaiting();
+  if (process.job.isAlive) process.descriptors.releaseFor(thread);
   host.futexes.release(thread);
   thread.tracee.end();
   process.threads.delete(thread);
@@ -54,16 +56,20 @@ export const childrenOf = (host: LinuxHost, parent: Process): Process[] =>
 /** `status` is what `wait` reports. */
 export function endProcess(host: LinuxHost, process: Process, status: number): void {
   const { job, parent } = process;
+  const signal = status & 0x7f;
+  if (signal !== 0) job.fatalSignals.add(signal);
   if (process.pid === job.firstPid) {
-    const signal = status & 0x7f;
+    const code = signal === 0 ? status >> 8 : 128 + signal;
+    const leavesOthers = processesOf(host, job).some((each) => each !== process && !each.hasEnded);
     killJob(host, job);
     closeJob(host, job);
-    const { diskError } = job.storage;
-    job.launch.onEnd(
-      signal === 0
-        ? { code: status >> 8, signal: '', diskError }
-        : { code: 128 + signal, signal: signalName(signal), diskError },
-    );
+    job.launch.onEnd({
+      code,
+      signal: signal === 0 ? '' : signalName(signal),
+      signalOfChild: job.fatalSignals.has(code - 128) ? signalName(code - 128) : '',
+      diskError: job.storage.diskError,
+      leavesOthers,
+    });
     return;
   }
   stopRunning(host, process);

@@ -1,5 +1,5 @@
 /** Which signals are pending, and for whom. */
-import { ints, longs, SIGNAL, struct, USER_ID } from '../abi.ts';
+import { fail, ints, longs, SIGNAL, struct, USER_ID } from '../abi.ts';
 import type { PendingSignal, Process, Thread } from './tasks.ts';
 
 const DEFAULT_HANDLER = 0;
@@ -20,6 +20,7 @@ const FIRST_QUEUED = 32;
 const IGNORED: readonly number[] = [SIGNAL.SIGCHLD, SIGNAL.SIGCONT, SIGNAL.SIGURG, SIGNAL.SIGWINCH];
 export const STOPPING: readonly number[] = [SIGNAL.SIGSTOP, SIGNAL.SIGTSTP, SIGNAL.SIGTTIN, SIGNAL.SIGTTOU];
 
+export const checkedSignal = (number: number): number => (number < 0 || number > SIGNAL_MAX ? fail('EINVAL') : number);
 export const bitOf = (signal: number): bigint => 1n << BigInt(signal - 1);
 export const BLOCKABLE = BigInt.asUintN(64, ~(bitOf(SIGNAL.SIGKILL) | bitOf(SIGNAL.SIGSTOP)));
 export const maskBytes = (mask: bigint): Uint8Array => new Uint8Array(BigUint64Array.of(mask).buffer);

@@ -1,8 +1,8 @@
 /** The state of processes and threads. All of it is simulated, and real Linux knows only their memory and registers. */
 import type { Closable } from '../../kernel/calls.ts';
-import type { Inode } from '../../kernel/inodes.ts';
 import type { IntervalTimer } from '../clock.ts';
 import { Descriptors } from '../files/descriptors.ts';
+import type { OpenFile } from '../files/open-file.ts';
 import type { Tracee } from '../tracing/tracee.ts';
 import { type Listener, type Wait, WaitQueue } from '../waiting.ts';
 import type { Job } from './job.ts';
@@ -20,11 +20,10 @@ export interface PendingSignal {
   readonly info: Buffer;
 }
 
-/** A shared mapping that can be written: of a file on the disk, or of System V memory. */
+/** A mapping of System V memory. */
 export interface Mapping {
   readonly length: number;
-  readonly inode?: Inode;
-  readonly segment?: number;
+  readonly segment: number;
 }
 
 export class Process {
@@ -94,6 +93,8 @@ export class Thread implements Listener {
   call = -1;
   /** What that call waits for. */
   wait: Wait | null = null;
+  /** The file on which that call waits. It stays open even if another thread closes its descriptor. */
+  file: OpenFile | undefined;
   timeout: Closable | null = null;
   hasTimedOut = false;
   /** How often in a row it has made that call before. */

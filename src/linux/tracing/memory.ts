@@ -9,7 +9,8 @@ const RANGES_MAX = 1_024;
 /** An `iovec`. */
 export type Range = readonly [address: number, length: number];
 
-export const lengthOf = (ranges: readonly Range[]): number => ranges.reduce((sum, range) => sum + range[1], 0);
+export const lengthOf = (ranges: readonly Range[]): number =>
+  ranges.reduce((sum, [, length]) => (length < 0 ? fail('EINVAL') : sum + length), 0);
 
 /** The memory of a stopped thread. A bad address fails the system call with EFAULT. */
 export class Memory {

@@ -128,9 +128,15 @@ export class Tracee {
   }
 
   /** The lines of its real /proc/PID/maps. */
-  mappings(): { range: string; rights: string; offset: string; path: string }[] {
-    const lines = readFileSync(`/proc/${this.pid}/maps`, 'utf8').matchAll(/^(\S+) (\S+) (\S+) \S+ \d+ *(.*)$/gm);
-    return [...lines].map(([, range = '', rights = '', offset = '', path = '']) => ({ range, rights, offset, path }));
+  mappings(): { range: string; rights: string; offset: string; inode: number; path: string }[] {
+    const lines = readFileSync(`/proc/${this.pid}/maps`, 'utf8').matchAll(/^(\S+) (\S+) (\S+) \S+ (\d+) *(.*)$/gm);
+    return [...lines].map(([, range = '', rights = '', offset = '', inode, path = '']) => ({
+      range,
+      rights,
+      offset,
+      inode: Number(inode),
+      path,
+    }));
   }
 
   /** Replaces what Linux has told the new program about the real machine, and installs the filter. */

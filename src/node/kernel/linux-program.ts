@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { Closable } from '../../kernel/calls.ts';
-import { complaintIn, crashIn } from '../../linux/last-words.ts';
+import { complaintIn, crashIn, refusalIn } from '../../linux/last-words.ts';
 import type { Ending, Started } from '../../linux/surroundings.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -32,6 +32,7 @@ export class LinuxProgram implements Running {
   private readonly refusedUs = new Map<string, Us>();
   private started: Started | undefined;
   private hasEnded = false;
+  private wasSignalled = false;
 
   /** `index` is the place of the unit on its host, or the pid of a child. */
   constructor(host: Facilities, unit: Unit, index: number) {
@@ -77,6 +78,7 @@ export class LinuxProgram implements Running {
   }
 
   signal(name: string): void {
+    this.wasSignalled = true;
     this.note(`gets ${name}`, '');
     if (this.isAlive) this.started?.signal(name);
   }
@@ -134,12 +136,25 @@ export class LinuxProgram implements Running {
     for (const { rest } of this.streams) if (rest !== '') this.print(rest);
     // The death of a child is for its parent to handle.
     if (code !== 0 && unit.birth === undefined) this.explain(ending);
+    if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed)
+      host.around.diedOf(
+        host.machine.id,
+        `${this.name} has exited and left processes in the background, which end with it`,
+        'keep the server in the foreground: turn its daemon mode off, or end the script with `exec` or `wait`',
+      );
     if (code !== 0) this.note(`exits with ${signal || code}`, '');
     if (signal !== '') unit.birth?.reports.send({ signal });
     this.hasEnded = true;
     this.closeAll();
     this.fold(RECORD.crash, code);
     if (!host.children.ended(unit, code)) host.ended(unit, code);
+  }
+
+  /** Whether only its definition can be the reason for its end. */
+  private get isUndisturbed(): boolean {
+    const { around, world } = this.host;
+    const { birth, lives } = this.unit;
+    return birth === undefined && lives === 1 && !this.wasSignalled && !around.hadFault(-1, 0, world.nowUs);
   }
 
   /** A program that has died of something that is not simulated has shown no bug. */
@@ -151,6 +166,7 @@ export class LinuxProgram implements Running {
     const isOwnEnd = ending.signal === '' || ending.signal === 'SIGABRT';
     const complaint = isOwnEnd && refusedUs >= fromUs && ending.diskError === '' ? complaintIn(lines) : undefined;
     const crash = crashIn(lines, ending);
+    const refusal = this.isUndisturbed ? refusalIn(lines, ending, this.unit.isService === true) : undefined;
     if (complaint !== undefined)
       around.diedOf(
         machine.id,
@@ -162,7 +178,12 @@ export class LinuxProgram implements Running {
       this.note(`crashes: ${error}`, frames[0] ?? '');
       if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
       around.crashed(machine.id, this.unit, error, code, frames[0] ?? '');
-    }
+    } else if (refusal !== undefined)
+      around.diedOf(
+        machine.id,
+        `${this.name} exits with ${ending.code} before any fault, after printing: ${refusal}`,
+        'check `command`; name further executables under `tools`, and folders with libraries under `mounts`',
+      );
   }
 
   private fold(kind: number, value: number): void {
