@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 
-export const FIXTURES = join(import.meta.dirname, '../fixtures/linux');
+const FIXTURES = join(import.meta.dirname, '../fixtures/linux');
 export const IDLE = { command: ['sleep', 'infinity'] };
 
 function reasonToSkip(needed: readonly string[]): string {
