@@ -53,5 +53,7 @@ export function checksumOf(content: object): string {
 
 /** Where a run's bundle goes: the first eight digits of the hash keep two plans of one seed apart. */
 export function bundlePath(reports: string, { plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>): string {
-  return join(reports, 'runs', `${plan.scenario}-${plan.variant}-${plan.seed}-${traceHash.slice(0, 8)}.json`);
+  const name =
+    plan.trial === undefined ? `${plan.scenario}-${plan.variant}` : plan.scenario.replace(/(-swarm)?$/, '-races');
+  return join(reports, 'runs', `${name}-${plan.seed}-${traceHash.slice(0, 8)}.json`);
 }

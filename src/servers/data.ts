@@ -92,8 +92,7 @@ export interface SteeredStatement {
    * `await` after it is reported as a statement too, a `pause`, and that can be held.
    */
   readonly embedded?: 'sync' | 'async' | 'pause';
-  /** Rewrites a cure that is worded for PostgreSQL, where this store needs other SQL. */
-  inOwnWords?(cure: string): string;
+
   /** It has had to wait, as for a lock. */
   hasWaited: boolean;
   /** Its session has no open transaction afterwards. */

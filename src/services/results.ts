@@ -76,6 +76,10 @@ export interface RaceSearch {
   readonly pairs: number;
   readonly interleavings: number;
   readonly interruptions: number;
+  /** The further trials, by their kind of race. Results of earlier versions lack this and `inferred`. */
+  readonly kinds?: Readonly<Record<string, number>>;
+  /** The requests that were taken for events, each with the evidence. */
+  readonly inferred?: readonly string[];
   /** Each with the requests that seem to show it. A fresh run has confirmed the first of them. */
   readonly findings: readonly { readonly site: string; readonly requests: readonly string[] }[];
   readonly notes: readonly RaceNote[];

@@ -182,8 +182,8 @@ describe('a mongoose service with a journey', { timeout: 900_000 }, () => {
       'POST /posts/{{_id}}/likes races on posts',
       'POST /transfers is left half done',
     ]);
-    expect(found.message).toMatch(/\$inc or \$push.*withTransaction/s);
-    expect(found.message).toMatch(/posts\.likes \(_id=\w+\) = 1 instead of 2/);
+    expect(found.message).toMatch(/one update both check and change.*into one transaction/s);
+    expect(found.message).toMatch(/posts\.likes = 1 instead of 2/);
     expect(found.message).toMatch(/accounts\.updateOne\(\{name: 'ann'\}, \{\$inc: .*\[shop\.mjs:\d+\]/);
   });
 

@@ -220,12 +220,13 @@ async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceS
   const untilMs = options.only === 'races' ? endsMs : endsMs - (options.forMs ?? 0) * (1 - RACES_SHARE);
   const isOver = (): boolean => interrupt.signal.aborted || performance.now() >= untilMs;
   let index = FIRST_INDEX;
-  return searchFirst(system, out, isOver, (result) => {
+  const onFinding: Parameters<typeof searchFirst>[3] = (result) => {
     const found = { result, wallMs: 0 };
     const row = rowOf({ ...result.plan, index: index++ }, 'races', found, null);
     store.putRuns(id, [row]);
     bundles.heard(row, found);
-  });
+  };
+  return searchFirst(system, out, isOver, onFinding, untilMs);
 }
 
 /** Throughput points in the database; progress is shown more often. */

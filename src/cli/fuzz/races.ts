@@ -16,12 +16,14 @@ export async function searchFirst(
   out: CommandOutput,
   isOver: () => boolean,
   onFinding: (result: RunResult) => Promise<void> | void,
+  untilMs = Infinity,
 ): Promise<RaceSearch | undefined> {
   if (journeysOf(system).length === 0 || system.firstRun?.isFutile) return undefined;
   const say = (text: string): void => out.stderr(`firedrill: ${system.id}: ${plainText(text)}\n`);
   let shownMs = performance.now();
   return (await import('../../services/races/search.ts')).searchRaces(system, {
     isOver,
+    leftMs: () => untilMs - performance.now(),
     onFinding({ result }) {
       say(`${signatureOf(result)}: ${result.findings[0]!.args['harm'] ?? 'a trial has failed'}`);
       return onFinding(result);

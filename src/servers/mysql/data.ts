@@ -160,10 +160,3 @@ function rowsOf({ columns, keys }: Entity, result: Result): Row[] {
     return { id: key?.map((column) => `${column}=${cells[column]}`).join(' ') ?? text, text, cells: () => cells };
   });
 }
-
-/** The usual cure of a race, which is written for PostgreSQL, in MySQL's words. */
-export const cureInMysql = (cure: string): string =>
-  cure
-    .replace('INSERT ... ON CONFLICT', 'INSERT ... ON DUPLICATE KEY UPDATE')
-    // At REPEATABLE READ, the first plain read of a transaction decides what all its later ones see.
-    .replace('before the check, in one transaction', 'before any other read, in one transaction');

@@ -3,7 +3,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
 import { kindOf } from '../sql/access.ts';
 import { Connection, type Request } from './connection.ts';
-import { cureInMysql, type MysqlData } from './data.ts';
+import type { MysqlData } from './data.ts';
 import type { RunState } from './databases.ts';
 import { FAULT, POINT } from './faults.ts';
 import type { Locks } from './locks.ts';
@@ -174,7 +174,6 @@ export class Session {
             isInTransaction,
             site,
             text,
-            inOwnWords: cureInMysql,
           };
           statement.steered = {
             ...fixed,

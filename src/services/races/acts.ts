@@ -23,10 +23,20 @@ export interface Act {
   who: number;
   /** It came after the answer, or from another service. */
   isLate: boolean;
+  /** Its sender held another connection meanwhile, for a transaction or a lock. */
+  readonly isBeside: boolean;
 }
 
 export const isSamePlace = (one: Place, other: Place): boolean =>
   masked(one.shape) === masked(other.shape) && one.earlier === other.earlier;
+
+/** The commands of Redis and MongoDB, and outside calls, begin otherwise. */
+export const isSql = ({ place }: { readonly place: Pick<Place, 'shape'> }): boolean =>
+  /^\(?(SELECT|INSERT|REPLACE|UPDATE|DELETE FROM|MERGE|WITH|CALL|CREATE|TRUNCATE|COMMIT)\b(?!\.)/i.test(place.shape);
+
+/** After such a statement, a program cannot give its connection back to the pool. */
+export const holdsConnection = ({ shape, isInTransaction }: SteeredStatement): boolean =>
+  isInTransaction || /^(BEGIN|START TRANSACTION)\b|\b(pg_(try_)?advisory_lock|get_lock)\(/i.test(shape);
 
 const NO_ACCESS: Access = { reads: [], writes: [], removes: [], refersTo: [], columns: [], filters: [], namespace: '' };
 
@@ -46,6 +56,8 @@ function asStatement(call: OutsideRequest): SteeredStatement {
 }
 
 interface Handlers {
+  /** Background work is taken down too. Its places have -1 for `earlier`, and do not move those of the requests. */
+  readonly seesBackground?: boolean;
   /** It must let the session go on, at once or later. */
   stop?(act: Act, stop: Stop): void;
   /** True loses the answer. */
@@ -61,20 +73,32 @@ export class Watch {
   private readonly byStatement = new Map<SteeredStatement, Act>();
   /** Sessions whose open transaction has an act, so that its end is one too. */
   private readonly atWork = new Set<object>();
+  /** The sessions that their programs hold, each with its last statement. */
+  private readonly holding = new Map<object, SteeredStatement>();
 
   constructor(driver: RunDriver, profile: SystemProfile, handlers: Handlers = {}) {
     this.driver = driver;
     this.profile = profile;
     driver.onStop = (stop) => {
       const { when, statement } = stop;
-      if (when === 'before' && this.isAct(statement)) this.byStatement.set(statement, this.add(statement, undefined));
+      if (when === 'before') {
+        const isAct = this.isAct(statement);
+        if (isAct || (handlers.seesBackground && statement.kind === 'work'))
+          this.byStatement.set(statement, this.add(statement, undefined, isAct));
+        if (holdsConnection(statement)) this.holding.set(statement.session, statement);
+      }
+      // MongoDB has no BEGIN, so only the answer shows that a transaction is open.
+      if (when === 'after' && !statement.leavesIdle) this.holding.set(statement.session, statement);
+      if (when === 'after' && (statement.kind === 'end' || /advisory_unlock|release_lock/i.test(statement.shape)))
+        this.holding.delete(statement.session);
       const act = this.byStatement.get(statement);
       if (act === undefined || handlers.stop === undefined) stop.go();
       else handlers.stop(act, stop);
     };
     driver.onCall = (call) => {
-      if (changesNothing(call) || profile.isBackground(shapeOfCall(call))) return false;
-      const act = this.add(asStatement(call), call);
+      const isAct = !profile.isBackground(shapeOfCall(call));
+      if (changesNothing(call) || !(isAct || handlers.seesBackground)) return false;
+      const act = this.add(asStatement(call), call, isAct);
       return handlers.call?.(act) ?? false;
     };
   }
@@ -103,15 +127,18 @@ export class Watch {
     return counts;
   }
 
-  private add(statement: SteeredStatement, call: OutsideRequest | undefined): Act {
+  private add(statement: SteeredStatement, call: OutsideRequest | undefined, isCounted: boolean): Act {
     const whole = masked(statement.shape);
     const shape =
       whole.length <= SHAPE_LENGTH_MAX
         ? whole
         : `${whole.slice(0, SHAPE_LENGTH_MAX - 12)}... ${this.profile.digestOf(whole)}`;
-    const earlier = this.counts.get(shape) ?? 0;
-    this.counts.set(shape, earlier + 1);
-    const act = { statement, call, place: { shape, earlier }, ...this.now, who: -1, isLate: false };
+    const earlier = isCounted ? (this.counts.get(shape) ?? 0) : -1;
+    if (isCounted) this.counts.set(shape, earlier + 1);
+    const isBeside = [...this.holding.values()].some(
+      ({ session, client }) => session !== statement.session && client === statement.client,
+    );
+    const act = { statement, call, place: { shape, earlier }, ...this.now, who: -1, isLate: false, isBeside };
     this.acts.push(act);
     return act;
   }

@@ -1,5 +1,6 @@
 /** What a request says and what its answer says, apart from the status line. */
-import type { HttpRequest, HttpResponse } from '../journeys/journey.ts';
+import { fieldsOf } from '../journeys/fields.ts';
+import type { HttpRequest, HttpResponse, Step } from '../journeys/journey.ts';
 import { changedCells, isDistinct, leavesOf } from './compare.ts';
 import { type Change, parsed } from './effects.ts';
 import { isSecret } from './reads.ts';
@@ -71,4 +72,17 @@ export function loginsOf(response: HttpResponse, changes: readonly Change[]): Se
     return isLogin && sign === 'new' ? [table] : tokens.map(({ path }) => `${table}.${path}`);
   };
   return new Set(changes.filter(({ of }) => of === 'row').flatMap(placesOf));
+}
+
+/**
+ * Whether a request that is refused with this status, when it comes second, has presented something that works only once.
+ * Two logouts that both succeed do no harm.
+ */
+export function spendsToken({ route, url }: Step, request: HttpRequest, refusal: number): boolean {
+  if (/^DELETE |log_?-?out|sign_?-?out|revoke/i.test(route)) return false;
+  const names = fieldsOf(request).flatMap(({ place, key }) => (place.startsWith('header') ? [] : key));
+  const hasToken = [...names, ...(url.match(/[\w$]+(?=\}\})/g) ?? [])].some((name) =>
+    /(token|otp|nonce|^code|(backup|recovery|invite|reset|auth)_?code)$/i.test(name),
+  );
+  return refusal === 401 || refusal === 403 || (hasToken && refusal !== 0 && refusal < 500);
 }

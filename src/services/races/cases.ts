@@ -1,9 +1,23 @@
-/** What the search tries, in the order in which it does. */
+/** The cases of the search, and its pairs and interruptions. The folder `kinds` adds further cases. */
+import type { TrialPlan } from '../../plan/plan.ts';
 import { commitsToHold, conflictOf, pointsToHold } from './conflicts.ts';
-import type { KnownStep } from './learn.ts';
-import type { Move } from './runner.ts';
+import type { KnownStep, Timer } from './learn.ts';
+import type { SystemProfile } from './profile.ts';
+import type { Move, TrialRunner } from './runner.ts';
 
-/** Two requests at once, or one that is interrupted. */
+/** A trial without what the search has learnt. */
+export type Attempt = Omit<TrialPlan, 'lessons'>;
+
+/** What the search knows when it has watched a journey. */
+export interface JourneyFacts {
+  readonly steps: readonly KnownStep[];
+  readonly timers: readonly Timer[];
+  readonly profile: SystemProfile;
+  /** By service, the host of its second instance. */
+  readonly seconds: ReadonlyMap<string, string>;
+}
+
+/** One or two requests that the search examines together. */
 export interface Case {
   readonly steps: readonly KnownStep[];
   readonly requests: readonly Move[];
@@ -11,11 +25,13 @@ export interface Case {
   readonly befores: readonly (readonly Move[])[];
   /** It interrupts the work that follows the answer or that a worker does, and not the request itself. */
   readonly isLate?: boolean;
+  /** Its trials, if its kind has a method of its own. */
+  attempts?(runner: TrialRunner): readonly Attempt[];
 }
 
 const signatureOf = ({ move, prints }: KnownStep): string =>
   JSON.stringify([move.route, prints.map(({ place }) => place)]);
-const distinct = (steps: readonly KnownStep[]): KnownStep[] =>
+export const distinct = (steps: readonly KnownStep[]): KnownStep[] =>
   steps.filter((step, at) => steps.findIndex((each) => signatureOf(each) === signatureOf(step)) === at);
 
 function weightOf(one: KnownStep, other: KnownStep): number {
@@ -32,63 +48,70 @@ function byWeight(cases: readonly Case[]): Case[] {
     .map(({ each }) => each);
 }
 
-/**
- * Each write against itself comes first, because those cases are few and find most. The interruptions follow, and then
- * the pairs, whose number is quadratic. Background work is interrupted last, because each such trial must wait for all
- * pollers. `secondOf` names the second instance of the service that gets a step, if it has one.
- */
-export function casesOf(known: readonly KnownStep[], secondOf: (step: KnownStep) => string | undefined): Case[] {
-  const moves = known.map(({ move }) => move);
-  const writes = known.filter(({ role }) => role === 'write');
-  const before = ({ move }: KnownStep): Move[] => moves.slice(0, move.step);
-  const elsewhere = (step: KnownStep, move = step.move): Move => {
-    const to = secondOf(step);
-    return to === undefined ? move : { ...move, to };
-  };
-  const itself = (step: KnownStep, second: Move, first = before(step)): Case => ({
+const writesOf = ({ steps }: JourneyFacts): KnownStep[] => steps.filter(({ role }) => role === 'write');
+
+/** The writes that succeed, one of each sort. */
+export const distinctWrites = (journey: JourneyFacts): KnownStep[] =>
+  distinct(writesOf(journey).filter(({ succeeds }) => succeeds));
+
+export const movesBefore = ({ steps }: JourneyFacts, step: KnownStep, except?: KnownStep): Move[] =>
+  steps.slice(0, step.move.step).flatMap((each) => (each === except ? [] : each.move));
+
+/** The move goes to the second instance of its service, if there is one. */
+function elsewhere({ seconds }: JourneyFacts, step: KnownStep, move = step.move): Move {
+  const to = seconds.get(step.prints.find(({ isLate }) => !isLate)?.client ?? '');
+  return to === undefined ? move : { ...move, to };
+}
+
+export function pairOf(journey: JourneyFacts, write: KnownStep, other: KnownStep, befores: Move[][]): Case {
+  return { steps: [write, other], requests: [write.move, elsewhere(journey, other)], befores };
+}
+
+/** These cases are few and find most. */
+export function pairsWithItself(journey: JourneyFacts): Case[] {
+  const writes = writesOf(journey);
+  const itself = (step: KnownStep, second: Move, first = movesBefore(journey, step)): Case => ({
     steps: [step, step],
     requests: [step.move, second],
     befores: [first],
   });
-  const doubles = writes.flatMap((step) => [
-    itself(step, step.move),
-    ...(secondOf(step) === undefined ? [] : [itself(step, elsewhere(step))]),
-  ]);
+  const doubles = writes.flatMap((step) =>
+    [...new Set([step.move, elsewhere(journey, step)])].map((move) => itself(step, move)),
+  );
   // The other user sends the request about his own objects, and about those of the first user.
   const others = distinct(writes).flatMap((step) => {
-    const both = before(step).flatMap((move) => [move, { ...move, user: 1 }]);
-    return [{ user: 1 }, { as: 1 }].map((who) => itself(step, elsewhere(step, { ...step.move, ...who }), both));
+    const both = movesBefore(journey, step).flatMap((move) => [move, { ...move, user: 1 }]);
+    return [{ user: 1 }, { as: 1 }].map((who) =>
+      itself(step, elsewhere(journey, step, { ...step.move, ...who }), both),
+    );
   });
-  const interruptions = (isLate: boolean): Case[] =>
-    distinct(writes.filter(({ succeeds }) => succeeds))
-      .filter(({ prints }) => (prints.length === 0 ? !isLate : prints.some((print) => print.isLate === isLate)))
-      .map((step) => ({ steps: [step], requests: [step.move], befores: [before(step)], isLate }));
-  const pair = (write: KnownStep, other: KnownStep, befores: Move[][]): Case => ({
-    steps: [write, other],
-    requests: [write.move, elsewhere(other)],
-    befores,
-  });
-  const between = (write: KnownStep, other: KnownStep): Move[] => before(other).filter((move) => move !== write.move);
+  return [...byWeight(doubles), ...byWeight(others)];
+}
+
+/** With `isLate`, those of the background work. They cost most, because each trial must wait for all pollers. */
+export function interruptionsOf(journey: JourneyFacts, isLate: boolean): Case[] {
+  return distinctWrites(journey)
+    .filter(({ prints }) => (prints.length === 0 ? !isLate : prints.some((print) => print.isLate === isLate)))
+    .map((step) => ({ steps: [step], requests: [step.move], befores: [movesBefore(journey, step)], isLate }));
+}
+
+/** Each write against each later write and each read. Their number is quadratic. */
+export function pairsWithOthers(journey: JourneyFacts): Case[] {
+  const writes = writesOf(journey);
+  const before = (step: KnownStep, except?: KnownStep): Move[] => movesBefore(journey, step, except);
   const pairs = writes.flatMap((write, at) =>
-    writes.slice(at + 1).map((other) => pair(write, other, [between(write, other), before(other)])),
+    writes.slice(at + 1).map((other) => pairOf(journey, write, other, [before(other, write), before(other)])),
   );
-  const reads = distinct(known.filter(({ role }) => role === 'read'));
+  const reads = distinct(journey.steps.filter(({ role }) => role === 'read'));
   const withReads = distinct(writes).flatMap((write) =>
     reads.map((read) => {
       // Without the earlier reads of this route, a cache is still empty.
       const cold = (list: readonly Move[]): Move[] => list.filter(({ route }) => route !== read.move.route);
-      return pair(write, read, [
+      return pairOf(journey, write, read, [
         cold(before(write)),
-        read.move.step > write.move.step ? cold(between(write, read)) : before(write),
+        read.move.step > write.move.step ? cold(before(read, write)) : before(write),
       ]);
     }),
   );
-  return [
-    ...byWeight(doubles),
-    ...byWeight(others),
-    ...interruptions(false),
-    ...byWeight(pairs),
-    ...byWeight(withReads),
-    ...interruptions(true),
-  ];
+  return [...byWeight(pairs), ...byWeight(withReads)];
 }

@@ -64,7 +64,7 @@ export function changedCells({ now, was, sign }: Change): { path: string; value:
 }
 
 /** The value as a time, if it is written as one, or is a number of seconds or milliseconds near the present. */
-function timeOf(value: unknown, nowMs: number): number | undefined {
+export function timeOf(value: unknown, nowMs: number): number | undefined {
   const text = String(value);
   if (/^\d{4}-\d\d-\d\d[T ]\d\d:\S*$/.test(text))
     return Date.parse(/(Z|[+-]\d\d:?\d\d)$/.test(text) ? text : `${text}Z`);
@@ -78,7 +78,7 @@ export function isDistinct(value: unknown): boolean {
 
 const valuesOfTable = new WeakMap<Table, ReadonlySet<string>>();
 
-function isIn(contents: Contents, value: unknown): boolean {
+export function isStored(contents: Contents, value: unknown): boolean {
   for (const table of contents.values()) {
     if (!valuesOfTable.has(table))
       valuesOfTable.set(
@@ -90,15 +90,28 @@ function isIn(contents: Contents, value: unknown): boolean {
   return false;
 }
 
+function columnsOf({ changes }: Effects): Map<string, { value: unknown }[]> {
+  const cells = changes.flatMap((change) =>
+    changedCells(change).map(({ path, value }) => ({ column: columnOf(change.table, path), value })),
+  );
+  return Map.groupBy(cells, ({ column }) => column);
+}
+
+/** The columns that get the same values in all of these runs. Times are left out, because a schedule can make them equal. */
+export function agreedColumns(runs: readonly Effects[]): string[] {
+  const [first, ...others] = runs.map(columnsOf);
+  const textOf = (cells: readonly { value: unknown }[] = []): string =>
+    cells
+      .map(({ value }) => String(value))
+      .sort()
+      .join();
+  return [...first!]
+    .filter(([, cells]) => cells.every(({ value }) => timeOf(value, runs[0]!.fromMs) === undefined))
+    .flatMap(([column, cells]) => (others.every((each) => textOf(each.get(column)) === textOf(cells)) ? column : []));
+}
+
 /** Two runs of the same requests in the same order show which columns are generated. `one` must have had fresh keys. */
 export function learnColumns(profile: SystemProfile, one: Effects, twin: Effects): void {
-  const columnsOf = ({ changes }: Effects): Map<string, { value: unknown }[]> =>
-    Map.groupBy(
-      changes.flatMap((change) =>
-        changedCells(change).map(({ path, value }) => ({ column: columnOf(change.table, path), value })),
-      ),
-      ({ column }) => column,
-    );
   const others = columnsOf(twin);
   for (const [column, cells] of columnsOf(one)) {
     const other = others.get(column) ?? [];
@@ -106,7 +119,7 @@ export function learnColumns(profile: SystemProfile, one: Effects, twin: Effects
     const own = without(cells, other, ({ value }) => String(value));
     if (own.length === 0) continue;
     const areNew = own.every(
-      ({ value }) => isDistinct(value) && (timeOf(value, one.fromMs) !== undefined || !isIn(one.before, value)),
+      ({ value }) => isDistinct(value) && (timeOf(value, one.fromMs) !== undefined || !isStored(one.before, value)),
     );
     (areNew ? profile.generated : profile.arbitrary).add(column);
   }
@@ -121,6 +134,13 @@ export function without<Item>(one: readonly Item[], other: readonly Item[], keyO
 export function lineOf({ table, sign, id, cells }: Entry, names?: ReadonlyMap<string, string>): string {
   return `${sign} ${table} ${id} ${cells.map(({ path, text, link }) => `${path}=${names?.get(link ?? '') ?? text}`).join(' ')}`;
 }
+
+/** Equal for entries that are the same apart from their order and their links. */
+export const linesText = (entries: readonly Entry[]): string =>
+  entries
+    .map((entry) => lineOf(entry))
+    .sort()
+    .join('\n');
 
 function entryOf(change: Change, effects: Effects, profile: SystemProfile, hides: Hides): Entry[] {
   const { of, table, sign, id, was } = change;
@@ -137,7 +157,7 @@ function entryOf(change: Change, effects: Effects, profile: SystemProfile, hides
     const isClock = time !== undefined && (isGenerated || (time >= effects.fromMs - 1_000 && time <= effects.untilMs));
     // A timestamp that moves on says nothing. One that is set for the first time does.
     if (isClock || isArbitrary) return old === null ? [{ path, text: isClock ? '<time>' : '<any>' }] : [];
-    if (isGenerated && isDistinct(value) && !isIn(effects.before, value))
+    if (isGenerated && isDistinct(value) && !isStored(effects.before, value))
       return [{ path, text: GENERATED, link: String(value) }];
     return [{ path, text: JSON.stringify(value) }];
   });

@@ -7,7 +7,12 @@ import type { SystemProfile } from './profile.ts';
 /** What is kept of an act beyond its run. */
 export interface Footprint extends Access {
   readonly place: Place;
+  /** The whole shape, which `place` may have shortened. */
+  readonly shape: string;
   readonly client: string;
+  readonly isBeside: boolean;
+  /** Its server can stop between a statement and its own commit. */
+  readonly stopsAtCommit: boolean;
   readonly isCall: boolean;
   readonly isLate: boolean;
   readonly embedded: SteeredStatement['embedded'];
@@ -37,7 +42,8 @@ export function leavesTraces({ statement }: Act): boolean {
   return writes.length > 0 || reads.length === 0 || LOCKING.test(statement.shape);
 }
 
-const meet = (one: readonly string[], other: readonly string[]): boolean => one.some((each) => other.includes(each));
+export const meet = (one: readonly string[], other: readonly string[]): boolean =>
+  one.some((each) => other.includes(each));
 
 /** The tables that have changed reveal what triggers and functions write. */
 export function footprintsOf(acts: readonly Act[], { changes, before }: Effects, profile: SystemProfile): Footprint[] {
@@ -56,7 +62,7 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
   let begun = 0;
   /** A worker's COMMIT looks like that of a request, so it is known by the statement before it. */
   const wasLate = new Map<object, boolean>();
-  return acts.map(({ statement, call, place, isLate }, at) => {
+  return acts.map(({ statement, call, place, isLate, isBeside }, at) => {
     const access = accesses[at]!;
     const { session, client, kind, leavesIdle, isInTransaction, shape } = statement;
     const isFunction = call === undefined && access.reads.length === 0 && /^(SELECT|CALL)\b/i.test(shape);
@@ -71,7 +77,10 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
       ...access,
       writes,
       place,
+      shape,
       client,
+      isBeside,
+      stopsAtCommit: statement.inside !== undefined,
       isCall: call !== undefined,
       embedded: statement.embedded,
       isLate: wasLate.get(session)!,

@@ -1,106 +1,108 @@
-/** The usual cure of a finding, where its pattern is clear. */
-import { mongoCure } from '../../servers/mongodb/cures.ts';
-import type { Act } from './acts.ts';
-import { type Entry, lineOf } from './compare.ts';
+/** The cure of a finding. It is named only where the trace shows its conditions, because wrong advice is worse than none. */
+import { type Act, isSql } from './acts.ts';
+import type { Attempt } from './cases.ts';
 import type { Verdict } from './grades.ts';
-import type { Attempt } from './trials.ts';
-import { ignoredCommit, isRace, mainDifference, repeatsCall, tablesOf } from './words.ts';
+import { ignoredCommit, isRace, mainDifference, repeatsCall } from './words.ts';
 
-/** The commands of Redis begin with none of these words. */
-const isSql = ({ place }: Act): boolean =>
-  /^\(?(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH|CALL|CREATE|TRUNCATE|COMMIT)\b/i.test(place.shape);
+/** test/services/races/kinds.test.ts applies each of these. TABLE stands for the table of the finding. */
+export const CURES = {
+  lockRow: 'read TABLE with SELECT ... FOR UPDATE, or let one UPDATE both check and change the row.',
+  updateAtomically: 'let one update both check and change the row of TABLE, and go on only if it has matched.',
+  useAtomicCommand: 'check and change TABLE in one command, such as INCR, SET NX or a Lua script.',
+  serialize: 'run both transactions at the isolation level SERIALIZABLE, and retry one that fails.',
+  claimFirst: 'claim the row first, with one conditional update that only one of the two can win.',
+  awaitCommit: 'await the COMMIT, and when it fails, run the transaction again or let the request fail.',
+  awaitWrite: 'await the write, and let its error fail the request.',
+  sendKey: 'send an idempotency key that is the same in every attempt, such as the id of the order.',
+  useTransaction: 'put the writes of the request into one transaction.',
+  sortLocks: 'lock the rows in one fixed order, such as by their ids.',
+  storeEventId: 'store its id under a unique key in the same transaction as its writes, and skip an id that is known.',
+  ignoreOlderEvent: 'store the time or rank of the event in the row, and change the row only for a newer one.',
+  startAfterCommit: 'start the job only after the commit.',
+  useOneConnection: 'send this statement on the connection that the request already holds.',
+  lockBeforeKey: 'let all writers take the same lock before they draw a key, and keep it until the commit.',
+} as const;
+
+/** Stores refuse to lock the rows of such a query, or the lock does not cover its result. */
+const NOT_BY_ROW =
+  /\b(count|sum|max|min|avg|\w+_agg|exists|aggregate) ?\(|\b(GROUP BY|DISTINCT|UNION|JOIN|OVER|FOR UPDATE)\b|.\bSELECT\b/i;
+
+const isMongo = ({ place }: Act): boolean => /^[^\s(]+\.\w+\(/.test(place.shape);
+const writes = ({ statement }: Act, table?: string): boolean =>
+  statement.access().writes.some((each) => each === (table ?? each));
 
 /** '' where no pattern is clear. */
 export function cureOf(attempt: Attempt, verdict: Verdict): string {
-  if (isRace(attempt) && ignoredCommit(verdict) !== undefined)
-    return 'await the COMMIT, and when it fails, run the transaction again or let the request fail.';
-  const main = mainDifference(verdict);
-  const entry = main?.got ?? main?.allowed;
-  const writes = verdict.acts.filter(({ who, statement }) => who === 0 && statement.access().writes.length > 0);
-  const ofMongo = mongoCure({
-    isRace: isRace(attempt),
-    isPlain: verdict.grade !== 'dies' && verdict.grade !== 'lost' && !verdict.at.isLate && entry?.of === 'row',
-    writes: writes.map(({ statement }) => statement.shape),
-    table: entry?.table ?? '',
-    isNew: entry?.sign === 'new',
-  });
-  if (ofMongo !== undefined) return ofMongo;
-  const cure = isRace(attempt) ? raceCure(verdict) : interruptionCure(verdict);
-  // SQLite has no row locks, and its transactions are always serializable.
-  return verdict.at.statement.embedded && /\block (a|the first) row|FOR UPDATE/.test(cure)
-    ? 'put the check and the writes into one transaction (BEGIN IMMEDIATE) that no other request shares, or let one UPDATE both check and change the row.'
-    : (verdict.at.statement.inOwnWords?.(cure) ?? cure);
+  return isRace(attempt) ? raceCure(attempt, verdict) : interruptionCure(verdict);
 }
 
-const indexCure = (table: string, key: readonly string[]): string =>
-  `add a unique index on ${table}${key.length === 0 ? '' : ` (${key.join(', ')})`}, and handle its violation or write INSERT ... ON CONFLICT.`;
+/** The last read of a table before the request writes it, with that write. */
+export function checkOf(
+  { acts }: Verdict,
+  who: number,
+  table: string,
+): { read: Act; write: Act; between: Act[] } | undefined {
+  const own = acts.filter((act) => act.who === who);
+  const at = own.findIndex((act) => writes(act, table));
+  const from = own.findLastIndex((act, index) => index < at && act.statement.access().reads.includes(table));
+  return from < 0 ? undefined : { read: own[from]!, write: own[at]!, between: own.slice(from, at) };
+}
 
-function raceCure(verdict: Verdict): string {
-  const { acts, got, grade } = verdict;
+/** Both requests have read the same rows and then changed them, so each has acted on a stale value. */
+function lostUpdateCure(verdict: Verdict, table: string): string {
+  const [one, other] = [0, 1].map((who) => checkOf(verdict, who, table));
+  // Redis gets the writes of both requests in one packet if they share a connection, so one check is enough there.
+  const isOfRedis = verdict.acts.every((act) => !act.call && !isSql(act) && !isMongo(act));
+  if (isOfRedis)
+    return (one ?? other) && verdict.got.entries.every((entry) => entry.table === table) ? CURES.useAtomicCommand : '';
+  if (one === undefined || other === undefined || one.read.statement.text() !== other.read.statement.text()) return '';
+  const { read, write } = one;
+  if (!isSql(read) && !isMongo(read)) return '';
+  const rows = verdict.got.entries.filter((entry) => entry.table === table);
+  if (rows.length !== 1 || rows[0]!.sign !== 'changed' || NOT_BY_ROW.test(read.statement.shape)) return '';
   const main = mainDifference(verdict);
-  if (grade === 'dies') return 'await the statement and handle its error, or write INSERT ... ON CONFLICT.';
-  if (main !== undefined && (main.got ?? main.allowed)!.of !== 'row' && main.allowed === undefined)
-    return `claim the row before the ${main.got!.of}, with one UPDATE ... WHERE that only one request can win${repeatsCall(verdict) ? ', and send an idempotency key' : ''}.`;
-  if (main?.got?.expires && verdict.seenBy !== undefined && acts.some(isSql))
-    return 'if this key is a cache, put a version into its name or value, or let it expire as soon as a stale answer can be borne.';
-  const own = acts.filter(({ who, call }) => who === 0 && call === undefined);
-  const check = (table: string): Act | undefined =>
-    own.find(
-      ({ statement }, at) =>
-        !/^CREATE\b/i.test(statement.shape) &&
-        statement.access().reads.includes(table) &&
-        own.slice(at + (verdict.at === own[at] ? 0 : 1)).some((each) => each.statement.access().writes.includes(table)),
-    );
-  const changed = verdict.differences
-    .filter((each) => (each.got ?? each.allowed)!.sign === 'changed')
-    .map(({ table }) => table);
-  const table = [...changed, ...tablesOf(verdict)].find(check);
-  const isTwin = (row: Entry): boolean => got.entries.filter((each) => lineOf(each) === lineOf(row)).length > 1;
-  const surplus = main?.allowed === undefined && main?.got?.sign === 'new' ? main.got : undefined;
-  // The check may be in a trigger. The text of the request is then the only key that is known.
-  const given = surplus?.cells.filter(({ isGiven }) => isGiven).map(({ path }) => path) ?? [];
-  const writer = own.find(({ statement }) => statement.access().writes.includes(main?.table ?? ''));
-  if (given.length > 0 && isTwin(surplus!) && !check(main!.table) && writer !== undefined && isSql(writer))
-    return indexCure(main!.table, given.length === 1 ? given : []);
-  if (table === undefined) {
-    const writes = own.filter(({ statement }) => statement.access().writes.length > 0);
-    const areApart =
-      writes.length > 1 && writes.every(isSql) && writes.every(({ statement }) => !statement.isInTransaction);
-    return areApart
-      ? 'put the statements of the request into one transaction, and lock the first row that they share.'
-      : '';
+  if (main?.got !== undefined && main.got.of !== 'row') return main.allowed === undefined ? CURES.claimFirst : '';
+  const isInOneTransaction = [one, other].every((each) =>
+    each.between.every(({ statement }) => statement.session === each.write.statement.session && !statement.leavesIdle),
+  );
+  return isInOneTransaction && isSql(write) && !read.statement.embedded ? CURES.lockRow : CURES.updateAtomically;
+}
+
+function raceCure({ requests }: Attempt, verdict: Verdict): string {
+  const { acts, got, grade, differences } = verdict;
+  if (ignoredCommit(verdict) !== undefined) return CURES.awaitCommit;
+  if (grade === 'deadlock') {
+    const isInOneTable =
+      new Set(acts.filter(({ statement }) => statement.hasWaited).flatMap(({ statement }) => statement.access().reads))
+        .size === 1;
+    return isInOneTable && requests.some(({ reorder }) => reorder !== undefined) ? CURES.sortLocks : '';
   }
-  const read = check(table)!;
-  if (!isSql(read))
-    return `change ${table} with one atomic command (INCR, SET NX, a Lua script), or guard the read with WATCH and MULTI.`;
-  const row = main?.table === table ? surplus : undefined;
-  if (row !== undefined && !changed.includes(table)) {
-    const columns = read.statement
-      .access()
-      .filters.filter((each) => each.startsWith(`${table}.`))
-      .map((each) => each.slice(table.length + 1));
-    // The two rows differ in a generated value, such as their id, so an index on it would keep both.
-    const key = columns.filter((column) =>
-      row.cells.some(({ path, text }) => path === column && !text.startsWith('<')),
-    );
-    if (!isTwin(row) || /\b(count|sum|max)\(/i.test(read.place.shape) || (key.length === 0 && read !== verdict.at))
-      return 'lock a row that both requests share (SELECT ... FOR UPDATE) before the check, in one transaction with the write.';
-    // Without a part of the key that is not compared, the index would reject rows that are right.
-    const isWhole = !row.cells.some(({ path, text }) => columns.includes(path) && text === '<any>');
-    return indexCure(table, isWhole ? key : []);
+  if (grade === 'dies') return acts.some((act) => writes(act) && act.statement.hasFailed) ? CURES.awaitWrite : '';
+  const isOfRows = differences.some((each) => (each.got ?? each.allowed)!.of === 'row');
+  for (const { table } of isOfRows ? differences : got.entries) {
+    const cure = lostUpdateCure(verdict, table);
+    if (cure !== '') return cure.replace('TABLE', table);
   }
-  if (read === verdict.at)
-    return 'lock a row that both requests share first, or use the isolation level SERIALIZABLE and retry.';
-  const inOne = read.statement.isInTransaction ? '' : ', in one transaction with the write';
-  return `read ${table} with SELECT ... FOR UPDATE${inOne}, or let one UPDATE both check and change the row.`;
+  const involved = acts.filter(
+    (act) => act.call || writes(act) || got.entries.some(({ table }) => act.statement.access().reads.includes(table)),
+  );
+  const areTwoTransactions =
+    involved.every((act) => isSql(act) && act.who >= 0 && act.statement.isInTransaction && !act.statement.embedded) &&
+    acts.filter(({ statement }) => statement.kind === 'end').length === 2;
+  return areTwoTransactions && got.entries.every(({ of }) => of === 'row') ? CURES.serialize : '';
 }
 
 function interruptionCure(verdict: Verdict): string {
-  if (repeatsCall(verdict))
-    return 'send an idempotency key that is the same in every attempt, such as the id of the order.';
-  if (verdict.grade === 'lost') return 'await the write, and let its error fail the request.';
-  const leaves = verdict.differences.some(({ got, allowed }) => (got ?? allowed)!.of !== 'row');
-  const own = verdict.acts.filter(({ who, statement }) => who === 0 && statement.access().writes.length > 0);
-  if (!leaves && own.every(isSql) && !verdict.at.isLate) return 'put the writes of the request into one transaction.';
-  return 'store the further work in the same transaction as the first write, and let a worker do it until it succeeds (an outbox).';
+  const { acts, at, grade, differences, statuses } = verdict;
+  if (repeatsCall(verdict)) return CURES.sendKey;
+  if (grade === 'lost') return at.statement.kind === 'end' ? CURES.awaitCommit : writes(at) ? CURES.awaitWrite : '';
+  const all = acts.filter((act) => writes(act));
+  const isInOneStore =
+    (all.every(isSql) || all.every(isMongo)) && differences.every(({ got, allowed }) => (got ?? allowed)!.of === 'row');
+  const isSeen = differences.every(({ table }) => acts.some((act) => writes(act, table)));
+  // A request that is confirmed has ignored the error, and would ignore that of a transaction too.
+  const hasFailed = statuses.length > 1;
+  return isInOneStore && isSeen && hasFailed && !at.isLate && all.some(({ statement }) => statement.leavesIdle)
+    ? CURES.useTransaction
+    : '';
 }

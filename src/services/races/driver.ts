@@ -96,6 +96,18 @@ export class RunDriver {
     this.run.engine.world.machine(name)!.stop('crash');
   }
 
+  /** Returns what lets the host go on. Its timers have then stood still, and its wall clock is right again. */
+  pause(name: string): () => void {
+    const { world } = this.run.engine;
+    const machine = world.machine(name)!;
+    const aheadUs = machine.wallUs() - world.nowUs;
+    machine.pause();
+    return () => {
+      machine.resume(false);
+      machine.clock.stepWall(world.nowUs + aheadUs - machine.wallUs());
+    };
+  }
+
   /** Gives all services an empty memory. */
   restart(): void {
     this.note('the services are restarted');

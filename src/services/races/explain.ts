@@ -1,35 +1,57 @@
 /** The first screen of a finding. */
 import { cut } from '../../report/explain/words.ts';
 import type { Explanation, Step } from '../../report/explanation.ts';
-import type { Act } from './acts.ts';
+import { type Act, isSql } from './acts.ts';
+import { briefSql } from './brief-sql.ts';
+import type { Attempt } from './cases.ts';
 import { differencesOf } from './compare.ts';
 import { cureOf } from './cure.ts';
-import type { Verdict } from './grades.ts';
+import type { Account, AnyVerdict, Verdict } from './grades.ts';
 import { type Fault, faultText } from './interruption.ts';
-import type { Attempt } from './trials.ts';
-import { differenceLines, HALF_DONE, harmOf, isRace, RACE, statusText, tablesOf } from './words.ts';
+import { differenceLines, harmOf, isRace, propertyOf, statusText, tablesOf } from './words.ts';
 
 const STATEMENTS_MAX = 8;
-const SQL_LENGTH_MAX = 100;
+const COMMAND_LENGTH_MAX = 160;
 const OUTCOME_LENGTH_MAX = 60;
 
-/** An ORM's lists of columns hide the rest of a statement. */
-const brief = (sql: string): string =>
-  cut(
-    sql
-      .replace(/"(\w+)"(?!:)/g, '$1')
-      .replace(/\bpublic\./g, '')
-      .replace(/^SELECT .{30,}? FROM /i, 'SELECT ... FROM ')
-      .replace(/^(INSERT INTO \S+) ?\(.{40,}?\) ?VALUES/i, '$1 (...) VALUES')
-      .replace(/ RETURNING [^()]*$/i, ''),
-    SQL_LENGTH_MAX,
+/** A store cuts the text of a very long statement. Its shape lacks the values, but is whole. */
+function textOf(act: Act, { differences }: AnyVerdict): string {
+  if (!isSql(act)) return cut(act.statement.text(), COMMAND_LENGTH_MAX);
+  // PostgreSQL gets parameters without their types, so a text of digits looks like a number until the data shows otherwise.
+  const cells = differences.flatMap(({ got, allowed }) => (got ?? allowed)!.cells);
+  const text = act.statement
+    .text()
+    .replace(/'(?:[^']|'')*'|(?<=[=(,] ?)\d+(?![\w.])/g, (value) =>
+      cells.some((cell) => cell.text === `"${value}"`) ? `'${value}'` : value,
+    );
+  const columns = differences.flatMap(({ got, allowed, paths }) =>
+    paths.length > 0 ? paths : (got ?? allowed)!.cells.flatMap(({ path, isGiven }) => (isGiven ? path : [])),
   );
+  return briefSql(
+    /(\.\.\.|\u2026)$/.test(text) ? act.statement.shape : text,
+    columns.map((path) => path.split('.')[0]!),
+  );
+}
+
+/** The acts that are always shown: where the trial steps in, and the last write of each request to the main table. */
+function essentialsOf(verdict: AnyVerdict): Act[] {
+  const { acts } = verdict;
+  const [main = ''] = tablesOf(verdict);
+  const harms = ({ statement }: Act): boolean => statement.shape === main || statement.access().writes.includes(main);
+  return [
+    ...(verdict.account ? (verdict.account.shows ?? []) : [verdict.at]),
+    ...[0, 1].flatMap((who) => acts.findLast((act) => act.who === who && harms(act)) ?? []),
+    ...acts.filter(({ statement }) => statement.isDeadlocked),
+  ];
+}
 
 const isPause = ({ embedded }: Act['statement']): boolean => embedded === 'pause';
 
 /** The acts that say most: the place itself, and the statements about the differing tables that are nearest to it. */
-function chosen(verdict: Verdict): Act[] {
-  const { acts, at } = verdict;
+function chosen(verdict: AnyVerdict): Act[] {
+  const { acts } = verdict;
+  const essentials = essentialsOf(verdict);
+  const at = essentials[0] ?? acts[0]!;
   const [main, ...others] = tablesOf(verdict);
   // Another table may rule out the other serial order. The race is then between the two tables.
   const mains = verdict.allowed.flatMap(({ outcome }) => {
@@ -53,8 +75,9 @@ function chosen(verdict: Verdict): Act[] {
       isEvent ? 5 : 0,
       writes.length > 0 ? 2.5 : 0,
       statement.kind === 'end' ? 2 : 0,
+      verdict.account && reads.length > 0 ? 1 : 0,
     );
-    return act === at
+    return essentials.includes(act)
       ? 100
       : weight - (isRepeat ? 2 : 0) - Math.abs(acts.indexOf(act) - acts.indexOf(at)) / (acts.length + 1);
   };
@@ -85,18 +108,16 @@ function sourceOf({ statement }: Act, all: readonly Act[]): string {
 }
 
 /** The step of an act. Where the request is interrupted, the fault is a step too. */
-function stepsOf(
-  attempt: Attempt,
-  { statement, who, atUs, event, call }: Act,
-  isHere: boolean,
-  host: number,
-  source: string,
-): Step[] {
+function stepsOf(attempt: Attempt, verdict: AnyVerdict, act: Act, host: number): Step[] {
+  const { statement, who, atUs, event } = act;
   const { action } = attempt;
+  const { account } = verdict;
+  const isHere = act === (verdict.account ? verdict.account.shows?.[0] : verdict.at);
+  const source = sourceOf(act, verdict.acts);
   const { client, hasWaited, outcome, kind } = statement;
-  const actor = isRace(attempt) ? ('AB'[who] ?? client) : who === 1 ? `${client}, retry` : client;
+  const actor = account || isRace(attempt) ? ('AB'[who] ?? client) : who === 1 ? `${client}, retry` : client;
   const common = { atUs, event, host, actor, details: [], ...(who >= 0 && { lane: who }) };
-  const said = call === undefined ? brief(statement.text()) : cut(statement.text(), SQL_LENGTH_MAX);
+  const said = textOf(act, verdict);
   const answer = `${hasWaited ? 'waits, then ' : ''}${cut(outcome, OUTCOME_LENGTH_MAX)}`;
   const result = isHere && action === 'reset-before' ? 'never runs' : answer;
   const isEcho = isPause(statement) || (kind === 'end' && said.toUpperCase().replace(/;$/, '') === result);
@@ -108,27 +129,34 @@ function stepsOf(
     text: `${said}${isEcho ? '' : ` -> ${result}`}${late}`,
     ...(source && { source }),
   };
-  if (!isHere || isRace(attempt)) return [step];
+  if (isHere && account?.remark) return [{ ...common, kind: 'fault', text: account.remark }, step];
+  if (!isHere || account || isRace(attempt)) return [step];
   const fault: Step = { ...common, kind: 'fault', text: faultText(action as Fault['action'], statement) };
   return action === 'reset-before' ? [fault, step] : [step, fault];
 }
 
-export function explanationOf(attempt: Attempt, verdict: Verdict, hostOf: (name: string) => number): Explanation {
-  const acts = verdict.acts.filter((act) => act === verdict.at || !isPause(act.statement));
+function accountOf(attempt: Attempt, verdict: Verdict): Omit<Account, 'site' | 'harm'> {
+  return {
+    label: isRace(attempt) ? 'at once' : 'interrupted',
+    lanes: lanesOf(attempt).slice(0, verdict.statuses.length),
+    violation: `no ${isRace(attempt) ? 'serial order' : 'run without a fault'} ends like this`,
+    cure: cureOf(attempt, verdict),
+  };
+}
+
+export function explanationOf(attempt: Attempt, verdict: AnyVerdict, hostOf: (name: string) => number): Explanation {
+  const { label, lanes, violation, cure } = verdict.account ? verdict.account : accountOf(attempt, verdict);
+  const tested = verdict.account ? '' : verdict.testedCure;
+  const essentials = essentialsOf(verdict);
+  const acts = verdict.acts.filter((act) => essentials.includes(act) || !isPause(act.statement));
   const shown = chosen({ ...verdict, acts });
-  const steps = shown.flatMap((act) =>
-    stepsOf(attempt, act, act === verdict.at, hostOf(act.statement.client), sourceOf(act, verdict.acts)),
-  );
-  const { atUs, event } = shown.at(-1)!;
-  const text = isRace(attempt)
-    ? `${RACE} fails: no serial order ends like this`
-    : `${HALF_DONE} fails: no run without a fault ends like this`;
+  const steps = shown.flatMap((act) => stepsOf(attempt, verdict, act, hostOf(act.statement.client)));
+  const { atUs = 0, event = 0 } = shown.at(-1) ?? {};
+  const text = `${propertyOf(attempt, verdict)} fails: ${violation}`;
   steps.push({ atUs, event, host: -1, actor: 'firedrill', kind: 'violation', text, details: [] });
   const harm = harmOf(attempt, verdict);
-  const cure = cureOf(attempt, verdict);
   const hidden = acts.length - shown.length;
-  const lanes = lanesOf(attempt).slice(0, verdict.statuses.length);
-  const runs = [{ label: isRace(attempt) ? 'at once' : 'interrupted', statuses: verdict.statuses }, ...verdict.allowed];
+  const runs = verdict.statuses.length === 0 ? [] : [{ label, statuses: verdict.statuses }, ...verdict.allowed];
   return {
     headline: `${harm[0]!.toUpperCase()}${harm.slice(1)}.`,
     comparison: {
@@ -142,7 +170,7 @@ export function explanationOf(attempt: Attempt, verdict: Verdict, hostOf: (name:
     steps,
     notes: [
       ...(hidden > 0 ? [`Not shown: ${hidden} other statement${hidden === 1 ? '' : 's'}.`] : []),
-      ...(cure === '' ? [] : [`The usual cure: ${cure}`]),
+      ...(tested ? [`A tested cure: ${tested}`] : cure === '' ? [] : [`The usual cure: ${cure}`]),
     ],
   };
 }

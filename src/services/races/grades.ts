@@ -1,16 +1,20 @@
 /** How bad a difference is. Teams accept some imperfections, and general evidence tells many of those from bugs. */
+
 import type { Act } from './acts.ts';
 import { columnOf, type Difference, type Entry, type Hides, type Outcome, without } from './compare.ts';
 import type { Effects } from './effects.ts';
+import type { SystemProfile } from './profile.ts';
 import { isSecret, plainName, type Reading } from './reads.ts';
 import { byRelevance } from './relevance.ts';
-import { LATER_MS, type TrialRunner } from './runner.ts';
+import { LATER_MS } from './runner.ts';
 
-/** From the worst to the mildest. The first four fail a run, and the others are notes. */
-const GRADES = ['data', 'lost', 'half', 'dies', 'unseen', 'mended', 'delayed', 'error', 'answers'] as const;
-export type Grade = (typeof GRADES)[number];
+/** These are about the answers or the process, so it does not matter who reads the data. */
+const OF_ANSWERS = ['dies', 'reused', 'deadlock', 'starved', 'leak', 'expired'] as const;
+/** These fail a run. The other grades are notes. */
+const SERIOUS = ['data', 'lost', 'half', ...OF_ANSWERS] as const;
+export type Grade = (typeof SERIOUS)[number] | 'unseen' | 'mended' | 'delayed' | 'error' | 'answers';
 
-export const isSerious = (grade: Grade | undefined): boolean => grade !== undefined && GRADES.indexOf(grade) < 4;
+export const isSerious = (grade: Grade | undefined): boolean => SERIOUS.some((each) => each === grade);
 
 /** An outcome that is correct by definition: that of a serial order, or of a request that nothing interrupts. */
 interface Allowed {
@@ -19,7 +23,7 @@ interface Allowed {
   readonly statuses: readonly number[];
 }
 
-export interface Verdict {
+export interface Judged {
   readonly grade: Grade;
   /** Why it is only a note, where its grade does not say it. */
   readonly reason?: string;
@@ -29,14 +33,44 @@ export interface Verdict {
   /** From the nearest allowed outcome, the most telling first. */
   readonly differences: readonly Difference[];
   readonly acts: readonly Act[];
-  /** The act at which the request was held or interrupted. */
-  readonly at: Act;
+
   readonly death: string;
   /** A field that the journey's reads return otherwise than after every allowed outcome. */
   readonly seenBy?: string;
 }
 
-interface Evidence {
+/** The verdict on a pair or an interruption. */
+export interface Verdict extends Judged {
+  /** The act at which the request was held or interrupted. */
+  readonly at: Act;
+  readonly account?: undefined;
+  /** A cure that this run has applied and tried. */
+  readonly testedCure?: string;
+}
+
+/** How a kind with a method of its own words its finding. */
+export interface Account {
+  /** The signature, which has no values and no line numbers. */
+  readonly site: string;
+  readonly harm: string;
+  /** The heading of the trial's column, and the requests, in the table of statuses. */
+  readonly label: string;
+  readonly lanes: readonly string[];
+  /** The last step. */
+  readonly violation: string;
+  readonly cure: string;
+  /** The acts that must be among the steps, and what happens just before the first of them. */
+  readonly shows?: readonly Act[];
+  readonly remark?: string;
+}
+
+export interface Described extends Judged {
+  readonly account: Account;
+}
+
+export type AnyVerdict = Verdict | Described;
+
+export interface Evidence {
   readonly routes: readonly string[];
   /** The effects when slow timers have fired, if the trial has waited for them. */
   readonly later: readonly Effects[];
@@ -46,9 +80,17 @@ interface Evidence {
   nothing(): Reading;
   /** Further entries and cells that do not count, with the reason. */
   readonly excuse?: Excuse;
+  /** Entries that count even if nothing in the journey reads them. */
+  readonly insists?: (entry: Omit<Entry, 'cells'>) => boolean;
 }
 
 type Excuse = (entry: Omit<Entry, 'cells'>, path?: string) => string;
+
+/** Columns in which a service takes down that an attempt has failed. */
+export const recordsFailure: Excuse = ({ of, table }, path) =>
+  of === 'row' && /attempt|tries|retry|fail|error/.test(plainName(path ?? ''))
+    ? `${table}.${path} only records the failure`
+    : '';
 
 /** Two rows with one place in a list are only shown in either order. */
 const isForSorting = (path: string): boolean =>
@@ -58,9 +100,10 @@ const isAboutLastUse = (path: string): boolean =>
 const topColumn = (table: string, path: string): string => `${table}.${path.split('.')[0]}`;
 
 /** Data that nothing depends on, as far as the journey's statements show. */
-function unused({ profile }: TrialRunner, evidence: Evidence): Excuse {
+function unused(profile: SystemProfile, evidence: Evidence): Excuse {
   return (entry, path) => {
     const { of, table } = entry;
+    if (evidence.insists?.(entry)) return evidence.excuse?.(entry, path) ?? '';
     if (path === undefined && profile.logs.has(table)) return `${table} only records what has happened`;
     if (profile.unsettled.has(path === undefined ? table : columnOf(table, path)))
       return `a slow timer also changes ${table}`;
@@ -75,8 +118,8 @@ function unused({ profile }: TrialRunner, evidence: Evidence): Excuse {
 
 /** Data that expires, or that the journey's reads query without showing a difference. */
 function unseen(
-  { profile }: TrialRunner,
-  { reading, allowed, nothing }: Evidence,
+  profile: SystemProfile,
+  { reading, allowed, nothing, insists }: Evidence,
   differences: readonly Difference[],
 ): Excuse {
   const shown = new Set(
@@ -92,7 +135,9 @@ function unseen(
     allowed.every(
       (each) => each.lines.length !== nothing().lines.length || firstDifference(each, [nothing()]) !== undefined,
     );
-  return ({ table, expires }, path) => {
+  return (entry, path) => {
+    const { table, expires } = entry;
+    if (insists?.(entry)) return '';
     const reason = `the journey's reads return the same, although they query ${table}`;
     if (path === undefined)
       return expires ? `${table} expires by itself` : seeRows && counted.includes(table) ? reason : '';
@@ -133,25 +178,29 @@ function firstDifference(reading: Reading, others: readonly Reading[]): string |
 }
 
 /** Returns null when all is well. With `effects`, it judges those in the place of the trial's last ones. */
-type Judge = (hides?: Hides, effects?: Effects) => Verdict | null;
+type Judge<Result = Judged> = (hides?: Hides, effects?: Effects) => Result | null;
 
-export function graded(runner: TrialRunner, judge: Judge, evidence: Evidence): Verdict | null {
-  const found = withoutNoise(runner, judge, evidence);
+export function graded<Result extends Judged>(
+  profile: SystemProfile,
+  judge: Judge<Result>,
+  evidence: Evidence,
+): Result | null {
+  const found = withoutNoise(profile, judge, evidence);
   if (found === null) return null;
-  const verdict = { ...found, differences: byRelevance(found.differences, evidence.routes, runner.profile) };
-  const afterMs = isSerious(found.grade) ? mendedAfterMs(runner, judge, evidence, found) : undefined;
+  const verdict = { ...found, differences: byRelevance(found.differences, evidence.routes, profile) };
+  const afterMs = isSerious(found.grade) ? mendedAfterMs(profile, judge, evidence, found) : undefined;
   if (afterMs === undefined) return verdict;
   return { ...verdict, grade: 'delayed', reason: `background work puts this right within ${afterMs / 60_000} minutes` };
 }
 
 /** Slow timers also do their own work, so only the tables of the requests count. That a stale key expires is no repair. */
-function mendedAfterMs(runner: TrialRunner, judge: Judge, evidence: Evidence, verdict: Verdict): number | undefined {
+function mendedAfterMs(profile: SystemProfile, judge: Judge, evidence: Evidence, verdict: Judged): number | undefined {
   const { got, allowed, differences } = verdict;
   if (differences.some((each) => (each.got ?? each.allowed)!.expires)) return undefined;
   const tables = new Set(
     [got, ...allowed.map(({ outcome }) => outcome)].flatMap(({ entries }) => entries.map(({ table }) => table)),
   );
-  const excuse = unused(runner, evidence);
+  const excuse = unused(profile, evidence);
   const hides: Hides = (entry, path) => !tables.has(entry.table) || excuse(entry, path) !== '';
   // Where only the reads have made it serious, the data proves no repair.
   if (evidence.later.length === 0 || !isSerious(judge(hides)?.grade)) return undefined;
@@ -159,25 +208,29 @@ function mendedAfterMs(runner: TrialRunner, judge: Judge, evidence: Evidence, ve
 }
 
 /** Judges a trial, and judges it again without the data that does not matter. */
-function withoutNoise(runner: TrialRunner, judge: Judge, evidence: Evidence): Verdict | null {
+function withoutNoise<Result extends Judged>(
+  profile: SystemProfile,
+  judge: Judge<Result>,
+  evidence: Evidence,
+): Result | null {
   const whole = judge();
-  if (whole === null || whole.grade === 'dies') return whole;
-  const first = unused(runner, evidence);
+  if (whole === null || OF_ANSWERS.some((each) => each === whole.grade)) return whole;
+  const first = unused(profile, evidence);
   // An attempt that is logged and then fails is not worth a note.
-  const isOnlyLogged =
-    whole.grade === 'mended' && whole.differences.every(({ table }) => runner.profile.logs.has(table));
+  const isOnlyLogged = whole.grade === 'mended' && whole.differences.every(({ table }) => profile.logs.has(table));
   if (!isSerious(whole.grade)) return isOnlyLogged ? null : whole;
   const rest = judge((entry, path) => first(entry, path) !== '');
   const seenBy = evidence.reading && firstDifference(evidence.reading, evidence.allowed);
-  if (seenBy !== undefined) return { ...(isSerious(rest?.grade) ? rest! : whole), seenBy };
-  const reasonBy = (excuse: Excuse, { differences }: Verdict): string => {
+  const isOfData = isSerious(rest?.grade) && rest!.grade !== 'reused' && rest!.grade !== 'deadlock';
+  if (seenBy !== undefined) return { ...(isOfData ? rest! : whole), seenBy };
+  const reasonBy = (excuse: Excuse, { differences }: Judged): string => {
     const reasons = differences.flatMap(({ got, allowed, paths }) =>
       [undefined, ...paths].map((path) => excuse((got ?? allowed)!, path)),
     );
     return reasons.find(Boolean) ?? 'nothing in the journey depends on the difference';
   };
   if (rest === null || !isSerious(rest.grade)) return { ...whole, grade: 'unseen', reason: reasonBy(first, whole) };
-  const second = unseen(runner, evidence, rest.differences);
+  const second = unseen(profile, evidence, rest.differences);
   const last = judge((entry, path) => first(entry, path) !== '' || second(entry, path) !== '');
   // Statuses that no serial order gives are a difference that users see.
   if (isSerious(last?.grade) || last?.grade === 'answers') return rest;

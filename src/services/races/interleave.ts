@@ -72,14 +72,16 @@ class Interleaving {
     });
   }
 
-  run(sent: readonly Sending[]): Observed['responses'] {
+  run(sent: readonly Sending[], { clocks }: TrialOptions): Observed['responses'] {
     const { runner } = this;
     const { driver } = runner;
+    if (clocks) driver.unixMs = clocks[0]!;
     const first = runner.send(sent[0]!);
     driver.wait(ANSWER_MS, () => this.held !== undefined || first.response !== undefined);
     // It may have sent several statements at once, and the others run meanwhile. Work after its answer may come too.
     driver.wait(PAUSE_MS);
     this.active = 1;
+    if (clocks) driver.unixMs = clocks[1]!;
     const second = runner.send(sent[1]!);
     this.runAlone(1, () => second.response !== undefined);
     this.wasStarved = second.response === undefined && !this.waits(1);
@@ -167,7 +169,7 @@ export function interleaved(
       sent.map((each) => runner.hostOf(each)),
       hold,
     );
-    const responses = trial.run(sent);
+    const responses = trial.run(sent, options);
     trial.free();
     const early = isRight && { statuses: responses.map(({ status }) => status), effects: look(PROMPT_MS) };
     const isRightEarly = early !== undefined && isRight!(early);

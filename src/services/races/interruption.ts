@@ -1,4 +1,5 @@
 /** One request is interrupted. Its data must be "not done" or "done", and after the client's retry "done once" or "done twice". */
+
 import type { Stop } from '../../servers/data.ts';
 import type { HttpResponse } from '../journeys/journey.ts';
 import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
@@ -6,8 +7,9 @@ import { loginsOf } from './answers.ts';
 import { differencesOf, type Entry, type Hides, learnColumns, nearest } from './compare.ts';
 import type { Footprint } from './conflicts.ts';
 import type { Effects } from './effects.ts';
-import { type Grade, graded, type Verdict } from './grades.ts';
-import { plainName, type Reading } from './reads.ts';
+import { type Grade, graded, recordsFailure, type Verdict } from './grades.ts';
+import { lackingOnlyCopy } from './only-copy.ts';
+import type { Reading } from './reads.ts';
 import {
   ANSWER_MS,
   isFailure,
@@ -23,9 +25,6 @@ import {
   type TrialOptions,
   type TrialRunner,
 } from './runner.ts';
-
-/** Columns in which a service takes down that an attempt has failed. */
-const ABOUT_FAILURES = /attempt|tries|retry|fail|error/;
 
 export interface Fault {
   readonly action: 'reset-before' | 'reset-after' | 'crash-after' | 'lose-answer';
@@ -137,11 +136,12 @@ export class Interruption {
       whole?.differences.some((each) => each.table === table && each.got !== undefined) === false;
     const { responses, parts } = this.reference;
     const logins = isOk(trial.statuses[0]) ? undefined : loginsOf(responses[0]!, parts[0]!.effects.changes);
-    const excuse = ({ of, table }: Omit<Entry, 'cells'>, path?: string): string => {
+    const onlyCopies = whole ? lackingOnlyCopy(whole.got, whole.differences, trial.effects.before) : [];
+    const excuse = (entry: Omit<Entry, 'cells'>, path?: string): string => {
+      const { of, table } = entry;
       const name = path === undefined ? table : `${table}.${path}`;
       if (logins?.has(name)) return `${name} holds a login that the client never got, so it logs in again`;
-      if (path !== undefined)
-        return of === 'row' && ABOUT_FAILURES.test(plainName(path)) ? `${name} only records the failure` : '';
+      if (path !== undefined) return recordsFailure(entry, path);
       if (of === 'mail') return 'no service can send a mail exactly once';
       return of === 'call' && runner.profile.bestEffort.has(table) && isLacking(table)
         ? `the service also goes on when ${table} fails`
@@ -151,13 +151,14 @@ export class Interruption {
       const late = effects && (trial.retried.length === 0 ? { effects } : { retried: [effects] });
       return hides === undefined ? whole : this.compare({ ...trial, ...late }, hit, action, hides);
     };
-    return graded(runner, judged, {
+    return graded(runner.profile, judged, {
       routes: [this.sending.step.route],
       later: trial.later,
       reading: trial.reading,
       allowed: [this.once, ...(trial.retried.length > 0 ? this.twice : [])].flatMap((each) => each?.reading ?? []),
       nothing: () => (this.nothing ??= runner.serial(this.state, [], { isThorough: true }).reading!),
       excuse,
+      insists: ({ table }) => onlyCopies.includes(table),
     });
   }
 

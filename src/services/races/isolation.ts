@@ -7,6 +7,7 @@ const REST_MS = 5_000;
 /** A moment of the system to which it can be brought back. */
 export interface Saved {
   readonly contents: Contents;
+  readonly unixMs: number;
   /** `keys` is as in `SavedData`. With `skewMs` the clocks show a little more than they did, which reveals timestamps. */
   restore(keys: 'same' | 'fresh', skewMs: number): void;
 }
@@ -50,7 +51,7 @@ export class SharedSystem implements Isolation {
       driver.unixMs = unixMs + skewMs;
       driver.run.servers.withData((_, { name }) => all.find(([each]) => each === name)?.[1].restore(keys));
     };
-    return { contents: joined(all.map(([name, { contents }]) => [name, contents])), restore };
+    return { contents: joined(all.map(([name, { contents }]) => [name, contents])), unixMs, restore };
   }
 
   private awaitRest(): boolean {

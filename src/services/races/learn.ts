@@ -1,19 +1,31 @@
 /** The search begins by watching the system: while it is idle, and while it does each request of the journey twice. */
+
 import type { Access, SteeredStatement } from '../../servers/data.ts';
 import { isExpected } from '../journeys/journey.ts';
 import type { Act } from './acts.ts';
 import { asReceived } from './answers.ts';
 import { changedCells, columnOf, learnColumns, leavesOf } from './compare.ts';
 import { type Footprint, footprintsOf } from './conflicts.ts';
+import { type Delivery, deliveryOf } from './delivery.ts';
 import type { RunDriver } from './driver.ts';
 import { type Change, changesBetween, shapeOfCall } from './effects.ts';
 import { type Isolation, SharedSystem } from './isolation.ts';
 import { type Division, divisionOf } from './polled.ts';
 import type { SystemProfile } from './profile.ts';
-import { isOk, type Move, PROMPT_MS, type Sending, type Serial, SKEW_MS, type TrialRunner } from './runner.ts';
+import {
+  isOk,
+  type Move,
+  PAUSE_MS,
+  PROMPT_MS,
+  type Sending,
+  type Serial,
+  SKEW_MS,
+  type State,
+  type TrialRunner,
+} from './runner.ts';
 
 /** Pollers with up to this period are waited for. Slower timers are only kept apart. */
-const POLL_MS_MAX = 65_000;
+export const POLL_MS_MAX = 65_000;
 /** After the journey the system is watched twice for so long. */
 const SLOW_MS = 310_000;
 const RECOVERY_MS_MIN = 30_000;
@@ -21,8 +33,29 @@ const RECOVERY_MS_MIN = 30_000;
 const LOG_NAME =
   /(^|[_.:])(audits?|logs?|history|histories|events?|activity|activities|revisions?|attempts?|metrics?|stats?)($|[_.:])/;
 
+export const isNamedLikeLog = (table: string): boolean =>
+  LOG_NAME.test(table.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase());
+
 /** A request of the journey, as the search has got to know it. */
-export interface KnownStep {
+export interface KnownStep extends RepeatedStep {
+  /** The request, and the states around it, when the journey was first played. Trials do not start from these. */
+  readonly sent: Sending;
+  readonly states: { readonly before: State; readonly after: State };
+  /** Defined for a write that may arrive twice. */
+  readonly delivery: Delivery | undefined;
+}
+
+/** A statement that a service sends by itself. */
+export interface Timer extends Access {
+  readonly shape: string;
+  readonly client: string;
+  readonly periodMs: number;
+  /** Several hosts send it, and not at the same moment. */
+  readonly isStaggered: boolean;
+}
+
+/** What two runs of a request show. */
+interface RepeatedStep {
   readonly move: Move;
   /** A `read` changes at most data that expires, such as a cache. A step that is `other` takes no part in trials. */
   readonly role: 'write' | 'read' | 'other';
@@ -40,7 +73,8 @@ export interface KnownStep {
 
 interface Poller {
   readonly statement: SteeredStatement | undefined;
-  lastMs: number;
+  /** By host, when it was sent last. */
+  readonly lastMs: Map<string, number>;
   periodMs: number;
 }
 
@@ -75,6 +109,21 @@ export class Idle {
     return [...this.pollers.values()].flatMap(({ statement }) => statement?.access() ?? []);
   }
 
+  /** A statement that has not come twice within one watch is taken for that of a slow timer. */
+  get timers(): Timer[] {
+    return [...this.pollers].flatMap(([shape, { statement, periodMs, lastMs }]) =>
+      statement === undefined || statement.embedded
+        ? []
+        : {
+            ...statement.access(),
+            shape,
+            client: statement.client,
+            periodMs: periodMs > PAUSE_MS ? periodMs : 2 * SLOW_MS,
+            isStaggered: Math.max(...lastMs.values()) - Math.min(...lastMs.values()) > PROMPT_MS,
+          },
+    );
+  }
+
   /** The shortest period of a poller that looks at one of these tables, or undefined. */
   periodMsFor(tables: readonly string[]): number | undefined {
     const looks = ({ statement, periodMs }: Poller): boolean =>
@@ -91,9 +140,12 @@ export class Idle {
     const before = this.isolation.read();
     const fromMs = driver.nowMs;
     const see = (shape: string, statement?: SteeredStatement): void => {
-      const poller = pollers.get(shape) ?? { statement, lastMs: -1, periodMs: 0 };
-      if (poller.lastMs >= fromMs) poller.periodMs = Math.max(poller.periodMs, driver.nowMs - poller.lastMs);
-      pollers.set(shape, Object.assign(poller, { lastMs: driver.nowMs }));
+      const poller = pollers.get(shape) ?? { statement, lastMs: new Map<string, number>(), periodMs: 0 };
+      const client = statement?.client ?? '';
+      const lastMs = poller.lastMs.get(client) ?? -1;
+      if (lastMs >= fromMs) poller.periodMs = Math.max(poller.periodMs, driver.nowMs - lastMs);
+      poller.lastMs.set(client, driver.nowMs);
+      pollers.set(shape, poller);
       profile.background.add(profile.digestOf(shape));
     };
     driver.onStop = ({ when, statement, go }) => {
@@ -116,11 +168,16 @@ export class Idle {
   }
 }
 
+/** The whole journey by the first user, before it is known how long the work of each step goes on. */
+export function movesOf({ driver, profile }: TrialRunner): Move[] {
+  const waitMs = PROMPT_MS + Math.min(10_000, profile.patientMs - 2_000);
+  return driver.run.journeys.journey.steps.map(({ index, route }) => ({ step: index, route, user: 0, waitMs }));
+}
+
 /** Returns what is known of each step, or why the journey does not work here. */
 export function learnJourney(runner: TrialRunner, idle: Idle): KnownStep[] | string {
   const { steps } = runner.driver.run.journeys.journey;
-  const waitMs = PROMPT_MS + Math.min(10_000, runner.profile.patientMs - 2_000);
-  const moves = steps.map(({ index, route }) => ({ step: index, route, user: 0, waitMs }));
+  const moves = movesOf(runner);
   const played = new Map<number, [Sending, Serial]>();
   runner.stateAfter(moves, (sending, serial) => played.set(sending.step.index, [sending, serial]));
   const failing = steps.find(
@@ -130,14 +187,19 @@ export function learnJourney(runner: TrialRunner, idle: Idle): KnownStep[] | str
     const response = played.get(failing.index)?.[1].responses[0];
     return `${failing.route} in line ${failing.line} fails when the search plays it (${response?.error ?? response?.status ?? 'a value is missing'})`;
   }
+  const states = Array.from({ length: moves.length + 1 }, (_, at) => runner.stateAfter(moves.slice(0, at)));
   runner.leaveState();
   idle.watchAfterJourney();
   const seen = moves.map((move, at) => learnStep(runner, idle, moves.slice(0, at), move, played.get(at)![1]));
   const known = seen.map(({ known, serial }, at) => ({
     ...known,
+    sent: played.get(at)![0],
+    states: { before: states[at]!, after: states[at + 1]! },
+    delivery:
+      known.role === 'write' && known.succeeds ? deliveryOf(played.get(at)![0], states[at]!.saved.contents) : undefined,
     division: divisionOf(runner, played.get(at)![1], serial),
   }));
-  if (known.some(({ move }) => move.waitMs > waitMs)) runner.forgetStates();
+  if (known.some(({ move }) => move.waitMs > moves[0]!.waitMs)) runner.forgetStates();
   const prints = known.flatMap((step) => step.prints);
   for (const { place, isLate } of prints) if (isLate) runner.profile.late.add(place.shape);
   for (const { place, isLate } of prints) if (!isLate) runner.profile.late.delete(place.shape);
@@ -156,7 +218,7 @@ function learnStep(
   before: readonly Move[],
   move: Move,
   first: Serial,
-): { known: KnownStep; serial: Serial } {
+): { known: RepeatedStep; serial: Serial } {
   const { profile } = runner;
   const actsOf = ({ parts }: Serial) =>
     parts[0]!.acts.filter(({ statement }) => !profile.isBackground(statement.shape));
@@ -224,7 +286,9 @@ function repeated(
   move: Move,
   first: Serial,
 ): [Serial | undefined, isCold: boolean] {
-  const doesSomething = ({ effects }: Serial): boolean => runner.outcome(effects).entries.length > 0;
+  // A key with a short life is gone at the end of the long wait, so the early look counts too.
+  const doesSomething = ({ effects, parts }: Serial): boolean =>
+    [effects, parts[0]!.early ?? effects].some((each) => runner.outcome(each).entries.length > 0);
   const again = (isCold: boolean): Serial | undefined => {
     const state = runner.stateAfter(before);
     const sent = runner.prepare(state, [{ ...move, waitMs: POLL_MS_MAX }]);
@@ -287,7 +351,7 @@ function learnUse(runner: TrialRunner, idle: Idle, known: readonly KnownStep[], 
     // What a trigger or a function writes, it may read too.
     if (!named.has(table)) profile.read.add(`${table}.*`);
     const own = changes.filter((change) => change.table === table);
-    const isNamedSo = LOG_NAME.test(table.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase());
+    const isNamedSo = isNamedLikeLog(table);
     const isUnread = named.has(table) && !accesses.some(({ reads }) => reads.includes(table));
     // A row that is linked to another new row is a part of it, as the lines of an order are.
     const isLog = isNamedSo

@@ -1,6 +1,6 @@
 /** Two requests at once. Their outcome must be that of a serial order, and a refused request may count as absent. */
 import type { Act } from './acts.ts';
-import { storesWhatItHandsOut } from './answers.ts';
+import { spendsToken, storesWhatItHandsOut } from './answers.ts';
 import { differencesOf, type Hides, learnColumns, nearest } from './compare.ts';
 import type { Effects } from './effects.ts';
 import { type Grade, graded, type Verdict } from './grades.ts';
@@ -99,7 +99,7 @@ export class Race {
     const sent = first === 0 ? this.sent : this.sent.toReversed();
     const judged = (hides?: Hides, effects = trial.effects): Verdict | null =>
       judge(runner, sent, { ...trial, effects, held: trial.held! }, orders, hides);
-    return graded(runner, judged, {
+    return graded(runner.profile, judged, {
       routes: sent.map(({ step }) => step.route),
       later: trial.later,
       reading: trial.reading,
@@ -134,6 +134,7 @@ function judge(
   const gradeOf = (): Grade | undefined => {
     if (same.length === 0 && !isRefusal) return 'data';
     if (death !== '' && all.every((each) => each.death === '')) return 'dies';
+    if (statuses.some(isFailure) && trial.acts.some(({ statement }) => statement.isDeadlocked)) return 'deadlock';
     if (same.some((each) => `${each.statuses}` === `${statuses}`)) return undefined;
     const isLost = (who: number): boolean => {
       const confirming = same.filter((each) => isOk(each.statuses[who]));
@@ -144,6 +145,7 @@ function judge(
     if (!isRefusal && oks.some((ok, who) => ok && sent[who]!.step.isWrite && isLost(who))) return 'lost';
     if (statuses.some((status, who) => isFailure(status) && all.every((each) => each.statuses[who] !== status)))
       return 'error';
+    if (oks.every(Boolean) && isSpentTwice(sent, trial, orders)) return 'reused';
     return isRefusal ? undefined : 'answers';
   };
   const grade = gradeOf();
@@ -155,6 +157,17 @@ function judge(
   );
   const differences = isRefusal ? [] : differencesOf(got, nearest(got, all).outcome);
   return { grade, got, statuses, allowed, differences, acts: attributed(trial.acts, all), at: trial.held, death };
+}
+
+/** Every serial order refuses the second use of a token, but here both requests have got as far as their writes. */
+function isSpentTwice(sent: readonly Sending[], { acts, effects }: Interleaved, orders: readonly Order[]): boolean {
+  const refusesSecond = ({ first, statuses }: Order): boolean => {
+    const [{ step, request }, status] = [sent[1 - first]!, statuses[1 - first]!];
+    return !isOk(status) && spendsToken(step, request, status);
+  };
+  const writes = (who: number): boolean =>
+    acts.some((act) => act.who !== 1 - who && act.statement.access().writes.length > 0);
+  return orders.every(refusesSecond) && [0, 1].every(writes) && effects.changes.some(({ sign }) => sign !== 'new');
 }
 
 /** When both requests move at once, a statement goes to the one that sends it in a serial order and has waited longer. */

@@ -1,4 +1,5 @@
 import type { TrialPlan } from '../../plan/plan.ts';
+import type { ServerData } from '../../servers/data.ts';
 import type { HttpRequest, HttpResponse, Step } from '../journeys/journey.ts';
 import { MissingValue, type Player } from '../journeys/player.ts';
 import { type Act, Watch } from './acts.ts';
@@ -9,6 +10,7 @@ import { callsAsChanges, changesBetween, type Effects, mailAsChanges } from './e
 import { type Isolation, type Saved, SharedSystem } from './isolation.ts';
 import type { SystemProfile } from './profile.ts';
 import { linesOf, type Reading } from './reads.ts';
+import { reordered } from './reorder.ts';
 
 export type Move = TrialPlan['before'][number];
 
@@ -81,6 +83,10 @@ export interface TrialOptions {
   readonly looksEarly?: boolean;
   /** The services are restarted first. */
   readonly isCold?: boolean;
+  /** They are restarted after the data and the clocks are put back, so that their timers and cursors begin from those. */
+  readonly restarts?: boolean;
+  /** What the wall clocks show when each request is sent. A further entry is for the end of a serial trial. */
+  readonly clocks?: readonly number[];
   /** The keys go on as they would in the journey itself. */
   readonly keepsKeys?: boolean;
 }
@@ -96,6 +102,10 @@ export interface RunningTrial {
 /** Runs trials from saved states. */
 export class TrialRunner {
   trials = 0;
+  /** The last trial got the status 401. */
+  wasLoggedOut = false;
+  /** The system just after its start, before the search has watched it idle. */
+  readonly booted: Saved;
   readonly driver: RunDriver;
   readonly profile: SystemProfile;
   readonly isolation: Isolation;
@@ -111,7 +121,7 @@ export class TrialRunner {
   private timeouts = 0;
 
   /** The system must have started. `ignored` matches the tables and columns that the user does not want compared. */
-  constructor(driver: RunDriver, profile: SystemProfile, ignored: readonly RegExp[]) {
+  constructor(driver: RunDriver, profile: SystemProfile, ignored: readonly RegExp[], booted?: Saved) {
     this.driver = driver;
     this.profile = profile;
     this.ignored = ignored;
@@ -120,10 +130,18 @@ export class TrialRunner {
       saved: this.isolation.save(),
       players: [0, 1].map((user) => driver.run.journeys.player(user)),
     };
+    this.booted = booted ?? this.first.saved;
   }
 
-  outcome(effects: Effects, hides?: Hides): Outcome {
-    return outcomeOf(effects, this.profile, (entry, path) => {
+  /** A runner whose first state is that of this one, with a change to the stores. This one must not be used again. */
+  startingOver(change: (data: ServerData) => void): TrialRunner {
+    this.first.saved.restore('same', 0);
+    this.driver.run.servers.withData(change);
+    return new TrialRunner(this.driver, this.profile, this.ignored);
+  }
+
+  outcome(effects: Effects, hides?: Hides, profile = this.profile): Outcome {
+    return outcomeOf(effects, profile, (entry, path) => {
       const name = path === undefined ? entry.table : `${entry.table}.${path}`;
       return this.ignored.some((pattern) => pattern.test(name)) || hides?.(entry, path) === true;
     });
@@ -185,7 +203,9 @@ export class TrialRunner {
         throw error;
       }
     }
-    return all;
+    return all.map((each) =>
+      each.move.reorder ? { ...each, request: reordered(each.request, each.move.reorder) } : each,
+    );
   }
 
   send({ move: { user, as = user, to }, step, request }: Sending) {
@@ -229,8 +249,10 @@ export class TrialRunner {
       state.saved.restore(options.keepsKeys ? 'same' : 'fresh', options.skewMs ?? 0);
     this.current = null;
     this.trials++;
+    if (options.restarts) driver.restart();
     const { timeouts } = this;
     const result = action(this.begin(state, options));
+    this.wasLoggedOut = result.statuses.includes(401);
     // A rate limiter in memory has counted the earlier trials, or they have used up a pool that leaks its connections.
     const isWornOut = result.statuses.includes(429) || this.timeouts > timeouts;
     return isWornOut && !options.isCold && !isUntouched
@@ -244,6 +266,7 @@ export class TrialRunner {
     return this.trial(state, options, ({ look, end }) => {
       const responses: HttpResponse[] = [];
       const parts = sent.map((sending, at) => {
+        if (options.clocks) driver.unixMs = options.clocks[at]!;
         const [watch, sentMs, host] = [new Watch(driver, this.profile), driver.nowMs, this.hostOf(sending)];
         responses.push(this.answerTo(this.send(sending)));
         const answeredMs = driver.nowMs;
@@ -254,7 +277,9 @@ export class TrialRunner {
           act.isLate = act.statement.client !== host || act.atUs > (answeredMs + PAUSE_MS) * 1_000;
         return { acts, effects, early, answeredMs, durationMs: answeredMs - sentMs };
       });
-      return { ...end(sent, responses, parts.at(-1)?.effects ?? look(0)), parts };
+      if (options.clocks) driver.unixMs = Math.max(driver.unixMs, options.clocks.at(-1)!);
+      const last = options.clocks ? undefined : parts.at(-1);
+      return { ...end(sent, responses, last?.effects ?? look(0)), parts };
     });
   }
 

@@ -12,7 +12,8 @@ const OTHERS_MAX = 4;
 const some = (all: readonly string[]): string =>
   `${all.slice(0, OTHERS_MAX).join('; ')}${all.length > OTHERS_MAX ? `; and ${all.length - OTHERS_MAX} more` : ''}`;
 
-export const hasSearched = ({ interleavings, interruptions }: RaceSearch): boolean => interleavings + interruptions > 0;
+export const hasSearched = ({ interleavings, interruptions, kinds = {} }: RaceSearch): boolean =>
+  interleavings + interruptions + Object.keys(kinds).length > 0;
 
 /** What the search has tried, what it has only noted, and what it has left out. */
 export const summaryLines = (search: RaceSearch): string[] => linesOf(search, NOTES_MAX);
@@ -23,6 +24,7 @@ export const reportLines = (search: RaceSearch): string[] => linesOf(search, Inf
 function linesOf(search: RaceSearch, notesMax: number): string[] {
   const { writes, pairs, interleavings, interruptions, findings, notes, leftOut, notCompared, unknownIgnores } = search;
   const tried = `${countText(interleavings, 'interleaving')} of ${countText(pairs, 'pair')} and ${countText(interruptions, 'interruption')} of ${countText(writes, 'write')}`;
+  const further = Object.entries(search.kinds ?? {}).map(([title, count]) => `${count} for ${title}`);
   const nothing =
     writes === 0 && leftOut.length === 0
       ? 'no request of the journeys changes a row or key, calls an outside API or sends mail'
@@ -32,6 +34,8 @@ function linesOf(search: RaceSearch, notesMax: number): string[] {
       ? `The search for races tried ${tried}: ${countText(findings.length, 'finding')}, ${countText(notes.length, 'note')}.`
       : `${TRIED_NOTHING}: ${nothing}.`,
     ...search.exercised,
+    ...(further.length === 0 ? [] : [`Further trials: ${further.join(', ')}.`]),
+    ...(search.inferred ?? []).map((each) => `Inferred: ${each}.`),
     ...findings.flatMap(({ site, requests }) =>
       requests.length > 1 ? [`"${site}" also seems to show with ${some(requests.slice(1))}.`] : [],
     ),

@@ -1,7 +1,8 @@
 import type { RaceNote } from '../results.ts';
 import type { Act } from './acts.ts';
-import { type Grade, isSerious, type Verdict } from './grades.ts';
-import type { Attempt, Listener } from './trials.ts';
+import type { Attempt } from './cases.ts';
+import { type AnyVerdict, type Grade, isSerious } from './grades.ts';
+import type { Listener } from './trials.ts';
 import { harmOf, ignoredCommit, isRace, repeatsCall, requestsText, routesText, siteOf, tablesOf } from './words.ts';
 
 /** So many trials of one suspected bug get a fresh run, until one of them shows it. */
@@ -23,8 +24,14 @@ interface Suspect {
 /** Routes share the code that commits, so ignoring its error is one bug for all of them, whatever has made it fail. */
 const lostCommitKey = ({ statement }: Act): string => `lost commit of ${statement.client}`;
 
+/** Any trial of a route whose job may start too early can show that race by chance, and so can its serial runs. */
+const earlyJobKeys = ({ requests }: Attempt, verdict: AnyVerdict): string[] =>
+  requests.map(({ route }) => `early job of ${route} on ${tablesOf(verdict)[0]}`);
+
 /** Two trials show one bug if they share a key: the same request on the same table, or the same statement at fault. */
-function keysOf(attempt: Attempt, verdict: Verdict): string[] {
+function keysOf(attempt: Attempt, verdict: AnyVerdict): string[] {
+  if (verdict.account)
+    return [verdict.account.site, ...(attempt.action === 'early-job' ? earlyJobKeys(attempt, verdict) : [])];
   const { acts, at, grade } = verdict;
   const tables = tablesOf(verdict);
   const [route, other] = attempt.requests.map((each) => each.route);
@@ -44,6 +51,9 @@ function keysOf(attempt: Attempt, verdict: Verdict): string[] {
       ...(lasting === undefined ? [] : [`half ${repeatsCall(verdict)} ${lasting.place.shape} ${tables[0]}`]),
     ];
   }
+  if (grade === 'deadlock') return [`deadlock ${routesText(attempt)}`];
+  // This has keys of its own, so that it does not take the name of a finding that a user may have accepted.
+  if (grade === 'reused') return [`reused ${route}`];
   if (grade === 'dies') return [`dies ${verdict.death}`];
   const refused = ignoredCommit(verdict);
   if (refused !== undefined) return [lostCommitKey(refused)];
@@ -79,7 +89,7 @@ export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
       }));
   }
 
-  isKnown(attempt: Attempt, verdict: Verdict): boolean {
+  isKnown(attempt: Attempt, verdict: AnyVerdict): boolean {
     const suspect = isSerious(verdict.grade) ? this.find(attempt, verdict) : undefined;
     if (
       suspect !== undefined &&
@@ -91,7 +101,7 @@ export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
     return this.examined.get(lookOf(attempt, verdict))?.add(routesText(attempt)) !== undefined;
   }
 
-  onVerdict(attempt: Attempt, verdict: Verdict | null, quick: Verdict): void {
+  onVerdict(attempt: Attempt, verdict: AnyVerdict | null, quick: AnyVerdict): void {
     if (verdict === null) return;
     if (!isSerious(verdict.grade)) {
       this.examined.set(lookOf(attempt, quick), this.note(attempt, verdict));
@@ -114,7 +124,7 @@ export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
   }
 
   /** Returns the requests that show it. */
-  note(attempt: Attempt, verdict: Verdict): Set<string> {
+  note(attempt: Attempt, verdict: AnyVerdict): Set<string> {
     const { grade, reason } = verdict;
     const key =
       reason === undefined ? `${grade} ${isRace(attempt) ? tablesOf(verdict)[0] : attempt.requests[0]!.route}` : reason;
@@ -126,14 +136,14 @@ export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
     return requests.add(routesText(attempt));
   }
 
-  private find(attempt: Attempt, verdict: Verdict): Suspect | undefined {
-    const keys = keysOf(attempt, verdict);
+  private find(attempt: Attempt, verdict: AnyVerdict): Suspect | undefined {
+    const keys = [...keysOf(attempt, verdict), ...earlyJobKeys(attempt, verdict)];
     return this.all.find((each) => keys.some((key) => each.keys.has(key)));
   }
 }
 
 /** Trials with the same look have the same requests and statuses, and differ in the same cells. */
-function lookOf(attempt: Attempt, { grade, statuses, differences }: Verdict): string {
+function lookOf(attempt: Attempt, { grade, statuses, differences, account }: AnyVerdict): string {
   const cells = differences.map(({ table, paths, got, allowed }) => `${table} ${paths} ${!got} ${!allowed}`);
-  return JSON.stringify([requestsText(attempt), grade, statuses, [...new Set(cells)].sort()]);
+  return JSON.stringify([requestsText(attempt), account?.site, grade, statuses, [...new Set(cells)].sort()]);
 }

@@ -10,7 +10,7 @@ import { runTrial } from './confirm.ts';
 import { RunDriver, RunEnded } from './driver.ts';
 import { explanationOf } from './explain.ts';
 import { isSerious } from './grades.ts';
-import { HALF_DONE, harmOf, isRace, RACE, siteOf } from './words.ts';
+import { HALF_DONE, harmOf, propertyOf, RACE, siteOf } from './words.ts';
 
 /** The form of `races` in a definition. */
 export const RACES = z.strictObject({ ignore: z.array(z.string().min(1)), isolate: z.boolean() }).partial();
@@ -79,7 +79,7 @@ function drive(engine: Engine, driver: RunDriver, trial: TrialPlan, ignored: rea
   const explanation = explanationOf(trial, verdict, (name) => world.machine(name)?.id ?? -1);
   driver.note(`the comparison shows that ${args['harm']}`);
   if (world.trace.recording) giveExplanation(world.trace.records.at(-1)!, explanation);
-  engine.report(isRace(trial) ? RACE : HALF_DONE, siteOf(trial, verdict), args);
+  engine.report(propertyOf(trial, verdict), siteOf(trial, verdict), args);
   return '';
 }
 

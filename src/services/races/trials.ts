@@ -1,10 +1,10 @@
 /** The trials of one case, in the system that all trials share. */
-import type { TrialPlan } from '../../plan/plan.ts';
+
 import { isSamePlace, type Place } from './acts.ts';
-import type { Case } from './cases.ts';
+import type { Attempt, Case } from './cases.ts';
 import type { Hides } from './compare.ts';
 import { allStopsOf, commitsToHold, type Footprint, footprintsOf, pointsToHold, stopsOf } from './conflicts.ts';
-import { isSerious, type Verdict } from './grades.ts';
+import { type AnyVerdict, isSerious } from './grades.ts';
 import { type Early, type Hold, interleaved } from './interleave.ts';
 import { faultsOf, Interruption } from './interruption.ts';
 import { hidingPolled } from './polled.ts';
@@ -12,21 +12,18 @@ import { Race } from './race.ts';
 import { isOk, type Move, type Sending, type TrialOptions, type TrialRunner } from './runner.ts';
 
 /** A held request waits so much longer than the other one takes alone. Locks with a timeout usually last longer. */
-const HOLD_MS = 400;
+export const HOLD_MS = 400;
 
 /** A loop repeats one statement for many rows. Its first two rounds and its last stand for all. */
 function isInMidLoop({ shape, earlier }: Place, prints: readonly Footprint[]): boolean {
   return earlier >= 2 && prints.some(({ place }) => place.shape === shape && place.earlier > earlier);
 }
 
-/** A trial without what the search has learnt. */
-export type Attempt = Omit<TrialPlan, 'lessons'>;
-
 export interface Listener {
   /** Whether a verdict like this one has been examined before. It is then counted with that one. */
-  isKnown(attempt: Attempt, verdict: Verdict): boolean;
+  isKnown(attempt: Attempt, verdict: AnyVerdict): boolean;
   /** `quick` is what the trial showed at first, and `verdict` what remained when it was repeated thoroughly. */
-  onVerdict(attempt: Attempt, verdict: Verdict | null, quick: Verdict): void;
+  onVerdict(attempt: Attempt, verdict: AnyVerdict | null, quick: AnyVerdict): void;
   /** A trial did not come to its statement, so it shows nothing. */
   onMiss(): void;
   /** Called before each trial. False ends the case. */
@@ -58,7 +55,7 @@ export function withRestarts(runner: TrialRunner, each: Case): Case {
 
 const haveSameHeaders = ([one, other]: readonly Sending[]): boolean =>
   `${one!.request.headers}` === `${other!.request.headers}`;
-const isSame = (sent: readonly Sending[]): boolean =>
+export const isSameRequest = (sent: readonly Sending[]): boolean =>
   haveSameHeaders(sent) &&
   sent[0]!.request.url === sent[1]!.request.url &&
   sent[0]!.request.body.equals(sent[1]!.request.body);
@@ -70,7 +67,11 @@ function raceOf(runner: TrialRunner, { requests, steps }: Case, before: readonly
   if (sent === undefined) return undefined;
   // Another case has tried it, if the other user's request has the same bytes, no credentials, or only shared objects.
   const own = as === undefined ? undefined : runner.prepare(state, [{ ...requests[1]!, user: as }, requests[1]!]);
-  if ((user > 0 && isSame(sent)) || (as !== undefined && haveSameHeaders(sent)) || (own !== undefined && isSame(own)))
+  if (
+    (user > 0 && isSameRequest(sent)) ||
+    (as !== undefined && haveSameHeaders(sent)) ||
+    (own !== undefined && isSameRequest(own))
+  )
     return undefined;
   return new Race(
     runner,
@@ -208,11 +209,11 @@ function* tryInterruptions(runner: TrialRunner, each: Case, listener: Listener):
  * Most trials are right at a quick look. The others are repeated with the pollers' work and the journey's reads. What is
  * still serious then is repeated once more, to see whether a slow timer puts it right.
  */
-function examine(
+export function examine(
   attempt: Attempt,
-  quick: Verdict | null,
+  quick: AnyVerdict | null,
   listener: Listener,
-  again: (options: TrialOptions) => Verdict | null,
+  again: (options: TrialOptions) => AnyVerdict | null,
 ): void {
   if (quick === null || listener.isKnown(attempt, quick)) return;
   const thorough = isSerious(quick.grade) || quick.grade === 'unseen' ? again({ isThorough: true }) : quick;

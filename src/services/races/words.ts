@@ -1,11 +1,11 @@
 /** A verdict in words: its signature, its harm in one sentence, and the cells that differ. */
 import { countText, cut } from '../../report/explain/words.ts';
 import type { Act } from './acts.ts';
+import type { Attempt } from './cases.ts';
 import { type Difference, differencesOf, type Entry, leavesOf, lineOf, textAt } from './compare.ts';
-import { isSerious, type Verdict } from './grades.ts';
+import { type AnyVerdict, isSerious, type Judged, type Verdict } from './grades.ts';
 import { type Fault, faultText } from './interruption.ts';
 import { isFailure, isOk } from './runner.ts';
-import type { Attempt } from './trials.ts';
 
 export const RACE = 'INV-NO-RACE';
 export const HALF_DONE = 'INV-ALL-OR-NOTHING';
@@ -15,13 +15,24 @@ const CELLS_MAX = 4;
 const DIFFERENCES_MAX = 6;
 
 export const isRace = ({ requests }: Attempt): boolean => requests.length === 2;
+export const propertyOf = (attempt: Attempt, { account }: AnyVerdict): string =>
+  account || isRace(attempt) ? RACE : HALF_DONE;
 export const statusText = (status: number): string =>
   status === 0 ? 'no answer' : status < 0 ? `${-status} with an error` : `${status}`;
+/** Ids, tokens and times mean nothing to a reader, and differ in the next run. */
+export const looksRandom = (text: string): boolean =>
+  /\d{4}-\d\d-\d\d[T ]\d|\d{10}|(?=[\w-]*\d[a-z-]+\d)[\w-]{16}/i.test(text) ||
+  /(?=\w*([a-z][A-Z]\w*){4})\w{16}/.test(text);
+const PLACEHOLDERS: Readonly<Record<string, string>> = {
+  '<generated>': 'a new id or token',
+  '<time>': 'a time',
+  '<any>': 'a value',
+};
 /** A text that is cut keeps its closing quote. */
 const valueText = (text: string): string =>
   cut(text, VALUE_LENGTH_MAX) + (text.length > VALUE_LENGTH_MAX && text.startsWith('"') ? '"' : '');
 
-export const mainDifference = ({ differences }: Verdict): Difference | undefined => differences[0];
+export const mainDifference = ({ differences }: Judged): Difference | undefined => differences[0];
 
 export const repeatsCall = (verdict: Verdict): boolean => {
   const main = mainDifference(verdict);
@@ -35,18 +46,20 @@ export function ignoredCommit({ acts, statuses }: Verdict): Act | undefined {
 }
 
 /** The tables that a verdict is about, the main one first. */
-export function tablesOf(verdict: Verdict): string[] {
-  const { differences, got, at } = verdict;
+export function tablesOf(verdict: AnyVerdict): string[] {
+  const { differences, got } = verdict;
   const main = mainDifference(verdict);
-  if (main !== undefined) return [...new Set(differences.map(({ table }) => table))];
-  const { writes, reads } = at.statement.access();
+  if (main !== undefined || verdict.account) return [...new Set(differences.map(({ table }) => table))];
+  const { writes, reads } = verdict.at.statement.access();
   return [...new Set([...writes, ...got.entries.map(({ table }) => table), ...reads])].slice(0, 1);
 }
 
 /** What tells this finding from others. It has no values and no line numbers, so that an accepted one survives edits. */
-export function siteOf(attempt: Attempt, verdict: Verdict): string {
+export function siteOf(attempt: Attempt, verdict: AnyVerdict): string {
+  if (verdict.account) return verdict.account.site;
   const { route } = attempt.requests[0]!;
   const [table = 'its data'] = tablesOf(verdict);
+  if (verdict.grade === 'deadlock') return `${route} deadlocks on ${table}`;
   if (isRace(attempt)) return verdict.grade === 'dies' ? `${route} dies of a race` : `${route} races on ${table}`;
   const who = verdict.at.isLate ? `the background work of ${route}` : route;
   return repeatsCall(verdict) ? `${who} repeats ${table}` : `${who} is left half done`;
@@ -59,6 +72,7 @@ export function requestsText({ requests: [one, other] }: Pick<Attempt, 'requests
   if (other === undefined) return one!.route;
   const where = one!.to === other.to ? '' : ' on two instances';
   if (one!.step !== other.step) return `${one!.route} and ${other.route} at once${where}`;
+  if (one!.reorder !== other.reorder) return `two ${one!.route} at once that name the same things in another order`;
   const isOneUser = (one!.as ?? one!.user) === (other.as ?? other.user);
   return `two ${one!.route} at once${isOneUser ? '' : ' by two users'}${where}`;
 }
@@ -69,7 +83,7 @@ function cellsText({ cells }: Entry): string {
     ...cells.filter(({ isGiven }) => isGiven),
     ...cells.filter(({ text, isGiven }) => text.startsWith('"') && !isGiven),
     ...cells.filter(({ text }) => !/^["<]/.test(text)),
-  ];
+  ].filter(({ text }) => !looksRandom(text));
   const shown = plain.slice(0, CELLS_MAX).map(({ path, text }) => `${path} = ${valueText(text)}`);
   return `${shown.join(', ')}${plain.length > shown.length ? ', ...' : ''}`;
 }
@@ -82,15 +96,31 @@ const nounOf = ({ of, table }: Entry, count: number): string =>
       ? countText(count, 'mail')
       : `${countText(count, 'call')} of ${table}`;
 
+/** A column in which two new rows have one value, although they have two in a serial order. */
+export function duplicatedPath({ got, paths }: Difference, { entries }: Judged['got']): string | undefined {
+  const others = entries.filter(
+    (each) => each !== got && each.table === got?.table && each.sign === 'new' && got.sign === 'new',
+  );
+  return paths.find(
+    (path) =>
+      /^[^<]*\d/.test(textAt(got, path) ?? '') && others.some((each) => textAt(each, path) === textAt(got, path)),
+  );
+}
+
 /** What there is, against what there should be. */
 function stateText({ got, allowed, table, paths }: Difference, outcome: Verdict['got']): string {
   const entry = (got ?? allowed)!;
-  const row = entry.id === '' ? '' : ` (${cut(entry.id, VALUE_LENGTH_MAX)})`;
+  const row = entry.id === '' || looksRandom(entry.id) ? '' : ` (${cut(entry.id, VALUE_LENGTH_MAX)})`;
   if (paths.length > 0) {
     // A cell with a plain value says more than a time.
-    const path = paths.find((each) => !(textAt(got, each) ?? textAt(allowed, each))!.startsWith('<')) ?? paths[0]!;
+    const isPlain = (text = ''): boolean => !text.startsWith('<') && !looksRandom(text);
+    const path = paths.find((each) => isPlain(textAt(got, each)) && isPlain(textAt(allowed, each))) ?? paths[0]!;
     const old = JSON.stringify(new Map(leavesOf(entry.was)).get(path) ?? null);
-    const [is, due] = [got, allowed].map((each) => valueText(textAt(each, path) ?? old));
+    const [is, due] = [got, allowed].map((each, at) => {
+      const text = textAt(each, path) ?? old;
+      if (looksRandom(text)) return text === old ? 'its old value' : at === 0 ? 'another value' : 'the expected one';
+      return PLACEHOLDERS[text] ?? valueText(text);
+    });
     return `${table}.${path}${row} = ${is} instead of ${due}`;
   }
   if (entry.sign === 'deleted')
@@ -102,10 +132,14 @@ function stateText({ got, allowed, table, paths }: Difference, outcome: Verdict[
     .replace(/^(no .*) instead of 1$/, '$1');
 }
 
-function resultText(attempt: Attempt, verdict: Verdict): string {
+export function resultText(verdict: Judged): string {
   const main = mainDifference(verdict);
-  if (main !== undefined) return stateText(main, verdict.got);
-  return isRace(attempt) ? 'rows that are linked as in no serial order' : 'rows that are linked to the wrong ones';
+  if (main === undefined) return 'rows that are linked to the wrong ones';
+  const path = duplicatedPath(main, verdict.got);
+  if (path === undefined) return stateText(main, verdict.got);
+  const text = textAt(main.got, path)!;
+  const count = verdict.got.entries.filter((each) => each.table === main.table && textAt(each, path) === text).length;
+  return `${nounOf(main.got!, count)} with the same ${path}${looksRandom(text) ? '' : ` (${valueText(text)})`}`;
 }
 
 function raceHarm(attempt: Attempt, verdict: Verdict): string {
@@ -113,6 +147,9 @@ function raceHarm(attempt: Attempt, verdict: Verdict): string {
   const who = requestsText(attempt);
   const answers = statuses.map(statusText).join(' and ');
   if (grade === 'dies') return `${who} end the process with ${cut(death, 120)}`;
+  if (grade === 'deadlock')
+    return `${who} end in a deadlock, and one client gets ${statusText(statuses.find(isFailure)!)}`;
+  if (grade === 'reused') return `${who} both succeed with a token or a right that must work only once`;
   if (isSerious(grade) && ignoredCommit(verdict) !== undefined)
     return `${who} are answered with ${answers}, although one COMMIT has failed`;
   if (grade === 'lost')
@@ -120,7 +157,7 @@ function raceHarm(attempt: Attempt, verdict: Verdict): string {
   if (grade === 'error')
     return `${who} leave correct data, but one fails with ${statusText(statuses.find(isFailure)!)}`;
   if (grade === 'answers') return `${who} leave correct data, but no serial order answers ${answers}`;
-  return `${who} ${mainDifference(verdict)?.got?.of === 'row' || mainDifference(verdict)?.allowed?.of === 'row' ? 'leave' : 'cause'} ${resultText(attempt, verdict)}`;
+  return `${who} ${mainDifference(verdict)?.got?.of === 'row' || mainDifference(verdict)?.allowed?.of === 'row' ? 'leave' : 'cause'} ${resultText(verdict)}`;
 }
 
 function interruptionHarm(attempt: Attempt, verdict: Verdict): string {
@@ -130,18 +167,24 @@ function interruptionHarm(attempt: Attempt, verdict: Verdict): string {
   if (grade === 'error') return `${when}, ${route} does nothing, and its retry gets ${statusText(statuses[1]!)}`;
   if (grade === 'lost') return `${when}, ${route} answers ${statuses[0]} although it has done nothing`;
   if (grade === 'mended')
-    return `${when}, ${route} is half done${reason === undefined ? ' until the client retries' : ''}: ${resultText(attempt, verdict)}`;
+    return `${when}, ${route} is half done${reason === undefined ? ' until the client retries' : ''}: ${resultText(verdict)}`;
   const how = statuses.length === 1 ? `answers ${statuses[0]}, but leaves` : 'and its retry leave';
-  return `${when}, ${route} ${how} ${resultText(attempt, verdict)}`;
+  return `${when}, ${route} ${how} ${resultText(verdict)}`;
 }
 
-export function harmOf(attempt: Attempt, verdict: Verdict): string {
-  const harm = isRace(attempt) ? raceHarm(attempt, verdict) : interruptionHarm(attempt, verdict);
+export function harmOf(attempt: Attempt, verdict: AnyVerdict): string {
+  const harm = verdict.account
+    ? verdict.account.harm
+    : isRace(attempt)
+      ? raceHarm(attempt, verdict)
+      : interruptionHarm(attempt, verdict);
   return verdict.reason === undefined ? harm : `${harm} (${verdict.reason})`;
 }
 
 /** Only the cells that differ, against each allowed outcome. Outcomes with the same differences share their lines. */
-export function differenceLines(verdict: Verdict): { readonly against: string; readonly lines: readonly string[] }[] {
+export function differenceLines(
+  verdict: AnyVerdict,
+): { readonly against: string; readonly lines: readonly string[] }[] {
   const { got, allowed, seenBy } = verdict;
   const tables = tablesOf(verdict);
   const rankOf = ({ table }: Difference): number => (tables.includes(table) ? tables.indexOf(table) : tables.length);

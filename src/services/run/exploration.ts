@@ -169,6 +169,7 @@ class Exploration {
     const timeMs = this.budget.timeMs * (only === 'races' ? 1 : RACES_SHARE);
     this.races = await (await import('../races/search.ts')).searchRaces(system, {
       isOver: () => this.isInterrupted || this.elapsedMs >= timeMs,
+      leftMs: () => timeMs - this.elapsedMs,
       onFinding: (recorded) => this.findings.add(recorded.result, { shrink: false, recorded }, true),
       pause: (done) => this.pause(done),
     });

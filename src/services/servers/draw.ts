@@ -4,7 +4,7 @@ import { MS } from '../../sim/time.ts';
 import { FIRST_AIMED_SEED } from '../run/aimed.ts';
 import { endOf } from '../run/draw.ts';
 import { choicesOf, crashChoices, FAULT_MS_MAX, type Ground, on, wantedOf } from './choices.ts';
-import { Focused } from './focused.ts';
+import { Focused, WAIT_LABEL } from './focused.ts';
 
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
@@ -33,10 +33,17 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     const phaseUs =
       count === 0 && outage === null ? 0 : baseline.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    // Clients that wait for an expiry do the rest of their work so much later.
+    const waitUs = drawn.find(({ label }) => label === WAIT_LABEL)?.durationUs;
     return {
       ...plan,
       faults: [...drawn, ...laidDown, ...strikes],
-      faultPhaseUs: Math.max(plan.faultPhaseUs, phaseUs, ...(definition.strikes ?? []).map(endOf)),
+      faultPhaseUs: Math.max(
+        plan.faultPhaseUs,
+        phaseUs,
+        waitUs === undefined ? 0 : waitUs + Math.max(plan.faultPhaseUs, phaseUs),
+        ...(definition.strikes ?? []).map(endOf),
+      ),
     };
   };
 }

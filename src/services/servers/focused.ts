@@ -8,7 +8,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import { markOf, type Passage } from '../../servers/faults.ts';
 import { isMidMessage } from '../../servers/mid-message.ts';
 import type { Stream } from '../../sim/random.ts';
-import { MS, type Us } from '../../sim/time.ts';
+import { MINUTE, MS, type Us } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../definition.ts';
 import { type Choice, type Drawn, FAULT_MS_MAX, type Ground, on } from './choices.ts';
 
@@ -19,6 +19,12 @@ const JITTER_US = 30 * MS;
 const REPETITIONS = [12, 64] as const;
 /** Faults inside a message find only bugs of drivers. Those are rare, so the first seeds go to the user's own code. */
 const FIRST_MID_MESSAGE_SEED = 64;
+
+/** Waiting costs only what the pollers do meanwhile, so a system with timers waits less long for an expiry. */
+const [WAIT_US_MAX, WAIT_WITH_TIMERS_US_MAX] = [65 * MINUTE, 16 * MINUTE];
+
+/** The pause in which the clients wait for an expiry. */
+export const WAIT_LABEL = 'f100';
 
 type Aim = (random: Stream, general: readonly FaultPlan[]) => Drawn[];
 
@@ -60,10 +66,15 @@ export class Focused {
       [this.breaks.length === 0 ? 0 : 1, () => this.duringHandshake(random)],
       [this.breaks.length === 0 ? 0 : 2, () => this.repeated(random)],
       [this.midMessage.length === 0 || seed < FIRST_MID_MESSAGE_SEED ? 0 : 2, () => this.insideMessages(random)],
+      [hasClients ? 3 : 0, () => this.atDistantExpiry(random)],
     ];
     let lot = random.int(0, 19);
     const faults = aims.find(([share]) => (lot -= share) < 0)?.[1](random, general) ?? [];
-    return faults.length === 0 ? null : faults.map((fault, index) => ({ ...fault, label: labelOf(index) }));
+    const labelled = (fault: Drawn, index: number): FaultPlan => ({
+      ...fault,
+      label: 'label' in fault && fault.label === WAIT_LABEL ? WAIT_LABEL : labelOf(index),
+    });
+    return faults.length === 0 ? null : faults.map(labelled);
   }
 
   private outlasts(lifeUs: Us): boolean {
@@ -105,6 +116,46 @@ export class Focused {
     if (faults.includes('net.degrade'))
       delays.push({ ...ofPeer, kind: 'net.hold', params: { kind: 'data', until: 'timer', direction: 'out' } });
     return delays.length === 0 ? [] : [random.pick(delays)];
+  }
+
+  /**
+   * No fault may last until an expiry that is minutes away. So the clients stand still until just before it, with their
+   * timers, and then the sender of one of the next statements is held up across it.
+   */
+  private atDistantExpiry(random: Stream): (Drawn | FaultPlan)[] {
+    const { definition, passages } = this.ground;
+    const { faults = USUAL_FAULTS, services, clients = {} } = definition;
+    const hosts = Object.keys(clients).map((_, index) => Object.keys(services).length + index);
+    const waitUsMax = this.schedules.length === 0 ? WAIT_US_MAX : WAIT_WITH_TIMERS_US_MAX;
+    // A client that has taken a lock would stand still while it holds that. Scripts mostly take the locks of a queue.
+    const releases = passages.some(({ what }) => /^(DEL|UNLINK|EVAL|UPDATE)/.test(what));
+    const distant = passages
+      .filter(({ what, peer }) => !what.startsWith('EVAL') && !(releases && hosts.includes(peer)))
+      .flatMap((passage) => passage.expiries.map((expiry) => ({ passage, ...expiry })))
+      .filter(({ inUs }) => !this.outlasts(inUs) && inUs <= waitUsMax);
+    if (distant.length === 0 || !faults.includes('process.pause')) return [];
+    const { passage, nth, inUs } = random.pick(distant);
+    const leadUs = Math.floor(this.faultUsMax / random.pick([2, 8, 32]));
+    const pause = { kind: 'process.pause', target: { kind: 'hosts', hosts }, params: { jump: 0 } } as const;
+    const durationUs = Math.max(MS, inUs - leadUs);
+    const step = random.pick([passage, ...passages.filter(({ host, count }) => host === passage.host && count > 1)]);
+    return [
+      {
+        ...pause,
+        label: WAIT_LABEL,
+        trigger: { kind: 'on', mark: markOf(passage), host: passage.host, nth, delayUs: 0 },
+        durationUs,
+      },
+      // A trigger can follow only the start of a fault, so this one marks the end of the wait.
+      { ...pause, trigger: following(WAIT_LABEL, durationUs + 1), durationUs: 1 },
+      {
+        kind: 'process.pause',
+        trigger: next(markOf(step), labelOf(1)),
+        target: on(step.peer),
+        durationUs: leadUs + JITTER_US,
+        params: { jump: 1 },
+      },
+    ];
   }
 
   /** Each further fault comes when a connection is made again, or at one of the first messages on it. */

@@ -62,7 +62,7 @@ describe('the search for races', { timeout: 900_000 }, () => {
     ).toEqual(['A SELECT 15', 'B SELECT 15', 'B INSERT 16', 'A INSERT 16']);
     expect(users).toContain('add a unique index on users (name)');
     expect(messageOf(found, 'POST /posts/1/likes races on posts')).toMatch(
-      /posts\.likes \(id=1\) = 1 instead of 2.*FOR UPDATE/s,
+      /posts\.likes \(id=1\) = 1 instead of 2.*one update both check and change/s,
     );
     expect(messageOf(found, 'POST /transfers is left half done')).toContain('into one transaction');
     expect(messageOf(found, 'POST /payments/1/refund repeats POST bank.example/refunds')).toContain('idempotency key');
