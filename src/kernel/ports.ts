@@ -14,6 +14,9 @@ export function destinationOf(address: string): string {
   return address.replace(/^::ffff:/i, '');
 }
 
+const covers = (name: string, address: string): boolean =>
+  name === address || name === '' || (name === ANY_IPV4 && address !== '::1');
+
 interface Taker {
   /** '' for a wildcard. */
   readonly name: string;
@@ -40,14 +43,15 @@ export class Ports {
   find(address: string, port: number): Receiver | undefined {
     // As on Linux, the latest of those who share an address gets its datagrams.
     const takers = this.taken.get(port) ?? [];
-    return (takers.findLast(({ name }) => name === address) ?? takers.findLast(({ name }) => name === ''))?.receiver;
+    return (takers.findLast(({ name }) => name === address) ?? takers.findLast(({ name }) => covers(name, address)))
+      ?.receiver;
   }
 
   /** Returns what gives the port back, or null when it is taken. */
   take(address: string, port: number, receiver: Receiver, isShared = false): (() => void) | null {
     const name = isWildcard(address) ? '' : address;
     const takers = this.taken.get(port) ?? [];
-    const rivals = takers.filter((each) => name === '' || each.name === '' || each.name === name);
+    const rivals = takers.filter((each) => covers(name, each.name) || covers(each.name, name));
     if (rivals.some((each) => !isShared || !each.isShared)) return null;
     const taker = { name, receiver, isShared };
     this.taken.set(port, [...takers, taker]);

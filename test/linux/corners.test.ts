@@ -26,6 +26,11 @@ it('a file stays open until the call that waits on it has ended', async () => {
   expect(await printedBy(inC('closed_while_waiting'))).toEqual(['send = 1', 'read = 1', 'send: EPIPE']);
 });
 
+it('a server that listens on 0.0.0.0 is reached from another host', async () => {
+  const clients = { test: { command: ['bash', '-c', 'head -1 </dev/tcp/db/80'] } };
+  expect((await replay(system(inC('any_address'), { clients }), 1)).logs('test')).toEqual(['hello']);
+});
+
 it('what was synced survives a power loss, whatever happened to its links and mappings', async () => {
   const defined = system(inC('synced'), { strikes: [{ fault: 'host.power-loss', host: 'db', atMs: 300 }] });
   const lines = [];
