@@ -12,5 +12,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-NO-RACE': 'two requests at once end in a way in which they never end one after the other',
   'INV-ALL-OR-NOTHING': 'an interrupted request stays half done, even after the client has retried it',
   'INV-WORKLOAD': 'the answers to the operations of a workload contradict each other',
+  'INV-WRITE-NEEDS-QUORUM': 'a write was acknowledged while no majority of the nodes could reach each other',
+  'INV-QUORUM-SERVES': 'a healthy quorum acknowledged no write for longer than the config tolerates',
   'INV-AT-END': 'the check at the end of the run found something wrong',
 };

@@ -1,4 +1,4 @@
-import type { AlertRecord, CommandRecord } from '../plan/result.ts';
+import type { AlertRecord, CommandRecord, ServiceTimes } from '../plan/result.ts';
 import type { Sample } from '../platform/host/metrics-text.ts';
 import type { Us } from '../sim/time.ts';
 import type { Lack, Property } from './property.ts';
@@ -32,6 +32,10 @@ export interface Operations {
   lack(answered: boolean): Lack | null;
   /** For how long a system that has recovered is watched before it is asked again, where a relapse takes time to show. */
   readonly watchUs?: Us;
+  /** Of a system with a workload. */
+  serviceTimes?(): ServiceTimes;
+  /** Where such a system must recover with nobody paged: runs the faults and the recovery, and reports what it finds. */
+  runUnattended?(): void;
   /** Starts what runs around the servers, which have just been started. */
   start?(): void;
   /** Restarts the healed servers cleanly, before the cold restart. Returns what did not come back; '' when all did. */

@@ -105,6 +105,13 @@ interface OwnScenarios {
   readonly rules: readonly { readonly file: string; readonly text: string }[];
   /** Values for the placeholders of its runbooks. */
   readonly values: Readonly<Record<string, string>>;
+  /** Of a system with a workload and `state`, on which the standard incidents run. */
+  readonly replicated?: {
+    /** The numbers of the hosts that make up the cluster. */
+    readonly nodes: readonly number[];
+    /** What a scenario file can use as `$NAME`. */
+    readonly tolerates: Readonly<Record<string, number>>;
+  };
 }
 
 /** A file as V8 has compiled it, for `fuzz --coverage`. */

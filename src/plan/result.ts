@@ -50,6 +50,14 @@ export interface AlertRecord {
   readonly resolvedUs: Us;
 }
 
+/** What the clients of a workload have seen of an incident. */
+export interface ServiceTimes {
+  /** The longest time without an acknowledged write, from the first fault on. */
+  readonly outageUs: Us;
+  /** The longest time from the end of a fault to a healthy cluster; -1 if it did not recover by itself. */
+  readonly recoveryUs: Us;
+}
+
 /** What `run` needs, beside the alerts and commands, to tell how a scenario went. */
 export interface Course {
   /** The faults that took effect, in that order. */
@@ -58,6 +66,7 @@ export interface Course {
   readonly beganUs: Us;
   /** The ids of the properties that watched the run. */
   readonly checked: readonly string[];
+  readonly service?: ServiceTimes;
 }
 
 /** Everything that a run says of itself. Wall time is added outside. */

@@ -55,7 +55,8 @@ function linesOf(result: RunResult, course: Course): Line[] {
       lines.push({ atUs: command.startedUs, kind, text: commandText(command) });
     }
   }
-  if (result.alertToRecoveryUs >= 0) {
+  // A cluster that recovers by itself does so after each fault, and `serviceLines` reports that.
+  if (result.alertToRecoveryUs >= 0 && (course.service?.recoveryUs ?? -1) < 0) {
     const target = plan.mttrUs > 0 ? `; the target is ${durationText(plan.mttrUs)}` : '';
     const since = fired.some(({ firingUs }) => firingUs === course.beganUs) ? 'alert' : 'first fault';
     const text = `${durationText(result.alertToRecoveryUs)} after the ${since}${target}`;

@@ -1,5 +1,5 @@
 import type { LiteralFinding, Procedure } from '../plan/classified.ts';
-import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult } from '../plan/result.ts';
+import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, ServiceTimes } from '../plan/result.ts';
 
 /** Version of the document of `firedrill run --json`. A field that is added leaves it as it is. */
 export const RUNS_VERSION = 1;
@@ -45,6 +45,8 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly commands: readonly CommandRecord[];
   /** Of a passed scenario of a user's system: the lines that failed and what the run assumed. */
   readonly restsOn?: readonly string[];
+  /** Of a scenario of a system with a workload. */
+  readonly service?: ServiceTimes;
   readonly findings: readonly Finding[];
   readonly certificates: readonly Certificate[];
   readonly alertToRecoveryUs: number;
@@ -80,6 +82,7 @@ export function runReport({ result, expected, wallMs, bundle, again, finding, pr
     alerts: result.alerts,
     commands: result.commands,
     ...(result.restsOn && { restsOn: result.restsOn }),
+    ...(result.course?.service && { service: result.course.service }),
     findings: result.findings,
     certificates: result.certificates,
     alertToRecoveryUs: result.alertToRecoveryUs,

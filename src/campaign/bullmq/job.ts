@@ -92,6 +92,7 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
       faults: z.array(z.strictObject({ kind: z.string(), atUs: z.int(), hosts: z.array(z.int()) })),
       beganUs: z.int(),
       checked: z.array(z.string()),
+      service: z.strictObject({ outageUs: z.int(), recoveryUs: z.int() }).exactOptional(),
     })
     .exactOptional(),
   firstFaultUs: z.int().exactOptional(),

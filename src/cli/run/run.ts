@@ -1,3 +1,4 @@
+import { serviceLines } from '../../report/service-times.ts';
 import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
@@ -220,14 +221,17 @@ function againText(
   plan: Job['plan'],
   file: string | undefined,
   bundle: string | null,
-  { planFile, without }: RunCommandOptions,
+  { planFile, without, system }: RunCommandOptions,
 ): string {
   if (bundle !== null) return `npx firedrill replay ${targetWords(bundle)}`;
   const taken = without === null ? '' : ` --without ${without}`;
   if (planFile !== null) return `npx firedrill run --plan ${targetWords(planFile)}${taken}`;
   const variant = plan.variant === 'swarm' ? '' : ` --variant ${plan.variant}`;
   const profile = plan.profile === 'intended' ? '' : ` --profile ${plan.profile}`;
-  return `npx firedrill run ${targetWords(file ?? plan.scenario)}${variant}${profile} --seed ${plan.seed}${taken}`;
+  // A standard incident has the same name on every system of a config.
+  const isAmbiguous = INCIDENTS.has(plan.scenario) && system !== null;
+  const which = isAmbiguous ? ` --system ${plan.system}` : '';
+  return `npx firedrill run ${targetWords(file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
 }
 
 function report(
@@ -251,6 +255,7 @@ function report(
   if (course !== null) out.stdout(`${course}\n\n`);
   const layout = isBrief ? runSummary : runTable;
   out.stdout((course === null ? layout : runVerdicts)(judged, painter(out.colour), columnsOf(out)), 'painted');
+  for (const line of serviceLines(judged.map(({ result }) => result))) out.stdout(`${line}\n`);
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   for (const { bundle, expected } of judged) {
     if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);

@@ -4,6 +4,9 @@ export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   ['clock-skew', 'scn3-clock'],
   ['torn-writes', 'ts6-cause2-torn-write'],
   ['disk-full', 'ts2-cause2-disk-full'],
+  ['leader-loss', 'rec-corruption-leader'],
+  ['one-way-partition', 'scn3-persistent'],
+  ['slow-disk', 'ts2-cause1-slow-disk'],
 ]);
 
 /** The scenario that a name stands for. A user's scenario that has the name of an incident keeps that name. */

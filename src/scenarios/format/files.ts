@@ -8,6 +8,9 @@ import type { RuleFileText } from '../../platform/alerts/rule-file.ts';
 /** Folder of the scenario files, beside `src/` and `dist/`. */
 export const SCENARIO_ROOT = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
 
+/** Its subfolder with the standard incidents, which run on a user's system. */
+export const STANDARD = 'standard';
+
 export function isRuleFileName(name: string): boolean {
   return /^alerts.*\.ya?ml$/.test(name);
 }

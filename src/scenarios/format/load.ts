@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { collecting, type Diagnostic, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
-import { isRuleFileName } from './files.ts';
+import { isRuleFileName, STANDARD } from './files.ts';
 import { readScenario } from './read.ts';
 import type { Known } from './relations.ts';
 import type { Scenario } from './schema.ts';
@@ -20,7 +20,7 @@ export function loadScenarioFile(path: string, known: Known): Scenario {
 /** The paths `<folder>/<system>/<id>.yaml`, from the working directory. */
 export function scenarioFiles(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.yaml') && !isRuleFileName(basename(path)))
+    .filter((path) => path.endsWith('.yaml') && !isRuleFileName(basename(path)) && dirname(path) !== STANDARD)
     .map((path) => relative('.', join(folder, path)));
 }
 

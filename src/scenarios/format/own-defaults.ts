@@ -1,5 +1,7 @@
 /** What a scenario of a user's system may leave out. This works on the file's YAML, before its form is checked. */
 
+import { CLUSTER_DEFAULT } from '../../engine/blank-plan.ts';
+import type { System } from '../../engine/system.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
 import { isRecord } from '../../plan/input/json.ts';
 
@@ -13,27 +15,59 @@ function fill(mapping: Mapping, defaults: Mapping): void {
 
 /** Fills the defaults in, and leaves everything that has the wrong form to the check that follows. */
 export function fillOwnDefaults(scenario: unknown): void {
-  if (!isRecord(scenario) || !isUsers(String(scenario['system']))) return;
+  if (!isRecord(scenario)) return;
+  const first = replicatedSystem();
+  if (first !== undefined) fill(scenario, { system: first.id });
+  if (!isUsers(String(scenario['system']))) return;
+  const tolerates = replicatedSystem(String(scenario['system']))?.own?.replicated?.tolerates;
+  if (tolerates !== undefined) fillReplicated(scenario, tolerates);
   const { id } = scenario;
   fill(scenario, { title: id, why: scenario['title'] ?? id, covers: [id], severity: 'P2', cluster: { replicas: 1 } });
   fill(scenario, { signals: {}, diagnose: [], resolve: [], recovered: { within: '15m' }, variants: {} });
   const variants = isRecord(scenario['variants']) ? scenario['variants'] : {};
   if (Object.keys(variants).length === 0) variants['safe'] = {};
-  for (const part of [scenario, ...mappingsIn(Object.values(variants))]) fillPart(part);
+  for (const part of [scenario, ...mappingsIn(Object.values(variants))]) fillPart(part, String(scenario['system']));
   const { fails, inject = scenario['inject'] } = Object(variants['literal']);
   if (isRecord(fails)) fill(fails, { adversary: mappingsIn(inject).map(({ label }) => label), seeds: 'every' });
+}
+
+/** The system of that name, or else the config's first, if it has a workload and `state`. */
+export function replicatedSystem(name?: string): System | undefined {
+  return addedSystems().find(({ id, own }) => own?.replicated !== undefined && id === (name ?? id));
+}
+
+/** Faults wait for a healthy cluster, and a parameter such as `-$driftPpm` gets its value from the config. */
+function fillReplicated(scenario: Mapping, tolerates: Readonly<Record<string, number>>): void {
+  const parts = [scenario, ...mappingsIn(Object.values(Object(scenario['variants'])))];
+  if (parts.every((part) => part['resolve'] === undefined))
+    fill(scenario, { recovered: { within: `${tolerates['recoveryMs']}ms` } });
+  for (const fault of parts.flatMap((part) => mappingsIn(part['inject']))) {
+    if (fault['at'] === undefined) fill(fault, { on: { mark: 'cluster-healthy' } });
+    const params = isRecord(fault['params']) ? fault['params'] : {};
+    for (const [key, value] of Object.entries(params)) {
+      const [, minus, name = ''] = /^(-?)\$(\w+)$/.exec(String(value)) ?? [];
+      if (Object.hasOwn(tolerates, name)) params[key] = (minus ? -1 : 1) * tolerates[name]!;
+    }
+  }
+}
+
+/** A host of the user's that has the name of a role keeps that name. */
+function isRole(target: string, system: string): boolean {
+  if (/^(any-replica|all-replicas|reacher)$/.test(target)) return true;
+  const hosts = replicatedSystem(system)?.hosts({ cluster: CLUSTER_DEFAULT });
+  return /^(primary|backup|majority|in-line)$/.test(target) && hosts?.every(({ name }) => name !== target) === true;
 }
 
 export const isUsers = (system: string): boolean =>
   addedSystems().some(({ id, own }) => id === system && own !== undefined);
 
-function fillPart(part: Mapping): void {
+function fillPart(part: Mapping, system: string): void {
   const faults = mappingsIn(part['inject']);
   for (const fault of faults) {
     const { target, on } = fault;
     if (on === undefined) fill(fault, { at: '1m' });
     // Each host is a group of its name, which for a service also holds its further instances.
-    if (typeof target === 'string' && /^(?!(any-replica|all-replicas|reacher)$)[a-z][a-z0-9.-]*$/.test(target))
+    if (typeof target === 'string' && /^[a-z][a-z0-9.-]*$/.test(target) && !isRole(target, system))
       fault['target'] = `all ${target}`;
   }
   // Without this, a run in which no fault took effect would pass.

@@ -33,7 +33,8 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
   const staged = stage(engine, watcher);
   const { monitor, operator, paging, operations } = staged;
   prepare(staged);
-  workThrough(staged);
+  if (operations.runUnattended === undefined) workThrough(staged);
+  else operations.runUnattended();
   // Recovery is measured from the first alert, else from the first fault; -1 when there was neither.
   const pagedUs = monitor.firstFiringUs(paging);
   const zeroUs = pagedUs >= 0 ? pagedUs : engine.nemesis.firstFiredUs;
@@ -41,6 +42,7 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
   if (engine.running) engine.tell({ kind: 'closed' });
   if (engine.running && engine.nemesis.firstFiredUs >= 0) awaitAlerts(staged, zeroUs);
   const checked = [...new Set(engine.properties.map(({ id }) => id))].filter((id) => id.startsWith('INV-'));
+  const service = zeroUs < 0 ? undefined : operations.serviceTimes?.();
   const ending = (pending: string, excused: Ending['excused'] = []): Ending => ({
     pending,
     excused,
@@ -48,7 +50,7 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
     alertToRecoveryUs,
     alerts: monitor.records(),
     commands: operator?.records ?? [],
-    course: { faults: engine.injected, beganUs: zeroUs, checked },
+    course: { faults: engine.injected, beganUs: zeroUs, checked, ...(service && { service }) },
     ...(operations.restsOn && { restsOn: [...(operator?.overlooked ?? []), ...operations.restsOn()] }),
   });
   // A run in which the incident did not happen proves nothing, whatever its end would show (R17).
@@ -112,6 +114,7 @@ export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts,
 
 /** Waits for full redundancy. Returns how long after `zeroUs` it was there; -1 when not, or not in the time allowed. */
 function awaitRecovery({ engine, operations }: Stage, zeroUs: Us): Us {
+  if (operations.runUnattended !== undefined) return operations.serviceTimes!().recoveryUs;
   const { plan, world, subject, acknowledged } = engine;
   const late = plan.mttrUs > 0 && world.nowUs > zeroUs + plan.mttrUs;
   const untilUs = plan.mttrUs === 0 || late ? world.nowUs + subject.restUsMax : zeroUs + plan.mttrUs;

@@ -1,8 +1,9 @@
 /** Finds and reads the scenarios of one command: those that come with firedrill, and the user's own with their rule files. */
+import { replicatedSystem } from '../format/own-defaults.ts';
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
-import { scenarioNamed } from '../../cluster/registry/incidents.ts';
+import { INCIDENTS, scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
@@ -10,7 +11,7 @@ import { readText } from '../../plan/input/text.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { loadRuleSet, type RuleFileText } from '../../platform/alerts/rule-file.ts';
-import { isRuleFileName, SCENARIO_ROOT } from '../format/files.ts';
+import { isRuleFileName, SCENARIO_ROOT, STANDARD } from '../format/files.ts';
 import { scenarioFiles } from '../format/load.ts';
 import { readScenario } from '../format/read.ts';
 import type { Known } from '../format/relations.ts';
@@ -72,6 +73,11 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
       'name a folder with scenario files (docs/reference/scenarios.md)',
     );
   }
+  const system = replicatedSystem(places.system)?.id;
+  for (const id of system === undefined ? [] : INCIDENTS.keys()) {
+    const file = join(SCENARIO_ROOT, STANDARD, `${id}.yaml`);
+    if (!found.has(id)) found.set(id, { scenario: reader.read(file, system).scenario });
+  }
   const load = shippedLoader();
   for (const file of shippedFiles(places, found)) take(file, () => ({ scenario: load(file) }));
   return { scenarios: [...found].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, each]) => each), broken };
@@ -108,8 +114,9 @@ export class OwnReader {
     this.tell = tell;
   }
 
-  read(file: string): Shelved {
-    const text = readText(file, 'scenario');
+  /** `systemId` is for a file that names no system. */
+  read(file: string, systemId?: string): Shelved {
+    const text = readText(file, 'scenario') + (systemId === undefined ? '' : `\nsystem: '${systemId}'`);
     const { files, known } = this.beside(dirname(file));
     // A valid file needs only its own system. The others are loaded for the suggestions of an error.
     const system = findSystem(/^system:\s*["']?([\w-]+)/m.exec(text)?.[1] ?? '');

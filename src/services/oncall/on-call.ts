@@ -24,6 +24,8 @@ const WATCH_US_MIN = MINUTE;
 
 /** What only the run itself can do. */
 export interface Run {
+  /** For how long a recovered system is watched, where that does not depend on its alerts. */
+  readonly watchUs: Us | undefined;
   /** Why services or clients are not as they were before the incident; '' when they are. */
   lack(): string;
   finish(): void;
@@ -66,7 +68,7 @@ export class OnCall {
     ] as const;
     const commands = new Map<string, OperatorCommand<Fleet>>(tools);
     for (const name of ['systemctl', 'journalctl']) commands.set(name, onServiceHosts(commands.get(name)!));
-    const watchUs = (): Us => this.watchUs();
+    const watchUs = (): Us => run.watchUs ?? this.watchUs();
     return {
       reach: reachOf<Fleet>({
         table: { commands },

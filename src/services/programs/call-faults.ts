@@ -49,6 +49,7 @@ export function killInCall(engine: Engine, kernel: Kernel, powerLoss?: string): 
 export class CallFaults implements CallWatcher {
   /** In a run without faults: by `host call`, when such calls were made. */
   readonly times = new Map<string, Us[]>();
+  afterSync: ((host: number) => void) | undefined;
   private readonly engine: Engine;
   private readonly kernelOf: (host: number) => Kernel;
   private readonly armed = new Set<Armed>();
@@ -69,6 +70,7 @@ export class CallFaults implements CallWatcher {
       if (times.length < TIMES_MAX) times.push(engine.world.nowUs);
       this.times.set(`${host} ${call}`, times);
     }
+    if (when === 'after' && call === 'fsync') this.afterSync?.(host);
     for (const each of this.armed) {
       if (each.host !== host || each.call !== call || each.when !== when || --each.left > 0) continue;
       const { label, kind } = each.fault;

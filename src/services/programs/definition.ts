@@ -182,6 +182,18 @@ export interface OperatedService {
   readonly env?: Readonly<Record<string, string>>;
 }
 
+/** What a system with a workload promises in the standard incidents. */
+export interface Tolerances {
+  /** For how long a healthy quorum may acknowledge no write. The default is 15,000. */
+  readonly outageMs?: number;
+  /** How long after the end of a fault all nodes must agree and accept writes. The default is 60,000. */
+  readonly recoveryMs?: number;
+  /** By how many parts in a million a clock may run fast or slow. The default is 500. */
+  readonly driftPpm?: number;
+  /** How far a wall clock may jump. The default is 60,000. */
+  readonly clockJumpMs?: number;
+}
+
 /** What scenarios, `runbook` and `shell` need to know of a system (docs/reference/operations.md). `explore` ignores it. */
 export interface OperationsDefinition {
   /** What runs the services. The default is `systemd`. */
@@ -192,6 +204,8 @@ export interface OperationsDefinition {
   readonly appLabel?: string;
   /** Under systemd: the operator's host shows the units, logs and ports of all services, as a machine that runs them all would. */
   readonly oneHost?: boolean;
+  /** The limits of the standard incidents (docs/guides/incidents.md). */
+  readonly tolerates?: Tolerances;
   /** Prometheus rule files. */
   readonly rules?: Entry | readonly Entry[];
   /** By the name of the host under `services`. */

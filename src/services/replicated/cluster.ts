@@ -36,6 +36,8 @@ export class Cluster {
   readonly states: NodeStates | undefined;
   readonly claims: Claims;
   readonly evidence: Evidence;
+  /** The hosts that refuse to start after a torn write in a scenario. */
+  readonly refusing = new Set<number>();
   private readonly damage: DamageBudget | undefined;
   private readonly run: Run;
   private readonly engine: Engine;
@@ -67,6 +69,7 @@ export class Cluster {
 
   /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
   isExcused(host: number): boolean {
+    if (this.refusing.has(host)) return true;
     return this.damage?.hosts.has(host) === true || this.states?.isRemoved(this.engine.world.machines[host]!) === true;
   }
 

@@ -1,3 +1,4 @@
+import { DRIFT_PPM_MAX } from '../../sim/clock.ts';
 import { z } from 'zod';
 import { callable, milliseconds } from '../run/form.ts';
 
@@ -6,6 +7,16 @@ const port = z.int().min(1).max(65_535);
 const tag = z.string().regex(/^\w[\w.-]*$/, 'expected a tag such as v1.4.2');
 const name = z.string().regex(/^[a-z][a-z0-9.@-]*$/, 'expected lower-case letters, digits, dots and dashes');
 const labels = z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string());
+
+const span = z.int().min(1).max(3_600_000);
+const TOLERANCES = z
+  .strictObject({
+    outageMs: span,
+    recoveryMs: span,
+    driftPpm: z.int().min(1).max(DRIFT_PPM_MAX),
+    clockJumpMs: z.int().min(1).max(604_800_000),
+  })
+  .partial();
 
 /** The form of `operations`. `entry` and `program` are the forms of a file and of a program. */
 export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodType {
@@ -49,6 +60,7 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
       namespace: name,
       appLabel: z.string().regex(/^\w[\w./-]*$/, 'expected the key of a label'),
       oneHost: z.boolean(),
+      tolerates: TOLERANCES,
       rules: z.preprocess((value) => [value].flat(), z.array(entry)),
       services: z.record(z.string(), service.partial()),
       env: z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string()),

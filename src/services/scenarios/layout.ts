@@ -1,4 +1,5 @@
 /** The hosts and services that a user's system has in a scenario, from `operations` and its defaults. */
+import { workloadHostsOf } from '../replicated/hosts.ts';
 import { posix } from 'node:path';
 import type { HostEntry } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -47,7 +48,8 @@ export function layoutOf(prepared: Prepared): Layout {
   const { platform = 'systemd', namespace = 'default', appLabel = 'app', oneHost = false, env = {} } = operations;
   const values = valuesOf(prepared.definition);
   const hosts: HostEntry[] = Object.keys(parts).map((name) => ({ name, role: 'replica', group: name }));
-  const others = [operations.load ?? clients, auditors, outside].flatMap((each) => Object.keys(each));
+  const load = [...Object.keys(operations.load ?? clients), ...workloadHostsOf(prepared.definition)];
+  const others = [...load, ...Object.keys(auditors), ...Object.keys(outside)];
   const free = (name: string): string =>
     others.includes(name) || hosts.some((each) => each.name === name) ? free(`${name}-x`) : name;
   const share = Math.floor((HOSTS_MAX - others.length - 3) / hosts.length);
@@ -73,7 +75,7 @@ export function layoutOf(prepared: Prepared): Layout {
   const monitor = hosts.push({ name: free('prometheus'), role: 'monitor' }) - 1;
   return {
     hosts,
-    clients: Object.keys(operations.load ?? clients),
+    clients: load,
     setup: {
       platform,
       appLabel,
@@ -116,7 +118,7 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
       kind: 'node',
       release,
       releases: [...releases.get(host)!.keys()],
-      command: ['node', program!.image.path, ...(program!.args ?? [])].join(' '),
+      command: [...(program!.command ?? ['node', program!.image.path]), ...(program!.args ?? [])].join(' '),
       port: 0,
       password: '',
       metrics: metrics === undefined ? null : endpoint(0, name),

@@ -1,3 +1,4 @@
+import { workloadHostsOf } from '../replicated/hosts.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { heal } from '../../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
@@ -62,11 +63,16 @@ function standInsOf({ definition: { outside = {}, substitutes = {} }, servers }:
 export class ScenarioSubject extends ProgramsSubject {
   readonly sliceUs = SECOND;
   readonly isOperated = true;
-  private readonly prepared: Prepared;
+  protected readonly watchUs: Us | undefined;
+  protected readonly steadyUs: Us = STEADY_US;
+  protected readonly settleUs: Us = SETTLE_US;
+  protected readonly prepared: Prepared;
   private readonly layout: Layout;
+  /** The clients, without those of a workload. */
+  private readonly ownClients: readonly number[];
   private readonly traffic: Traffic;
   private onCall!: OnCall;
-  private isFinishing = false;
+  protected isFinishing = false;
   /** By host: when a client last failed, and how often a service has ended soon after its start. */
   private readonly failedUs = new Map<number, Us>();
   private readonly quickEnds = new Map<number, number>();
@@ -76,7 +82,9 @@ export class ScenarioSubject extends ProgramsSubject {
     super(engine, options, whole, programs, null, prepared.servers, outside);
     this.prepared = prepared;
     this.layout = layout;
-    this.traffic = new Traffic(this.world, this.servers.length, this.clients);
+    const ofWorkload = workloadHostsOf(prepared.definition);
+    this.ownClients = this.clients.filter((host) => !ofWorkload.includes(this.machine(host).name));
+    this.traffic = new Traffic(this.world, this.servers.length, this.ownClients);
     Object.assign(this.surface, { replicaHosts: this.servers.filter((host) => !layout.hosts[host]!.isSpare) });
     for (const unit of this.clientUnits) Object.assign(unit, { restart: 'always', restartUs: this.pauseUs });
   }
@@ -103,6 +111,7 @@ export class ScenarioSubject extends ProgramsSubject {
         this.realServers.queries.sql(`${name}/template1`, DATABASES).map((row) => row['datname']),
     });
     return this.onCall.operations({
+      watchUs: this.watchUs,
       lack: () => this.lack(),
       finish: () => this.finish(),
       programFiles: (host) => programFilesOf(this.installations[host]!),
@@ -148,10 +157,9 @@ export class ScenarioSubject extends ProgramsSubject {
     this.log(host, line);
   }
 
-  /** That programs crash is part of an incident, and recovery is judged by what runs afterwards. */
   override crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     this.log(host, site === '' ? error : `${error} (${site})`);
-    if (this.engine.nemesis.firstFiredUs >= 0) return;
+    if (this.mayCrash(host)) return;
     const isRepeated = this.clients.includes(host) && unit.lives > 1;
     const hint = '; in a scenario clients start again and again, unless operations.load takes their place';
     super.crashed(host, unit, isRepeated ? error + hint : error, code, site);
@@ -193,15 +201,20 @@ export class ScenarioSubject extends ProgramsSubject {
   protected override lacks(host: number): string {
     if (this.clients.includes(host)) return this.kernels[host]?.isWorking ? 'still runs' : '';
     if (this.serviceOn(host) === undefined) return super.lacks(host);
-    return this.world.nowUs - this.machine(host).startedUs < STEADY_US ? 'has only just started' : '';
+    return this.world.nowUs - this.machine(host).startedUs < this.steadyUs ? 'has only just started' : '';
   }
 
-  private get isInService(): boolean {
+  /** That programs crash is part of an incident, and recovery is judged by what runs afterwards. */
+  protected mayCrash(_host: number): boolean {
+    return this.engine.nemesis.firstFiredUs >= 0;
+  }
+
+  protected get isInService(): boolean {
     return !this.isFinishing && (this.world.nowUs >= STEADY_US || this.engine.nemesis.firstFiredUs >= 0);
   }
 
   private get clientUnits(): Unit[] {
-    return this.clients.flatMap((host) => this.installations[host]!.units);
+    return this.ownClients.flatMap((host) => this.installations[host]!.units);
   }
 
   private get pauseUs(): Us {
@@ -275,7 +288,7 @@ export class ScenarioSubject extends ProgramsSubject {
     });
   }
 
-  private lack(): string {
+  protected lack(): string {
     const { nowUs } = this.world;
     const [failing] = [...this.failedUs].find(([, atUs]) => nowUs - atUs < this.pauseUs + STEADY_US) ?? [];
     return (
@@ -293,10 +306,11 @@ export class ScenarioSubject extends ProgramsSubject {
     heal(engine);
     for (const unit of this.clientUnits) Object.assign(unit, { restart: 'no' });
     // A start that is already due still happens.
-    engine.advance(world.nowUs + this.pauseUs);
-    if (operations?.load !== undefined) for (const host of this.clients) this.machine(host).stop('stop');
+    if (this.ownClients.length > 0 || this.cluster.clients === undefined) engine.advance(world.nowUs + this.pauseUs);
+    if (operations?.load !== undefined) for (const host of this.ownClients) this.machine(host).stop('stop');
     else if (!this.demand(this.clients, 'client-does-not-end')) return;
-    if (!engine.advance(world.nowUs + Math.max(SETTLE_US, settleMs * MS)) || !this.restart()) return;
+    if (!this.cluster.recovers()) return;
+    if (!engine.advance(world.nowUs + Math.max(this.settleUs, settleMs * MS)) || !this.restart()) return;
     const view = { ...this.view, clientRequests: this.traffic.requests() };
     if (atEnd !== undefined) this.judging = this.evidence.atEnd({ services: {}, atEnd }, view);
   }

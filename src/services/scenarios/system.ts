@@ -1,4 +1,7 @@
 /** Lets scenarios name a system of programs. What their runs need is loaded when the first one is built. */
+import type { FaultKind } from '../../faults/kind.ts';
+import { nodeHostsOf } from '../replicated/hosts.ts';
+import { invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './cluster/terms.ts';
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -18,10 +21,13 @@ import { checkOperations, FIRST_RELEASE, type Layout, layoutOf, type Prepared, v
 import type { ScenarioSubject } from './subject.ts';
 
 const SUBJECT = new URL('./subject.ts', import.meta.url);
+const CLUSTER_SUBJECT = new URL('./cluster/subject.ts', import.meta.url);
 
 /** `require` loads an ES module at once, and a system is built without a promise. */
-const loadCourse = (): typeof ScenarioSubject =>
-  createRequire(import.meta.url)(fileURLToPath(SUBJECT).replace(/\.ts$/, extname(import.meta.url))).ScenarioSubject;
+function loadSubject({ workload }: SystemDefinition): typeof ScenarioSubject {
+  const load = (url: URL) => createRequire(import.meta.url)(fileURLToPath(url).replace(/\.ts$/, extname(import.meta.url)));
+  return workload === undefined ? load(SUBJECT).ScenarioSubject : load(CLUSTER_SUBJECT).ClusterSubject;
+}
 
 /** What preparing the system has made, and its ways to make more. */
 export interface Made {
@@ -53,6 +59,21 @@ async function preparedOf(definition: SystemDefinition, { servers, compiled, ...
   return { definition, programs, releases, servers };
 }
 
+function faultsOf(system: System, { definition, servers }: Prepared): { faults: FaultKind[]; faultKinds: string[] } {
+  const has = (kind: string): boolean => servers.some(({ definedBy }) => definedBy === kind);
+  const faults = [
+    ...(system.faults ?? []),
+    RELEASE_FAULT,
+    FILE_FAULT,
+    ...(has('postgres') ? [POSTGRES_FAULT] : []),
+    ...(has('redis') ? [REDIS_FAULT] : []),
+    ...(definition.workload ? [POWER_LOSS_IN_WRITE, NO_SPACE] : []),
+  ];
+  const general = [...USUAL_FAULTS, ...DISK_ERRORS, 'operator.mistake'];
+  if (definition.workload) general.push('clock.skew', 'disk.lost');
+  return { faults, faultKinds: [...general, ...faults.map(({ kind }) => kind)] };
+}
+
 export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {
   checkOperations(definition);
   const prepared = await preparedOf(definition, made);
@@ -66,19 +87,14 @@ export async function withScenarios(system: System, definition: SystemDefinition
     const file = relative('.', made.pathOf(entry));
     return { file, text: readText(file, 'rule') };
   });
-  const has = (kind: string): boolean => made.servers.some(({ definedBy }) => definedBy === kind);
-  const incidents = [
-    RELEASE_FAULT,
-    FILE_FAULT,
-    ...(has('postgres') ? [POSTGRES_FAULT] : []),
-    ...(has('redis') ? [REDIS_FAULT] : []),
-  ];
-  const faults = [...(system.faults ?? []), ...incidents];
-  const faultKinds = [...USUAL_FAULTS, ...DISK_ERRORS, 'operator.mistake', ...faults.map(({ kind }) => kind)];
+  const { faults, faultKinds } = faultsOf(system, prepared);
+  const { workload, state } = definition;
+  const replicated = workload && state && { nodes: nodeHostsOf(definition), tolerates: tolerancesOf(definition) };
   const whole: System = {
     ...system,
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
-    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition) },
+    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition), ...(replicated && { replicated }) },
+    ...(workload && { invariants: () => invariantsOf(definition) }),
     profiles: ['intended'],
     ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
     faults,
@@ -94,7 +110,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
           'run its scenario again, or go back to the definition that made it',
         );
       }
-      return new (loadCourse())(engine, options, prepared, layout());
+      return new (loadSubject(definition))(engine, options, prepared, layout());
     },
   };
   return whole;

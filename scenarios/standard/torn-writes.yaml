@@ -1,0 +1,23 @@
+# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+id: torn-writes
+title: A follower, the leader and then all nodes lose power during a write
+severity: P1
+why: A node recovers or refuses to start, and serves no wrong data.
+fault_phase: 10m
+inject:
+  - label: follower
+    fault: host.power-loss-in-write
+    target: backup
+    on: {mark: cluster-healthy, after: "{100..700 ms}"}
+    params: {nth: "{1..8}"}
+  - label: leader
+    fault: host.power-loss-in-write
+    target: primary
+    on: {mark: cluster-healthy, after_fault: follower, after: "{100..700 ms}"}
+    params: {nth: "{1..8}"}
+  - label: all
+    fault: host.power-loss-in-write
+    target: all-replicas
+    on: {mark: cluster-healthy, after_fault: leader, after: "{100..700 ms}"}
+    params: {nth: "{1..8}"}
+must_reach: [every-fault-took-effect]
