@@ -105,12 +105,17 @@ interface OwnScenarios {
   readonly rules: readonly { readonly file: string; readonly text: string }[];
   /** Values for the placeholders of its runbooks. */
   readonly values: Readonly<Record<string, string>>;
+  /** The digests of what its services are made of in a release; '' stands for the one that runs at first. */
+  digests(release: string): Record<string, string>;
   /** Of a system with a workload and `state`, on which the standard incidents run. */
   readonly replicated?: {
     /** The numbers of the hosts that make up the cluster. */
     readonly nodes: readonly number[];
     /** What a scenario file can use as `$NAME`. */
     readonly tolerates: Readonly<Record<string, number>>;
+    /** The tag of the release that runs at first, and those that all nodes have. */
+    readonly release: string;
+    readonly releases: readonly string[];
   };
 }
 

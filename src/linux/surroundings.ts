@@ -80,4 +80,6 @@ export interface Commands {
   start(host: Surroundings, launch: Launch): Started;
   /** The digests of the executables and libraries that have been loaded so far, and what matters of the machine. */
   environment(): Record<string, string>;
+  /** The digests of all real files that have been loaded or opened so far. */
+  files(): Record<string, string>;
 }

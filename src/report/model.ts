@@ -27,6 +27,8 @@ export interface ReportModel {
   readonly firstRunErrors?: readonly string[];
   /** What the search for races has tried, noted and left out, in lines. Missing if it has not run. */
   readonly races?: readonly string[];
+  /** Of a gate with an upgrade: how the two releases compare, in lines. */
+  readonly upgrade?: readonly string[];
   /** Scenario, variant and profile together, in the order of the scenarios; all runs count in them. */
   readonly groups: readonly ReportGroup[];
   /** Single runs, worst first; at most `RUN_ROWS_MAX` of them. */

@@ -57,6 +57,14 @@ const drawn = z
     error: 'is without a size, or has two: give seeds or time',
   });
 
+const upgrade = z.strictObject({
+  system: WORDS.toLowerCase().optional().describe("default: the config's first system with a workload and state"),
+  from: WORDS.describe('the tag of the last release'),
+  to: WORDS.optional().describe('the tag of the candidate; by default the programs under services'),
+  rollback: z.boolean().default(false).describe('whether the last release must run again after the candidate'),
+  seeds: z.int().min(1).max(10_000).default(3).describe('seeds of each kind of upgrade and rollback'),
+});
+
 /** A release must not wait for a known failure for ever, or with nobody to ask. */
 const waiver = WAIVER.extend({ owner: WORDS, expires: DAY });
 
@@ -66,6 +74,7 @@ export const policySchema = z.strictObject({
   name: WORDS,
   rehearsals: rehearsals.optional(),
   drawn: drawn.optional(),
+  upgrade: upgrade.optional(),
   faults: z
     .enum(['some', 'none'])
     .default('some')

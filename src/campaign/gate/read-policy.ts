@@ -1,3 +1,5 @@
+import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
+import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
@@ -51,11 +53,11 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   if (drawn !== undefined && !names.systems.includes(drawn)) {
     mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
   }
-  mistakes.push(...emptyRehearsals(policy, names), ...missingProfiles(policy, names));
+  mistakes.push(...emptyRehearsals(policy, names), ...missingProfiles(policy, names), ...upgradeMistakes(policy));
   if (policy.coverage?.marks !== undefined) among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
   if (policy.canaries !== undefined) among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
   for (const [index, { scenario }] of policy.waivers.entries()) {
-    if (names.scenarios.includes(scenario)) continue;
+    if (names.scenarios.includes(scenario) || (policy.upgrade && UPGRADE_SCENARIOS.includes(scenario))) continue;
     mistakes.push(
       mistake(
         ['waivers', index, 'scenario'],
@@ -74,7 +76,7 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
       ),
     );
   }
-  if (policy.rehearsals === undefined && policy.drawn === undefined) {
+  if (policy.rehearsals === undefined && policy.drawn === undefined && policy.upgrade === undefined) {
     mistakes.push(mistake([], 'requires nothing to run', 'add rehearsals, drawn, or both'));
   }
   if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
@@ -83,6 +85,25 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     );
   }
   return mistakes;
+}
+
+function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
+  if (upgrade === undefined) return [];
+  const system = replicatedSystem(upgrade.system);
+  if (system === undefined) {
+    const problem = `the config has no system ${upgrade.system ? `${upgrade.system} ` : ''}with a workload and state`;
+    return [mistake(['upgrade'], problem, 'add both to the system (docs/reference/workloads.md)')];
+  }
+  const { release, releases } = system.own!.replicated!;
+  const { from, to = release } = upgrade;
+  const missing = Object.entries({ from, to }).filter(([, tag]) => !releases.includes(tag));
+  const remedy = `add it to operations.releases, or use one of ${releases.join(', ')}`;
+  if (missing.length > 0)
+    return missing.map(([key, tag]) => mistake(['upgrade', key], `${system.id} has no release ${tag}`, remedy));
+  if (from === to) return [mistake(['upgrade', 'from'], 'is the candidate itself', 'name the last release')];
+  if (drawn === undefined || to === release) return [];
+  const problem = `generated plans would test ${release}, and not ${to}`;
+  return [mistake(['upgrade', 'to'], problem, 'put the candidate under services, or leave out drawn')];
 }
 
 /** Every required scenario runs in every profile, so each of their systems must have them all. */

@@ -1,3 +1,4 @@
+import type { Comparison } from './comparison.ts';
 import { createHash } from 'node:crypto';
 import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { GateBaseline } from '../../campaign/gate/evidence.ts';
@@ -11,6 +12,16 @@ import type { RaceSearch } from '../../services/results.ts';
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;
 
+/** One release of a user's system. `sha256` covers `parts`, which has the digest of each real file and of each host's settings. */
+export interface Build {
+  readonly system: string;
+  readonly role: 'candidate' | 'last';
+  /** '' where the policy names none. */
+  readonly release: string;
+  readonly sha256: string;
+  readonly parts: Readonly<Record<string, string>>;
+}
+
 /** What a gate tried and found, for a deploy to cite. Its `sha256` covers everything else: a hash, not a signature. */
 export interface Attestation {
   readonly format: 'firedrill-attestation';
@@ -22,6 +33,8 @@ export interface Attestation {
   readonly exitCode: number;
   /** The user's systems that ran, each with the digest of its code. Absent where only built-in models ran. */
   readonly code?: readonly { readonly system: string; readonly digest: string }[];
+  readonly builds?: readonly Build[];
+  readonly upgrade?: Comparison;
   /** The commit of the code that ran: the user's, else that of firedrill's checkout. And whether tracked files differed. */
   readonly commit: string;
   readonly dirty: boolean;

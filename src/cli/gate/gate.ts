@@ -1,3 +1,5 @@
+import { buildsOf, verify } from './builds.ts';
+import { type Comparison, compare } from './comparison.ts';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { absenceText } from '../../campaign/accepted.ts';
@@ -26,11 +28,13 @@ import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
 import { type OwnCode, ownCode } from './own-code.ts';
 import { gateModel, writeGateReports } from './report.ts';
-import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated } from './runs.ts';
+import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated, upgradeGroups, withUpgrade } from './runs.ts';
 
 export interface GateOptions {
-  /** File of the policy; '' only with `configSchema`. */
+  /** File of the policy; '' only with `configSchema` or `verify`. */
   readonly policy: string;
+  /** An attestation to check against the present build, in the place of running a policy. */
+  readonly verify?: string;
   readonly accepted: string | null;
   /** What is tried; null: firedrill's own commit, with seeds from HEAD of the working directory. */
   readonly commit: string | null;
@@ -75,7 +79,18 @@ export async function gate(
     out.stdout(`${JSON.stringify(configJsonSchema(), null, 2)}\n`);
     return EXIT.expected;
   }
-  const { context, inputs, accepted } = await prepare(options, engine, pages);
+  if (options.verify !== undefined) return verify(options.verify, options.json, out, engine);
+  return judge(options, out, await prepare(options, engine, pages), surroundings);
+}
+
+async function judge(
+  options: GateOptions,
+  out: CommandOutput,
+  { context, inputs, accepted, builds }: Awaited<ReturnType<typeof prepare>>,
+  surroundings: GateContext,
+): Promise<number> {
+  const { engine } = context;
+  const required = [...requiredGroups(inputs.policy, context.source), ...upgradeGroups(inputs.upgrade)];
   const startedMs = performance.now();
   const commit = options.commit ?? surroundings.commit.commit;
   const ledger = new GateLedger(context, inputs);
@@ -85,7 +100,7 @@ export async function gate(
   const evidence = {
     ...ledger.evidence(),
     today: surroundings.today,
-    required: [...requiredGroups(inputs.policy, context.source), ...(inputs.config?.required ?? [])],
+    required: [...required, ...(inputs.config?.required ?? [])],
     canaries: ran.canaries,
     accepted: accepted?.baseline ?? null,
     acceptedFailures: inputs.acceptedFailures.waivers,
@@ -101,7 +116,8 @@ export async function gate(
     verdict,
     reasons,
     exitCode,
-    ...(own.code.length > 0 && { code: own.code }),
+    ...(own.code.length > 0 && { code: own.code, builds: builds.filter(({ system }) => ledger.judged.has(system)) }),
+    ...(ran.upgrade && { upgrade: ran.upgrade }),
     ...(isUsers(options, own) ? { commit, dirty: surroundings.commit.dirty } : ownCommit()),
     versions: { ...engine.versions, build: ownBuild(engine.versions.firedrill).build },
     profiles: ledger.profiles(),
@@ -121,7 +137,8 @@ export async function gate(
   const model = await gateModel({ inputs, ledger, canaries: ran.canaries, verdict, reasons }, context);
   const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
   const searches = races.length > 0 && { races: races.flatMap(reportLines) };
-  return tell(attestation, { ...model, made, ...ledger.restsOn(), ...searches }, options, out);
+  const compared = ran.upgrade && { upgrade: ran.upgrade.lines };
+  return tell(attestation, { ...model, made, ...ledger.restsOn(), ...searches, ...compared }, options, out);
 }
 
 /** Reads all input. Whether or not that works, no attestation of an earlier gate is left in the folder. */
@@ -132,7 +149,7 @@ async function prepare(options: GateOptions, engine: Engine, pages: ScenarioPage
     const accepted = acceptedOf(options, inputs);
     // What cannot be written must be known before hours of runs.
     checkFolder(options.out);
-    return { context, inputs, accepted };
+    return { context, inputs, accepted, builds: await buildsOf(inputs.upgrade, engine) };
   } finally {
     withdrawAttestation(options.out, options.accepted);
   }
@@ -183,24 +200,9 @@ async function searchRaces({ policy }: GateInputs, out: CommandOutput) {
   return { races, plans };
 }
 
-async function tryAll(
-  inputs: GateInputs,
-  from: number,
-  ledger: GateLedger,
-  { jobs, plans: found }: GateOptions & { readonly plans: readonly RunPlan[] },
-  engine: Engine,
-  progress: Progress,
-): Promise<{ readonly canaries: Awaited<ReturnType<typeof huntCanaries>>; readonly seeds: Attestation['seeds'] }> {
-  const { policy, source } = inputs;
-  const plans = [
-    ...found,
-    ...rehearsalPlans(requiredGroups(policy, source), from, policy.rehearsals?.seeds ?? 0, source),
-  ];
-  // Second runs and canaries come on top, so the count goes past the total, silently.
-  const total =
-    plans.length + (policy.drawn?.seeds ?? 0) * (policy.drawn?.strategies.length ?? 0) * drawnSystems(policy).length;
+function poolOf(jobs: number | null, engine: Engine, progress: Progress, total: number): Pool {
   let done = 0;
-  const pool = new Pool({
+  return new Pool({
     jobs: jobs ?? availableParallelism(),
     worker: engine.worker,
     watchdogMs: engine.watchdogMs,
@@ -216,8 +218,35 @@ async function tryAll(
       });
     },
   });
+}
+
+interface Tried {
+  readonly canaries: Awaited<ReturnType<typeof huntCanaries>>;
+  readonly seeds: Attestation['seeds'];
+  readonly upgrade: Comparison | null;
+}
+
+async function tryAll(
+  inputs: GateInputs,
+  from: number,
+  ledger: GateLedger,
+  { jobs, plans: found }: GateOptions & { readonly plans: readonly RunPlan[] },
+  engine: Engine,
+  progress: Progress,
+): Promise<Tried> {
+  const { policy, source, upgrade } = inputs;
+  const rehearsed = rehearsalPlans(requiredGroups(policy, source), from, policy.rehearsals?.seeds ?? 0, source);
+  const { judged, twins } = withUpgrade(rehearsed, upgrade, from);
+  const plans = [...found, ...judged];
+  // Second runs and canaries come on top, so the count goes past the total, silently.
+  const total =
+    plans.length + (policy.drawn?.seeds ?? 0) * (policy.drawn?.strategies.length ?? 0) * drawnSystems(policy).length;
+  const pool = poolOf(jobs, engine, progress, total + twins.length);
   try {
-    for (const each of await runGated(pool, plans, 0)) ledger.add(each);
+    const gated = await runGated(pool, plans, 0);
+    for (const each of gated) ledger.add(each);
+    const results = gated.map(({ result }) => result);
+    const ofLast = (await pool.run(twins)).map(({ result }) => result);
     const { drawn } = policy;
     const planOf = inputs.config?.planOf ?? null;
     let seeds = 0;
@@ -234,6 +263,7 @@ async function tryAll(
     const rehearsals = policy.rehearsals?.seeds ?? 0;
     return {
       canaries,
+      upgrade: upgrade && compare(upgrade, results, ofLast),
       seeds: { from, rehearsals, drawn: seeds, strategies: planOf === null ? (drawn?.strategies ?? []) : ['swarm'] },
     };
   } finally {
@@ -275,6 +305,7 @@ function gateText(attestation: Attested, written: readonly string[]): string {
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
       (canaries.length === 0 ? '' : `${killed} of ${canaries.length} canaries found; `) +
       `seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
     ...attestation.exercised!.lines,
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),

@@ -1,3 +1,5 @@
+import type { Upgrade } from '../../campaign/gate/upgrade-plans.ts';
+import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import { Accepted } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
@@ -18,6 +20,7 @@ export interface GateInputs {
   readonly policy: GatePolicy;
   readonly cited: Attestation['policy'];
   readonly config: GateConfig | null;
+  readonly upgrade: Upgrade | null;
   readonly source: ScenarioSource;
   readonly acceptedFailures: Accepted;
 }
@@ -41,7 +44,13 @@ export async function readGateInputs(
       ? null
       : (await import('./config.ts')).readGateConfig(readText(configFrom, 'configuration'), configFrom);
   const acceptedFailures = await Accepted.read(activeConfig()?.file);
-  return { policy, cited: { file, name: policy.name, sha256: sha256(text) }, config, source, acceptedFailures };
+  return { policy, cited: { file, name: policy.name, sha256: sha256(text) }, config, source, acceptedFailures, upgrade: upgradeOf(policy) };
+}
+
+function upgradeOf({ upgrade }: GatePolicy): Upgrade | null {
+  if (upgrade === undefined) return null;
+  const system = replicatedSystem(upgrade.system)!;
+  return { ...upgrade, system, to: upgrade.to ?? system.own!.replicated!.release };
 }
 
 /** What a policy may name, where these are the scenarios. */

@@ -33,6 +33,7 @@ const NO_HASH: readonly string[] = ['crashed', 'hung', NONDETERMINISM];
 
 /** Whether `firedrill run` makes a plan from the names in it: `run swarm` draws the plain plan of a seed and no other. */
 function isNamed(plan: RunPlan): boolean {
+  if (plan.settings?.['release'] !== undefined) return false;
   return plan.variant !== 'swarm' || planText(plan) === planText(systemOf(plan.system).draw(plan.seed));
 }
 

@@ -12,6 +12,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
     SCENARIOS_OPTION,
     value('policy', 'the policy, YAML (docs/reference/policy.md)'),
     value('accepted', 'attestation of the last accepted run, to compare with'),
+    value('verify', 'only check that this attestation is of a gate that passed on the present build'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
     value('config-from', 'use this cluster configuration in generated plans'),
     flag('config-schema', 'print the JSON Schema of such a configuration, and exit'),
@@ -38,7 +39,9 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
 function readOptions(values: Record<string, unknown>): GateOptions {
   const configSchema = isSet(values, 'config-schema');
   const policy = text(values, 'policy') ?? '';
-  if (policy === '' && !configSchema) {
+  const verify = text(values, 'verify');
+  if (verify !== undefined && policy !== '') throw new UserError('--verify runs no policy', 'leave out one of --verify and --policy');
+  if (policy === '' && !configSchema && verify === undefined) {
     throw new UserError(
       'a gate needs a policy',
       'write --policy FILE; firedrill init writes one, and examples/ci/gate.yaml is one to start from',
@@ -53,6 +56,7 @@ function readOptions(values: Record<string, unknown>): GateOptions {
   }
   return {
     policy,
+    ...(verify !== undefined && { verify }),
     accepted: text(values, 'accepted') ?? null,
     commit,
     configFrom: text(values, 'config-from') ?? null,

@@ -1,3 +1,4 @@
+import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgrade-plans.ts';
 import { createHash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { activeConfig } from '../../campaign/active-config.ts';
@@ -71,6 +72,29 @@ export function rehearsalPlans(
     const declared = plans[0]?.expectedFailure ?? there;
     return declared?.seeds === 'some' ? [...plans, planOf(declared.pinned)] : plans;
   });
+}
+
+/** The plans that a gate with an upgrade judges, and the twins of its rehearsals on the last release. */
+export function withUpgrade(
+  rehearsals: readonly RunPlan[],
+  upgrade: Upgrade | null,
+  from: number,
+): { readonly judged: readonly RunPlan[]; readonly twins: readonly RunPlan[] } {
+  if (upgrade === null) return { judged: rehearsals, twins: [] };
+  const { id, own } = upgrade.system;
+  const ofCandidate = (plan: RunPlan): RunPlan =>
+    plan.system === id && upgrade.to !== own!.replicated!.release ? onRelease(plan, upgrade.to) : plan;
+  const compared = rehearsals.filter(({ system, variant }) => system === id && variant === 'safe');
+  return {
+    judged: [...rehearsals.map(ofCandidate), ...upgradePlans(upgrade, from)],
+    twins: compared.map((plan) => onRelease(plan, upgrade.from)),
+  };
+}
+
+/** Each kind of upgrade must have a run with a verdict, whatever share of inconclusive runs the policy allows. */
+export function upgradeGroups(upgrade: Upgrade | null): RequiredGroup[] {
+  const plans = upgrade === null ? [] : upgradePlans({ ...upgrade, seeds: 1 }, 1);
+  return plans.map(({ scenario, variant, profile }) => ({ scenario, variant, profile }));
 }
 
 /** The systems whose plans a policy has drawn: the one that it names, else all of the user's, else the first built-in one. */

@@ -29,6 +29,8 @@ function attempt<Value>(read: () => Value): Value | null {
 export class RealTree implements Project {
   /** The real paths of the executables and libraries that have been loaded, by the paths that programs use. */
   readonly loaded = new Map<string, string>();
+  /** The same for all real files that have been opened, such as scripts and JAR files. */
+  readonly opened = new Map<string, string>();
   private readonly project: Project;
   private readonly mounts: readonly string[];
   private readonly ends: readonly string[];

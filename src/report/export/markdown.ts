@@ -17,7 +17,8 @@ export function markdownReport(model: ReportModel): string {
     headPart(model),
     gatePart(model),
     problemsPart(model),
-    racesPart(model),
+    linesPart('The upgrade', model.upgrade),
+    linesPart('The search for races', model.races),
     exercisedPart(model),
     ...model.signatures
       .filter((each, place) => each.unexpected || place === 0)
@@ -87,8 +88,8 @@ function problemsPart({ problems }: ReportModel): string {
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
 }
 
-function racesPart({ races }: ReportModel): string {
-  return races === undefined ? '' : `## The search for races\n\n${races.map((line) => `- ${safe(line)}`).join('\n')}`;
+function linesPart(title: string, lines: readonly string[] | undefined): string {
+  return lines === undefined ? '' : `## ${title}\n\n${lines.map((line) => `- ${safe(line)}`).join('\n')}`;
 }
 
 function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {

@@ -2,12 +2,12 @@ import type { ReportModel } from '../model.ts';
 import { Section, Table } from './parts.tsx';
 import { grouped } from './words.ts';
 
-export function RacesPart({ model: { races } }: { model: ReportModel }) {
-  if (races === undefined) return null;
+export function LinesPart({ title, lines }: { title: string; lines: readonly string[] | undefined }) {
+  if (lines === undefined) return null;
   return (
-    <Section title="The search for races">
+    <Section title={title}>
       <ul>
-        {races.map((line) => (
+        {lines.map((line) => (
           <li key={line}>{line}</li>
         ))}
       </ul>

@@ -1,5 +1,5 @@
 import type { ReportGroup, ReportModel } from '../model.ts';
-import { ExercisedPart, RacesPart } from './exercised.tsx';
+import { ExercisedPart, LinesPart } from './exercised.tsx';
 import { SignatureTable } from './failures.tsx';
 import { useKept } from './kept.ts';
 import { Figures, Search, Section, ShellLine, Table } from './parts.tsx';
@@ -40,7 +40,8 @@ export function Overview({ model }: { model: ReportModel }) {
           ) : null}
         </Section>
       ) : null}
-      <RacesPart model={model} />
+      <LinesPart title="The upgrade" lines={model.upgrade} />
+<LinesPart title="The search for races" lines={model.races} />
       <ExercisedPart model={model} />
       <Section title="By scenario">
         <Groups model={model} />

@@ -50,6 +50,8 @@ export const params = z
     const read = Object.entries(record).map(([name, value]): [string, ParamValue] => {
       const unit = unitOfName(name);
       if (typeof value === 'number') return [name, { min: value, max: value }];
+      // A tag such as "2.0" is no number.
+      if (name === 'release' && !value.startsWith('{')) return [name, value];
       const range = readValue(value, unit);
       if (range !== null) return [name, range];
       if (unit === 'number' && !value.startsWith('{')) return [name, value];

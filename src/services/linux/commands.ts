@@ -18,6 +18,9 @@ import { tracer } from './tracer.ts';
 
 const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
+/** It changes with every library that is installed. Those that a program loads have digests of their own. */
+const LOADER_CACHE = '/etc/ld.so.cache';
+
 type Options = Pick<Program, 'tools' | 'mounts' | 'cores' | 'files'>;
 
 /** Where a program sees an executable, and the real folders that it needs. */
@@ -105,6 +108,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
         { addon, tree, cores, path: located.get(launch.argv[0]!)!.path },
         { ...launch, env: { ...usual, ...launch.env } },
       ),
+    files: () => Object.fromEntries([...tree.loaded, ...tree.opened].filter(([path]) => path !== LOADER_CACHE).map(([path, real]) => [path, digestOf(real)])),
     environment: () => ({
       processor: processorOf(addon),
       kernel: release(),

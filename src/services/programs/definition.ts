@@ -161,7 +161,7 @@ export interface MetricsEndpoint {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** Another version of a service: its entry file, or what differs from the program under `services`. */
+/** Another version of a service: its entry file or executable, or what differs from the program under `services`. */
 export type Release = Entry | Partial<Pick<Program, 'entry' | 'env' | 'args'> & Pick<LinuxProgram, 'command'>>;
 
 /** One service as its operators know it. */
@@ -206,6 +206,10 @@ export interface OperationsDefinition {
   readonly oneHost?: boolean;
   /** The limits of the standard incidents (docs/guides/incidents.md). */
   readonly tolerates?: Tolerances;
+  /** The tag of the programs under `services`. The default is `v1`. */
+  readonly release?: string;
+  /** Other releases of all nodes, by their tags. */
+  readonly releases?: Readonly<Record<string, Release>>;
   /** Prometheus rule files. */
   readonly rules?: Entry | readonly Entry[];
   /** By the name of the host under `services`. */

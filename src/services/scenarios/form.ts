@@ -42,14 +42,15 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
     readiness: probe,
     liveness: probe,
   });
+  const releases = z.record(
+      tag,
+      orFile(z.strictObject(program.shape).pick({ entry: true, command: true, env: true, args: true }).partial()),
+    );
   const service = z.strictObject({
     name,
     metrics: z.preprocess((value) => (typeof value === 'number' ? { port: value } : value), endpoint),
     release: tag,
-    releases: z.record(
-      tag,
-      orFile(z.strictObject(program.shape).pick({ entry: true, command: true, env: true, args: true }).partial()),
-    ),
+    releases,
     replicas: z.int().min(1).max(8),
     container: container.partial(),
     env: texts,
@@ -61,6 +62,8 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
       appLabel: z.string().regex(/^\w[\w./-]*$/, 'expected the key of a label'),
       oneHost: z.boolean(),
       tolerates: TOLERANCES,
+      release: tag,
+      releases,
       rules: z.preprocess((value) => [value].flat(), z.array(entry)),
       services: z.record(z.string(), service.partial()),
       env: z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string()),

@@ -10,7 +10,6 @@ import type { Compiled } from '../programs/subject.ts';
 import { HOSTS_MAX } from '../run/form.ts';
 import type { PlacedServer } from '../servers/run.ts';
 
-export const FIRST_RELEASE = 'v1';
 /** The hosts of a Node service under Docker and Kubernetes. The empty ones are for scaling up and for rolling updates. */
 const POOL_SIZE_MAX = 12;
 const SERVERS = {
@@ -36,6 +35,11 @@ export interface Layout {
   readonly hosts: readonly HostEntry[];
   readonly clients: readonly string[];
   readonly setup: Setup;
+}
+
+/** The tag of the release that a service runs at first. */
+export function firstReleaseOf({ operations }: SystemDefinition, host: string): string {
+  return operations?.services?.[host]?.release ?? operations?.release ?? 'v1';
 }
 
 /** The values of the placeholders in runbooks. */
@@ -94,7 +98,8 @@ export function layoutOf(prepared: Prepared): Layout {
 }
 
 function serviceOf({ definition, releases, servers }: Prepared, host: string, given: OperatedService): Service {
-  const { name = host, replicas = 1, release = FIRST_RELEASE } = given;
+  const { name = host, replicas = 1 } = given;
+  const release = firstReleaseOf(definition, host);
   const placed = servers.find((each) => each.name === host);
   const program = releases.get(host)?.get(release);
   const metrics = typeof given.metrics === 'number' ? { port: given.metrics } : given.metrics;

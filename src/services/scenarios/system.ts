@@ -1,4 +1,5 @@
 /** Lets scenarios name a system of programs. What their runs need is loaded when the first one is built. */
+import { digestsOf, releasesOf, withFirstRelease } from './releases.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import { nodeHostsOf } from '../replicated/hosts.ts';
 import { invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './cluster/terms.ts';
@@ -17,7 +18,7 @@ import type { AnyProgram, Entry, SystemDefinition } from '../programs/definition
 import type { Compiled } from '../programs/subject.ts';
 import { storyLines } from '../run/story.ts';
 import type { PlacedServer } from '../servers/run.ts';
-import { checkOperations, FIRST_RELEASE, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
+import { checkOperations, firstReleaseOf, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
 import type { ScenarioSubject } from './subject.ts';
 
 const SUBJECT = new URL('./subject.ts', import.meta.url);
@@ -42,20 +43,10 @@ const programOf = <Part extends object>(part: Entry | Part) =>
   (typeof part === 'string' || part instanceof URL ? { entry: part } : part) as Part;
 
 async function preparedOf(definition: SystemDefinition, { servers, compiled, ...made }: Made): Promise<Prepared> {
-  const { load = {}, services = {} } = definition.operations ?? {};
+  const { load = {} } = definition.operations ?? {};
   const programs = new Map(made.programs);
   for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programOf(part))]);
-  const releases = new Map<string, Map<string, Compiled>>();
-  for (const host of Object.keys(definition.services)) {
-    const [first] = programs.get(host)!;
-    if (first === undefined) continue;
-    const byTag = new Map([[services[host]?.release ?? FIRST_RELEASE, first]]);
-    for (const [tag, part] of Object.entries(services[host]?.releases ?? {})) {
-      const release = programOf(part);
-      byTag.set(tag, await compiled({ ...first, ...release, env: { ...first.env, ...release.env } }));
-    }
-    releases.set(host, byTag);
-  }
+  const releases = await releasesOf(definition, programs, compiled);
   return { definition, programs, releases, servers };
 }
 
@@ -74,6 +65,20 @@ function faultsOf(system: System, { definition, servers }: Prepared): { faults: 
   return { faults, faultKinds: [...general, ...faults.map(({ kind }) => kind)] };
 }
 
+function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<System['own']>, 'replicated'> {
+  const { workload, state, services, nodes = Object.keys(services) } = definition;
+  if (workload === undefined || state === undefined) return {};
+  const tags = [...(releases.get(nodes[0]!)?.keys() ?? [])];
+  return {
+    replicated: {
+      nodes: nodeHostsOf(definition),
+      tolerates: tolerancesOf(definition),
+      release: firstReleaseOf(definition, nodes[0]!),
+      releases: tags.filter((tag) => nodes.every((host) => releases.get(host)?.has(tag))),
+    },
+  };
+}
+
 export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {
   checkOperations(definition);
   const prepared = await preparedOf(definition, made);
@@ -88,13 +93,12 @@ export async function withScenarios(system: System, definition: SystemDefinition
     return { file, text: readText(file, 'rule') };
   });
   const { faults, faultKinds } = faultsOf(system, prepared);
-  const { workload, state } = definition;
-  const replicated = workload && state && { nodes: nodeHostsOf(definition), tolerates: tolerancesOf(definition) };
   const whole: System = {
     ...system,
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
-    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition), ...(replicated && { replicated }) },
-    ...(workload && { invariants: () => invariantsOf(definition) }),
+    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition), digests: (tag) => digestsOf(prepared, tag), ...replicatedOf(prepared) },
+    ...(definition.workload && { invariants: () => invariantsOf(definition) }),
+    settings: { ...system.settings, release: '' },
     profiles: ['intended'],
     ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
     faults,
@@ -110,20 +114,22 @@ export async function withScenarios(system: System, definition: SystemDefinition
           'run its scenario again, or go back to the definition that made it',
         );
       }
-      return new (loadSubject(definition))(engine, options, prepared, layout());
+      return new (loadSubject(definition))(engine, options, prepared, withFirstRelease(layout(), engine.plan));
     },
   };
   return whole;
 }
 
 /** A bundle that ends otherwise after a change of the rules or of `operations` is no sign of nondeterminism. */
-function digestOf({ definition }: Prepared, rules: readonly { readonly text: string }[]): string {
+function digestOf({ definition, releases }: Prepared, rules: readonly { readonly text: string }[]): string {
   const contentOf = (_: string, value: unknown): unknown => {
     if (typeof value === 'function') return String(value);
     if (typeof value !== 'string' || !value.startsWith('file:')) return value;
     const path = fileURLToPath(value);
     return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, 'latin1') : '';
   };
-  const text = JSON.stringify([definition.operations, rules.map((each) => each.text)], contentOf);
+  const programs = [...releases.values()].flatMap((byTag) => [...byTag.values()]);
+  const binaries = programs.flatMap(({ image }) => (image.commands ? [image.digest] : []));
+  const text = JSON.stringify([definition.operations, rules.map((each) => each.text), ...binaries], contentOf);
   return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }
