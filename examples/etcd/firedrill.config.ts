@@ -37,4 +37,12 @@ export default defineSystem({
   bootMs: 100,
   durationMs: 5_000,
   http: 'portable',
+  operations: {
+    services: Object.fromEntries(names.map((name) => [name, { name: 'etcd', metrics: 2379 }])),
+    rules: new URL('./alerts.yml', import.meta.url),
+    tools: ['etcdctl'],
+    env: { ENDPOINTS: names.map((name) => `http://${name}:2379`).join(), LOST: 'n3' },
+    release: 'candidate',
+    releases: process.env.LAST_ETCD ? { last: process.env.LAST_ETCD } : {},
+  },
 });

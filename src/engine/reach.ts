@@ -35,12 +35,16 @@ export interface DataDisk {
 
 /** The file system of a user's programs on one host. Bytes are one character each. A change answers '' or why it failed. */
 export interface ProgramFiles {
+  /** Whether what the shells create in their own folders, such as /tmp and /var/lib, goes here too. */
+  readonly takesNewFiles: boolean;
   status(path: string): { readonly isFolder: boolean; readonly size: number; readonly modifiedMs: number } | null;
   list(path: string): readonly string[];
   read(path: string): string;
   write(path: string, bytes: string): string;
   touch(path: string, atMs: number): void;
   makeFolder(path: string): string;
+  /** Makes a folder and those above it, where they are missing. */
+  makeFolders(path: string): void;
   /** Of a file, or of an empty folder. */
   remove(path: string): string;
 }
@@ -66,12 +70,36 @@ export interface HostTree {
   mountDisk(path: string, disk: Disk, owner: string): void;
 }
 
+/** One start of a real program by a shell. */
+export interface RealCall {
+  readonly host: string;
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly folder: string;
+}
+
+/** A real program that runs on a simulated host. Bytes are one character each. */
+export interface RealProcess {
+  /** What it has printed. The shell takes the entries out. */
+  readonly output: (readonly [descriptor: 1 | 2, bytes: string])[];
+  /** What it has asked for that is not simulated. */
+  readonly unsupported: ReadonlySet<string>;
+  /** Null while it runs. */
+  exitCode(): number | null;
+  /** Adds to its standard input. '' ends that. */
+  input(bytes: string): void;
+  unreadInputBytes(): number;
+  kill(): void;
+}
+
 /** What an operator can reach of a system: its hosts, their commands and their files. */
 export interface Reach<Fleet> {
   readonly table: CommandTable<Fleet>;
   /** Handed to the commands of the table. */
   readonly fleet: Fleet;
   readonly files?: HostFiles;
+  /** Real programs by name. Each takes the place of a simulated one of that name. */
+  readonly realPrograms?: ReadonlyMap<string, (call: RealCall) => RealProcess>;
   /** Called before anything has started, where a run has shells. */
   attach?(treeOf: (host: string) => HostTree): void;
   /** Where several have a file of the same name, the first one counts. */

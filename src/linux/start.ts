@@ -89,6 +89,7 @@ export function start(surroundings: Surroundings, { addon, tree, path, cores }: 
       if (bytes === null) input.release();
       else input.write(bytes);
     },
+    unreadInputBytes: () => input.unreadBytes(),
     cutOff() {
       job.isAlive = false;
     },

@@ -66,6 +66,7 @@ export interface Started {
   signal(name: string): void;
   /** Null ends the input. */
   input(bytes: Uint8Array | null): void;
+  unreadInputBytes(): number;
   /** Ends the real processes. `onEnd` is not called. */
   vanish(): void;
   closeAll(): void;

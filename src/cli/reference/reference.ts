@@ -39,6 +39,7 @@ function commands({ id }: System): Entry[] {
   const named = (names: Iterable<string>, about: string): Entry[] => [...names].map((name) => ({ name, about }));
   return [
     ...named(programs.keys(), 'program'),
+    ...named(visited.shells.reach.realPrograms?.keys() ?? [], 'real program from operations.tools'),
     ...named(visited.shells.reach.table.commands.keys(), 'tool that sees the simulated system'),
     ...named(builtins.keys(), 'built into bash'),
   ];

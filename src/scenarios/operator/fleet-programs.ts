@@ -1,3 +1,4 @@
+import { realProgram } from './real-programs.ts';
 import type { Reach } from '../../engine/reach.ts';
 import type {
   CommandContext,
@@ -77,6 +78,7 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
     };
     programs.set(name, Object.assign(program, { lacking }));
   }
+  for (const [name, start] of reach.realPrograms ?? []) programs.set(name, realProgram(name, start, hostOf));
   return programs;
 }
 

@@ -119,9 +119,35 @@ function detach(node: TreeNode | undefined): void {
   if (node instanceof ProgramFile || node instanceof ProgramFolder) node.detach();
 }
 
+/** The shells' folders in which operators keep data. */
+const DATA_FOLDERS = ['/root', '/home', '/tmp', '/var', '/srv', '/mnt'];
+
+/** From now on a new entry of this folder, or of one below it, is stored among the programs' files. */
+function shareFolder(folder: TreeNode | null | undefined, files: ProgramFiles, path: string): void {
+  if (folder?.kind !== 'folder' || folder.constructor !== FolderNode || Object.hasOwn(folder, 'put')) return;
+  for (const name of folder.names()) shareFolder(folder.get(name), files, `${path}/${name}`);
+  const { get, put, names, create, remove } = FolderNode.prototype;
+  const shared = new ProgramFolder(files, path);
+  const isOwn = (name: string): boolean => get.call(folder, name) !== undefined;
+  folder.get = (name) => get.call(folder, name) ?? shared.get(name);
+  folder.names = () => [...new Set([...names.call(folder), ...shared.names()])].sort(compareText);
+  folder.remove = (name) => (isOwn(name) ? remove.call(folder, name) : shared.remove(name));
+  folder.create = (name, modifiedMs) => {
+    create.call(folder, name, modifiedMs);
+    return folder.get(name) as FileNode;
+  };
+  folder.put = (name, node) => {
+    if (node instanceof BulkFile || (node.kind !== 'file' && node.kind !== 'folder')) return put.call(folder, name, node);
+    files.makeFolders(path);
+    remove.call(folder, name);
+    shared.put(name, node);
+  };
+}
+
 /** A folder that the shells have too, such as /var/log, stays theirs, and gets the entries that only the programs have. */
 export function showProgramFiles(host: ShellHost, files: ProgramFiles, path = ''): void {
   const folder = host.files.get(path || '/') as FolderNode;
+  if (path === '' && files.takesNewFiles) for (const each of DATA_FOLDERS) shareFolder(host.files.find(each), files, each);
   if (!Object.hasOwn(folder, 'remove')) {
     folder.remove = (name) => {
       detach(folder.get(name));

@@ -1,7 +1,7 @@
 /** A user's system as its on-call team meets it: a platform, Prometheus, and shells with tools. */
 
 import { type IncidentLog, type Operations, reachOf } from '../../engine/operations.ts';
-import type { HostTree, ProgramFiles } from '../../engine/reach.ts';
+import type { HostTree, ProgramFiles, Reach } from '../../engine/reach.ts';
 import { ASKED, HELD } from '../../node/kernel/unit.ts';
 import type { OperatorCommand } from '../../platform/host/command.ts';
 import { PEOPLE } from '../../platform/host/people.ts';
@@ -29,6 +29,7 @@ export interface Run {
   /** Why services or clients are not as they were before the incident; '' when they are. */
   lack(): string;
   finish(): void;
+  readonly realPrograms: NonNullable<Reach<Fleet>['realPrograms']>;
   programFiles(host: number): ProgramFiles;
 }
 
@@ -74,7 +75,8 @@ export class OnCall {
         table: { commands },
         fleet,
         attach: (treeOf) => this.attach(treeOf),
-        programFiles: (host) => this.programsShownOn(host).map(run.programFiles),
+        realPrograms: run.realPrograms,
+        programFiles: (host) => this.programsShownOn(host, run).map(run.programFiles),
         environment: (host) => this.environment(host),
         resolveHost: (name) =>
           fleet.resolve(name === 'operator' ? site.engine.world.machines[site.operator]!.name : name),
@@ -116,10 +118,11 @@ export class OnCall {
       .map((name) => `An alert reads ${name}, which postgres_exporter has only in some versions and settings.`);
   }
 
-  private programsShownOn(name: string): number[] {
+  private programsShownOn(name: string, { realPrograms }: Run): number[] {
     const { site } = this;
     const id = site.engine.world.machine(name)?.id;
     const hosts = site.services.flatMap(({ kind, pool }) => (kind === 'node' ? pool : []));
+    if (realPrograms.size > 0) hosts.unshift(site.operator);
     return hosts.filter((host) => host === id || (site.oneHost && id === site.operator));
   }
 

@@ -220,6 +220,8 @@ export interface OperationsDefinition {
   readonly values?: Readonly<Record<string, string>>;
   /** The team's scripts and other files, on every host, by path from `/root`. A URL copies a real file or folder. */
   readonly files?: Readonly<Record<string, string | URL>>;
+  /** Real Linux programs for the operator's shells, such as `etcdctl`, each by a name in `PATH` or a path from the root. */
+  readonly tools?: readonly string[];
   /** In-house commands by name, each as the shell script that stands in for it. An empty one just succeeds. */
   readonly stubs?: Readonly<Record<string, string>>;
   /** The traffic during a scenario, in the place of `clients`. These programs may run for ever. */

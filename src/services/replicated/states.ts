@@ -102,6 +102,11 @@ export class NodeStates {
     if (this.current.has(node.name) && this.latest.get(node)?.life !== life) this.lose(node, 'it has restarted');
   }
 
+  /** A cluster that is restored from a backup may count its terms from the beginning. */
+  forgetTerms(): void {
+    this.leaders.clear();
+  }
+
   isRemoved(node: Machine): boolean {
     return this.latest.get(node)?.state.role === 'removed';
   }

@@ -62,6 +62,7 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
       appLabel: z.string().regex(/^\w[\w./-]*$/, 'expected the key of a label'),
       oneHost: z.boolean(),
       tolerates: TOLERANCES,
+      tools: z.array(z.string().min(1)),
       release: tag,
       releases,
       rules: z.preprocess((value) => [value].flat(), z.array(entry)),

@@ -28,6 +28,8 @@ export interface Prepared {
   /** By the name of a service's host and then by tag, the first release included. */
   readonly releases: ReadonlyMap<string, ReadonlyMap<string, Compiled>>;
   readonly servers: readonly PlacedServer[];
+  /** What starts `operations.tools`, or why one of them is missing. Only runs with an operator need them. */
+  readonly tools: Compiled | UserError | undefined;
 }
 
 export interface Layout {

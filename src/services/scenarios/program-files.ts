@@ -1,3 +1,4 @@
+import type { Image } from '../../node/realm/image.ts';
 import type { ProgramFiles } from '../../engine/reach.ts';
 import { type FileCall, type FileStatus, HOME, OPEN } from '../../kernel/calls.ts';
 import { Overlay } from '../../kernel/overlay.ts';
@@ -15,12 +16,13 @@ const REASONS: Readonly<Record<string, string>> = {
 const problemIn = (result: unknown): string => (typeof result === 'string' ? (REASONS[result] ?? result) : '');
 
 /** The files of a host through the calls that its programs make. They are there while the service is stopped, too. */
-export function programFilesOf(installation: Installation): ProgramFiles {
+export function programFilesOf(installation: Installation, tools?: Image): ProgramFiles {
+  const image = installation.units[0]?.image ?? tools!;
   const owner = { isAlive: true, opened: new Set<never>(), enter() {}, random: () => 0 };
   const withFiles = <Result>(action: (call: (...call: FileCall) => unknown) => Result): Result => {
-    const { kernel, units } = installation;
+    const { kernel } = installation;
     if (kernel === undefined) return action(() => 'ENOENT');
-    const files = new ProcessFiles(owner, kernel.files, new Overlay(units[0]!.image.project, kernel.files.files));
+    const files = new ProcessFiles(owner, kernel.files, new Overlay(image.project, kernel.files.files));
     const result = action((...call) => files.now(call));
     // A program that watches a file has to hear of the change.
     if (!kernel.machine.paused) kernel.machine.act(() => kernel.finishEvent());
@@ -33,6 +35,7 @@ export function programFilesOf(installation: Installation): ProgramFiles {
       : { isFolder: found.kind === 'folder', size: found.size, modifiedMs: found.mtimeMs };
   };
   return {
+    takesNewFiles: installation.kernel !== undefined && (tools ?? image).commands !== undefined,
     status,
     list(path) {
       const names = withFiles((call) => call('scandir', path));
@@ -58,6 +61,9 @@ export function programFilesOf(installation: Installation): ProgramFiles {
       }),
     touch: (path, atMs) => void withFiles((call) => call('utime', path, atMs, atMs)),
     makeFolder: (path) => problemIn(withFiles((call) => call('mkdir', path, 0o755))),
+    makeFolders(path) {
+      for (const { index } of `${path}/`.matchAll(/(?<=[^/])\//g)) this.makeFolder(path.slice(0, index));
+    },
     remove: (path) => problemIn(withFiles((call) => call(status(path)?.isFolder ? 'rmdir' : 'unlink', path))),
   };
 }

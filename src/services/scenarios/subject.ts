@@ -1,3 +1,5 @@
+import { basename } from 'node:path';
+import { RealTools } from './real-tools.ts';
 import { workloadHostsOf } from '../replicated/hosts.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { heal } from '../../engine/liveness.ts';
@@ -71,6 +73,7 @@ export class ScenarioSubject extends ProgramsSubject {
   /** The clients, without those of a workload. */
   private readonly ownClients: readonly number[];
   private readonly traffic: Traffic;
+  private readonly tools: RealTools | undefined;
   private onCall!: OnCall;
   protected isFinishing = false;
   /** By host: when a client last failed, and how often a service has ended soon after its start. */
@@ -82,6 +85,8 @@ export class ScenarioSubject extends ProgramsSubject {
     super(engine, options, whole, programs, null, prepared.servers, outside);
     this.prepared = prepared;
     this.layout = layout;
+    const { tools } = prepared;
+    if (tools !== undefined && !isUserError(tools)) this.tools = new RealTools(tools.image, this.world, layout.setup, this.installations);
     const ofWorkload = workloadHostsOf(prepared.definition);
     this.ownClients = this.clients.filter((host) => !ofWorkload.includes(this.machine(host).name));
     this.traffic = new Traffic(this.world, this.servers.length, this.ownClients);
@@ -110,11 +115,13 @@ export class ScenarioSubject extends ProgramsSubject {
       databases: ({ name }) =>
         this.realServers.queries.sql(`${name}/template1`, DATABASES).map((row) => row['datname']),
     });
+    const names = this.tools === undefined ? [] : this.prepared.definition.operations!.tools!;
     return this.onCall.operations({
+      realPrograms: new Map(names.map((name) => [basename(name), (call) => this.tools!.start(call)])),
       watchUs: this.watchUs,
       lack: () => this.lack(),
       finish: () => this.finish(),
-      programFiles: (host) => programFilesOf(this.installations[host]!),
+      programFiles: (host) => programFilesOf(this.installations[host]!, this.tools?.image),
     });
   }
 
@@ -132,9 +139,13 @@ export class ScenarioSubject extends ProgramsSubject {
   }
 
   override guarded<Ending>(drive: () => Ending, looping?: Ending): Ending {
+try {
     const ending = super.guarded(drive, looping);
     if (this.evidence.mistake !== null) throw this.evidence.mistake;
     return ending;
+} finally {
+this.tools?.end();
+}
   }
 
   isSpare(host: number): boolean {
@@ -166,6 +177,7 @@ export class ScenarioSubject extends ProgramsSubject {
   }
 
   override onStop(machine: Machine, cause: StopCause): void {
+    this.tools?.end(machine);
     super.onStop(machine, cause);
     const service = this.serviceOn(machine.id);
     if (service === undefined) return;

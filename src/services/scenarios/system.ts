@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import type { System } from '../../engine/system.ts';
 import { readText } from '../../plan/input/text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../oncall/fault-kinds.ts';
 import type { AnyProgram, Entry, SystemDefinition } from '../programs/definition.ts';
@@ -43,11 +43,16 @@ const programOf = <Part extends object>(part: Entry | Part) =>
   (typeof part === 'string' || part instanceof URL ? { entry: part } : part) as Part;
 
 async function preparedOf(definition: SystemDefinition, { servers, compiled, ...made }: Made): Promise<Prepared> {
-  const { load = {} } = definition.operations ?? {};
+  const { load = {}, tools = [] } = definition.operations ?? {};
   const programs = new Map(made.programs);
   for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programOf(part))]);
   const releases = await releasesOf(definition, programs, compiled);
-  return { definition, programs, releases, servers };
+  const keepProblem = (error: unknown): UserError => {
+    if (!isUserError(error)) throw error;
+    return error;
+  };
+  const real = tools.length === 0 ? undefined : await compiled({ command: [tools[0]!], tools }).catch(keepProblem);
+  return { definition, programs, releases, servers, tools: real };
 }
 
 function faultsOf(system: System, { definition, servers }: Prepared): { faults: FaultKind[]; faultKinds: string[] } {
@@ -114,6 +119,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
           'run its scenario again, or go back to the definition that made it',
         );
       }
+      if (engine.plan.operator !== null && isUserError(prepared.tools)) throw prepared.tools;
       return new (loadSubject(definition))(engine, options, prepared, withFirstRelease(layout(), engine.plan));
     },
   };

@@ -83,6 +83,8 @@ export class ClusterSubject extends ScenarioSubject {
     super.onStop(machine, cause);
     if (this.isFinishing || !this.cluster.nodes.includes(machine)) return;
     this.health.disturb();
+    const mayBeRestored = this.engine.plan.budget === 'declared-loss' && !this.cluster.nodes.some(({ isUp }) => isUp);
+    if (mayBeRestored) this.cluster.states?.forgetTerms();
     if (!isOwn || !this.writeFaults.torn.has(id)) return;
     this.refusals.set(id, (this.refusals.get(id) ?? 0) + 1);
     if (this.refusals.get(id)! >= REFUSALS) this.cluster.refusing.add(id);
