@@ -30,7 +30,7 @@ const LONG = [
   'test/node/loading/loose-forms.test.ts',
   'test/services/{false-alarms,shared-boots}.test.ts',
   'test/services/{accept,no-work,checks,examples,explore-loop}.test.ts',
-  'test/services/oncall/{containers,scenarios,servers,strictness}.test.ts',
+  'test/services/oncall/{containers,incidents,scenarios,servers,strictness}.test.ts',
   'test/services/races/{search,commands,inside,isolate,kinds}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential,redis-edges}.test.ts',

@@ -1,4 +1,4 @@
-# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+# To change this incident, copy the file to scenarios/<system> in your project.
 id: clock-skew
 title: The clocks of the leader and of followers jump and drift
 severity: P1

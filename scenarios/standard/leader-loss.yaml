@@ -1,4 +1,4 @@
-# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+# To change this incident, copy the file to scenarios/<system> in your project.
 id: leader-loss
 title: The leader's host goes down
 severity: P1

@@ -1,4 +1,4 @@
-# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+# To change this incident, copy the file to scenarios/<system> in your project.
 id: one-way-partition
 title: The leader, and then a follower, is cut off in one direction
 severity: P1

@@ -1,4 +1,4 @@
-# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+# To change this incident, copy the file to scenarios/<system> in your project.
 id: quorum-loss
 title: The leader loses its quorum, and then every node is cut off
 severity: P0

@@ -1,4 +1,4 @@
-# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+# To change this incident, copy the file to scenarios/<system> in your project.
 id: slow-disk
 title: A follower's disk, and then the leader's, is 100 to 1,000 times slower
 severity: P2

@@ -1,4 +1,4 @@
-# To change this incident, copy the file to scenarios/SYSTEM/ in your project.
+# To change this incident, copy the file to scenarios/<system> in your project.
 id: torn-writes
 title: A follower, the leader and then all nodes lose power during a write
 severity: P1

@@ -35,6 +35,7 @@ export type {
   LinuxProgram,
   MetricsEndpoint,
   OperatedService,
+  Tolerances,
   OperationsDefinition,
   OutsideApi,
   Program,

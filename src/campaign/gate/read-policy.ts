@@ -1,11 +1,11 @@
-import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
-import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { readForm } from '../../plan/input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
+import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
+import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */
 export interface PolicyNames {

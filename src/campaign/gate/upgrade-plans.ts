@@ -65,9 +65,12 @@ function faultsOf({ system, from, to }: Upgrade, course: (typeof COURSES)[number
   for (const [at, host] of upgraded.entries()) deploy(`upgrade-${at + 1}`, host, to);
   // Without its leader a mixed cluster must hold an election, and no node can be left out of a quorum of three.
   const until = { mark: 'second-served' };
-  if (course.isHalfway && nodes.length > 2) whenHealthy({ label: 'leader-down', fault: 'host.down', target: 'primary', until });
-  if (!course.isHalfway && draw.chance(1, 2)) whenHealthy({ label: 'blackout', fault: 'host.power-loss', target: 'all-replicas' });
-  if (course.rollsBack) for (const [at, host] of upgraded.toReversed().entries()) deploy(`roll-back-${at + 1}`, host, from);
+  if (course.isHalfway && nodes.length > 2)
+    whenHealthy({ label: 'leader-down', fault: 'host.down', target: 'primary', until });
+  if (!course.isHalfway && draw.chance(1, 2))
+    whenHealthy({ label: 'blackout', fault: 'host.power-loss', target: 'all-replicas' });
+  if (course.rollsBack)
+    for (const [at, host] of upgraded.toReversed().entries()) deploy(`roll-back-${at + 1}`, host, from);
   return faults;
 }
 

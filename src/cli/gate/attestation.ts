@@ -1,4 +1,3 @@
-import type { Comparison } from './comparison.ts';
 import { createHash } from 'node:crypto';
 import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { GateBaseline } from '../../campaign/gate/evidence.ts';
@@ -8,6 +7,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
 import type { RaceSearch } from '../../services/results.ts';
+import type { Comparison } from './comparison.ts';
 
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;

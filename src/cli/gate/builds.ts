@@ -49,7 +49,9 @@ export async function verify(file: string, json: boolean, out: CommandOutput, en
   const problems = verdict === 'passed' ? [] : ['its gate did not pass'];
   for (const build of builds) if (build.role === 'candidate') problems.push(...(await differencesFrom(build, engine)));
   const holds = problems.length === 0;
-  const lines = [`${file} ${holds ? 'holds' : 'does NOT hold'} for this build`, ...problems].map((line) => plainText(line));
+  const lines = [`${file} ${holds ? 'holds' : 'does NOT hold'} for this build`, ...problems].map((line) =>
+    plainText(line),
+  );
   out.stdout(`${json ? JSON.stringify({ version: 1, holds, problems }, null, 2) : lines.join('\n  ')}\n`);
   return holds ? EXIT.expected : EXIT.unexpected;
 }

@@ -51,7 +51,8 @@ export function compare(upgrade: Upgrade, gated: readonly RunResult[], last: rea
   const candidate = gated.filter(({ plan }) => ids.includes(plan.scenario) && plan.variant === 'safe');
   const scenarios = ids.map((id) => ({ scenario: id, last: timesOf(last, id), candidate: timesOf(candidate, id) }));
   const [onlyCandidate, onlyLast] = [failuresOnlyIn(candidate, last), failuresOnlyIn(last, candidate)];
-  const noNews = ids.length === 0 ? 'the policy has no rehearsals on which to compare them' : `no rehearsal failed only on ${to}`;
+  const noNews =
+    ids.length === 0 ? 'the policy has no rehearsals on which to compare them' : `no rehearsal failed only on ${to}`;
   const lines = [
     `${system.id} ${from} -> ${to}, ${rollback ? 'and back' : 'without a rollback'}`,
     ...serviceLines(gated.filter(({ plan }) => UPGRADE_SCENARIOS.includes(plan.scenario))),

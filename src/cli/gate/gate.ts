@@ -1,5 +1,3 @@
-import { buildsOf, verify } from './builds.ts';
-import { type Comparison, compare } from './comparison.ts';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { absenceText } from '../../campaign/accepted.ts';
@@ -23,12 +21,23 @@ import { reportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { type Attestation, attestationText, readAccepted } from './attestation.ts';
+import { buildsOf, verify } from './builds.ts';
 import { huntCanaries } from './canaries.ts';
+import { type Comparison, compare } from './comparison.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
 import { type OwnCode, ownCode } from './own-code.ts';
 import { gateModel, writeGateReports } from './report.ts';
-import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated, upgradeGroups, withUpgrade } from './runs.ts';
+import {
+  drawnSystems,
+  gateSeed,
+  rehearsalPlans,
+  requiredGroups,
+  runDrawn,
+  runGated,
+  upgradeGroups,
+  withUpgrade,
+} from './runs.ts';
 
 export interface GateOptions {
   /** File of the policy; '' only with `configSchema` or `verify`. */

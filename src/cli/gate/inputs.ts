@@ -1,12 +1,12 @@
-import type { Upgrade } from '../../campaign/gate/upgrade-plans.ts';
-import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import { Accepted } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
+import type { Upgrade } from '../../campaign/gate/upgrade-plans.ts';
 import { allSystems, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { refuseBroken } from '../../scenarios/selection/select.ts';
 import type { ReportContext } from '../report/context.ts';
@@ -44,7 +44,14 @@ export async function readGateInputs(
       ? null
       : (await import('./config.ts')).readGateConfig(readText(configFrom, 'configuration'), configFrom);
   const acceptedFailures = await Accepted.read(activeConfig()?.file);
-  return { policy, cited: { file, name: policy.name, sha256: sha256(text) }, config, source, acceptedFailures, upgrade: upgradeOf(policy) };
+  return {
+    policy,
+    cited: { file, name: policy.name, sha256: sha256(text) },
+    config,
+    source,
+    acceptedFailures,
+    upgrade: upgradeOf(policy),
+  };
 }
 
 function upgradeOf({ upgrade }: GatePolicy): Upgrade | null {

@@ -40,7 +40,8 @@ function readOptions(values: Record<string, unknown>): GateOptions {
   const configSchema = isSet(values, 'config-schema');
   const policy = text(values, 'policy') ?? '';
   const verify = text(values, 'verify');
-  if (verify !== undefined && policy !== '') throw new UserError('--verify runs no policy', 'leave out one of --verify and --policy');
+  if (verify !== undefined && policy !== '')
+    throw new UserError('--verify runs no policy', 'leave out one of --verify and --policy');
   if (policy === '' && !configSchema && verify === undefined) {
     throw new UserError(
       'a gate needs a policy',

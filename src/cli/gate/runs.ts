@@ -1,9 +1,9 @@
-import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgrade-plans.ts';
 import { createHash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { activeConfig } from '../../campaign/active-config.ts';
 import type { GateRun, RequiredGroup } from '../../campaign/gate/evidence.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
+import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgrade-plans.ts';
 import type { Pool, PoolRun } from '../../campaign/pool.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { runsTwice, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';

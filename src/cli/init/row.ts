@@ -34,7 +34,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
   ],
   notes:
-    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that.',
+    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that. With a config of Linux programs it writes only the policy and the CI files.',
   read: (values) => ({ name: 'init', options: readInit(values) }),
 };
 

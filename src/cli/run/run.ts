@@ -1,4 +1,3 @@
-import { serviceLines } from '../../report/service-times.ts';
 import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
@@ -15,6 +14,7 @@ import { runCourse } from '../../report/run-course.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { runSummary } from '../../report/run-summary.ts';
 import { runTable, runVerdicts } from '../../report/run-table.ts';
+import { serviceLines } from '../../report/service-times.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';

@@ -41,7 +41,7 @@ export function Overview({ model }: { model: ReportModel }) {
         </Section>
       ) : null}
       <LinesPart title="The upgrade" lines={model.upgrade} />
-<LinesPart title="The search for races" lines={model.races} />
+      <LinesPart title="The search for races" lines={model.races} />
       <ExercisedPart model={model} />
       <Section title="By scenario">
         <Groups model={model} />

@@ -1,4 +1,3 @@
-import { realProgram } from './real-programs.ts';
 import type { Reach } from '../../engine/reach.ts';
 import type {
   CommandContext,
@@ -22,6 +21,7 @@ import { ACTIVITY } from './linux/activity.ts';
 import { FRONT_ENDS, PSQL_FRONT_ENDS, pgRestore } from './linux/front-ends.ts';
 import { HOST_FACTS } from './linux/host-facts.ts';
 import { logrotate } from './linux/logrotate.ts';
+import { realProgram } from './real-programs.ts';
 import { rsync, scp } from './remote-copy.ts';
 import { ssh } from './ssh.ts';
 

@@ -124,7 +124,7 @@ const DATA_FOLDERS = ['/root', '/home', '/tmp', '/var', '/srv', '/mnt'];
 
 /** From now on a new entry of this folder, or of one below it, is stored among the programs' files. */
 function shareFolder(folder: TreeNode | null | undefined, files: ProgramFiles, path: string): void {
-  if (folder?.kind !== 'folder' || folder.constructor !== FolderNode || Object.hasOwn(folder, 'put')) return;
+  if (folder?.kind !== 'folder' || Object.getPrototypeOf(folder) !== FolderNode.prototype || Object.hasOwn(folder, 'put')) return;
   for (const name of folder.names()) shareFolder(folder.get(name), files, `${path}/${name}`);
   const { get, put, names, create, remove } = FolderNode.prototype;
   const shared = new ProgramFolder(files, path);
@@ -137,7 +137,8 @@ function shareFolder(folder: TreeNode | null | undefined, files: ProgramFiles, p
     return folder.get(name) as FileNode;
   };
   folder.put = (name, node) => {
-    if (node instanceof BulkFile || (node.kind !== 'file' && node.kind !== 'folder')) return put.call(folder, name, node);
+    if (node instanceof BulkFile || (node.kind !== 'file' && node.kind !== 'folder'))
+      return put.call(folder, name, node);
     files.makeFolders(path);
     remove.call(folder, name);
     shared.put(name, node);
@@ -147,7 +148,8 @@ function shareFolder(folder: TreeNode | null | undefined, files: ProgramFiles, p
 /** A folder that the shells have too, such as /var/log, stays theirs, and gets the entries that only the programs have. */
 export function showProgramFiles(host: ShellHost, files: ProgramFiles, path = ''): void {
   const folder = host.files.get(path || '/') as FolderNode;
-  if (path === '' && files.takesNewFiles) for (const each of DATA_FOLDERS) shareFolder(host.files.find(each), files, each);
+  if (path === '' && files.takesNewFiles)
+    for (const each of DATA_FOLDERS) shareFolder(host.files.find(each), files, each);
   if (!Object.hasOwn(folder, 'remove')) {
     folder.remove = (name) => {
       detach(folder.get(name));

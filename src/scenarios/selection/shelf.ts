@@ -1,5 +1,5 @@
 /** Finds and reads the scenarios of one command: those that come with firedrill, and the user's own with their rule files. */
-import { replicatedSystem } from '../format/own-defaults.ts';
+
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
@@ -13,6 +13,7 @@ import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { loadRuleSet, type RuleFileText } from '../../platform/alerts/rule-file.ts';
 import { isRuleFileName, SCENARIO_ROOT, STANDARD } from '../format/files.ts';
 import { scenarioFiles } from '../format/load.ts';
+import { replicatedSystem } from '../format/own-defaults.ts';
 import { readScenario } from '../format/read.ts';
 import type { Known } from '../format/relations.ts';
 import type { Scenario } from '../format/schema.ts';

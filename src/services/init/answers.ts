@@ -125,7 +125,7 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     seed: isFound ? seedOf(own) : undefined,
     hints: hintsOf(own, options),
     runner: options.runner ?? (runner as Answers['runner']),
-    ci: options.ci ?? (existsSync(`${tooling.root}/.gitlab-ci.yml`) ? 'gitlab' : 'github'),
+    ci: ciOf(options, tooling),
     unset: used.filter((name) => !env[name]),
   };
 }
@@ -191,3 +191,6 @@ function nameOf(given: string | undefined, { manifest }: Package): string {
     'use lower-case letters, digits and dashes, and no name of a built-in system',
   );
 }
+
+export const ciOf = ({ ci }: InitOptions, { root }: Tooling): Answers['ci'] =>
+  ci ?? (existsSync(`${root}/.gitlab-ci.yml`) ? 'gitlab' : 'github');

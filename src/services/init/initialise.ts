@@ -11,6 +11,7 @@ import { type Boot, boot, Systems, serviceHostOf } from './boot.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
+import { executablesOf, initialiseLinux } from './linux-project.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
 import { neededChanges } from './repairs/rules.ts';
 import { settle } from './settle.ts';
@@ -53,6 +54,12 @@ type Tell = (line: string) => void;
 export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Promise<InitReport> {
   const present = findConfig();
   const config = present !== undefined && dirname(present) === '.' ? present : CONFIG;
+  const own = mayWrite(config) ? undefined : await definitionIn(config);
+  if (own !== undefined && executablesOf(own).length > 0) return initialiseLinux(own, config, given);
+  return initialiseNode(config, given, ask, tell);
+}
+
+async function initialiseNode(config: string, given: InitOptions, ask: Ask, tell: Tell): Promise<InitReport> {
   const answers = await answersOf(withEarlierAnswers(given, config), ask);
   const files = new Files();
   for (const [path, text] of [testFile(answers), [POLICY, example(POLICY)], ...ciFiles(answers)])

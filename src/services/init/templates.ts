@@ -77,7 +77,7 @@ await Promise.all(
 
 const EXEC = { npm: 'npx', pnpm: 'pnpm exec', yarn: 'yarn run' } as const;
 
-export const commandOf = ({ tooling }: Answers): string => `${EXEC[tooling.manager]} firedrill`;
+export const commandOf = ({ tooling }: Pick<Answers, 'tooling'>): string => `${EXEC[tooling.manager]} firedrill`;
 
 const ABOUT = '// FIREDRILL_SEED=17 replays one seed. FIREDRILL_SEEDS=5000 or FIREDRILL_FOR=30m searches for longer.';
 /** `firedrill record -- npm test` runs this test too, and must not wait for a search. */
@@ -150,7 +150,10 @@ ${UNLESS_RECORDED}
 }
 
 /** The files of examples/ci, with this project's package manager, servers and folder. */
-export function ciFiles(answers: Answers): (readonly [path: string, text: string])[] {
+export function ciFiles(
+  answers: Pick<Answers, 'ci' | 'tooling'> & Partial<Answers>,
+  build: readonly string[] = [],
+): (readonly [path: string, text: string])[] {
   const { ci, tooling, postgres, redis, mongodb, mysql } = answers;
   const names = {
     github: [
@@ -180,6 +183,7 @@ export function ciFiles(answers: Answers): (readonly [path: string, text: string
           `conda create -y -p /tmp/mysql -c conda-forge mysql-server && ${sudo}ln -s /tmp/mysql/bin/mysqld /usr/local/bin`,
         ]
       : []),
+    ...build,
   ];
   const adapted = (text: string): string => {
     const own = text

@@ -108,7 +108,12 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
         { addon, tree, cores, path: located.get(launch.argv[0]!)!.path },
         { ...launch, env: { ...usual, ...launch.env } },
       ),
-    files: () => Object.fromEntries([...tree.loaded, ...tree.opened].filter(([path]) => path !== LOADER_CACHE).map(([path, real]) => [path, digestOf(real)])),
+    files: () =>
+      Object.fromEntries(
+        [...tree.loaded, ...tree.opened]
+          .filter(([path]) => path !== LOADER_CACHE)
+          .map(([path, real]) => [path, digestOf(real)]),
+      ),
     environment: () => ({
       processor: processorOf(addon),
       kernel: release(),

@@ -204,7 +204,7 @@ export interface OperationsDefinition {
   readonly appLabel?: string;
   /** Under systemd: the operator's host shows the units, logs and ports of all services, as a machine that runs them all would. */
   readonly oneHost?: boolean;
-  /** The limits of the standard incidents (docs/guides/incidents.md). */
+  /** The limits of the standard incidents (docs/reference/incidents.md). */
   readonly tolerates?: Tolerances;
   /** The tag of the programs under `services`. The default is `v1`. */
   readonly release?: string;

@@ -1,5 +1,5 @@
-import { DRIFT_PPM_MAX } from '../../sim/clock.ts';
 import { z } from 'zod';
+import { DRIFT_PPM_MAX } from '../../sim/clock.ts';
 import { callable, milliseconds } from '../run/form.ts';
 
 const texts = z.record(z.string(), z.string());
@@ -43,9 +43,9 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
     liveness: probe,
   });
   const releases = z.record(
-      tag,
-      orFile(z.strictObject(program.shape).pick({ entry: true, command: true, env: true, args: true }).partial()),
-    );
+    tag,
+    orFile(z.strictObject(program.shape).pick({ entry: true, command: true, env: true, args: true }).partial()),
+  );
   const service = z.strictObject({
     name,
     metrics: z.preprocess((value) => (typeof value === 'number' ? { port: value } : value), endpoint),

@@ -1,5 +1,5 @@
 /** The hosts and services that a user's system has in a scenario, from `operations` and its defaults. */
-import { workloadHostsOf } from '../replicated/hosts.ts';
+
 import { posix } from 'node:path';
 import type { HostEntry } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -7,6 +7,7 @@ import type { Endpoint, Service, Setup } from '../oncall/site.ts';
 import type { OperatedService, SystemDefinition } from '../programs/definition.ts';
 import { givenFiles } from '../programs/files.ts';
 import type { Compiled } from '../programs/subject.ts';
+import { workloadHostsOf } from '../replicated/hosts.ts';
 import { HOSTS_MAX } from '../run/form.ts';
 import type { PlacedServer } from '../servers/run.ts';
 

@@ -1,9 +1,9 @@
-import type { Image } from '../../node/realm/image.ts';
 import type { ProgramFiles } from '../../engine/reach.ts';
 import { type FileCall, type FileStatus, HOME, OPEN } from '../../kernel/calls.ts';
 import { Overlay } from '../../kernel/overlay.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
 import { ProcessFiles } from '../../node/kernel/process-files.ts';
+import type { Image } from '../../node/realm/image.ts';
 
 /** In the words of strerror(3). */
 const REASONS: Readonly<Record<string, string>> = {

@@ -11,7 +11,11 @@ import { firstReleaseOf, type Layout, type Prepared } from './layout.ts';
 function programOf(first: Compiled, release: Release): AnyProgram {
   const { entry: _, command, ...shared } = first;
   if (!isEntry(release))
-    return { ...((release.entry ?? release.command) ? shared : first), ...release, env: { ...first.env, ...release.env } };
+    return {
+      ...((release.entry ?? release.command) ? shared : first),
+      ...release,
+      env: { ...first.env, ...release.env },
+    };
   if (command === undefined) return { ...first, entry: release };
   return { ...first, command: [release instanceof URL ? pathOf(release) : release, ...command.slice(1)] };
 }

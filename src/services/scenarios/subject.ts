@@ -1,6 +1,4 @@
 import { basename } from 'node:path';
-import { RealTools } from './real-tools.ts';
-import { workloadHostsOf } from '../replicated/hosts.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { heal } from '../../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
@@ -20,9 +18,11 @@ import { type Service, serviceOn } from '../oncall/site.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { besideEntry } from '../programs/files.ts';
 import { type Compiled, ProgramsSubject } from '../programs/subject.ts';
+import { workloadHostsOf } from '../replicated/hosts.ts';
 import { OutsideHosts } from '../servers/outside.ts';
 import type { Layout, Prepared } from './layout.ts';
 import { programFilesOf } from './program-files.ts';
+import { RealTools } from './real-tools.ts';
 import { SupervisedKernel } from './supervised-kernel.ts';
 import { Traffic } from './traffic.ts';
 
@@ -86,7 +86,8 @@ export class ScenarioSubject extends ProgramsSubject {
     this.prepared = prepared;
     this.layout = layout;
     const { tools } = prepared;
-    if (tools !== undefined && !isUserError(tools)) this.tools = new RealTools(tools.image, this.world, layout.setup, this.installations);
+    if (tools !== undefined && !isUserError(tools))
+      this.tools = new RealTools(tools.image, this.world, layout.setup, this.installations);
     const ofWorkload = workloadHostsOf(prepared.definition);
     this.ownClients = this.clients.filter((host) => !ofWorkload.includes(this.machine(host).name));
     this.traffic = new Traffic(this.world, this.servers.length, this.ownClients);
@@ -139,13 +140,13 @@ export class ScenarioSubject extends ProgramsSubject {
   }
 
   override guarded<Ending>(drive: () => Ending, looping?: Ending): Ending {
-try {
-    const ending = super.guarded(drive, looping);
-    if (this.evidence.mistake !== null) throw this.evidence.mistake;
-    return ending;
-} finally {
-this.tools?.end();
-}
+    try {
+      const ending = super.guarded(drive, looping);
+      if (this.evidence.mistake !== null) throw this.evidence.mistake;
+      return ending;
+    } finally {
+      this.tools?.end();
+    }
   }
 
   isSpare(host: number): boolean {

@@ -1,14 +1,12 @@
 /** Lets scenarios name a system of programs. What their runs need is loaded when the first one is built. */
-import { digestsOf, releasesOf, withFirstRelease } from './releases.ts';
-import type { FaultKind } from '../../faults/kind.ts';
-import { nodeHostsOf } from '../replicated/hosts.ts';
-import { invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './cluster/terms.ts';
+
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { extname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { System } from '../../engine/system.ts';
+import type { FaultKind } from '../../faults/kind.ts';
 import { readText } from '../../plan/input/text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
@@ -16,9 +14,12 @@ import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../oncall/fault-kinds.ts';
 import type { AnyProgram, Entry, SystemDefinition } from '../programs/definition.ts';
 import type { Compiled } from '../programs/subject.ts';
+import { nodeHostsOf } from '../replicated/hosts.ts';
 import { storyLines } from '../run/story.ts';
 import type { PlacedServer } from '../servers/run.ts';
+import { invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './cluster/terms.ts';
 import { checkOperations, firstReleaseOf, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
+import { digestsOf, releasesOf, withFirstRelease } from './releases.ts';
 import type { ScenarioSubject } from './subject.ts';
 
 const SUBJECT = new URL('./subject.ts', import.meta.url);
@@ -26,7 +27,8 @@ const CLUSTER_SUBJECT = new URL('./cluster/subject.ts', import.meta.url);
 
 /** `require` loads an ES module at once, and a system is built without a promise. */
 function loadSubject({ workload }: SystemDefinition): typeof ScenarioSubject {
-  const load = (url: URL) => createRequire(import.meta.url)(fileURLToPath(url).replace(/\.ts$/, extname(import.meta.url)));
+  const load = (url: URL) =>
+    createRequire(import.meta.url)(fileURLToPath(url).replace(/\.ts$/, extname(import.meta.url)));
   return workload === undefined ? load(SUBJECT).ScenarioSubject : load(CLUSTER_SUBJECT).ClusterSubject;
 }
 
@@ -49,7 +51,7 @@ async function preparedOf(definition: SystemDefinition, { servers, compiled, ...
   const releases = await releasesOf(definition, programs, compiled);
   const keepProblem = (error: unknown): UserError => {
     if (!isUserError(error)) throw error;
-    return error;
+    return error as UserError;
   };
   const real = tools.length === 0 ? undefined : await compiled({ command: [tools[0]!], tools }).catch(keepProblem);
   return { definition, programs, releases, servers, tools: real };
@@ -101,7 +103,14 @@ export async function withScenarios(system: System, definition: SystemDefinition
   const whole: System = {
     ...system,
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
-    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition), digests: (tag) => digestsOf(prepared, tag), ...replicatedOf(prepared) },
+    own: {
+      cluster: operated,
+      faultKinds,
+      rules,
+      values: valuesOf(definition),
+      digests: (tag) => digestsOf(prepared, tag),
+      ...replicatedOf(prepared),
+    },
     ...(definition.workload && { invariants: () => invariantsOf(definition) }),
     settings: { ...system.settings, release: '' },
     profiles: ['intended'],

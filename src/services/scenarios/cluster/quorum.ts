@@ -72,7 +72,8 @@ export class QuorumChecks {
     const { nemesis, world } = this.engine;
     const hit = [...nemesis.inForce].flatMap(({ hosts }) => hosts);
     const well = this.cluster.nodes.filter(({ id, isUp }) => isUp && !hit.includes(id));
-    const reachesAll = (from: Machine): boolean => well.every((to) => from === to || !world.network.isCut(from.id, to.id));
+    const reachesAll = (from: Machine): boolean =>
+      well.every((to) => from === to || !world.network.isCut(from.id, to.id));
     return this.isMajority(well.filter(reachesAll).length);
   }
 }

@@ -148,7 +148,8 @@ export class ClusterSubject extends ScenarioSubject {
     }
     if (engine.running) cluster.clients!.check();
     if (!engine.running || health.isHealthy) return;
-    if (hasRefused()) engine.giveUp('too many nodes refuse to start after torn writes, so the data cannot be read back');
+    if (hasRefused())
+      engine.giveUp('too many nodes refuse to start after torn writes, so the data cannot be read back');
     else engine.report('INV-RECOVERS', 'not-healthy', { waitedUs: limitUs(), pending: health.lack });
   }
 }

@@ -45,7 +45,7 @@ const strike = (given: Strike): Outcome =>
 
 export const POWER_LOSS_IN_WRITE: FaultKind = ownKind({
   kind: 'host.power-loss-in-write',
-  words: 'the hosts lose power while one of them writes to a file',
+  words: 'a host loses power while it writes to a file, and the other targets follow',
   lasts: 'instant',
   params: [number('nth', 1, 1_000_000, 1)],
   strike,

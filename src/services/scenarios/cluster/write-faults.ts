@@ -1,8 +1,12 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { Outcome, Strike } from '../../../faults/strike.ts';
 import type { Kernel } from '../../../node/kernel/kernel.ts';
+import { MS } from '../../../sim/time.ts';
 import { killInCall } from '../../programs/call-faults.ts';
 import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
+
+/** When the first host has lost power, the others do so at their next write, or else after this time, before it is back. */
+const FOLLOWS_US = 600 * MS;
 
 /** Faults that take effect only when they hit a write of a node. */
 export class WriteFaults {
@@ -12,6 +16,8 @@ export class WriteFaults {
   private readonly kernels: readonly Kernel[];
   /** Each power loss that waits, with the number of writes that are still to come. */
   private readonly armed = new Map<Strike, number>();
+  /** The hosts that lose power at their next write, each with the label of its fault. */
+  private readonly doomed = new Map<number, string>();
 
   constructor(engine: Engine, kernels: readonly Kernel[]) {
     this.engine = engine;
@@ -33,10 +39,11 @@ export class WriteFaults {
       engine.nemesis.onFired(label);
       engine.mend(label);
       for (const each of strike.hosts) {
-        this.torn.add(each);
-        killInCall(engine, this.kernels[each]!, label);
+        this.doomed.set(each, label);
+        engine.appoint(engine.world.nowUs + FOLLOWS_US, () => this.cutPower(each));
       }
     }
+    this.cutPower(host);
   }
 
   /** A synchronous call of a Node program takes no time, so without this it would not notice a slow disk. */
@@ -45,6 +52,14 @@ export class WriteFaults {
     const { queue, options } = machine.disk;
     if (queue.slowFactorPermille > 1_000 && units.every(({ image }) => image.commands === undefined))
       clock.pass(Math.floor((options.fsyncLatencyUsMean * queue.slowFactorPermille) / 1_000));
+  }
+
+  private cutPower(host: number): void {
+    const label = this.doomed.get(host);
+    if (label === undefined) return;
+    this.doomed.delete(host);
+    this.torn.add(host);
+    killInCall(this.engine, this.kernels[host]!, label);
   }
 
   private armPowerLoss(strike: Strike): Outcome {

@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { needs } from '../../linux/kit.ts';
+import { firedrillIn } from '../../support/firedrill.ts';
+import { scratch } from '../../support/scratch.ts';
+
+needs();
+
+it('init writes workflows that build a project of Linux programs', { timeout: 120_000 }, () => {
+  const folder = scratch({
+    'go.mod': 'module example\n',
+    'firedrill.config.mjs': `import { defineSystem } from '${new URL('../../../src/library/node.ts', import.meta.url)}';
+      export default defineSystem({ services: { n1: { command: ['./server'] } } });`,
+  });
+  const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
+  const ended = firedrillIn(folder, 'init');
+  expect(ended).toMatchObject({ code: 2, out: expect.stringContaining('the command ./server is not at') });
+  expect(read('firedrill.build.sh')).toContain('go build');
+  for (const name of ['nightly', 'gate'])
+    expect(read(`.github/workflows/firedrill-${name}.yml`)).toMatch(
+      /run: sh firedrill.build.sh.*--config firedrill.config.mjs/s,
+    );
+});
