@@ -1,4 +1,5 @@
 import { UserError } from '../plan/user-error.ts';
+import { UNIT_US } from '../report/tui/read-instant.ts';
 import { SEED_MAX, type Seeds } from '../scenarios/selection/select.ts';
 
 /** Seeds that one `firedrill run` may ask for; more is a campaign. */
@@ -58,14 +59,6 @@ export function readInteger(option: string, text: string, min: number, max: numb
     `write ${option} N`,
   );
 }
-
-const UNIT_US: ReadonlyMap<string, number> = new Map([
-  ['us', 1],
-  ['ms', 1_000],
-  ['s', 1_000_000],
-  ['m', 60_000_000],
-  ['h', 3_600_000_000],
-]);
 
 /** A virtual time such as `12.5s`, `300ms` or `2m`; a bare number counts seconds, as the trace's time column does. */
 export function readTimeUs(option: string, text: string | undefined): number | null {

@@ -39,7 +39,9 @@ it("orders Flyway's files by version, with the newest baseline first and the rep
   const file = written(
     Object.fromEntries([...names, 'V1__old', 'V2__old', 'U10__d'].map((name) => [`${name}.sql`, ''])),
   );
-  expect(scriptsOf(file()).map(({ name }) => basename(name, '.sql'))).toEqual(names.map((name) => basename(name)));
+  expect(scriptsOf('postgres', file()).map(({ name }) => basename(name, '.sql'))).toEqual(
+    names.map((name) => basename(name)),
+  );
 });
 
 it.each([
@@ -79,14 +81,16 @@ it.each([
   ],
 ])('runs from a folder of %s only what that tool runs, in its order', (_, names, others) => {
   const file = written({ ...Object.fromEntries(names.map((name) => [name, ''])), ...others });
-  expect(scriptsOf(file()).map(({ name }) => relative(fileURLToPath(file()), name))).toEqual(names);
+  expect(scriptsOf('postgres', file()).map(({ name }) => relative(fileURLToPath(file()), name))).toEqual(names);
 });
 
 it('takes a path without a slash at its end for a path, and names what it cannot read', () => {
-  expect(() => scriptsOf('db/migrations')).toThrow('cannot read db/migrations');
-  expect(() => scriptsOf(written({ 'toc.dat': 'PGDMP' })())).toThrow('pg_restore');
-  expect(() => scriptsOf(written({ 'meta/_journal.json': '{' })())).toThrow('is not a journal of drizzle-kit');
-  expect(() => scriptsOf(written({ 'a.sql': Buffer.from('SELECT 1', 'utf16le') })())).toThrow('UTF-16');
+  expect(() => scriptsOf('postgres', 'db/migrations')).toThrow('cannot read db/migrations');
+  expect(() => scriptsOf('postgres', written({ 'toc.dat': 'PGDMP' })())).toThrow('pg_restore');
+  expect(() => scriptsOf('postgres', written({ 'meta/_journal.json': '{' })())).toThrow(
+    'is not a journal of drizzle-kit',
+  );
+  expect(() => scriptsOf('postgres', written({ 'a.sql': Buffer.from('SELECT 1', 'utf16le') })())).toThrow('UTF-16');
 });
 
 describe('SQL files', () => {

@@ -1,4 +1,4 @@
-const UNIT_US: ReadonlyMap<string, number> = new Map([
+export const UNIT_US: ReadonlyMap<string, number> = new Map([
   ['us', 1],
   ['ms', 1_000],
   ['s', 1_000_000],

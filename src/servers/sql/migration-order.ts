@@ -26,10 +26,7 @@ function listedIn(folder: string): string[] | null {
   try {
     return JSON.parse(readFileSync(journal, 'utf8')).entries.map(({ tag }: { tag: string }) => `${tag}.sql`);
   } catch {
-    throw new UserError(
-      `postgres: ${journal} is not a journal of drizzle-kit`,
-      'repair it, or list the files in `setup`',
-    );
+    throw new UserError(`${journal} is not a journal of drizzle-kit`, 'repair it, or list the files in `setup`');
   }
 }
 

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
 import { FLYWAY, migrationsIn } from './migration-order.ts';
 
 /** SQL that sets a database up, and its name for messages. */
@@ -40,7 +40,7 @@ const ENCODINGS: Readonly<Record<string, string>> = {
 export const DECLARED_ENCODING = /^(?:SET\s+(?:client_encoding\s*(?:=|TO)|NAMES)|\\encoding)\s*'?([\w-]+)'?;?/im;
 
 /** The text itself, a file, or the migrations in a folder in the order in which their tool runs them. */
-export function scriptsOf(source: string | URL): Script[] {
+export function scriptsOf(store: string, source: string | URL): Script[] {
   if (typeof source === 'string' && !/^(file:\S+|\S+(\.sql|\/)|[\w./-]*[./][\w.-]+)$/.test(source))
     return [{ name: 'setup', text: source }];
   try {
@@ -50,13 +50,13 @@ export function scriptsOf(source: string | URL): Script[] {
     const paths = isFolder ? migrationsIn(path) : [path];
     if (paths.length > 0) return paths.map((each) => scriptAt(each, isFolder));
   } catch (error) {
-    if (isUserError(error)) throw error;
+    if (error instanceof UserError) throw new UserError(`${store}: ${error.problem}`, error.remedy);
     throw new UserError(
-      `postgres: setup: cannot read ${Object(error).path ?? source}: ${systemReason(error)}`,
+      `${store}: setup: cannot read ${Object(error).path ?? source}: ${systemReason(error)}`,
       "name a file or folder as new URL('./schema.sql', import.meta.url)",
     );
   }
-  throw new UserError(`postgres: setup: there is no .sql file in ${source}`, 'name another folder, or use `migrate`');
+  throw new UserError(`${store}: setup: there is no .sql file in ${source}`, 'name another folder, or use `migrate`');
 }
 
 function scriptAt(path: string, isInFolder: boolean): Script {
@@ -71,7 +71,7 @@ function scriptAt(path: string, isInFolder: boolean): Script {
 
 function archiveError(name: string, tool: 'gunzip' | 'pg_restore'): UserError {
   const command = tool === 'gunzip' ? tool : `${tool} --file=schema.sql`;
-  return new UserError(`postgres: ${name} is an archive, and not SQL`, `turn it into a plain file with ${command}`);
+  return new UserError(`${name} is an archive, and not SQL`, `turn it into a plain file with ${command}`);
 }
 
 function decoded(bytes: Buffer, name: string): { text: string; isGarbled: boolean } {
@@ -82,7 +82,7 @@ function decoded(bytes: Buffer, name: string): { text: string; isGarbled: boolea
   const marked = ['\xef\xbb\xbf', '\xff\xfe', '\xfe\xff'].findIndex((mark) => head.startsWith(mark));
   if (marked < 1 && bytes.includes(0))
     throw new UserError(
-      `postgres: ${name} has NUL bytes, as a packed file has, or one in UTF-16 without a byte order mark`,
+      `${name} has NUL bytes, as a packed file has, or one in UTF-16 without a byte order mark`,
       'save it as plain text in UTF-8',
     );
   const declared = DECLARED_ENCODING.exec(head)?.[1]?.toUpperCase() ?? 'UTF8';
@@ -91,7 +91,7 @@ function decoded(bytes: Buffer, name: string): { text: string; isGarbled: boolea
     const decoder = new TextDecoder(label);
     return { text: decoder.decode(bytes), isGarbled: decoder.encoding === 'utf-8' && !isUtf8(bytes) };
   } catch {
-    throw new UserError(`postgres: ${name} is in the encoding ${declared}`, 'dump it with --encoding=UTF8');
+    throw new UserError(`${name} is in the encoding ${declared}`, 'dump it with --encoding=UTF8');
   }
 }
 

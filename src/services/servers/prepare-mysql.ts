@@ -1,16 +1,15 @@
 import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
-import { failSchemaOf, UserError } from '../../plan/user-error.ts';
+import { failSchemaOf } from '../../plan/user-error.ts';
 import { MysqlServer } from '../../servers/mysql/server.ts';
 import type { Server } from '../../servers/server.ts';
-import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
+import { scriptsOf } from '../../servers/sql/sql-files.ts';
 import { mixString } from '../../sim/mix.ts';
 import { checkForm } from '../run/form.ts';
 import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
 import { MIGRATIONS, runMigration, SOURCE } from './migration.ts';
 import type { MysqlOptions } from './mysql-options.ts';
-import type { SqlSource } from './postgres-options.ts';
 
 const FORM = z
   .strictObject({
@@ -33,7 +32,7 @@ export async function prepareMysql(
   checkForm('mysql', FORM, options);
   const { port = 3_306, settings = {} } = options;
   const programs = [options.migrate ?? []].flat();
-  const scripts = [options.setup ?? []].flat().flatMap(scriptsIn);
+  const scripts = [options.setup ?? []].flat().flatMap((source) => scriptsOf('mysql', source));
   const server = new MysqlServer(port, settings, options.bin);
   const migrated = { definedBy: 'mysql', host, url: `mysql://root@${host}:${port}/DATABASE` };
   try {
@@ -48,15 +47,5 @@ export async function prepareMysql(
   } catch (error) {
     server.close();
     failSchemaOf('mysql', error);
-  }
-}
-
-function scriptsIn(source: SqlSource): Script[] {
-  try {
-    return scriptsOf(source);
-  } catch (error) {
-    throw error instanceof UserError
-      ? new UserError(error.problem.replace(/^postgres:/, 'mysql:'), error.remedy)
-      : error;
   }
 }

@@ -46,7 +46,7 @@ export async function preparePostgres(
   const isProgram = typeof setup === 'object' && 'migrate' in setup;
   if (isProgram && options.migrate !== undefined) throw new UserError('postgres: migrate is given twice', 'keep one');
   const migrate = isProgram ? setup.migrate : options.migrate;
-  const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
+  const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf('postgres', source));
   const programs = [migrate ?? []].flat();
   const migrated = { definedBy: 'postgres', host, url: `postgres://postgres@${host}/postgres` };
   const installed = options.engine === 'pglite' ? undefined : install(options.bin, settings);

@@ -54,7 +54,7 @@ export async function databasesOf(
     // What a real run has left in the project's folder must not get in the way.
     for (const part of [...PARTS, '-shm'])
       if (given.every(([each]) => each !== path + part)) files.set(path + part, 'absent');
-    const scripts = [setup ?? []].flat().flatMap(sqliteScripts);
+    const scripts = [setup ?? []].flat().flatMap((source) => scriptsOf('sqlite', source));
     if (scripts.length > 0) runScripts(files, path, scripts, { given, image }, definition);
   }
   for (const [index, each] of [migrate ?? []].flat().entries()) {
@@ -95,16 +95,6 @@ export function withJourneyData(
     changed[names.indexOf(service)] = [{ ...first!, databases: [...files] }, ...others];
   }
   return [changed, { ...journey, setups: journey.setups.filter((each) => !own.includes(each)) }];
-}
-
-function sqliteScripts(source: string | URL): Script[] {
-  try {
-    return scriptsOf(source);
-  } catch (error) {
-    throw error instanceof UserError
-      ? new UserError(error.problem.replace(/^postgres/, 'sqlite'), error.remedy)
-      : error;
-  }
 }
 
 function runScripts(
