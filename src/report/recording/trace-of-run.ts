@@ -195,7 +195,7 @@ function stateSpans(states: readonly TraceState[], virtualUs: number, heads?: He
   for (const { host, atUs, status, view, isPrimary, role = 'primary' } of states) {
     const kind = status === 'down' ? 'down' : 'view';
     const detail = isPrimary && status === 'normal' ? role : '';
-    const name = status === 'down' ? 'down' : `${heads?.view ?? 'view'} ${view}${detail === '' ? '' : `, ${detail}`}`;
+    const name = status === 'down' ? 'down' : `${heads?.view || 'view'} ${view}${detail === '' ? '' : `, ${detail}`}`;
     const before = openOf.get(host);
     if (before !== undefined && before.name === name) continue;
     if (before !== undefined) spans.push({ ...before, toUs: atUs });

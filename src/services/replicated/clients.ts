@@ -216,12 +216,15 @@ export class WorkloadClients {
   /** Reads from every node that answers, and from at least one. In many systems only the leader does. */
   private *finalReads(client: Client, untilUs: Us, mayLag: (node: Machine) => boolean): Steps {
     const unread = new Set(this.nodes);
+    const lagging = new Set<Machine>();
     let hasRead = false;
     while (unread.size > 0) {
       let mustRepeat: boolean = !hasRead;
       for (const node of unread) {
         client.node = node;
         const read = yield* this.script.readAll!();
+        // One failed request must not excuse a node that was seen to lack data.
+        mustRepeat ||= !isOk(read) && lagging.has(node) && this.engine.world.nowUs < untilUs;
         if (!isOk(read)) continue;
         if (checkWorkload(this.workload, this.history) !== null) return;
         read.isFinal = true;
@@ -233,6 +236,7 @@ export class WorkloadClients {
         const isExcused = hasRead && mayLag(node);
         if (!isExcused && this.engine.world.nowUs >= untilUs) return;
         read.isFinal = false;
+        if (!mayLag(node)) lagging.add(node);
         mustRepeat ||= !isExcused;
       }
       if (!mustRepeat) return;

@@ -24,7 +24,7 @@ export function replicaLines(run: Recording, state: Float64Array, host: number, 
   const own = columns.map((column) => cell(column.head, column.width, 'right'));
   const head = wide
     ? ` ${cell('host', nameWidth)} process  ${cell('role', roleWidth)} status      ${[...numbers, ...own].join('')}`
-    : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     ${numbers.length === 0 ? '' : `${numbers[0]} ${heads.held}/${heads.settled}`}`;
+    : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     ${shortNumbers(run.layout, (name) => heads[name])}`;
   const lines: Line[] = [[{ text: head, tone: 'quiet' }]];
   for (const server of run.layout.shownServers) {
     lines.push(replicaLine(run, state, { server, here: server === host, wide, nameWidth, roleWidth }));
@@ -35,6 +35,13 @@ export function replicaLines(run: Recording, state: Float64Array, host: number, 
 /** A system without a log of its own, such as a user's service, names none of them. */
 function numbersOf({ parts }: Recording['layout']): (typeof NUMBERS)[number][] {
   return NUMBERS.filter(([name]) => parts.heads[name] !== '');
+}
+
+function shortNumbers(layout: Recording['layout'], textOf: (name: (typeof NUMBERS)[number][0]) => string): string {
+  const [first, ...others] = numbersOf(layout);
+  return first === undefined
+    ? ''
+    : `${cell(textOf(first[0]), first[1], 'right')} ${others.map(([name]) => textOf(name)).join('/')}`;
 }
 
 /** As wide as the longest short name of a server, within reason. */
@@ -59,6 +66,7 @@ function replicaLine(
   const value = (name: Parameters<typeof layout.server>[1]): number => state[layout.server(server, name)] as number;
   const process = PROCESS_WORDS[value('process')] ?? '?';
   const role = layout.parts.words[value('role')] ?? '?';
+  const leads = role === 'primary' || role === 'leader';
   const status = layout.parts.words[value('status')] ?? '?';
   const full = cellText(layout.parts.hosts[server]?.name ?? '');
   const name = nameCell(nameWidth < 11 ? shortNames(full) : full, nameWidth);
@@ -68,17 +76,12 @@ function replicaLine(
   // What a dead process last was says nothing about what it would be now; its numbers are kept for comparison.
   const numbers: Tone = process === 'up' ? 'plain' : 'quiet';
   if (!wide) {
-    const where = process !== 'up' ? '-' : role === 'primary' ? 'PRIMARY' : status;
+    const where = process !== 'up' ? '-' : leads ? role.toUpperCase() : status;
     return [
       first,
       { text: cell(process, 9), tone: processTone },
-      { text: cell(where, 11), tone: role === 'primary' ? 'title' : statusTone },
-      ...numbersOf(layout)
-        .slice(0, 1)
-        .map(() => ({
-          text: `${cell(String(value('term')), 4, 'right')} ${value('held')}/${value('settled')}`,
-          tone: numbers,
-        })),
+      { text: cell(where, 11), tone: leads ? 'title' : statusTone },
+      { text: shortNumbers(layout, (number) => String(value(number))), tone: numbers },
     ];
   }
   return [
@@ -86,7 +89,7 @@ function replicaLine(
     { text: cell(process, 9), tone: processTone },
     {
       text: `${cell(role === 'primary' ? 'PRIMARY' : role, roleWidth)} `,
-      tone: role === 'primary' ? 'title' : 'plain',
+      tone: leads ? 'title' : 'plain',
     },
     { text: cell(status, 12), tone: statusTone },
     ...numbersOf(layout).map(([number, cells]) => ({
