@@ -46,6 +46,8 @@ export interface Moment {
   readonly details?: readonly string[];
   /** File and line in the user's code. */
   readonly source?: string;
+  /** The failure is a fact from here on, although a check may notice it only later. */
+  readonly isDecisive?: boolean;
   /** How the headline refers to it after the word "after". */
   readonly cause?: string;
 }

@@ -137,7 +137,7 @@ export function failedRun(system: System, { result: { plan }, records }: Recorde
 
 /** Everything that could become a step. */
 export function momentsOf(system: System, { result, decisions = [] }: Recorded, run: FailedRun): Moment[] {
-  return [
+  const all: Moment[] = [
     ...faultMoments(run, system.faults),
     ...commandMoments(run, result),
     ...worldMoments(run),
@@ -145,6 +145,8 @@ export function momentsOf(system: System, { result, decisions = [] }: Recorded, 
     ...decisionMoments(run, run.plan.decisions === undefined ? [] : decisions),
     ...(system.narrator?.moments(run) ?? []),
   ];
+  const end = all.find(({ isDecisive }) => isDecisive)?.place ?? Infinity;
+  return all.filter(({ place }) => place <= end);
 }
 
 /** Equal repeats are shown where they begin, because that is what later steps react to. Others show their last one. */

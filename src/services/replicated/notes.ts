@@ -40,10 +40,12 @@ export function notedMoments(run: FailedRun): Moment[] {
     const place = run.records.findLastIndex((record) => record.atUs <= atUs);
     return { place, atUs, host, kind: 'event', text: text.slice(text.indexOf('#')), weight: 20, topic: text };
   });
+  const last = Math.max(...operations.map(({ place }) => place));
+  const proof = operations.map((moment) => ({ ...moment, isDecisive: moment.place === last }));
   const ofNodes = notesOf(run, NODE_NOTE).map(
     ({ atUs: _, ...note }): Moment => ({ ...note, kind: 'event', weight: 7 }),
   );
-  return [...operations, ...ofNodes, ...lossMoments(run, Math.min(...operations.map(({ atUs }) => atUs!)))];
+  return [...proof, ...ofNodes, ...lossMoments(run, Math.min(...operations.map(({ atUs }) => atUs!)))];
 }
 
 /** A loss after the first of the contradicting operations is likely to be their cause. */
