@@ -173,7 +173,11 @@ export abstract class UserSubject implements Subject, Judging {
   }
 
   lookAtClient(client: number): ClientLook {
-    return { request: 0, acknowledged: this.engine.acknowledgedBy.get(client) ?? 0 };
+    const open = this.cluster?.clients?.on(client)?.open;
+    return {
+      request: open === undefined ? 0 : open.callSeq + 1,
+      acknowledged: this.engine.acknowledgedBy.get(client) ?? 0,
+    };
   }
 
   committed(): number {

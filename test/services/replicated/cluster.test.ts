@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { type Change, Raft, TICK_MS } from '../../../examples/raft/raft.ts';
 import { defineProtocol, explore, type Host, message, type NodeState, replay } from '../../../src/library/firedrill.ts';
+import { traceRun } from '../../../src/report/recording/trace-of-run.ts';
+import { runPlan } from '../../../src/scenarios/run.ts';
 import { runSeed, systemOf } from '../../../src/services/run/seeds.ts';
 import { sweep } from '../../support/sweep.ts';
 import { endings } from './runs.ts';
@@ -77,6 +79,16 @@ it.each([
   const { records } = await runSeed(await systemOf(raftSystem(true, { faults: [], strikes })), 1, true);
   const { atUs, host } = records.find((each) => each.text === mark && each.atUs >= atMs * 1_000)!;
   expect(records.find(({ text }) => text === 'fault:process.crash')).toMatchObject({ atUs, host });
+});
+
+it('the views get the role, term and commit number of each node, and watching changes no hash', async () => {
+  const { result } = await runSeed(await systemOf(raftSystem(true, { faults: [] })), 1, false);
+  const traced = await traceRun(result.plan, runPlan);
+  const leader = traced.trace.states.findLast(({ isPrimary }) => isPrimary);
+  expect(traced.result.traceHash).toBe(result.traceHash);
+  expect(traced.trace).toMatchObject({ servers: 'replicas', heads: { view: 'term', op: 'op', commit: 'commit' } });
+  expect(leader?.view).toBeGreaterThan(1);
+  expect(leader?.commit).toBeGreaterThanOrEqual(result.acknowledged);
 });
 
 it('actions are part of the plan, and one that never succeeds proves nothing', async () => {
