@@ -82,7 +82,7 @@ function lock(bug: string): Store {
 /** Optimistic transactions. The bug says what they read, and which conflicts abort them. */
 function transactions(bug: string): Store {
   const lists = new Map<string, string[]>();
-  let stale = new Map(lists);
+  let [stale, copiedMs] = [new Map(lists), 0];
   return function* ({ steps }: { steps: ListStep[] }) {
     const appends = steps.filter((step) => step.op === 'append');
     const snapshot = bug === 'stale' && appends.length === 0 ? stale : new Map(lists);
@@ -93,7 +93,7 @@ function transactions(bug: string): Store {
     const repeatsKey = new Set(appends.map(({ key }) => key)).size < appends.length;
     if (isDirty && repeatsKey && bug !== 'dirty') return REFUSED;
     if (bug === 'dirty reads' && appends.length > 1) return REFUSED;
-    if (rarely()) stale = new Map(lists);
+    if (performance.now() > copiedMs + 1_000) [stale, copiedMs] = [new Map(lists), performance.now()];
     for (const step of steps) {
       if (step.op === 'append') append(isDirty ? lists : own, step);
       const base = (isDirty || bug === 'read committed' ? lists : snapshot).get(step.key) ?? [];
