@@ -138,6 +138,7 @@ describe('when things go wrong', () => {
 
   it('a program that dies of a refused call has no verdict', async () => {
     await expect(asClient(inC('needs_inotify'))).rejects.toThrow(/inotify_init1 is not simulated.*cannot watch/);
+    await expect(asClient(inC('needs_inotify', 'silently'))).rejects.toThrow(/inotify_init1 is not simulated.*SIGABRT/);
   });
 
   it.each([

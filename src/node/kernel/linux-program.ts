@@ -30,6 +30,8 @@ export class LinuxProgram implements Running {
   private readonly recent: { readonly atUs: Us; readonly line: string }[] = [];
   /** When each thing that is not simulated was last asked for. */
   private readonly refusedUs = new Map<string, Us>();
+  /** The latest of those that programs do not usually do without. */
+  private lacked = '';
   private started: Started | undefined;
   private hasEnded = false;
   private wasSignalled = false;
@@ -128,6 +130,7 @@ export class LinuxProgram implements Running {
       this.note(`is denied ${what}`, '');
     }
     this.refusedUs.set(what, world.nowUs);
+    if (!isProbe) this.lacked = what;
   }
 
   private end(ending: Ending): void {
@@ -171,6 +174,12 @@ export class LinuxProgram implements Running {
       around.diedOf(
         machine.id,
         `${this.name}: ${refused} is not simulated, and the program ended after printing: ${complaint}`,
+        DO_WITHOUT,
+      );
+    else if (crash !== undefined && this.isUndisturbed && (this.refusedUs.get(this.lacked) ?? -Infinity) >= fromUs)
+      around.diedOf(
+        machine.id,
+        `${this.name}: ${this.lacked} is not simulated, and the program then crashed with ${crash.error}`,
         DO_WITHOUT,
       );
     else if (crash !== undefined) {
