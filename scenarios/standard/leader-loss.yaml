@@ -10,5 +10,5 @@ inject:
     target: primary
     on: {mark: cluster-healthy, after: "{100..700 ms}"}
     until: {mark: second-served, nth: 2}
-must_reach: [every-fault-took-effect]
+must_reach: [every-fault-took-effect, write-during-fault]
 properties: [INV-QUORUM-SERVES]

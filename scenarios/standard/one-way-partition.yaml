@@ -17,5 +17,5 @@ inject:
     on: {mark: cluster-healthy, after_fault: leader, after: "{100..700 ms}"}
     until: {mark: second-served, nth: 4}
     params: {shape: one-way, direction: "{in | out}"}
-must_reach: [every-fault-took-effect]
+must_reach: [every-fault-took-effect, write-during-fault]
 properties: [INV-QUORUM-SERVES]

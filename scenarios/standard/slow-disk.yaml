@@ -17,5 +17,5 @@ inject:
     on: {mark: cluster-healthy, after_fault: follower, after: "{100..700 ms}"}
     until: {mark: second-served, nth: 4}
     params: {factorPermille: "{100000..1000000}"}
-must_reach: [every-fault-took-effect, write-on-slow-disk]
+must_reach: [every-fault-took-effect, write-during-fault, write-on-slow-disk]
 properties: [INV-QUORUM-SERVES]

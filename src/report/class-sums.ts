@@ -49,7 +49,9 @@ export function foundInstructions(runs: readonly JudgedRun[]): FoundRun[] {
 
 /** Each safe variant that was held to pass, with whether all its runs did. */
 export function proceduresOf(runs: readonly JudgedRun[]): { procedure: Procedure | undefined; passed: boolean }[] {
-  const safe = runs.filter(({ result: { plan, verdict }, expected, observed, isControl }) => {
+  const safe = runs.filter(({ result: { plan, verdict, course }, expected, observed, isControl }) => {
+    // An incident that a cluster gets over by itself has no procedure.
+    if (course?.service !== undefined && plan.operator === null) return false;
     // Stored reports do not mark their controls, but only a control is expected to end badly.
     const endsAsControl =
       expected && (verdict === 'inconclusive' || (verdict === 'failed' && plan.expectedFailure === null));

@@ -1,6 +1,5 @@
 /** What a scenario of a user's system may leave out. This works on the file's YAML, before its form is checked. */
 
-import { CLUSTER_DEFAULT } from '../../engine/blank-plan.ts';
 import type { System } from '../../engine/system.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
 import { isRecord } from '../../plan/input/json.ts';
@@ -51,11 +50,10 @@ function fillReplicated(scenario: Mapping, tolerates: Readonly<Record<string, nu
   }
 }
 
-/** A host of the user's that has the name of a role keeps that name. */
+/** In a system without `state`, `primary` can only be the name of a host. */
 function isRole(target: string, system: string): boolean {
   if (/^(any-replica|all-replicas|reacher)$/.test(target)) return true;
-  const hosts = replicatedSystem(system)?.hosts({ cluster: CLUSTER_DEFAULT });
-  return /^(primary|backup|majority|in-line)$/.test(target) && hosts?.every(({ name }) => name !== target) === true;
+  return /^(primary|backup|majority|in-line)$/.test(target) && replicatedSystem(system) !== undefined;
 }
 
 export const isUsers = (system: string): boolean =>

@@ -4,6 +4,7 @@ import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { instructionOf, procedureOf } from '../controls/procedure.ts';
 import { expectedIn, toPlan } from '../format/expand.ts';
+import { replicatedSystem } from '../format/own-defaults.ts';
 import type { Scenario } from '../format/schema.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 import { readShelf, type Shelf, type Shelved } from './shelf.ts';
@@ -61,6 +62,8 @@ function planOfShelved({ scenario, own }: Shelved, variant: Variant, seed: numbe
 function entryOf(scenario: Scenario): ScenarioEntry {
   const { id, system, title, severity, covers, recovered, must_reach: mustReach, heals_alone: healsAlone } = scenario;
   const { safe, literal } = scenario.variants;
+  const hasSteps = [scenario, safe].some((part) => part?.diagnose?.length || part?.resolve?.length);
+  const hasProcedure = hasSteps || replicatedSystem(system) === undefined;
   const variants = (['safe', 'literal'] as const).filter(
     (each): each is Variant => scenario.variants[each] !== undefined,
   );
@@ -74,7 +77,7 @@ function entryOf(scenario: Scenario): ScenarioEntry {
     mttrUs: recovered.within,
     mustReach,
     healsAlone: healsAlone !== undefined,
-    ...(safe && { procedure: procedureOf(scenario) }),
+    ...(safe && hasProcedure && { procedure: procedureOf(scenario) }),
     ...(literal && {
       literal: { title: literal.title ?? title, instruction: instructionOf(scenario), grounds: literal.grounds ?? {} },
     }),

@@ -48,11 +48,12 @@ export class Health {
   }
 
   onAcknowledged({ callUs }: Attempt): void {
-    const { world } = this.engine;
+    const { world, nemesis } = this.engine;
     this.measureOutage(this.cluster.clients!.writes.at(-2));
     if (callUs > this.disturbedUs) this.committed ??= this.cluster.states?.committed ?? -1;
     if (callUs <= this.faultUs || world.nowUs < this.servedUs + SECOND) return;
     this.servedUs = world.nowUs;
+    if (nemesis.firstFiredUs >= 0 && nemesis.activeCount > 0) world.mark(MARK.servedInFault, -1);
     world.mark(MARK.served, -1);
   }
 

@@ -7,6 +7,7 @@ import type { SystemDefinition, Tolerances } from '../../programs/definition.ts'
 export const MARK = {
   healthy: 'cluster-healthy',
   served: 'second-served',
+  servedInFault: 'write-during-fault',
   allFaults: 'every-fault-took-effect',
   noQuorum: 'write-tried-without-quorum',
   slowWrite: 'write-on-slow-disk',
@@ -15,6 +16,7 @@ export const MARK = {
 export const CLUSTER_MARKS = [
   [MARK.healthy, 'no fault is in effect, all nodes agree, and a new write has been acknowledged'],
   [MARK.served, 'a write that began after the latest fault is acknowledged; at most once a second'],
+  [MARK.servedInFault, 'such a write is acknowledged while the fault is still in effect'],
   [MARK.allFaults, 'every fault of the scenario has taken effect'],
   [MARK.noQuorum, 'a client has sent a write to a running node while there was no quorum'],
   [MARK.slowWrite, 'a node writes to a disk that disk.slow has slowed'],
