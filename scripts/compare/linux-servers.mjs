@@ -65,7 +65,11 @@ const SERVERS = {
     ask: curl('db'),
     answer: 'Hello world',
   },
-  seaweedfs: { command: ['weed', 'master', '-mdir=/mnt', '-ip=db', '-ip.bind=0.0.0.0'], ask: curl('db:9333/cluster/status'), answer: '"IsLeader":true' },
+  seaweedfs: {
+    command: ['weed', 'master', '-mdir=/mnt', '-ip=db', '-ip.bind=0.0.0.0'],
+    ask: curl('db:9333/cluster/status'),
+    answer: '"IsLeader":true',
+  },
 };
 
 async function attempt({ ask, answer, ...db }, root, showsLogs) {

@@ -35,13 +35,13 @@ export type {
   LinuxProgram,
   MetricsEndpoint,
   OperatedService,
-  Tolerances,
   OperationsDefinition,
   OutsideApi,
   Program,
   Release,
   SystemDefinition,
   SystemOutcome,
+  Tolerances,
 } from '../services/programs/definition.ts';
 export type {
   Adapter,

@@ -124,7 +124,12 @@ const DATA_FOLDERS = ['/root', '/home', '/tmp', '/var', '/srv', '/mnt'];
 
 /** From now on a new entry of this folder, or of one below it, is stored among the programs' files. */
 function shareFolder(folder: TreeNode | null | undefined, files: ProgramFiles, path: string): void {
-  if (folder?.kind !== 'folder' || Object.getPrototypeOf(folder) !== FolderNode.prototype || Object.hasOwn(folder, 'put')) return;
+  if (
+    folder?.kind !== 'folder' ||
+    Object.getPrototypeOf(folder) !== FolderNode.prototype ||
+    Object.hasOwn(folder, 'put')
+  )
+    return;
   for (const name of folder.names()) shareFolder(folder.get(name), files, `${path}/${name}`);
   const { get, put, names, create, remove } = FolderNode.prototype;
   const shared = new ProgramFolder(files, path);

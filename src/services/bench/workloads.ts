@@ -55,7 +55,17 @@ const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemD
     },
   ],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
-  ['linux-etcd', 2, { services: Object.fromEntries(MEMBERS.map((name) => [name, etcd(name)])), clients: { counter: { entry: beside('counter'), args: MEMBERS } }, faults: ['process.crash', 'process.pause'], faultMsMax: 2_000, bootMs: 100 }],
+  [
+    'linux-etcd',
+    2,
+    {
+      services: Object.fromEntries(MEMBERS.map((name) => [name, etcd(name)])),
+      clients: { counter: { entry: beside('counter'), args: MEMBERS } },
+      faults: ['process.crash', 'process.pause'],
+      faultMsMax: 2_000,
+      bootMs: 100,
+    },
+  ],
 ];
 
 /** Ordinary programs: long runs, and short ones under faults. Each is loaded when it is measured. */
