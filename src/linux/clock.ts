@@ -4,6 +4,11 @@ import type { Surroundings } from './surroundings.ts';
 
 /** Programs take a monotonic time near 0 for "never", so a host has been up for a while when a run begins. */
 const UPTIME_US = 1_000_000_000;
+/**
+ * Real hosts never boot in the same instant. Programs that did so here would seed their randomness with the same time, as
+ * etcd's Raft does, and would then split every vote.
+ */
+const STAGGER_NS = 1_037_000;
 /** A longer wait than a year never ends within a run. */
 const WAIT_NS_MAX = 365 * 86_400e9;
 
@@ -24,6 +29,7 @@ export class FineClock {
   constructor(host: Surroundings) {
     this.host = host;
     this.update();
+    this.nowNs += host.machine.id * STAGGER_NS;
   }
 
   /** To be called at the start of an event. */

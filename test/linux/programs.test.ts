@@ -30,6 +30,12 @@ describe('determinism', () => {
     for (const line of [0, 2]) expect(other.logs('test')[line]).not.toBe(first.logs('test')[line]);
   });
 
+  it('equal programs on hosts that boot together read different times', async () => {
+    const clock = script('echo $EPOCHREALTIME; exec sleep infinity');
+    const run = await replay(system({ services: { a: clock, b: clock }, durationMs: 100 }), 1);
+    expect(new Set([...run.logs('a'), ...run.logs('b')]).size).toBe(4);
+  });
+
   it('a trapped cpuid shows neither rdrand, rdseed nor the core', () => {
     const everything = { identify: (registers) => registers.fill(-1) };
     expect(cpuid(everything, 1, 0).slice(1, 3)).toEqual([0x00ff_ffff, 0xbfff_ffff]);
