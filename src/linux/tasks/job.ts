@@ -20,7 +20,7 @@ export class Job implements SocketOwner {
   readonly surroundings: Surroundings;
   readonly launch: Launch;
   readonly tree: RealTree;
-  /** The number of cores that its processes are told of. */
+  /** The number of cores that its processes see. */
   readonly cores: number;
   readonly overlay: Overlay;
   readonly storage: Storage;

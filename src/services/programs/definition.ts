@@ -44,7 +44,7 @@ export interface Program {
   readonly tools?: readonly string[];
   /** Further real folders that its Linux programs may read, by absolute path. */
   readonly mounts?: readonly string[];
-  /** How many cores its Linux programs are told of. The default is 1. */
+  /** How many cores its Linux programs see. The default is 1. */
   readonly cores?: number;
 }
 
