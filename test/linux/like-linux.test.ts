@@ -13,6 +13,7 @@ it.each([
   'cases processes',
   'cases signals',
   'cases events',
+  'cases asynchronous_io',
   'static threads',
   `sequences files 1 ${SEEDS}`,
   `sequences streams 1 ${SEEDS}`,

@@ -19,7 +19,7 @@ function briefly({ process }: Caller, handle: number, action: (file: DiskFile) =
   });
 }
 
-function sync(caller: Caller, fd: number): Outcome {
+export function sync(caller: Caller, fd: number): Outcome {
   const { storage } = caller.process.job;
   const file = caller.descriptors.get(fd);
   if (file instanceof DiskFile) return file.sync();

@@ -3,6 +3,7 @@ import { unsupported } from '../abi.ts';
 import { CALL_NUMBERS } from '../tracing/call-names.ts';
 import { HARMLESS_CALLS } from '../tracing/filter.ts';
 import { REGISTER, type Tracee } from '../tracing/tracee.ts';
+import { ASYNCHRONOUS_CALLS } from './asynchronous.ts';
 import { ATTRIBUTE_CALLS } from './attributes.ts';
 import type { Calls, Handler } from './call.ts';
 import { DESCRIPTOR_CALLS } from './descriptors.ts';
@@ -25,6 +26,7 @@ const SIMULATED: Calls = {
   ...NAME_CALLS,
   ...ATTRIBUTE_CALLS,
   ...DURABILITY_CALLS,
+  ...ASYNCHRONOUS_CALLS,
   ...MEMORY_CALLS,
   ...READINESS_CALLS,
   ...SOCKET_CALLS,

@@ -63,7 +63,7 @@ function readable({ descriptors }: Caller, fd: number): OpenFile {
 }
 
 /** An offset of -1 is the file's own position. */
-function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
+export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
   const file = readable(caller, fd);
   const length = lengthOf(ranges);
   if (offset !== -1) return caller.memory.scatter(ranges, seekable(file).readAt(checkedOffset(offset), length));
@@ -83,9 +83,19 @@ function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Outc
 }
 
 function writeRanges(caller: Caller, fd: number, at: number, count: number, offset: number, flags = 0): Outcome {
+  return writeWithFlags(caller, fd, caller.memory.ranges(at, count), offset, flags);
+}
+
+export function writeWithFlags(
+  caller: Caller,
+  fd: number,
+  ranges: readonly Range[],
+  offset: number,
+  flags: number,
+): Outcome {
   const file = caller.descriptors.get(fd);
-  if (flags & ~SYNCS) unsupported(`pwritev2 with the flags ${flags}`, 'EOPNOTSUPP');
-  const outcome = write(caller, fd, caller.memory.gather(caller.memory.ranges(at, count)), offset);
+  if (flags & ~SYNCS) unsupported(`a write with the flags ${flags}`, 'EOPNOTSUPP');
+  const outcome = write(caller, fd, caller.memory.gather(ranges), offset);
   return flags !== 0 && file instanceof DiskFile
     ? then(outcome, (written) => then(file.sync(), () => written))
     : outcome;

@@ -70,6 +70,7 @@ export function execute(
   process.argv = argv;
   process.env = env;
   process.mappings = new Map();
+  process.aioContexts.clear();
   process.hasExecuted = true;
   process.parent?.childChanges.notify();
   const thread = addThread(host, process, tracee);

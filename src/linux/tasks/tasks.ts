@@ -26,6 +26,14 @@ export interface Mapping {
   readonly segment: number;
 }
 
+/** What `io_setup` makes. */
+export interface AioContext {
+  /** An `io_event` for each finished request that the program has not fetched yet. */
+  readonly events: Buffer[];
+  unfinished: number;
+  readonly changes: WaitQueue;
+}
+
 export class Process {
   readonly pid: number;
   readonly job: Job;
@@ -38,6 +46,7 @@ export class Process {
   readonly descriptors = new Descriptors();
   /** By address. Processes that share their memory share this object. */
   mappings = new Map<number, Mapping>();
+  readonly aioContexts = new Map<number, AioContext>();
   folder: string;
   umask: number;
   niceness: number;
