@@ -37,6 +37,9 @@ it.each([
   ['madeUp0123456789', 'made up, madeUp0123', 'made up, <secret:KEY>'],
   ['shop', "shop-swarm has 'shop', app:shop@db", "shop-swarm has '<secret:KEY>', app:<secret:KEY>@db"],
   ['made\\"Up12', 'got made"Up12', 'got <secret:KEY>'],
+  ['swordfish', 'AUTH\\r\\nswordfish a%3Dswordfish', 'AUTH\\r\\n<secret:KEY> a%3D<secret:KEY>'],
+  ['4821', '{ pin: 4821, events: 4821 }', '{ pin: <secret:KEY>, events: 4821 }'],
+  ['Up12', '<Buffer 55 70 31 32> [85,112,49,50]', '<Buffer <secret:KEY>> [<secret:KEY>]'],
   ['postgres', "'postgres'", "'postgres'"],
   ['4821', 'pin=4821 after 4821 events', 'pin=<secret:KEY> after 4821 events'],
   ['redis://:madeUp123@cache', 'redis://other, AUTH madeUp123', 'redis://other, AUTH <secret:KEY>'],
@@ -65,4 +68,18 @@ it('finds the secrets of every program in a definition, and leaves names alone',
   expect(masked('madeUp01 made Up02 madeUp03 inventory 3600000')).toBe(
     '<secret:API_KEY> <secret:DB> <secret:token> inventory 3600000',
   );
+});
+
+it.each([
+  { command: ['a', '--requirepass', 'madeUp01'] },
+  { command: ['a', '-password', 'madeUp01'] },
+  { command: ['a', '--user', 'root:madeUp01'] },
+  { command: ['sh', '-c', 'exec a --token madeUp01'] },
+  { upgradeTo: ['a', '--token=madeUp01'] },
+  { env: { API_KEYS: 'madeUp00,madeUp01' } },
+  { files: { 'a.conf': 'port 1\nrequirepass madeUp01' } },
+  { files: { 'a.yaml': 'db:\n  password: madeUp01' } },
+])('finds the secret of the Linux program %j', (program) => {
+  declareSecretsOf('shop', { services: { db: { command: ['a'], ...program } } });
+  expect(masked('madeUp01')).toMatch(/^<secret:/);
 });

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { hasSecrets, masked } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
@@ -13,6 +14,8 @@ export interface Exported {
   readonly files: number;
   /** The files with a sector that cannot be read, which are left out. */
   readonly unreadable: readonly string[];
+  /** The files in which a secret was found. A mask would break their checksums, so they are written as they are. */
+  readonly withSecrets: readonly string[];
 }
 
 export function checkExportFolder(folder: string): void {
@@ -25,6 +28,7 @@ export function checkExportFolder(folder: string): void {
 
 function writeDisks(machines: readonly Machine[], folder: string, atUs: Us): Exported {
   const unreadable: string[] = [];
+  const withSecrets: string[] = [];
   let files = 0;
   mkdirSync(folder, { recursive: true });
   for (const { name: host, disk } of machines) {
@@ -36,11 +40,14 @@ function writeDisks(machines: readonly Machine[], folder: string, atUs: Us): Exp
       if (bytes === null) unreadable.push(path);
       else if (!name.endsWith('/')) {
         writeFileSync(path, bytes);
+        const text = hasSecrets() ? Buffer.from(bytes).toString('latin1') : '';
+        if (masked(text) !== text) withSecrets.push(path);
         files++;
       }
     }
   }
-  return { folder, atUs, files, unreadable };
+  if (withSecrets.length > 0) writeFileSync(join(folder, '.gitignore'), '*\n');
+  return { folder, atUs, files, unreadable, withSecrets };
 }
 
 /** Runs a plan until a moment, and writes the files of one host or of all as programs would read them then. */

@@ -1,5 +1,7 @@
 /** Prints what a runbook's commands did: as lines, as JSON, and as annotations of GitHub Actions. */
+
 import type { RunPlan } from '../../plan/plan.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { Verdict } from '../../scenarios/runbook/judge.ts';
 import type { Problem } from '../../scenarios/runbook/reader.ts';
@@ -39,7 +41,7 @@ export function printReport(reading: Reading, options: ReportOptions, out: Comma
   if (options.json) {
     const about = { runbook: 1, file, system: plan.system, scenario, seed: plan.seed };
     const document = { ...about, counts, problems, standIns, moved, skippedBlocks, findings };
-    out.stdout(`${JSON.stringify(document, null, 2)}\n`, 'document');
+    out.stdout(`${JSON.stringify(maskedData(document), null, 2)}\n`, 'document');
     return;
   }
   const replaced = standIns.map(({ line, kind, name, by }) => ({
@@ -49,7 +51,7 @@ export function printReport(reading: Reading, options: ReportOptions, out: Comma
   }));
   for (const problem of [...replaced, ...problems].sort((one, other) => one.line - other.line)) {
     out.stdout(`${file}:${problem.line}: ${WORDS[problem.verdict]}: ${problem.message}\n`);
-    if (options.github) out.stdout(annotation(file, problem), 'document');
+    if (options.github) out.stdout(annotation(file, maskedData(problem)), 'document');
   }
   for (const finding of findings) out.stdout(`A check of the system failed meanwhile: ${finding}\n`);
   out.stdout(

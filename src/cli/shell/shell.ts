@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { text as readStream } from 'node:stream/consumers';
 import { readText } from '../../plan/input/text.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { lineOf } from '../../scenarios/operator/judge-step.ts';
 import { type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
@@ -75,6 +76,6 @@ function runScript(
   news.tell();
   const code = result?.code ?? news.exhausted();
   const virtualUs = engine.world.nowUs - startedUs;
-  if (options.json) out.stdout(`${JSON.stringify({ ...printed, code, virtualUs }, null, 2)}\n`, 'document');
+  if (options.json) out.stdout(`${JSON.stringify({ ...maskedData(printed), code, virtualUs }, null, 2)}\n`, 'document');
   return code;
 }

@@ -1,4 +1,5 @@
 /** The forms in which a secret can appear in a text: escaped, encoded, or cut short. */
+import { isSecretName } from './names.ts';
 
 /** A shorter text cannot be told from chance. */
 export const LENGTH_MIN = 4;
@@ -35,6 +36,7 @@ function spellingsOf(letter: string): string[] {
   const inUrls = [percent, percent.toUpperCase(), encodeURIComponent(percent.toUpperCase())];
   const unicode = letter.replace(/./gs, (unit) => `\\u${hexOf(unit).padStart(4, '0')}`);
   const escapes = [inJson(letter), inJson(inJson(letter)), encodeURIComponent(inJson(letter)), unicode];
+  escapes.push(unicode.replace(/[a-f]/g, (digit) => digit.toUpperCase()));
   return [...new Set([letter, bytes.join(''), ...inUrls, ...escapes, ...(OTHER_SPELLINGS[letter] ?? [])])];
 }
 
@@ -56,7 +58,10 @@ export function formsOf(name: string, value: string): Form[] {
   );
   const base64 = [btoa(bytes.join('')), ...inner];
   const urlSafe = base64.map((text) => text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''));
-  const encoded = [...base64, ...urlSafe, bytes.map(hexOf).join('')].filter(({ length }) => length >= 7);
+  // Databases show bytes in hexadecimal. Node prints a buffer with spaces, and as decimal numbers in JSON.
+  const hex = bytes.map(hexOf);
+  const dumps = [hex.join(''), hex.join('').toUpperCase(), hex.join(' '), new TextEncoder().encode(value).join()];
+  const encoded = [...base64, ...urlSafe, ...dumps].filter(({ length }) => length >= 7);
   return [...new Set([value, ...encoded])].map((text) => ({ name, text, letters: [...text].map(spellingsOf) }));
 }
 
@@ -82,7 +87,7 @@ export function endOf(form: Form, text: string, from: number): number {
     count++;
   }
   const end = Math.max(...ends);
-  const [before, after] = [text.slice(Math.max(0, from - 7), from), text.slice(end, end + 3)];
+  const [before, after] = [text.slice(Math.max(0, from - 40), from), text.slice(end, end + 3)];
   const isThere =
     count === form.letters.length ? isMeant(form.text, before, after) : isCutOff(form.text.slice(0, count), after);
   return isThere ? end : -1;
@@ -91,7 +96,9 @@ export function endOf(form: Form, text: string, from: number): number {
 /** A secret that is an ordinary word or a small number counts only by itself, and a short one only in the place of a value. */
 function isMeant(secret: string, before: string, after: string): boolean {
   if (!/^([A-Za-z][a-z_-]{0,10}|\d{1,11}|.{1,5})$/.test(secret)) return true;
-  if (/\w$|\d\.$/.test(before) || /^\.?\w/.test(after)) return false;
+  const followsEscape = /(\\([nrt]|\d{1,3}|[ux][\da-f]{2,4})|%[\da-f]{2}|\[[\d;]+m)$/i.test(before);
+  if ((/\w$|\d\.$/.test(before) && !followsEscape) || /^\.?\w/.test(after)) return false;
+  if (isSecretName(/(\w+)[\\"']*: ?$/.exec(before)?.[1] ?? '')) return true;
   return /^(.{8,}|\d{6,})$/.test(secret) || /([='"]|= |Bearer )$/.test(before) || after.startsWith('@');
 }
 

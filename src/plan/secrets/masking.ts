@@ -28,10 +28,10 @@ const WORDS_MAX = 100;
 /** From now on, the value appears as `<secret:NAME>`. So do its parts that a program may use alone. */
 export function declareSecret(name: string, whole: string): void {
   const value = whole.slice(0, LENGTH_MAX);
-  const words = value
-    .split(/[\s,]+/)
-    .filter(({ length }) => length >= 16)
-    .slice(0, WORDS_MAX);
+  const long = value.split(/[\s,]+/).filter(({ length }) => length >= 16);
+  // In a list of keys or in `user:password`, a shorter part counts if it is no ordinary word.
+  const short = value.split(/[\s,:;]+/).filter((part) => /^(?=.*\d)(?=.*[a-z])[^"/]{8,}$/.test(part));
+  const words = [...long, ...short].slice(0, WORDS_MAX);
   for (const text of [value.trim(), ...decodingsOf(value.trim()), ...words, ...secretsWithin(value, true)]) {
     if (text.length < LENGTH_MIN || USUAL.test(text) || known.forms.has(text)) continue;
     known.forms.set(text, formsOf(name.replace(/[^\w.-]/g, '_'), text));
@@ -89,6 +89,10 @@ function longestAt(text: string, from: number): { name: string; end: number } {
   }
   return longest;
 }
+
+/** Masks a number that the user's code has passed. Our own counts and times never go through here. */
+export const maskedNumber = (value: number): number | string =>
+  known.forms.get(`${value}`)?.length ? masked(`=${value}`).slice(1) : value;
 
 /** Masks every text in plain data. */
 export function maskedData<Value>(value: Value): Value {

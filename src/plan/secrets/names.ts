@@ -1,21 +1,26 @@
 /** Recognises secrets by the name that they go by. Masking and `record` share these rules. */
 
 const SECRET_NAME =
-  /secret|passw|passphrase|passcode|pwd|token|(api|access|account|auth|license|master|signing)key|private|credential|signature|authoriz|jwt|encrypt|mnemonic|sess(ion)?id|(access|backup|mfa|pin|recovery|reset|security|verification)_?(code|answer)|(^|_)(pass|pw|key|salt|pepper|auth|bearer|cookie|session|sess|sid|sig|dsn|hash|digest|otp|totp|pin|cvv|cvc|hmac|seed|webhook)s?\d?($|_)/;
+  /secret|passw|passphrase|passcode|pwd|token|(admin|db|key|mail|pg|require|root|smtp|store|user)pass|masterauth|_pat$|(api|app|access|account|auth|license|master|signing)key|private|credential|signature|authoriz|jwt|encrypt|mnemonic|sess(ion)?id|(access|backup|mfa|pin|recovery|reset|security|verification)_?(code|answer)|(^|_)(pass|pw|key|salt|pepper|auth|bearer|cookie|session|sess|sid|sig|dsn|hash|digest|otp|totp|pin|cvv|cvc|hmac|seed|webhook)s?\d?($|_)/;
 /** These endings describe a secret, and hold none. */
 const ABOUT_A_SECRET =
   /(^|_)(expir\w*|ttl|in|at|on|time|timeout|age|lifetime|duration|seconds|minutes|hours|days|ms|length|size|limit|rounds|factor|type|kind|mode|method|name|path|file|dir|url|uri|host|port|domain|prefix|header|issuer|audience|alg|algorithm|provider|strategy|enabled|required|secure|status|store|driver|version|count|policy|site|source|mechanism)$|(^|_)(idempotency|sort|foreign|primary|public)_key|^(max|total|prompt|completion|input|output)_tokens$/;
 
-/** The password of a URL, a long key in the place of its user, the logins of Go's and Oracle's drivers, and a bearer token. */
+/** The password of a URL or of `--user`, a long key in the place of a URL's user, the logins of Go's and Oracle's drivers, and a bearer token. */
 const LOGINS = [
-  /:\/\/[^\s:/@]*:([^\s/]+)@/dg,
+  /:\/\/[^\s:/]*:([^\s/]+)@/dg,
+  /(?<!\S)(?:-u|--user)[ =]["']?[\w.@-]+:([^\s"']+)/dg,
   /(?:https?|wss?|nats|rediss?):\/\/([^\s:/@]{12,})(?::[^\s/]*)?@/dg,
   /^\w+:(\S+)@(?:tcp|unix)\(/dg,
   /\bjdbc:oracle:\w+:\w+\/(\S+)@/dg,
   /\bBearer ([\w.~+/=-]{12,})/dg,
 ];
-/** A name and its sign, as in connection strings, queries, options, and code. After a colon, prose would follow without quotes. */
-const SETTING = /(?<![\w.-])([\w.-]+)(?:["']?\s*:\s*(?=["'])| *= *)/g;
+/** What stands before a value: in connection strings, queries and code, in a command, and in a line of YAML or of headers. */
+const SETTINGS = [
+  /(?<![\w.-])([\w.-]+)(?:["']?\s*(?::|=>)\s*(?=["'])| *= *)/g,
+  /(?<!\S)--?([a-z][\w.-]*) +(?![-$ ])/g,
+  /^[ \t]*([\w.-]+): +(?=\S+$)/gm,
+];
 const VALUE = /"((?:[^"\\]|\\.|"")*)"|'((?:[^'\\]|\\.|'')*)'|\{((?:[^}]|\}\})*)\}|((?:(?![&,][\w.-]+=)[^\s;"])+)/dy;
 /** Between semicolons, a value may have spaces. */
 const VALUE_IN_LIST = /([^;"'{\n][^;\n]*)/dy;
@@ -41,7 +46,7 @@ export type Span = readonly [from: number, to: number];
 export function secretSpans(text: string): Span[] {
   const matches = LOGINS.flatMap((pattern) => [...text.matchAll(pattern)]);
   const isList = /;\s*[\w ]+=/.test(text);
-  for (const { 0: setting, 1: name = '', index } of text.matchAll(SETTING)) {
+  for (const { 0: setting, 1: name = '', index } of SETTINGS.flatMap((pattern) => [...text.matchAll(pattern)])) {
     if (!isSecretName(name)) continue;
     VALUE.lastIndex = VALUE_IN_LIST.lastIndex = index + setting.length;
     const value = (isList && VALUE_IN_LIST.exec(text)) || VALUE.exec(text);

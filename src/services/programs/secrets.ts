@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { declarePublic, declareVariable } from '../../plan/secrets/masking.ts';
+import { isSecretName } from '../../plan/secrets/names.ts';
 import { parseDotenv } from '../dotenv.ts';
 import type { SystemDefinition } from './definition.ts';
 
@@ -9,6 +10,8 @@ type Variable = readonly [name: string, value: string];
 
 /** No program lies deeper in a definition. The definition is not validated yet, and may have a cycle. */
 const DEPTH_MAX = 8;
+/** A longer file holds data rather than settings. */
+const SETTINGS_LENGTH_MAX = 200_000;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
   declarePublic([name, ...Object.keys({ ...definition?.services, ...definition?.clients, ...definition?.outside })]);
@@ -22,14 +25,29 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
 /** The variables and arguments of every kind of program, wherever it is: a service, a migration, a release or a stand-in. */
 function variablesIn(part: unknown, key: string, depth: number): Variable[] {
   if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part) || depth > DEPTH_MAX) return [];
-  return Object.entries(part).flatMap(([name, value], at, all): Variable[] => {
-    if (key === 'files' && /\.env\b/.test(name)) {
-      const isFile = value instanceof URL && existsSync(value) && statSync(value).isFile();
-      return Object.entries(parseDotenv(String(isFile ? readFileSync(value) : value)));
-    }
+  if (Array.isArray(part) && /^(args|command|upgradeTo)$/.test(key)) return optionsIn(part.map(String), key);
+  return Object.entries(part).flatMap(([name, value]): Variable[] => {
+    if (key === 'files') return settingsIn(name, value);
     if (typeof value !== 'string') return variablesIn(value, name, depth + 1);
-    if (key === 'args' || key === 'command')
-      return [[(!value.startsWith('-') && /^--([\w-]+)$/.exec(String(all[at - 1]?.[1]))?.[1]) || key, value]];
     return key === 'env' || name === 'password' ? [[name, value]] : [];
   });
+}
+
+/** Each value goes by the name of its option, as in `--token VALUE`, `-token VALUE` and `--token=VALUE`. */
+function optionsIn(words: readonly string[], key: string): Variable[] {
+  return words.map((word, at): Variable => {
+    const text = /^-[\w.-]+$/.test(words[at - 1] ?? '') && !word.startsWith('-') ? `${words[at - 1]}=${word}` : word;
+    const [, name = key, value = word] = /^--?([\w.-]+)=(.*)/s.exec(text) ?? [];
+    return [name, isSecretName(name) ? value : text];
+  });
+}
+
+function settingsIn(file: string, content: unknown): Variable[] {
+  if (!/\.env\b|\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/.test(file)) return [];
+  const isFile = content instanceof URL && existsSync(content) && statSync(content).isFile();
+  const text = String(isFile ? readFileSync(content) : content);
+  if (/\.env\b/.test(file)) return Object.entries(parseDotenv(text));
+  if (text.length > SETTINGS_LENGTH_MAX) return [];
+  // Redis and others put only a space between a name and its value.
+  return [[file, text.replace(/^[ \t]*#.*/gm, '').replace(/^([ \t]*[\w.-]+) +(?=[^\s=]\S*$)/gm, '$1=')]];
 }

@@ -2,6 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
+import { maskedNumber } from '../../plan/secrets/masking.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { keyValueModel } from '../check.ts';
@@ -80,8 +81,8 @@ export class Evidence {
   }
 
   failing(property: string): Fail {
-    const plain = (value: unknown) =>
-      typeof value === 'string' || Number.isFinite(value) ? (value as string | number) : String(JSON.stringify(value));
+    const text = (value: unknown) => (typeof value === 'string' ? value : String(JSON.stringify(value)));
+    const plain = (value: unknown) => (Number.isFinite(value) ? maskedNumber(value as number) : text(value));
     return (name, details = {}) => {
       const entries = typeof details === 'object' ? Object.entries(details ?? {}) : [['detail', details]];
       this.engine.report(

@@ -16,7 +16,7 @@ function project(server: string, more = ''): string {
     'firedrill.config.js': `import { writeFileSync } from 'node:fs';
       import { defineSystem } from 'firedrill/node';
       let runs = 1000;
-      export default defineSystem({ services: { db: { command: ['./server.sh'], mounts: ['${tools}'] } }, durationMs: 2000, ${more} });`,
+      export default defineSystem({ services: { db: { command: ['./server.sh', '--pin', '48213377'], mounts: ['${tools}'] } }, durationMs: 2000, ${more} });`,
   });
   chmodSync(join(folder, 'server.sh'), 0o755);
   return folder;
@@ -24,14 +24,17 @@ function project(server: string, more = ''): string {
 
 it('a replay prints system calls, exports files at a moment, and names a changed executable', () => {
   const folder = project(
-    'echo early >data; sleep 1; echo late >data',
-    "faults: [], atEnd: ({ fail }) => fail('always')",
+    'echo $2 >pin; echo early >data; sleep 1; echo late >data',
+    "faults: [], atEnd: ({ fail }) => fail('always', { got: 48213377 })",
   );
-  expect(firedrillIn(folder, 'explore', '--reports', 'reports').code).toBe(1);
+  const found = firedrillIn(folder, 'explore', '--reports', 'reports', '--json');
+  expect(found.code).toBe(1);
   const { out } = firedrillIn(folder, 'replay', '--strace', '--until', '500ms', '--export', 'reports/files');
   expect(out).toMatch(/^0\.\d{6} db \[1000\] write\(1<\/app\/data>, "early\\n", 6\) = 6$/m);
   expect(out).not.toContain('"late\\n"');
   expect(out).toContain('reproduced: hash');
+  expect(found.out + out).not.toContain('48213377');
+  expect(out.match(/\S+(?= holds a secret)/g)).toEqual(['reports/files/db/app/pin']);
   expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');
   expect(firedrillIn(folder, 'replay', '--export', 'reports/files').code).toBe(64);
   appendFileSync(join(folder, 'server.sh'), '# changed\n');
