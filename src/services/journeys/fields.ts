@@ -1,5 +1,5 @@
 /** The single values of a request: segments of its path, its query, its headers, and a JSON, form or multipart body. */
-import { FORM_TYPE, type Header, type HttpRequest, mediaTypeOf } from './journey.ts';
+import { FORM_TYPE, type Header, type HttpRequest, jsonOf, mediaTypeOf } from './journey.ts';
 
 export interface Field {
   /** Where it is. The same step has the same places for every user. */
@@ -56,7 +56,7 @@ function changedBody({ headers, body }: HttpRequest, change: Change): Buffer {
     });
     return Buffer.from(text, 'latin1');
   }
-  return type.endsWith('json') && isJson(body.toString()) ? Buffer.from(json(body.toString(), change)) : body;
+  return type.endsWith('json') && jsonOf(String(body)) !== undefined ? Buffer.from(json(String(body), change)) : body;
 }
 
 function json(text: string, change: Change): string {
@@ -83,20 +83,10 @@ function pairs(text: string, part: string, change: Change): string {
 }
 
 function encoded(written: string, place: string, key: string, change: Change): string {
-  const value = new URLSearchParams(`v=${key === '' ? written.replace(/[+&]/g, encodeURIComponent) : written}`).get(
-    'v',
-  )!;
+  const inQuery = key === '' ? written.replace(/[+&]/g, encodeURIComponent) : written;
+  const value = new URLSearchParams(`v=${inQuery}`).get('v')!;
   const changed = change({ place, key, value });
   return changed === value ? written : encodeURIComponent(changed);
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** A value of the same kind that no other user has. It depends on nothing else, so it is the same in each request. */

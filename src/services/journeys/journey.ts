@@ -98,3 +98,12 @@ export function mediaTypeOf(headers: readonly Header[]): string {
 }
 
 export const FORM_TYPE = 'application/x-www-form-urlencoded';
+
+/** Undefined for a text that is no JSON. */
+export function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { declareSecret, declareVariable, masked } from '../../plan/secrets/masking.ts';
-import { formLines, OTHER_DIALECT, withoutAdditions } from './dialects.ts';
+import { formLines, isRequestLine, OTHER_DIALECT, withoutAdditions } from './dialects.ts';
 import {
   FORM_TYPE,
   type Header,
@@ -47,11 +47,14 @@ export function parseJourney(file: string, text: string): Journey {
   const texts = text.replace(/^\uFEFF/, '').split(/\r\n?|\n/);
   const blocks: Line[][] = [[]];
   const definitions: Line[] = [];
+  let isInComment = false;
   source.hash.update(texts.join('\n'));
   for (const [index, each] of texts.entries()) {
     const line = { number: index + 1, text: each };
     const [, tag, value = ''] = TAG.exec(each) ?? [];
-    if (tag === 'env') source.environmentName = value;
+    isInComment = each.trim() === '/*' || (isInComment && !each.includes('*/') && !SEPARATOR.test(each));
+    if (isInComment && (tag !== undefined || VARIABLE.test(each))) continue;
+    if (tag === 'env') source.chooseEnvironment(line, value);
     if (VARIABLE.test(each)) definitions.push(line);
     else if (SEPARATOR.test(each)) blocks.push([]);
     else blocks.at(-1)!.push(line);
@@ -113,6 +116,7 @@ function stepIn(source: Source, whole: readonly Line[], index: number): Step[] {
     return [];
   }
   const { name: given, expected, flags } = tagsIn(source, block);
+  source.step = index;
   for (const line of written) source.checkReferences(line);
   const { method, url, headers, body } = requestIn(
     source,
@@ -160,7 +164,10 @@ function requestIn(source: Source, lines: Line[]): Pick<Step, 'method' | 'url' |
   const type = mediaTypeOf(headers);
   // JetBrains has a method for GraphQL, and httpYac recognises a query in the place of JSON.
   const isQuery = typeof body[0] === 'string' && /^\s*(query|mutation|fragment)\b/.test(body[0]);
-  if (/^GRAPHQL\s/.test(target) || (isQuery && type === 'application/json')) {
+  if (
+    /^GRAPHQL\s/.test(target) ||
+    (isQuery && (type === 'application/json' || (type === '' && source.isOtherDialect)))
+  ) {
     headers.push(['X-Request-Type', 'GraphQL']);
     if (type === '') headers.push(['Content-Type', 'application/json']);
   }
@@ -227,7 +234,7 @@ function requestLine(source: Source, line: Line, target: string, headers: readon
   const isBare = host
     ? !/^\w+:\/\//.test(known) && (headerOf(headers, 'host') !== undefined || !known.startsWith('{{'))
     : word !== undefined && /^(localhost|[\w-]+[.:][\w{])/.test(known);
-  const url = isBare ? `${host?.endsWith(':443') ? 'https' : 'http'}://${address}` : address;
+  const url = isBare ? `${/:8?443$/.test(host ?? '') ? 'https' : 'http'}://${address}` : address;
   if (target.startsWith('@')) source.reject(line, ['this variable has no value', 'write @name = VALUE']);
   else if (/\sHTTP\/\d/.test(written))
     source.reject(line, ['only HTTP/1.1 is supported', 'end the line after the URL']);
@@ -271,7 +278,7 @@ function headersIn(source: Source, lines: readonly Line[]): Header[] {
     if (name !== undefined && !/^https?$/.test(name)) {
       if (
         /^authorization$/i.test(name) &&
-        /^(digest|aws|cognito|ntlm|negotiate)\s+[^\s=]+[\s:]+\S|^(openid|oauth2)\b/i.test(value)
+        /^(digest|aws|cognito|ntlm|negotiate)\s+[^\s=]+[\s:]+\S|^(openid|oauth2)\b|^(ntlm|negotiate)$/i.test(value)
       )
         source.reject(line, ['this kind of authorization is not supported', 'use Basic, Bearer or a cookie']);
       headers.push([name, value]);
@@ -283,9 +290,6 @@ function headersIn(source: Source, lines: readonly Line[]): Header[] {
   }
   return headers;
 }
-
-const isRequestLine = ({ text }: Line): boolean =>
-  /^\s*(GET|HEAD|OPTIONS|POST|PUT|PATCH|DELETE|GRAPHQL)\s+(https?:\/\/|\{\{|\/|localhost)/.test(text);
 
 function bodyIn(source: Source, lines: readonly Line[], headers: readonly Header[]): (string | Buffer)[] {
   const isText = /^(text|multipart|message)\//i.test(headerOf(headers, 'content-type') ?? '');

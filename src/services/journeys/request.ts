@@ -22,7 +22,8 @@ export function requestOf(step: Step, fill: Fill): HttpRequest {
 function headerValue(name: string, text: string): string {
   // A value from an answer must not begin another header.
   const value = text.replace(/[\r\n]+/g, ' ');
-  const [, user, password] = (/^authorization$/i.test(name) && /^basic\s+([^\s:]+)(?::|\s+)(.*)$/i.exec(value)) || [];
+  const [, user, password] =
+    (/^authorization$/i.test(name) && /^basic\s+(?=\S)([^\s:]*)(?::|\s+)(.*)$/i.exec(value)) || [];
   return user === undefined ? value : `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }
 
@@ -44,7 +45,7 @@ function bodyOf(lines: readonly (string | Buffer)[], type: string): Buffer {
 /** The variables are the JSON object after the last operation or fragment. No part of a query begins as that does. */
 function graphQlBody(lines: readonly string[]): Buffer {
   const text = lines.join('\n');
-  const [, query = text, variables = '{}'] = /^(.*?\}[ \t]*)\n\s*(\{\s*["}].*)$/s.exec(text) ?? [];
+  const [, query = text, variables = '{}'] = /^(.*?\}[ \t]*(?:#[^\n]*)?)\n\s*(\{\s*["}].*)$/s.exec(text) ?? [];
   const operationName = /^\s*(?:query|mutation)\s+(\w+)/m.exec(query)?.[1];
   return Buffer.from(`${JSON.stringify({ query, operationName }).slice(0, -1)},"variables":${variables}}`);
 }

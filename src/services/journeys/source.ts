@@ -43,8 +43,10 @@ export class Source {
   readonly captured = new Map<string, string>();
   /** Whether the file was written for JetBrains or httpYac. */
   readonly isOtherDialect: boolean;
-  /** From `# @env NAME`. */
-  environmentName: string | undefined;
+  /** The index of the request that is being parsed. */
+  step = 0;
+  /** For each variable with a random value, the first request that uses it. */
+  private readonly firstUses = new Map<string, number>();
   /** For each variable that has been checked, how many variables deep its value is. */
   private readonly heights = new Map<string, number>();
   private knownEnvironments: Environments | undefined;
@@ -80,7 +82,7 @@ export class Source {
       const complaint = this.complaintAbout(this.meaningOf(written).replace(/^%/, ''));
       if (complaint !== undefined) this.reject(line, complaint, text === line.text ? index : undefined);
     }
-    const open = /\{\{(?![^{}]*\}\})\s*[$%\w]/.exec(text);
+    const open = /\{\{(?![^{}]*\}\})\s*[$%(\w]/.exec(text);
     if (open !== null && text === line.text) this.reject(line, ['{{ is not closed', 'end it with }}'], open.index);
   }
 
@@ -109,7 +111,14 @@ export class Source {
 
   /** They are read only for a journey that needs them. */
   get environments(): Environments {
-    return (this.knownEnvironments ??= environmentsOf(this.file, this.environmentName));
+    return (this.knownEnvironments ??= environmentsOf(this.file, undefined));
+  }
+
+  chooseEnvironment(line: Line, name: string): void {
+    this.knownEnvironments = environmentsOf(this.file, name);
+    const { names } = this.knownEnvironments;
+    if (names.length > 0 && !names.includes(name))
+      this.reject(line, [`${ENVIRONMENTS_FILE} has no environment ${name}`, `choose one of ${names.join(', ')}`]);
   }
 
   /** A variable of the file, or else of its environment. */
@@ -130,7 +139,10 @@ export class Source {
     if (known === IN_PROGRESS) return [`the variable ${name} is defined by itself`, 'give it a value'];
     if (depth + (known ?? 1) > NESTING_MAX)
       return [`variables are nested more than ${NESTING_MAX} deep`, 'write some values out'];
+    if (this.isOtherDialect && (this.firstUses.get(name) ?? this.step) !== this.step)
+      return [`editors differ on whether ${name} is drawn again`, 'take it from the earlier request'];
     if (known !== undefined) return undefined;
+    if (/\{\{\s*\$([gu]uid|random)/.test(value)) this.firstUses.set(name, this.step);
     this.heights.set(name, IN_PROGRESS);
     const inner = referencesIn(value, new Map());
     const complaint = inner.map((each) => this.complaintAbout(each, depth + 1)).find(Boolean);
@@ -141,7 +153,11 @@ export class Source {
   private undefinedVariable(name: string): Complaint {
     const { names } = this.environments;
     const choice = `choose one of ${names.join(', ')} in ${ENVIRONMENTS_FILE} with a line # @env NAME, or `;
-    return [`the variable ${name} is not defined`, `${names.length > 1 ? choice : ''}add a line @${name} = VALUE`];
+    const unread = nearestFile('.httpyac.js', this.file) === undefined ? '' : ', and .httpyac.js is not read';
+    return [
+      `the variable ${name} is not defined${unread}`,
+      `${names.length > 1 ? choice : ''}add a line @${name} = VALUE`,
+    ];
   }
 
   private complaintAbout(reference: string, depth = 0): Complaint | undefined {

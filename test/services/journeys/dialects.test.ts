@@ -41,6 +41,11 @@ it.each([
     '# @name a\nhttp://api/\n###\n# @ref a\nhttp://api/{{a.id}}\n###\n# @disabled\nhttp://api/',
     { url: 'http://api/7' },
   ],
+  [`${POST}{}\nHTTP/1.1 201 Created\n\n{}\n??status == 201`, { body: '{}', expected: ['201'] }],
+  ['POST http://api/\nContent-Type: text/xml\n\n<a/>\n/*\nnote\n*/\nHTTP/1.1 200 OK\n\n<b/>', { body: '<a/>' }],
+  ['@a = 1\n/*\n@a = 2\n# @disabled\n*/\nGET /{{a}}\nHost: api:8443', { url: 'https://api:8443/1' }],
+  ['GET http://api/\nAuthorization: Basic :a', { headers: { Authorization: `Basic ${btoa(':a')}` } }],
+  ['GRAPHQL http://api/\n\n{ a } # b\n\n{"a":1}', { body: '{"query":"{ a } # b","variables":{"a":1}}' }],
   ['GET localhost:3000\n  /a?\n  b=1&\n  c=2', { url: 'http://localhost:3000/a?b=1&c=2' }],
   ['@host = http://api\n# @noRedirect\nGET /a', { url: 'http://api/a', followsRedirects: false }],
   ['GET http://ann:a%40b@api/', { headers: { Authorization: `Basic ${btoa('ann:a@b')}` } }],
@@ -66,6 +71,9 @@ it.each([
   [':5:1: scripts of httpYac', `${POST}{}\n{{\n  exports.a = 1;\n}}`],
   [':1:1: scripts of httpYac and pre-request', `< {% request.variables.set("a", 1) %}\n${POST}`],
   [':1:1: this assertion or handler follows no request', `?? status == 200\n###\n${POST}`],
+  [':3:1: only HTTP', 'GET http://api/\n\nWS ws://api/'],
+  [':4:1: a request begins', 'GET http://api/\n\nHTTP/1.1 200 OK\nGET http://api/'],
+  [':4:12: editors differ on whether a is drawn', '@a = {{$uuid}}\nhttp://api/{{a}}\n###\nhttp://api/{{a}}'],
   [':1:1: @loop of httpYac', `# @loop for 3\n${POST}`],
   [':2:1: a has another value', `@a = 1\n@a = 2\n${POST}{{$uuid}}`],
   [':2:1: this kind of authorization', 'GET http://api/\nAuthorization: openid password'],
@@ -83,6 +91,7 @@ it('reads the environments of JetBrains, and does not guess which one is meant',
   };
   const text = 'GET {{to.host}}:81/{{v}}/{{a}}';
   expect(masked(sent(`# @env dev\n${text}`, files).url)).toBe('http://api:81/1/<secret:a>');
+  expect(() => sent(`# @env deb\n${text}`, files)).toThrow('has no environment deb');
   expect(() => sent(text, files)).toThrow('choose one of dev, prod');
 });
 
