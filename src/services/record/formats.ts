@@ -2,9 +2,11 @@
  * Visits each single value in JSON, XML, GraphQL, forms and URLs, also where one is inside another. A parser would reject
  * the `{{...}}` of a journey and lose the layout, so these functions work on tokens and leave all other bytes alone.
  */
+
 import { isSecretName } from '../../plan/secrets/names.ts';
 import { unescaped } from '../../servers/smtp/entities.ts';
-import { UNINSPECTED } from './sensitive.ts';
+import { jsonOf } from '../journeys/journey.ts';
+import { isTelling, UNINSPECTED } from './sensitive.ts';
 
 export interface Place {
   readonly origin: 'environment' | 'request' | 'row' | 'outside answer' | 'schema';
@@ -46,7 +48,7 @@ function formatOf(value: string, key: string): Format | undefined {
   if (/^\s*<[\w?!].*(<\/[\w:.-]+|\/)>\s*$/s.test(value)) return xml;
   if (/^\s*(#.*\n\s*)*((query|mutation|subscription|fragment)\b[^{]*\{|\{\s*\w+\s*[({:])/.test(value) && !isSecret())
     return json;
-  return /^[\w.%[\]-]+=[^\s&;]*(&[^\s&]*)+$/.test(value) && !isSecret() ? pairs : undefined;
+  return /^[\w.%[\]-]+=[^\s&;]*(&[^\s&]*)+$|^%(7B|5B)%\S*$/i.test(value) && !isSecret() ? pairs : undefined;
 }
 
 /** Whether a body has a format whose values have names. */
@@ -73,39 +75,44 @@ export function text(value: string, place: Place, visit: Visit): string {
 
 export const inJson = (value: string): string => JSON.stringify(value).slice(1, -1);
 
-function fromJson(raw: string): string {
-  try {
-    return JSON.parse(`"${raw}"`);
-  } catch {
-    return raw;
-  }
-}
+const fromJson = (raw: string): string => String(jsonOf(`"${raw}"`) ?? raw);
 
 const JSON_TOKEN =
   /\{\{[^{}]+\}\}|"""([\s\S]*?)"""|(?:"([^"\\]*(?:\\.[^"\\]*)*)"|'([^'\n]*)'|([\w.+-]+|#.*))(\s*:)?|[{}()]/g;
 /** The ids, dates and patterns of MongoDB's Extended JSON. */
 const OF_BSON = /^(\$(oid|date|timestamp|uuid|regularExpression)|subType)$/;
+const FIRST_OF_PAIR = /[[,]\s*\[\s*"([A-Za-z_-]+)"\s*,\s*$/;
+
+/** In `{"name": "password", "value": "..."}` and in a JSON Patch, another field of the object says what the value is. */
+function labelAround(value: string, at: number): string | undefined {
+  const before = value.slice(Math.max(0, at - 200), at).replace(/^.*[{}]/s, '');
+  const fields = before + value.slice(at, at + 2_000).replace(/\}.*/s, '');
+  const labels = fields.matchAll(/(?:name|key|field|type|path)["']?\s*:\s*["']?([a-z_./-]+)\b/gi);
+  return [...labels].map(([, label]) => label!).find(isTelling);
+}
 
 /** The arguments of GraphQL are read here too: they are JSON with bare names. `prefix` goes before each key. */
 export function json(value: string, place: Place, visit: Visit, prefix = ''): string {
   const path = [''];
-  /** In `{"name": "password", "value": "..."}`, the field before says what the value is. */
-  let label = '';
+  // In `login(password: $p)`, the argument says what the variable `p` is.
+  const uses = [...value.matchAll(/\b(\w+) ?: ?\$(\w+)/g)].filter(([, argument]) => isTelling(argument!));
+  const meanings = new Map(uses.map(([, argument, variable]) => [variable, argument]));
   return value.replace(
     JSON_TOKEN,
-    (token, block?: string, quoted?: string, single?: string, word?: string, colon?: string) => {
+    (token, block?: string, quoted?: string, single?: string, word?: string, colon?: string, at = 0) => {
       if (token === '{' || token === '(') path.push('');
       else if ((token === '}' || token === ')') && path.length > 1) path.pop();
       const raw = block ?? quoted ?? single ?? word;
       if (raw === undefined) return token;
       if (colon !== undefined) {
-        path[path.length - 1] = raw === 'value' && label !== '' ? label : fromJson(raw);
+        const label = /^value$/i.test(raw) ? labelAround(value, at) : meanings.get(raw);
+        path[path.length - 1] = (label ?? fromJson(raw)).replaceAll('.', '>');
         // A map may have tokens or addresses as its keys.
         return /@|^(?=.*\d).{16}/.test(raw) ? token.replace(raw, () => visit(raw, { ...place, key: '' })) : token;
       }
-      label = /^(name|key|field|type)$/i.test(path.at(-1)!) && /^[A-Za-z_-]+$/.test(raw) ? raw : '';
       if (path.some((name) => OF_BSON.test(name)) || /^[A-Za-z_.]+$/.test(word ?? '')) return token;
-      const { key } = below(place, ...path.filter((name) => !name.startsWith('$number')));
+      const [, first = ''] = FIRST_OF_PAIR.exec(value.slice(Math.max(0, at - 60), at)) ?? [];
+      const { key } = below(place, ...path.filter((name) => !name.startsWith('$number')), first);
       const inner = { ...place, key: prefix + key };
       if (quoted === undefined) return token.replace(raw, () => visit(raw, inner));
       return `"${within(raw, fromJson(raw), inJson, inner, visit)}"`;

@@ -1,4 +1,5 @@
 /** Finds the values that an answer hands out, and that may be different in another run: tokens, cookies and ids. */
+import { jsonOf } from '../journeys/journey.ts';
 import type { Exchange } from './recording.ts';
 
 export interface Handout {
@@ -20,14 +21,6 @@ const DATE = /^\d{4}-\d\d-\d\d([T ][\d:.+Z-]+)?$/;
 /** Of a long list, later requests rarely use more. */
 const LEAVES_MAX = 500;
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 function* leaves(value: unknown, path: string, key: string): Generator<{ text: string; path: string; key: string }> {
   if (Array.isArray(value)) for (const [at, each] of value.entries()) yield* leaves(each, `${path}[${at}]`, key);
   else if (typeof value === 'string' || Number.isSafeInteger(value)) yield { text: String(value), path, key };
@@ -38,7 +31,7 @@ function* leaves(value: unknown, path: string, key: string): Generator<{ text: s
 
 /** The JSONPath at which a body has this value. */
 export const pathOfValue = (body: string, value: string): string | undefined =>
-  [...leaves(parsed(body), '$', '')].find(({ text }) => text === value)?.path;
+  [...leaves(jsonOf(body), '$', '')].find(({ text }) => text === value)?.path;
 
 function looksGenerated(text: string, key: string): boolean {
   if (DATE.test(text) || /[\n"\\]/.test(text)) return false;
@@ -49,7 +42,7 @@ function looksGenerated(text: string, key: string): boolean {
 type Found = Omit<Handout, 'from' | 'isSerial'>;
 
 function inBody({ answer }: Exchange): Found[] {
-  const json = parsed(answer);
+  const json = jsonOf(answer);
   if (json !== undefined)
     return [...leaves(json, '$', '')]
       .slice(0, LEAVES_MAX)

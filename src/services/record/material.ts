@@ -1,8 +1,10 @@
 /** Everything of a recording that goes into files, and a walk over each single value in it. */
+
 import type { Block } from './blocks.ts';
 import { type Data, namesIn, plainName } from './data.ts';
 import { body, inJson, isUnderstood, json, type Place, pairs, text, url, type Visit, within } from './formats.ts';
-import { UNINSPECTED } from './sensitive.ts';
+import { isTelling, UNINSPECTED } from './sensitive.ts';
+import { fromCopy, inCopy } from './sqlite.ts';
 
 export interface Answer {
   readonly method: string;
@@ -38,16 +40,18 @@ function header(name: string, value: string, visit: Visit): string {
   return scheme + text(rest, at('request', name), visit);
 }
 
-const COPY_ESCAPES = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' } as Record<string, string>;
-const inCopy = (value: string): string => value.replace(/[\\\n\r\t]/g, (letter) => COPY_ESCAPES[letter]!);
-const fromCopy = (raw: string): string => raw.replace(/\\[\\nrt]/g, (pair) => JSON.parse(`"${pair}"`));
-
 function tables(given: Data['tables'], visit: Visit): Data['tables'] {
   return new Map(
     [...given].map(([name, table]) => {
       const places = namesIn(table.columns).map((column) => at('row', `${plainName(name)}.${column}`));
-      const cell = (raw: string, index: number): string =>
-        raw === '\\N' ? raw : within(raw, fromCopy(raw), inCopy, places[index] ?? at('row'), visit);
+      const labelAt = places.findIndex(({ key }) => /[._](name|key|setting)$/i.test(key));
+      const cell = (raw: string, index: number, row: readonly string[]): string => {
+        const [own, label] = [places[index] ?? at('row'), row[labelAt] ?? ''];
+        // In a table of settings, another column says what the value is. Its text is shown, so it must be a plain name.
+        const isSetting = /val(ue)?$/i.test(own.key) && /^[a-z_.-]+$/i.test(label) && isTelling(label);
+        const place = isSetting ? at('row', `${own.key}>${label}`) : own;
+        return raw === '\\N' ? raw : within(raw, fromCopy(raw), inCopy, place, visit);
+      };
       return [name, { ...table, rows: table.rows.map((row) => row.split('\t').map(cell).join('\t')) }];
     }),
   );
@@ -97,15 +101,12 @@ function block(given: Block, visit: Visit): Block {
 
 /** The material with each value as the visitor returns it. */
 export function mapValues(material: Material, visit: Visit): Material {
+  const answerBody = ({ body: value, type = '' }: Answer): string =>
+    body(value, type, at('outside answer', isUnderstood(value, type) ? '' : UNINSPECTED), visit);
   const answer = (each: Answer): Answer => ({
     ...each,
     path: url(each.path, at('outside answer'), visit),
-    body: body(
-      each.body,
-      each.type ?? '',
-      at('outside answer', isUnderstood(each.body, each.type ?? '') ? '' : UNINSPECTED),
-      visit,
-    ),
+    body: answerBody(each),
   });
   return {
     env: Object.fromEntries(

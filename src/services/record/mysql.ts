@@ -1,8 +1,9 @@
 /** A MySQL database in a recording. Like one of SQLite it is saved in the form of PostgreSQL's dumps, and written in its own. */
+
 import type { SavedTable } from '../servers/mysql-reader.ts';
+import { inCopy } from './sqlite.ts';
 
 const HEADING = '-- The tables of a MySQL database.';
-const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
 export const isMysqlSchema = (schema: string): boolean => schema.startsWith(HEADING);
 
@@ -11,7 +12,7 @@ const quoted = (name: string): string => `"${name}"`;
 function cellOf(value: string | Buffer | null): string {
   if (value === null) return '\\N';
   if (typeof value !== 'string') return `\\\\x${value.toString('hex')}`;
-  return value.replace(/[\\\n\r\t]/g, (letter) => ESCAPES[letter]!);
+  return inCopy(value);
 }
 
 export function mysqlDumpOf(definitions: readonly string[], tables: readonly SavedTable[]): string {

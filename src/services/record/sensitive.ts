@@ -24,6 +24,8 @@ export function isPersonalName(key: string): boolean {
   return (isClass ? names.slice(-1) : names).some((name) => PERSONAL_NAME.test(name));
 }
 
+export const isTelling = (name: string): boolean => isSecretName(name) || isPersonalName(name);
+
 /** Whether the place alone makes a value secret. Bytes that are longer than an id cannot be inspected. */
 export function isSecretAt(key: string, value: string): boolean {
   if (key === UNINSPECTED) return true;

@@ -11,6 +11,8 @@ const HEADING = '-- The tables of a SQLite database.';
 const KEY_LINE = /^-- key ON .*\n*/gm;
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
+export const inCopy = (text: string): string => text.replace(/[\\\n\r\t]/g, (letter) => ESCAPES[letter]!);
+export const fromCopy = (cell: string): string => cell.replace(/\\[\\nrt]/g, (pair) => JSON.parse(`"${pair}"`));
 const quoted = (name: unknown): string => `"${String(name).replaceAll('"', '""')}"`;
 const literal = (text: unknown): string => `'${String(text).replaceAll("'", "''")}'`;
 
@@ -58,7 +60,7 @@ function cellOf(value: unknown): string {
   const text = String(value);
   if (text === 'NULL') return '\\N';
   if (text.startsWith("X'")) return `\\\\x${text.slice(2, -1)}`;
-  return text.replace(/^'/, '').replace(/[\\\n\r\t]/g, (letter) => ESCAPES[letter]!);
+  return inCopy(text.replace(/^'/, ''));
 }
 
 /** A text that looks like a number becomes one, and the column's type then turns it back. */
@@ -67,7 +69,7 @@ function sqlOf(cell: string): string {
   if (/^\\\\x([0-9A-F]{2}|\{\{\$dotenv \w+\}\})*$/.test(cell)) return `x'${cell.slice(3)}'`;
   if (/^(0|-?[1-9]\d{0,17})$/.test(cell) || (/^-?\d+\.\d{1,9}$/.test(cell) && String(Number(cell)) === cell))
     return cell;
-  return literal(cell.replace(/\\[\\nrt]/g, (pair) => JSON.parse(`"${pair}"`)));
+  return literal(fromCopy(cell));
 }
 
 export function insertsOf(

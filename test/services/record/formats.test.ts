@@ -40,6 +40,11 @@ it.each([
   '{"pin":7771,"cvv":777,"phone":7775551234,"card":{"number":7771111111111111},"note":"stays"}',
   '{"accountNumber":"77700005678","address":{"line1":"1 zqx road"},"note":"stays"}',
   JSON.stringify({ data: JSON.stringify({ inner: JSON.stringify({ token: 'zqx"1', note: 'stays' }) }) }),
+  '[{"value":"zqx1","name":"password"},{"op":"add","path":"/token","value":"zqx2"},{"value":"stays"}]',
+  '{"headers":[["x-api-key","zqx1"],["accept","stays"]],"db.password.new":"zqx2"}',
+  '{"query":"mutation($p: String) { a(password: $p) }","variables":{"p":"zqx1","q":"stays"}}',
+  '{"yaml":"a: stays\\npassword: zqx1","run":"a --token zqx2","state":"%7B%22token%22%3A%22zqx3%22%7D"}',
+  '{"url":"postgres://ann@server:zqx1@db/stays"}',
   '[{"name":"password","value":"zqx1"},{"name":"colour","value":"stays"}]',
   JSON.stringify({
     query:
@@ -104,4 +109,9 @@ it.each([
   expect(textOf(hidden.material)).not.toContain('zqx');
   expect(atob(hidden.kept.get('UNINSPECTED_BODY_1')!)).toContain('zqx1');
   expect(routes).toEqual(['POST /a']);
+});
+
+it('finds a secret in a table of settings by the name in its row', () => {
+  const rows = ['smtp_password\tzqx1', 'title\tstays'];
+  check({ ...EMPTY, common: new Map([['settings', { columns: '(name, value)', rows }]]) });
 });
