@@ -3,7 +3,14 @@ import type { Answers } from '../../src/services/init/answers.ts';
 import type { Boot } from '../../src/services/init/boot.ts';
 
 export function answersWith(given: Partial<Answers> = {}, source = ''): Answers {
-  const own = { folder: '.', manifest: {}, sources: () => new Map([['server.js', source]]), uses() {}, installed() {} };
+  const own = {
+    folder: '.',
+    manifest: {},
+    find: () => [],
+    sources: () => new Map([['server.js', source]]),
+    uses() {},
+    installed() {},
+  };
   const service = { entry: 'server.js', args: [], env: {} };
   const empty = { migrations: [], lastResorts: [], otherServices: [], unset: [], options: {} };
   return { name: 'app', port: 3_000, tooling: { manager: 'npm' }, own, service, ...empty, ...given } as Answers;

@@ -4,10 +4,9 @@ import { readFileSync } from 'node:fs';
 import type { Header } from '../journeys/journey.ts';
 import type { Recall } from './body.ts';
 import type { Observed } from './observed.ts';
-import type { Package } from './project.ts';
+import type { Package, Variables } from './project.ts';
 
 export type Account = Readonly<Partial<Record<'email' | 'username' | 'password', string | undefined>>>;
-type Variables = Readonly<Record<string, string>>;
 
 const PASSWORDS_MAX = 4;
 

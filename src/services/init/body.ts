@@ -52,9 +52,8 @@ export class BodySearch {
 
   /** Adds the fields that the service has looked for in vain. Returns whether the body has changed. */
   fill({ observed }: Answer): boolean {
-    const missed = observed.flatMap(({ field }) =>
-      field === undefined || this.tried.has(field.join()) ? [] : [field],
-    );
+    const fields = new Map(observed.flatMap(({ field }) => (field === undefined ? [] : [[field.join(), field]])));
+    const missed = [...fields.values()].filter((field) => !this.tried.has(field.join()));
     const around = new RegExp(`^(data|input|payload|params|user|${resourceOf(this.operation.path)})$`);
     // An update of an account could end the session that the journey has.
     const wanted = missed.filter((path) => this.operation.method === 'POST' || !/password/i.test(nameOf(path)));

@@ -61,6 +61,7 @@ interface Progress {
 /** It is TypeScript until firedrill is built. In the project's folder it finds the project's packages. */
 const OBSERVER = new URL(`./observer${extname(import.meta.url)}`, import.meta.url);
 const OBSERVER_PATH = `/app/firedrill-observer.m${extname(import.meta.url).slice(1)}`;
+const FIELDS_PATH = '/app/firedrill-observer.txt';
 const BOOT_US_MAX = 120 * SECOND;
 /** Some services listen before they have connected to their database, and some work on after an answer. */
 const [WARM_UP_US, PAUSE_US] = [SECOND, 50 * MS];
@@ -68,6 +69,14 @@ const [WARM_UP_US, PAUSE_US] = [SECOND, 50 * MS];
 const [WAITS_MAX, WAIT_SECONDS_MAX] = [6, 900];
 
 const withoutObserver = (text: string): string => text.replace(/firedrill-observer\.\w+:\d+( via |: )/g, '');
+
+/** The names that the project reads from any object. The observer finds out which it reads from a copy of a body. */
+function fieldNamesIn({ own }: Answers): string {
+  const read = /(?<=[\w)?\]]\.)\w+\b(?!\()|\b(?<=[{,[]\s{0,40}['"]?)\w+(?=['"]?\s*[,:=}\]])/g;
+  const names = new Set([...own.sources().values()].flatMap((text) => text.match(read) ?? []));
+  // On Object.prototype, these names would spoil every property descriptor.
+  return [...names].filter((name) => !/^(value|get|set|writable|enumerable|configurable)$/.test(name)).join(' ');
+}
 
 /** Opens systems that share their real servers, because a migration may take longer than all boots. */
 export class Systems {
@@ -115,7 +124,7 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
   const observed = {
     ...program,
     env: { ...env, NODE_OPTIONS: `--import ${OBSERVER_PATH} ${env['NODE_OPTIONS'] ?? ''}` },
-    files: { ...files, [OBSERVER_PATH]: readFileSync(OBSERVER) },
+    files: { ...files, [OBSERVER_PATH]: readFileSync(OBSERVER), [FIELDS_PATH]: fieldNamesIn(answers) },
   };
   const services = { ...definition.services, [host]: [observed, ...(others as Program[])] };
   const [mailHost, postgres, mysql] = ['smtp', 'postgres', 'mysql'].map((kind) =>

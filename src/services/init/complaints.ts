@@ -1,6 +1,8 @@
 /** Reads which fields an error is about, in the formats of the usual validators, of PostgreSQL and of MySQL. */
+
 import { isRecord } from '../../plan/input/json.ts';
-import { jsonOf, leavesOf, normal, type Path } from './memory.ts';
+import { jsonOf } from '../journeys/journey.ts';
+import { leavesOf, normal, type Path } from './memory.ts';
 
 export interface Complaint {
   readonly path: Path;

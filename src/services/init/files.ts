@@ -1,11 +1,12 @@
 /** Writes the files of `init`. It replaces only a draft: a file that it wrote for a system that did not work yet, and that nobody has edited. */
+
 import { hash } from 'node:crypto';
 import { lstatSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { jsonOf } from '../journeys/journey.ts';
 import type { InitOptions } from './answers.ts';
-import { jsonOf } from './memory.ts';
 import { isFile } from './project.ts';
 
 const NOTE = 'This is a draft. firedrill init writes it anew until the system works or you edit it.';

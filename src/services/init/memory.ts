@@ -1,5 +1,5 @@
 /** What earlier answers have given: ids, tokens and the like, each as a reference that a journey can use. */
-import type { Header, HttpResponse } from '../journeys/journey.ts';
+import { type Header, type HttpResponse, jsonOf } from '../journeys/journey.ts';
 import type { Line } from './line.ts';
 import type { Operation } from './openapi.ts';
 
@@ -49,14 +49,6 @@ export function leavesOf(value: unknown, path: Path = []): [Path, unknown][] {
   return (Array.isArray(value) ? entries.slice(0, 1) : entries).flatMap(([key, each]) =>
     leavesOf(each, [...path, key]),
   );
-}
-
-export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 export class Memory {

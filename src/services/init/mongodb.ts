@@ -1,7 +1,5 @@
 /** Whether a project needs MongoDB, and the variables that lead its service to the simulated one. */
-import type { Package } from './project.ts';
-
-type Variables = Readonly<Record<string, string>>;
+import type { Package, Variables } from './project.ts';
 
 export const MONGODB_PLACE = { host: 'mongo', port: 27_017 } as const;
 

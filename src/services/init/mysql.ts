@@ -1,8 +1,6 @@
 /** Whether a project needs MySQL, the variables that lead its service to the simulated one, and the columns of its tables. */
-import type { Package } from './project.ts';
+import type { Package, Variables } from './project.ts';
 import { startsOnSqlite } from './sqlite.ts';
-
-type Variables = Readonly<Record<string, string>>;
 
 export const MYSQL_PLACE = { host: 'mysql', port: 3_306 } as const;
 

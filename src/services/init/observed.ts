@@ -37,6 +37,8 @@ export interface Observed {
   readonly invalid?: { readonly path: readonly string[]; readonly message: string };
   /** The body of the request was parsed as JSON. */
   readonly parsed?: true;
+  /** The fields of the body were listed, as they are for a copy. */
+  readonly copied?: true;
   /** A header that was read from the request and is not there. */
   readonly header?: string;
   /** The path of a field that was read from the body and is not there. */

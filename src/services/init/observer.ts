@@ -227,6 +227,9 @@ async function watchEsModule(name: string, use: (exported: Loose) => void): Prom
 let latest = { texts: new Map<string, readonly string[]>(), missed: new Set<string>() };
 /** The objects of bodies, with their paths. */
 const watched = new WeakMap<object, readonly string[]>();
+/** The path of a body's object, which copies take along. */
+const PATH = Symbol('path');
+let [followsCopies, getters] = [false, [] as string[]];
 const NOT_FIELDS =
   /^(then|catch|toJSON|toPostgres|toSQL|length|size|nodeType|inspect|pipe|prototype|tagName|href|is[A-Z]\w*(Model|Instance|Object|Response|Schema)|isBoom|isJoi|[_$@].*|\d+)$/;
 
@@ -248,6 +251,11 @@ function watchedObject(value: object, path: readonly string[]): object {
     get: noting(Reflect.get),
     has: noting(Reflect.has),
     getOwnPropertyDescriptor: noting(Reflect.getOwnPropertyDescriptor),
+    ownKeys(target) {
+      if (followsCopies && getters.length === 0) getters = watchCopies();
+      report({ copied: true });
+      return Reflect.ownKeys(followsCopies ? Object.assign(target, { [PATH]: path }) : target);
+    },
     // Without this trap, to set a field would count as looking for it.
     set: (target, key, field) => Reflect.set(target, key, field),
   });
@@ -271,14 +279,26 @@ globalThis.structuredClone = new Proxy(structuredClone, {
 
 // A handler often reads from a copy of the body.
 watch(JSON, 'stringify', (_, [value], text) => watched.has(value) && latest.texts.set(text, watched.get(value)!));
-Object.assign = new Proxy(Object.assign, {
-  apply(assign, self, args) {
-    const path = watched.get(args.findLast((each) => watched.has(each)));
-    const isCopy = path !== undefined && args[0]?.constructor === Object && Object.keys(args[0]).length === 0;
-    const result = Reflect.apply(assign, self, args);
-    return isCopy ? watchedObject(result, path) : result;
-  },
-});
+
+/**
+ * No proxy sees the reads from a copy such as `{ ...body }`, but a missing field is then looked up on Object.prototype.
+ * Getters there also change what `in` says, so they last for one extra request, whose answer `init` does not use.
+ */
+function watchCopies(): string[] {
+  const isFree = (name: string): boolean => !(name in {}) && !NOT_FIELDS.test(name);
+  const names = fs.readFileSync('/app/firedrill-observer.txt', 'utf8').split(' ').filter(isFree);
+  for (const name of names)
+    Object.defineProperty(Object.prototype, name, {
+      configurable: true,
+      get() {
+        if (this[PATH] !== undefined) report({ field: [...this[PATH], name] });
+      },
+      set(value) {
+        Reflect.defineProperty(Object(this), name, { value, writable: true, enumerable: true, configurable: true });
+      },
+    });
+  return names;
+}
 
 JSON.parse = (text, reviver) => {
   const value = parse(text, reviver);
@@ -290,6 +310,8 @@ JSON.parse = (text, reviver) => {
 };
 
 subscribe('http.server.request.start', ({ request, response }: Loose) => {
+  for (const name of getters.splice(0)) Reflect.deleteProperty(Object.prototype, name);
+  followsCopies = request.headers['x-firedrill-copies'] !== undefined;
   if (request.headers['x-firedrill-routes'] !== undefined)
     response.once('finish', () => report({ routes: sources.flatMap((list) => list()) }));
   request.headers = new Proxy(request.headers, {

@@ -1,7 +1,7 @@
 /** Says what is in the way of a system that works, all at once. */
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { join } from 'node:path';
 import { excerptOf } from '../run/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
@@ -13,7 +13,7 @@ import { isFile, Package } from './project.ts';
 import { connectionsOf } from './repairs/connections.ts';
 import { missingSqlite } from './sqlite.ts';
 import { unsupportedStores } from './stores.ts';
-import { complaintOf, hasWrite, lacksOwnModule, lacksTables } from './symptoms.ts';
+import { hasWrite, lacksOwnModule, lacksTables } from './symptoms.ts';
 import { CONFIG, commandOf, JOURNEY } from './templates.ts';
 
 const some = (names: readonly string[]): string =>
@@ -86,19 +86,8 @@ export function bootObstacles(boot: Boot, answers: Answers): string[] {
 
 /** One thing to do about a failed boot. */
 function stepAfter(boot: Boot, answers: Answers): string[] {
-  const {
-    own,
-    service: { built },
-    tooling,
-  } = answers;
-  const copies = own
-    .find('**/*.{js,ts,json,yml,yaml}.{example,sample,dist}', '**/*.{example,sample}.{js,ts,json,yml,yaml}')
-    .map((from) => ({ from, to: from.replace(/\.(example|sample|dist)(?=(\.\w+)?$)/, '') }))
-    .filter(({ to }) => !existsSync(to));
-  if (copies.some(({ to }) => complaintOf(boot).includes(parse(to).name)))
-    return [
-      `The project has only examples of some files. Copy ${copies.map(({ from, to }) => `${from} to ${to}`).join(', and ')}.`,
-    ];
+  const { own, tooling } = answers;
+  const { built } = answers.service;
   if (own.uses('next'))
     return [`firedrill cannot run Next.js. To test a part that runs without it, name its file with --entry FILE.`];
   if (own.uses('prisma') && lacksOwnModule(boot)) return ["If that is Prisma's client, run prisma generate."];

@@ -7,6 +7,8 @@ import { readText } from '../../plan/input/text.ts';
 import { parseYaml } from '../../plan/input/yaml.ts';
 import { isUserError } from '../../plan/user-error.ts';
 
+export type Variables = Readonly<Record<string, string>>;
+
 export interface Manifest {
   readonly name?: string;
   readonly type?: string;

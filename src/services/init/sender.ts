@@ -66,6 +66,12 @@ export class Sender {
     return first;
   }
 
+  /** Sends a request again if the service has copied its body, to see what it reads from the copy. */
+  followCopies(last: Attempt): Attempt {
+    const isCopied = !isDenied(last.response) && last.observed.some(({ copied }) => copied);
+    return isCopied ? this.attempt({ ...last, headers: [['x-firedrill-copies', '1']] }) : last;
+  }
+
   private withOrigin(bare: Draft): Attempt {
     const first = this.attempt(bare);
     if (!wantsOrigin(first) || this.origin.length > 0 || this.trials.origins++ >= TRIALS_MAX) return first;
@@ -79,7 +85,7 @@ export class Sender {
   }
 
   private attempt(bare: Draft, credential = this.credentials[0]): Attempt {
-    const headers = [...this.options.headers];
+    const headers = [...this.options.headers, ...bare.headers];
     for (const each of [...this.origin, ...this.csrf, ...this.keys, ...(credential ? [credential] : [])])
       if (headerOf(headers, each[0].toLowerCase()) === undefined) headers.push(each);
     const draft = { ...bare, headers };

@@ -1,9 +1,9 @@
 /** Tries every route of the running service in the order of a user's visit: register, log in, create, read, change, delete. */
-import { type HttpResponse, headerOf } from '../journeys/journey.ts';
+import { type HttpResponse, headerOf, jsonOf } from '../journeys/journey.ts';
 import { type Account, adminIn, signedTokens, waysToLogIn } from './accounts.ts';
 import { BodySearch, type Recall } from './body.ts';
 import { type Draft, type Line, UNKNOWN_ROUTE } from './line.ts';
-import { jsonOf, leavesOf, Memory, normal, resourceOf } from './memory.ts';
+import { leavesOf, Memory, normal, resourceOf } from './memory.ts';
 import type { Connection } from './observed.ts';
 import type { Operation } from './openapi.ts';
 import type { Routes } from './routes.ts';
@@ -315,6 +315,7 @@ export class Tour {
     let isForm = operation.isForm ?? false;
     let [best, kept]: [Attempt?, Attempt?] = [];
     let [repeats, wasFilled, isSimplified] = [0, false, false];
+    const fillFromCopies = (last: Attempt): boolean => search.fill(this.sender.followCopies(last));
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const last = this.sender.send({
         method: operation.method,
@@ -337,6 +338,7 @@ export class Tour {
         best = last;
       // A service without checks accepts an empty body, but a request with the fields that it reads tests more.
       wasFilled = (!isAccepted || isUndocumented) && search.fill(last);
+      if (isUndocumented && leavesOf(search.body).length === 0) wasFilled ||= fillFromCopies(last);
       if (wasFilled) continue;
       if (
         attempt === 0 &&
@@ -361,7 +363,7 @@ export class Tour {
         if (isRejected && repeats < REPEATS_MAX && search.correct(last)) continue;
         break;
       }
-      if ((repeats < REPEATS_MAX && search.correct(last)) || search.unwrap()) continue;
+      if ((repeats < REPEATS_MAX && search.correct(last)) || fillFromCopies(last) || search.unwrap()) continue;
       if (isSimplified || !search.simplify()) break;
       isSimplified = true;
     }

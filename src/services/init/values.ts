@@ -1,4 +1,5 @@
 /** Values for a field, from its name and from what the service has said about it. */
+import { snake } from '../../plan/secrets/names.ts';
 
 /** Stands for leaving the field out. */
 export const OMITTED = Symbol('omitted');
@@ -53,15 +54,9 @@ const BY_COMPLAINT: readonly (readonly [complaint: RegExp, values: (n: number) =
   [/(be|expected|type|valid|format)\W+(an? |valid |ISO 8601 )*(date|time)/i, () => [DATE, DATE.slice(0, 10), '10:00']],
 ];
 
-const snakeCase = (name: string): string =>
-  name
-    .replace(/([a-z])([A-Z])/g, '$1_$2')
-    .replaceAll('-', '_')
-    .toLowerCase();
-
 /** Undefined where the name says nothing. */
 export function valuesByName(name: string, n: number): unknown[] | undefined {
-  return BY_NAME.find(([pattern]) => pattern.test(snakeCase(name)))?.[1](n);
+  return BY_NAME.find(([pattern]) => pattern.test(snake(name)))?.[1](n);
 }
 
 /** Letters only, which most checks accept, and different for each field, so that an error that quotes it shows the field. */

@@ -64,12 +64,16 @@ ${WRITES} app.listen(3000);`;
   expect(read('firedrill.http')).toContain('Origin: https://shop.example.com\nX-CSRF-Token: {{get-csrf');
 });
 
-it('replaces an addon whose error is caught, and finds fields in copies and wrappers of a body', () => {
+it('replaces an addon whose error is caught, copies an example, and finds fields in copies and wrappers of a body', () => {
   const server = `const save = async (res, title) => title ? res.json(await one("INSERT INTO lists (title, kind) VALUES ($1, 'b') RETURNING id", title)) : res.sendStatus(400);
 app.post('/copies', (req, res) => save(res, JSON.parse(JSON.stringify(req.body.copy ?? {})).caption));
 app.post('/merges', (req, res) => save(res, Object.assign({}, req.body).caption));
+app.post('/spreads', ({ body: { ...rest } }, res) => setTimeout(({ caption }) => save(res, caption), 1, { by: 1, ...rest }));
 app.post('/wrappers', (req, res) => save(res, req.body.envelope?.caption));
+require('./boot.ts');
 try { require('images'); app.listen(3000); } catch { console.log('a plugin is broken'); setInterval(() => {}, 9000); }`;
   const addon = { 'node_modules/images/index.js': "require('./images.node');", 'node_modules/images/images.node': '' };
-  expect(project(server, addon).init().writes).toEqual(['POST /copies', 'POST /merges', 'POST /wrappers']);
+  expect(
+    project(server, { ...addon, 'boot.ts': "require('./settings');", 'settings.ts.example': '' }).init().writes,
+  ).toEqual(['POST /copies', 'POST /merges', 'POST /spreads', 'POST /wrappers']);
 });

@@ -162,6 +162,7 @@ function onDisk(request: string, parent: SourceFile, how: How): string | undefin
       !isExact && life.host.isOnDisk(manifest) && isFile(manifest) && JSON.parse(textOf(fileAt(manifest))).main;
     const stems = main ? [path, posix.join(path, main)] : [path];
     const endings = isExact ? [''] : ['', '.js', '.json', '/index.js', '/index.json'];
+    if (parent.extension === '.ts') endings.push('.ts');
     const candidates = stems.flatMap((stem) => endings.map((ending) => stem + ending));
     const found = candidates.find((each) => life.host.isOnDisk(each) && isFile(each));
     if (found !== undefined) return found;

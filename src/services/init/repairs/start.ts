@@ -1,13 +1,17 @@
 /** Repairs of how the service is started: its entry, its mode and the files that it expects. */
+import { readFileSync } from 'node:fs';
+import { parse, relative } from 'node:path';
 import { PLACEHOLDER } from '../environment.ts';
 import { isFile } from '../project.ts';
-import { type Change, withEnv } from '../setup.ts';
+import { type Change, type Setup, withEnv } from '../setup.ts';
 import { complaintOf, hasErrors, hasWrite, lacksOwnModule, type Situation } from '../symptoms.ts';
 import { madeUpKey } from '../variables.ts';
 
 const LACKS_ENV_FILE =
   /(find|load|\bno|missing) (the |a )?\.env\s|\s\.env (file )?(is |was )?(not found|missing|does not exist)/i;
 const LONG_TURN_SECONDS = 120;
+
+const withFiles = (setup: Setup, files: Setup['files']): Setup => ({ ...setup, files: { ...setup.files, ...files } });
 
 export function emptyEnvFiles({ boot }: Situation): Change[] {
   const complaint = complaintOf(boot);
@@ -18,7 +22,7 @@ export function emptyEnvFiles({ boot }: Situation): Change[] {
   return envFiles.map((name) => ({
     text: `The programs get an empty ${name}, because they do not start without one.`,
     advice: `The programs do not start without ${name}. Give them \`files: { '${name}': '' }\`.`,
-    apply: (now) => ({ ...now, files: { ...now.files, [name]: '' } }),
+    apply: (now) => withFiles(now, { [name]: '' }),
   }));
 }
 
@@ -31,9 +35,23 @@ export function missingFiles({ boot }: Situation): Change[] {
     return {
       text: `The programs get ${isLog ? 'an empty' : 'a made-up key as'} ${path}, because they need that file.`,
       advice: `The programs need ${path}. Give it to them under \`files\`.`,
-      apply: (now) => ({ ...now, files: { ...now.files, [path!]: isLog ? '' : madeUpKey(path!) } }),
+      apply: (now) => withFiles(now, { [path!]: isLog ? '' : madeUpKey(path!) }),
     };
   });
+}
+
+/** A README often begins with a step such as `cp config.example.json config.json`. */
+export function exampleFiles({ boot, answers: { own } }: Situation): Change[] {
+  if (boot.reached === 'answers') return [];
+  const copyOf = (path: string): string => relative(own.folder, path).replace(/\.(example|sample|dist)(?=$|\.)/, '');
+  const isNamed = (path: string): boolean => complaintOf(boot).includes(parse(copyOf(path)).name);
+  const examples = own
+    .find('**/*.{js,ts,json,yml,yaml}.{example,sample,dist}', '**/*.{example,sample}.{js,ts,json,yml,yaml}')
+    .filter((path) => !isFile(own.path(copyOf(path))) && (isNamed(path) || /config|settings/i.test(path)));
+  if (examples.length === 0) return [];
+  const files = Object.fromEntries(examples.map((path) => [copyOf(path), readFileSync(path, 'utf8')]));
+  const text = `The programs get copies of ${examples.join(', ')}, because the project has only these examples.`;
+  return [{ text, isGuess: !examples.some(isNamed), apply: (now) => withFiles(now, files) }];
 }
 
 /** Git keeps no empty folders. */
@@ -41,7 +59,7 @@ export function missingFolders({ boot }: Situation): Change[] {
   const found = complaintOf(boot).matchAll(/ENOENT[^\n]*?(?:scandir|opendir) '(?:\/app\/|\.\/)?([\w/.-]+?)\/?'/g);
   return [...found].map(([, path]) => ({
     text: `The programs get an empty folder ${path}, because they list it.`,
-    apply: (now) => ({ ...now, files: { ...now.files, [`${path}/`]: '' } }),
+    apply: (now) => withFiles(now, { [`${path}/`]: '' }),
   }));
 }
 
@@ -50,7 +68,7 @@ export function dockerSecrets({ setup, boot }: Situation): Change[] {
   if (hasWrite(boot) || paths.size === 0) return [];
   const files = Object.fromEntries([...paths].map((path) => [path, PLACEHOLDER]));
   const text = `These Docker secrets have made-up values: ${[...paths].join(', ')}.`;
-  return [{ text, apply: (now) => ({ ...now, files: { ...now.files, ...files } }) }];
+  return [{ text, apply: (now) => withFiles(now, files) }];
 }
 
 export function longerTurns({ boot }: Situation): Change[] {
