@@ -11,8 +11,10 @@ export function checkWorkloadFile(file: string, lines: Iterable<string>, json: b
     const document = { ...fields, file, model: 'workload', workload, operations: attempts.length };
     out.stdout(`${json ? JSON.stringify(document) : `${file}: ${text}`}\n`);
   };
+  const seesLosses = workload.kind === 'lock' || attempts.some(({ isFinal }) => isFinal);
+  const caveat = seesLosses ? '' : '; no read is `final`, so lost writes may go unnoticed';
   if (found === null)
-    say({ valid: true }, `no anomaly in ${attempts.length} operations of the workload ${workload.kind}`);
+    say({ valid: true }, `no anomaly in ${attempts.length} operations of the workload ${workload.kind}${caveat}`);
   else if (found === 'too-large') say({ valid: 'unknown' }, 'inconclusive: the history is too large to check');
   else {
     const shown = found.attempts.map((each, at) => `#${at + 1} client ${each.client}: ${attemptText(each)}`);

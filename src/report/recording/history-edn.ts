@@ -33,7 +33,7 @@ function contentOf(line: Line, hasResult: boolean): string {
 
 function endingOf(line: Line): string {
   if (line.return === null) return 'info';
-  return line.notDone || (line.op === 'cas' && line.result === false) ? 'fail' : 'ok';
+  return line.notDone || (['cas', 'acquire'].includes(line.op) && line.result === false) ? 'fail' : 'ok';
 }
 
 /** A process of Jepsen has one open operation at most, so a client that has another continues as a new process. */

@@ -52,11 +52,14 @@ function uniquesOf(input: WorkloadInput): string[] {
 function attemptIn(json: unknown, workload: WorkloadKind, used: Set<string>): Attempt {
   const { call, return: returned, result, notDone, final, ...rest } = LINE.parse(json);
   const input: WorkloadInput = INPUT.parse(json);
-  const outcome = returned === null ? 'unknown' : notDone ? 'not-done' : 'ok';
+  const outcome = notDone ? 'not-done' : returned === null ? 'unknown' : 'ok';
   const expected = outcome === 'ok' ? expectedOutput(input, result) : '';
   if (!operationsOf(workload).includes(input.op)) throw new Error(`the workload ${workload.kind} has no ${input.op}`);
   if (expected !== '') throw new Error(`result: expected ${expected}`);
   if ((returned ?? call) < call) throw new Error('the operation returns before its call');
+  if ((returned === null) !== (rest.returnUs === null)) throw new Error('only one of return and returnUs is null');
+  const unknown = Object.keys(json as object).find((key) => !(key in LINE.shape || key in input));
+  if (unknown !== undefined) throw new Error(`${unknown} is not a field of this operation`);
   for (const unique of uniquesOf(input)) {
     if (used.has(unique)) throw new Error(`${unique} is used twice`);
     used.add(unique);

@@ -125,19 +125,25 @@ function set(fresh: () => string): Script {
 function lock(leaseMs: number | undefined): Script {
   let owners = 100;
   let wasGranted = false;
+  /** Without a lease, a request that got no answer may have taken or kept the lock for good. */
+  let mayBeStuck = false;
   return {
     *turn(draw) {
       const owner = `o${++owners}`;
       const { outcome, output } = yield { op: 'acquire', owner };
       if (outcome === 'not-done' || output === false) return;
       if (outcome === 'ok') yield draw.int(1, draw.pick([10, 300, Math.min(2 * (leaseMs ?? 1_000), 5_000)]));
-      for (let tries = 0; tries < RELEASES_MAX && !isOk(yield { op: 'release', owner }); tries++) yield 100;
+      else mayBeStuck = true;
+      for (let tries = 0; tries < RELEASES_MAX; tries++) {
+        if (isOk(yield { op: 'release', owner })) return;
+        yield 100;
+      }
+      mayBeStuck = true;
     },
     isProgress({ input, output }) {
       if (input.op !== 'acquire') return false;
       wasGranted ||= output !== false;
-      // Without a lease, a request that arrives after its client has given up keeps the lock for good.
-      return leaseMs === undefined ? wasGranted : output !== false;
+      return output !== false || (leaseMs === undefined && wasGranted && mayBeStuck);
     },
   };
 }

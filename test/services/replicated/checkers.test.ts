@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Attempt, ListStep } from '../../../src/engine/histories/workloads/attempt.ts';
 import { checkKeyValue } from '../../../src/engine/histories/workloads/linearizable.ts';
+import { checkSet } from '../../../src/engine/histories/workloads/set.ts';
 import { checkTransactions } from '../../../src/engine/histories/workloads/transactions.ts';
 import { type DefinedSystem, explore, type Isolation, type WorkloadKind } from '../../../src/library/firedrill.ts';
 import { runAndWriteHistory } from '../../../src/report/recording/write-history.ts';
@@ -24,6 +25,7 @@ it.each<[WorkloadKind, string]>([
   [LOG, ''],
   [SET, ''],
   [LOCK, ''],
+  [{ kind: 'lock' }, 'no lease'],
   [under('strict-serializable'), ''],
   [under('serializable'), 'stale'],
   [under('snapshot-isolation'), 'snapshot'],
@@ -50,6 +52,7 @@ it.each<[WorkloadKind, string, string]>([
   [LOCK, 'expires early', 'two holders'],
   [LOCK, 'anybody releases', 'two holders'],
   [LOCK, 'forgets tokens', 'stale token'],
+  [{ kind: 'lock' }, 'never frees', 'no-progress'],
   [under('read-committed'), 'dirty writes', 'G0'],
   [under('read-committed'), 'denies', 'G1a'],
   [under('read-committed'), 'dirty', 'G1b'],
@@ -75,10 +78,25 @@ it.each<[string, Attempt[]]>([
   ['G-nonadjacent', [transaction(BOTH, ['1'], []), transaction(BOTH, [], ['2', '3'])]],
   ['duplicated', [transaction(BOTH, ['1', '1'], [])]],
   ['reordered', [transaction(BOTH, [], ['3'])]],
+  ['G-single', ['4', '5'].map((value) => transaction([...BOTH, append('x', value)], ['1'], []))],
   ['diverged', [transaction([append('x', '4')]), transaction(BOTH, ['1'], []), transaction(BOTH, ['4'], [])]],
 ])('snapshot isolation forbids %s', (name, readers) => {
   const writers = [transaction([append('x', '1')]), transaction([append('y', '2'), append('y', '3')])];
   expect(checkTransactions([...writers, ...readers], 'snapshot-isolation')).toMatchObject({ name });
+});
+
+it('a write without an answer counts as done once it was read', () => {
+  const unanswered = (write: Attempt): Attempt => ({ ...write, outcome: 'unknown', returnSeq: Infinity });
+  const final = (read: Attempt): Attempt => ({ ...read, callSeq: 2, returnSeq: 3, isFinal: true });
+  const add = unanswered(overlapping({ op: 'add', value: '1' }, null));
+  const [full, empty] = [overlapping({ op: 'list' }, ['1']), overlapping({ op: 'list' }, [])];
+  expect(checkSet([add, empty, final(empty)])).toBeNull();
+  expect(checkSet([add, full, final(empty)])).toMatchObject({ name: 'lost' });
+  const both = unanswered(transaction([append('x', '1'), append('y', '2')]));
+  const half = transaction(BOTH, ['1'], []);
+  expect(checkTransactions([both, half], 'read-committed')).toBeNull();
+  expect(checkTransactions([both, half], 'serializable')).toMatchObject({ name: 'G-single' });
+  expect(checkTransactions([both, half, final(half)], 'read-committed')).toMatchObject({ name: 'lost' });
 });
 
 it('a history beyond the budget of the search has no verdict', () => {

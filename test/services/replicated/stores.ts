@@ -72,8 +72,9 @@ export const LEASE_MS = 400;
 function lock(bug: string): Store {
   let [holder, untilMs, token] = ['', 0, 0];
   return ({ op, owner }) => {
+    if (bug === 'never frees') return token++ === 0;
     if (op === 'release') return (untilMs = owner === holder || bug === 'anybody releases' ? 0 : untilMs);
-    if (performance.now() < untilMs) return false;
+    if (bug === 'no lease' ? untilMs > 0 : performance.now() < untilMs) return false;
     [holder, untilMs] = [owner, performance.now() + (bug === 'expires early' ? 100 : LEASE_MS)];
     return (token = bug === 'forgets tokens' ? (token + 1) % 4 : token + 1);
   };

@@ -20,6 +20,9 @@ export interface List {
   longest?: ListRead;
 }
 
+/** For each transaction that has committed, the answer that shows it: its own, or else the first read of one of its values. */
+export type Commits = ReadonlyMap<Transaction, Transaction>;
+
 export function listsOf(transactions: readonly Transaction[]): List[] {
   const lists = new Map<string, List>();
   for (const by of transactions) {
@@ -43,10 +46,37 @@ export function listsOf(transactions: readonly Transaction[]): List[] {
   return [...lists.values()];
 }
 
-export function anomalyOfList(list: List): Anomaly | null {
+export function commitsOf(transactions: readonly Transaction[], lists: readonly List[]): Commits {
+  const commits = new Map(transactions.filter(isOk).map((each) => [each, each]));
+  for (const { reads, writers } of lists) {
+    for (const { by, values } of reads) {
+      for (const writer of values.map((value) => writers.get(value))) {
+        if (writer?.outcome === 'unknown' && by.returnSeq < (commits.get(writer)?.returnSeq ?? Infinity))
+          commits.set(writer, by);
+      }
+    }
+  }
+  return commits;
+}
+
+/** Two transactions that append to the same version. The graph shows that only if a later read has both appends. */
+export function lostUpdate({ key, reads, writers }: List): Anomaly | null {
+  const appenders = new Set(writers.values());
+  const byVersion = new Map<number, Transaction>();
+  for (const { by, values, own } of reads.filter((read) => appenders.has(read.by))) {
+    const version = values.length - own.length;
+    const other = byVersion.get(version) ?? by;
+    if (other !== by)
+      return anomaly('G-single', `two transactions read the same ${key}, and both appended to it`, other, by);
+    byVersion.set(version, by);
+  }
+  return null;
+}
+
+export function anomalyOfList(list: List, commits: Commits): Anomaly | null {
   for (const check of [wrongValue, wrongState, wrongOrder, lostAppend]) {
     for (const read of list.reads) {
-      const found = check(list, read);
+      const found = check(list, read, commits);
       if (found !== null) return found;
     }
   }
@@ -86,12 +116,13 @@ function wrongOrder({ key, longest, writers, successors }: List, read: ListRead)
   return null;
 }
 
-function lostAppend({ key, writers }: List, { by, values }: ListRead): Anomaly | null {
+function lostAppend({ key, writers }: List, { by, values }: ListRead, commits: Commits): Anomaly | null {
   if (!by.isFinal) return null;
   const present = new Set(values);
   for (const [value, writer] of writers) {
-    if (isOk(writer) && writer.returnSeq < by.callSeq && !present.has(value))
-      return anomaly('lost', `the committed append of ${value} to ${key} is missing at the end`, writer, by);
+    const proof = commits.get(writer);
+    if (proof !== undefined && proof.returnSeq < by.callSeq && !present.has(value))
+      return anomaly('lost', `the committed append of ${value} to ${key} is missing at the end`, writer, proof, by);
   }
   return null;
 }

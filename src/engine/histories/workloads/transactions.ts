@@ -4,7 +4,15 @@
  */
 import { type Anomaly, type Attempt, anomaly, isOk, type Judgement, only } from './attempt.ts';
 import { type Edge, shortCycle } from './cycles.ts';
-import { anomalyOfList, type List, listsOf, type Transaction } from './list-versions.ts';
+import {
+  anomalyOfList,
+  type Commits,
+  commitsOf,
+  type List,
+  listsOf,
+  lostUpdate,
+  type Transaction,
+} from './list-versions.ts';
 
 export const ISOLATION_LEVELS = [
   'read-committed',
@@ -29,10 +37,11 @@ export function checkTransactions(history: readonly Attempt[], isolation: Isolat
   const transactions = only(history, 'transact');
   const numbers = new Map(transactions.map((each, at) => [each, at]));
   const lists = listsOf(transactions);
-  const sources = lists.map((list) => dependenciesOf(list, numbers));
+  const commits = commitsOf(transactions, lists);
+  const sources = lists.map((list) => dependenciesOf(list, numbers, commits));
   if (isolation === 'strict-serializable') sources.push(realTimeOrder(transactions));
   for (const list of lists) {
-    const found = anomalyOfList(list);
+    const found = anomalyOfList(list, commits);
     if (found !== null) return found;
   }
   const edges: Dependency[] = [];
@@ -40,14 +49,21 @@ export function checkTransactions(history: readonly Attempt[], isolation: Isolat
     for (const edge of source) if (edge.from !== edge.to && edges.push(edge) > EDGES_MAX) return 'too-large';
   }
   const cycle = forbiddenCycle(transactions.length, edges, isolation);
-  return cycle === null ? null : anomalyOfCycle(cycle, transactions);
+  if (cycle !== null) return anomalyOfCycle(cycle, transactions);
+  return isolation === 'snapshot-isolation' ? (lists.map(lostUpdate).find(Boolean) ?? null) : null;
 }
 
-function* dependenciesOf(list: List, numbers: ReadonlyMap<Transaction, number>): Generator<Dependency> {
+function* dependenciesOf(
+  list: List,
+  numbers: ReadonlyMap<Transaction, number>,
+  commits: Commits,
+): Generator<Dependency> {
   const order = list.longest?.values ?? [];
   const seen = new Set(order);
   // A committed append that nobody has read comes after all that were read.
-  const unseen = [...list.writers].flatMap(([value, writer]) => (isOk(writer) && !seen.has(value) ? [value] : []));
+  const unseen = [...list.writers].flatMap(([value, writer]) =>
+    commits.has(writer) && !seen.has(value) ? [value] : [],
+  );
   const after = (length: number): readonly string[] => (length < order.length ? [order[length]!] : unseen);
   const writerOf = (value: string): number => numbers.get(list.writers.get(value)!)!;
   for (const [at, earlier] of order.entries()) {
