@@ -7,10 +7,13 @@ import type { Order, Result } from './messages.ts';
 type Operation = Exclude<Order, { pauseMs: number }>;
 
 const probes = createRequire(import.meta.url)('firedrill/probes');
-const ask = (result?: Result): Order => JSON.parse(probes.ask(JSON.stringify({ result }, withoutBigInts)));
+const ask = (result?: Result): Order => JSON.parse(probes.ask(JSON.stringify({ result }, plain)));
 
-function withoutBigInts(_: string, value: unknown): unknown {
-  return typeof value === 'bigint' ? Number(value) : value;
+/** JSON would turn NaN into null, which is a valid result of some operations. */
+function plain(_: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return Number(value);
+  if (value instanceof Set) return [...value];
+  return Number.isNaN(value) ? 'NaN' : value;
 }
 
 function errorText(error: unknown): string {
@@ -21,10 +24,16 @@ function errorText(error: unknown): string {
 
 const malformed = (error: string): Result => ({ outcome: 'malformed', error });
 
+// The end of a client says nothing about the system under test.
+let crash = '';
+process.on('uncaughtExceptionMonitor', (error) => (crash = `crashes with ${errorText(error)}`));
+process.on('exit', (code) => ask(malformed(crash || `ends its process with exit code ${code}`)));
+
 const exported = await import(process.argv[2]!).catch((error) =>
   ask(malformed(`cannot be loaded: ${errorText(error)}`)),
 );
-const adapter = exported.default ?? exported;
+// A default export that was compiled to CommonJS is nested once more.
+const adapter = exported.default?.default ?? exported.default ?? exported;
 
 async function perform({ input, node }: Operation, signal: AbortSignal): Promise<Result> {
   const [holder, name] = input.op === 'action' ? [adapter.actions, input.name] : [adapter, input.op];
@@ -36,7 +45,7 @@ async function perform({ input, node }: Operation, signal: AbortSignal): Promise
     return { outcome: 'ok', output: ['put', 'add', 'release', 'action'].includes(input.op) ? null : output };
   } catch (error) {
     if (error instanceof ReferenceError) return malformed(`throws ${errorText(error)}`);
-    return { outcome: adapter.notDone?.(error) ? 'not-done' : 'unknown', error: errorText(error) };
+    return { outcome: (await adapter.notDone?.(error)) ? 'not-done' : 'unknown', error: errorText(error) };
   }
 }
 

@@ -39,6 +39,7 @@ export class ClusterPrograms {
   answer(host: number, question: string): unknown {
     const { clients, nodes } = this.cluster;
     const asked = JSON.parse(question);
+    if (asked.unlessFaulted && this.engine.nemesis.fired.length > 0) return undefined;
     if ('rejected' in asked) return this.rejectNode(host, asked.rejected);
     if ('service' in asked)
       return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
@@ -54,7 +55,8 @@ export class ClusterPrograms {
   private rejectNode(host: number, problem: string): void {
     const { evidence } = this.cluster;
     const lines = [`maelstrom: ${this.engine.world.machines[host]!.name} ${problem}`, ...evidence.logs(host).slice(-5)];
-    const remedy = 'check `command`; a node prints one message of JSON a line on stdout, and everything else on stderr';
+    const remedy =
+      'check `command`; a node prints one { src, dest, body } of JSON a line on stdout, and everything else on stderr';
     evidence.abandon(new UserError(lines.join('\n  '), remedy));
   }
 

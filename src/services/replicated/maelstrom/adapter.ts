@@ -28,7 +28,7 @@ async function call({ node }: Request, body: Body, ...expected: number[]): Promi
 
 /** Maelstrom's keys and values are integers, and typed nodes count on that. */
 const numberOf = (name: string): number => Number(name.slice(1));
-const nameOf = (value: unknown): string => `v${value}`;
+const nameOf = (value: unknown): string => `v${JSON.stringify(value)}`;
 
 export const notDone = ({ code }: { code: number }): boolean => DEFINITE.includes(code);
 
