@@ -143,7 +143,7 @@ export interface Definition<Part> {
   /** The services that the workload asks, and that have a state. By default all do. */
   readonly nodes?: readonly string[];
   readonly damage?: Damage;
-  /** Before all faults end, a minority gets faults that last, and the others must accept the workload's writes. */
+  /** Before all faults end, a minority stays faulty for a time, and the others must accept the workload's writes. */
   readonly healQuorum?: boolean;
   /** With `false` the services are not restarted at the end, for a system that keeps nothing on disk. */
   readonly finalRestart?: boolean;

@@ -31,7 +31,11 @@ export function replaceAmbient(): void {
 }
 
 /** Returns the function in which the handlers of a process that starts now must run. */
-export function ambientOf(world: World, machine: Machine, startUnixMs: number): (handler: () => void) => void {
+export function ambientOf(
+  world: World,
+  machine: Machine,
+  startUnixMs: number,
+): <Result>(handler: () => Result) => Result {
   const startedUs = machine.monotonicUs();
   let draws = 0;
   const sources: Sources = {
@@ -46,7 +50,7 @@ export function ambientOf(world: World, machine: Machine, startUnixMs: number): 
   return (handler) => {
     active = sources;
     try {
-      handler();
+      return handler();
     } finally {
       active = undefined;
     }

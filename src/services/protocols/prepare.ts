@@ -19,6 +19,8 @@ type Protocol = ProtocolDefinition<Partial<Process>>;
 class ProtocolSubject extends UserSubject {
   private readonly protocol: Protocol;
   private readonly running: (Partial<Process> | undefined)[] = [];
+  /** By host: runs a function with the clocks and random numbers of its process. */
+  private readonly ambients: ReturnType<typeof ambientOf>[] = [];
   private readonly services = new Map<string, Partial<Process>>();
   private readonly ended = new Set<number>();
 
@@ -36,6 +38,8 @@ class ProtocolSubject extends UserSubject {
       if (error instanceof SimulatorBug) throw error;
       if (this.cluster.isExcused(id)) return this.machine(id).traceLine(name, `crashes: ${error}`);
       const at = /\n +at .*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1] ?? name;
+      const { clients } = this.cluster;
+      if (clients?.on(id)) return clients.reject(`throws ${error} at ${at}`);
       this.engine.report('INV-NO-EXCEPTION', `crash at ${at}`, { on: name, error: String(error) });
     };
     replaceAmbient();
@@ -71,6 +75,7 @@ class ProtocolSubject extends UserSubject {
       done: () => this.ended.add(id),
     };
     const handle = ambientOf(world, machine, this.engine.plan.startWallMs);
+    this.ambients[id] = handle;
     const { clients } = this.cluster;
     const start = (): void => {
       const made = partsOf(this.protocol)[id]![1](machine, context);
@@ -108,7 +113,7 @@ class ProtocolSubject extends UserSubject {
     const { states, nodes, claims } = this.cluster;
     const [machine, service] = [this.machine(host), this.running[host]];
     if (states !== undefined && service !== undefined && nodes.includes(machine))
-      states.take(machine, machine.incarnation, () => this.protocol.state!(service));
+      states.take(machine, machine.incarnation, () => this.ambients[host]!(() => this.protocol.state!(service)));
     claims.check(host);
   }
 }

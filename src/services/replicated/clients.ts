@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk, type WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
 import { checkWorkload, expectedOutput, hasOutput, operationsOf } from '../../engine/histories/workloads/check.ts';
@@ -11,7 +12,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Evidence } from '../run/evidence.ts';
 import type { Workload } from './definition.ts';
-import { ADMIN, clientNames } from './hosts.ts';
+import { ADMIN, clientNames, REMOVE } from './hosts.ts';
 import type { Order, Result } from './messages.ts';
 import { noteAnomaly } from './notes.ts';
 import { MOMENTS } from './roles.ts';
@@ -41,6 +42,7 @@ export class WorkloadClients {
   readonly writes: Attempt[] = [];
   /** The latest error of each kind of operation, the newest last. */
   private readonly errors = new Map<string, string>();
+  private readonly removals: Attempt[] = [];
   private readonly engine: Engine;
   private readonly evidence: Evidence;
   private readonly workload: Workload<unknown>;
@@ -75,6 +77,10 @@ export class WorkloadClients {
     return this.clients.every(({ isIdle, tasks }) => isIdle && tasks.length === 0);
   }
 
+  get isActing(): boolean {
+    return this.clients.some(({ machine, isIdle, tasks }) => machine.name === ADMIN && (!isIdle || tasks.length > 0));
+  }
+
   get lastError(): string {
     return [...this.errors.values()].at(-1) ?? 'no operation has failed';
   }
@@ -83,6 +89,10 @@ export class WorkloadClients {
   get broken(): string | undefined {
     const works = (op: string): boolean => this.history.some((each) => each.input.op === op && isOk(each));
     return operationsOf(this.workload).find((op) => this.errors.has(op) && !works(op));
+  }
+
+  mayHaveRemoved({ name }: Machine): boolean {
+    return this.removals.some(({ node, outcome }) => node === name && outcome !== 'not-done');
   }
 
   on(host: number): Client | undefined {
@@ -103,6 +113,7 @@ export class WorkloadClients {
     const node = client.node.name;
     client.open = this.evidence.attempt(host, input, node);
     if (input.op !== 'action') this.history.push(client.open);
+    else if (input.name === REMOVE) this.removals.push(client.open);
     this.engine.invokes();
     const timeoutMs = input.op === 'action' ? ACTION_MS : (this.workload.timeoutMs ?? 2_000);
     return { id: ++this.calls, node, input, timeoutMs };
@@ -111,7 +122,7 @@ export class WorkloadClients {
   /** Lets the administrator run an action of the adapter. Returns false while it is busy with another. */
   act(name: string, node: Machine, onSuccess: () => void): boolean {
     const admin = this.clients.at(-1)!;
-    if (!admin.isIdle || admin.tasks.length > 0) return false;
+    if (this.isActing) return false;
     function* steps(): Steps {
       admin.node = node;
       if (isOk(yield { op: 'action', name })) onSuccess();
@@ -151,11 +162,15 @@ export class WorkloadClients {
     return line === undefined ? '' : `\n${this.engine.world.machines[0]!.name} printed: ${line}`;
   }
 
-  private reject(problem: string, remedy = REMEDY): void {
+  /** Ends the run without a verdict, because the adapter is wrong. */
+  reject(problem: string, remedy = REMEDY): void {
     const { adapter } = this.workload;
+    const { seed } = this.engine.plan;
     const file = typeof adapter === 'function' ? '' : ` ${String(adapter).split('/').at(-1)}`;
     const instead = problem.endsWith('function cas') ? 'add it, or set `cas: false` in the workload' : remedy;
-    this.evidence.abandon(new UserError(`workload: the adapter${file} ${problem}`, instead));
+    this.evidence.abandon(
+      new UserError(`workload: the adapter${file} ${problem}${seed === 0 ? '' : ` (seed ${seed})`}`, instead),
+    );
   }
 
   private finish(client: Client, attempt: Attempt, result: Result): void {
@@ -165,11 +180,9 @@ export class WorkloadClients {
     if (result.outcome === 'ok') {
       const output = hasOutput(input) ? result.output : null;
       const expected = expectedOutput(input, output);
-      const shown = (): string => cut(String(JSON.stringify(output)), 200);
+      const shown = (): string => cut(inspect(output, { breakLength: Infinity, compact: true }), 200);
       if (expected !== '') {
-        this.reject(
-          `returned ${shown()} for ${inputText(input)} (seed ${this.engine.plan.seed}); expected ${expected}`,
-        );
+        this.reject(`returned ${shown()} for ${inputText(input)}; expected ${expected}`);
         return;
       }
       this.evidence.settle(attempt, 'ok', structuredClone(output));

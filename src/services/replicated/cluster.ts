@@ -1,5 +1,4 @@
 import type { Engine } from '../../engine/engine.ts';
-import { leaveNote, NOTE } from '../../engine/narrator.ts';
 import { ASKED, HELD } from '../../node/kernel/unit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
@@ -8,14 +7,11 @@ import type { Evidence } from '../run/evidence.ts';
 import { Claims } from './claims.ts';
 import { WorkloadClients } from './clients.ts';
 import { DamageBudget, limitsDamage } from './damage.ts';
+import { healQuorum, isLasting } from './healed-quorum.ts';
 import { clientNames, nodeHostsOf } from './hosts.ts';
 import { noteLosses } from './notes.ts';
 import { dueMark, MOMENTS } from './roles.ts';
 import { NodeStates, READY } from './states.ts';
-
-/** Begins the label of a fault that stays while a quorum must make progress, and the mark at which it begins. */
-export const LASTING = 'lasting-';
-export const QUORUM_HEALED = 'quorum-healed';
 
 /** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
 const QUORUM_ROUNDS = 3;
@@ -70,12 +66,17 @@ export class Cluster {
   /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
   isExcused(host: number): boolean {
     if (this.refusing.has(host)) return true;
-    return this.damage?.hosts.has(host) === true || this.states?.isRemoved(this.engine.world.machines[host]!) === true;
+    return this.damage?.hosts.has(host) === true || this.isRemoved(this.engine.world.machines[host]!);
   }
 
   /** Whether the nodes without damage are no majority, so that nobody can demand an answer. */
   get mayBeUnavailable(): boolean {
-    return 2 * (this.damage?.hosts.size ?? 0) >= this.nodes.length;
+    const damaged = this.damage?.hosts.size ?? 0;
+    return damaged > 0 && 2 * damaged >= this.members.length;
+  }
+
+  mayRemove(node: Machine): boolean {
+    return 2 * this.members.filter((each) => each !== node).length > this.nodes.length;
   }
 
   onMark(mark: string, host: number): void {
@@ -106,17 +107,17 @@ export class Cluster {
     if (engine.running) clients.requireSuccess();
   }
 
-  /** Ends all faults but the lasting ones, which leave a quorum connected. That quorum must accept writes. */
+  /** While a minority stays faulty, the other nodes must accept writes. */
   checkQuorum(): void {
-    const { nemesis, plan, world } = this.engine;
-    const others = plan.faults.map(({ label }) => label).filter((label) => !label.startsWith(LASTING));
-    if (others.length === plan.faults.length || this.clients === undefined) return;
-    nemesis.callOff(others);
-    for (const label of others) this.engine.mend(label);
-    if (this.nodes.some(({ id }) => this.isExcused(id))) return;
-    leaveNote(world, `${NOTE.phase}heals only a quorum, which must be enough to accept writes`);
-    world.mark(QUORUM_HEALED, -1);
-    for (let round = 0; round < QUORUM_ROUNDS && this.engine.advance(world.nowUs + ROUND_US); round++)
+    const { clients, engine, states } = this;
+    const { nemesis, plan, world } = engine;
+    if (!this.run.definition.healQuorum || clients === undefined) return;
+    nemesis.callOff(plan.faults.filter((fault) => !isLasting(fault)).map(({ label }) => label));
+    // An action may be about to change who votes.
+    if (!this.wait(() => !clients.isActing) || this.nodes.some(({ id }) => this.isExcused(id))) return;
+    const voters = this.nodes.filter((node) => !states?.isLearner(node)).map(({ id }) => id);
+    if (!engine.running || !healQuorum(engine, voters)) return;
+    for (let round = 0; round < QUORUM_ROUNDS && engine.advance(world.nowUs + ROUND_US); round++)
       this.demandWrite('quorum-makes-no-progress');
   }
 
@@ -142,6 +143,14 @@ export class Cluster {
     this.rest();
     if (onlyGrows) this.readBack();
     return this.engine.running;
+  }
+
+  private get members(): Machine[] {
+    return this.nodes.filter((node) => !this.isRemoved(node));
+  }
+
+  private isRemoved(node: Machine): boolean {
+    return this.states?.isRemoved(node) === true || this.clients?.mayHaveRemoved(node) === true;
   }
 
   private demandWrite(site: string): void {

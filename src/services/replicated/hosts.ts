@@ -5,6 +5,8 @@ import type { Workload } from './definition.ts';
 export const ADMIN = 'workload-admin';
 /** What the name of a fault begins with that runs an action. */
 export const ACTION = 'action.';
+/** The action that takes its node out of the cluster. Such a node often exits, so it cannot report that itself. */
+export const REMOVE = 'remove';
 
 export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
   return Array.from({ length: clients }, (_, at) => `workload-${at + 1}`);

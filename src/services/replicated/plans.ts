@@ -2,15 +2,16 @@
 import type { FaultKind } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { EVERYBODY, following, inLine, REACHER } from '../../faults/script.ts';
-import { fired, later } from '../../faults/strike.ts';
+import { fired, later, refused } from '../../faults/strike.ts';
 import type { FaultPlan, RunPlan, Target, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { type Definition, USUAL_FAULTS } from '../definition.ts';
 import type { Baseline } from '../run/draw.ts';
-import { type Cluster, LASTING, QUORUM_HEALED } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 import { damagedNodesMax, isStorageFault, limitsDamage } from './damage.ts';
-import { ACTION, actionFaultsOf, nodeHostsOf } from './hosts.ts';
+import { LASTING, QUORUM_HEALED } from './healed-quorum.ts';
+import { ACTION, actionFaultsOf, nodeHostsOf, REMOVE } from './hosts.ts';
 import { MOMENTS, ROLES } from './roles.ts';
 
 const STOPS_HOST = /^(host\.|process\.crash)/;
@@ -23,8 +24,9 @@ export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
       lasts: 'instant',
       strike(strike) {
         const cluster: Cluster = Reflect.get(strike.surface, 'cluster');
-        const hasBegun = cluster.act(kind.slice(ACTION.length), strike.machine(strike.hosts[0]!));
-        return hasBegun ? fired() : later('another action is under way');
+        const [name, node] = [kind.slice(ACTION.length), strike.machine(strike.hosts[0]!)];
+        if (name === REMOVE && !cluster.mayRemove(node)) return refused('a majority of the nodes must stay');
+        return cluster.act(name, node) ? fired() : later('another action is under way');
       },
     }),
   );

@@ -111,6 +111,10 @@ export class NodeStates {
     return this.latest.get(node)?.state.role === 'removed';
   }
 
+  isLearner(node: Machine): boolean {
+    return this.latest.get(node)?.state.role === 'learner';
+  }
+
   look({ name }: Machine): Look | null {
     const state = this.current.get(name);
     if (state === undefined) return null;
@@ -149,9 +153,14 @@ export class NodeStates {
   private validated({ name }: Machine, read: () => unknown): NodeState | null {
     let problem: string;
     try {
-      const { data, error } = STATE.safeParse(read());
+      const state = read();
+      const { data, error } = STATE.safeParse(state);
       if (error === undefined) return data as NodeState | null;
       problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
+      if (state instanceof Promise) {
+        state.catch(() => {});
+        problem = 'the function returns a promise, but must be synchronous';
+      }
     } catch (error) {
       const place = /\n +at (?!.*status-requests).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
       problem = `${error}${place === undefined ? '' : ` at ${place}`}`;

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { type Change, Raft, TICK_MS } from '../../../examples/raft/raft.ts';
 import { defineProtocol, explore, type Host, message, type NodeState, replay } from '../../../src/library/firedrill.ts';
+import type { FaultPlan } from '../../../src/plan/plan.ts';
 import { traceRun } from '../../../src/report/recording/trace-of-run.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { runSeed, systemOf } from '../../../src/services/run/seeds.ts';
+import { runOn } from '../../../src/services/run/system.ts';
 import { sweep } from '../../support/sweep.ts';
 import { endings } from './runs.ts';
 import { adapter, type Json, keyValue, REFUSED, storeSystem } from './stores.ts';
@@ -24,13 +26,16 @@ function raftSystem(checksQuorum: boolean, more: object = {}, size = 3) {
       send: (to, packet) => host.send(Number(to), message('raft', packet)),
       apply: keyValue(),
     });
+    let hasLeft = false;
     const onTimer = (): void => {
-      raft.tick();
+      if (!hasLeft) raft.tick();
       host.setTimer(0, TICK_MS * 900, TICK_MS * 1_100, 0);
     };
     const onMessage = (from: number, { kind, body }: Json): void => {
       const answer = (output: unknown) => host.send(from, message('answer', { id: body.id, output }));
+      if (hasLeft) return;
       if (kind === 'raft') raft.receive(`${from}`, body);
+      else if (['remove', 'hang'].includes(body.input.name)) answer((hasLeft = true));
       else if (body.input.op === 'action') answer(body.input.name === 'snapshot' || REFUSED);
       else if (seen.size < seen.add(body.id).size && !raft.propose(body.input, answer)) answer(REFUSED);
     };
@@ -54,6 +59,25 @@ it('a leader that cannot hear stalls the cluster, which only the healed quorum s
   const stall = 'quorum-makes-no-progress';
   expect(await endings(raftSystem(false, { healQuorum: true }), 40, stall)).toContain(stall);
   expect(await endings(raftSystem(false), sweep(2, 20))).toEqual(['passed']);
+});
+
+it.each([
+  [[0], true],
+  [[0, 1], false],
+])('an outage of the hosts %j outlasts the healing of a quorum: %s', async (hosts, stays) => {
+  const system = await systemOf(raftSystem(true, { healQuorum: true, faults: [] }));
+  const { plan } = (await runSeed(system, 1, false)).result;
+  const outage: FaultPlan = {
+    label: 'outage',
+    kind: 'host.down',
+    trigger: { kind: 'at', atUs: 3e6 },
+    target: { kind: 'hosts', hosts },
+    durationUs: 4e6,
+    params: {},
+  };
+  const { result, records } = await runOn(system, { ...plan, faults: [outage, ...plan.faults] }, { recording: true });
+  expect(records.find(({ text }) => text.startsWith('outage (host.down) ends'))!.atUs > 7e6).toBe(stays);
+  expect(result).toMatchObject({ verdict: 'passed', faultsFired: stays ? ['outage'] : ['outage', 'lasting-1'] });
 });
 
 it.each([
@@ -98,6 +122,16 @@ it('actions are part of the plan, and one that never succeeds proves nothing', a
   );
 });
 
+it('a node that was removed need not catch up, and a majority is never removed', async () => {
+  const after = (fault: string, ...hosts: string[]) => {
+    const strikes = hosts.map((host, at) => ({ fault, host, atMs: 2_000 + 500 * at }));
+    return raftSystem(true, { faults: [], strikes, timeoutMs: 5_000 });
+  };
+  expect(await endings(after('action.hang', 'follower'), 1)).toEqual(['nodes converge']);
+  const { result } = await runSeed(await systemOf(after('action.remove', 'follower', 'leader')), 1, false);
+  expect(result).toMatchObject({ verdict: 'passed', faultsFired: ['s1'] });
+});
+
 /** Two nodes whose state is a function of their number, and of how long their process has lived. */
 function ticking(state: (id: number, ticks: number) => NodeState, more: object = {}) {
   const node = (host: Host) => ({
@@ -135,6 +169,11 @@ it.each([
   [ticking(() => ({ term: '1' }) as Json), /state of [ab] .*term: .*expected number/],
   [ticking(() => ({ commit: 1 }) as Json), /Unrecognized key: "commit"/],
   [ticking(() => (undefined as Json).term), /TypeError.* at cluster.test.ts:\d+/],
+  [ticking((async () => ({ term: 1 })) as Json), /returns a promise/],
+  [
+    storeSystem({ kind: 'set' }, '', { workload: { kind: 'set', adapter: () => JSON.parse('') } }),
+    /adapter throws Syntax/,
+  ],
   [ticking(() => null as Json), /a was never read/],
   [ticking(() => ({}), { healQuorum: true }), /healQuorum needs a `workload`/],
   [storeSystem({ kind: 'transactions' } as Json), /workload.isolation/],
@@ -161,4 +200,9 @@ it('time and randomness follow the simulation inside handlers, and only there', 
   expect(again).toEqual([first[0], Date.parse('2026-02-06T10:00:02Z'), 2_000]);
   expect(other[0]).not.toBe(first[0]);
   expect(Date.now()).not.toBe(first[1]);
+});
+
+it('`state` sees the clock of its node', async () => {
+  const state = () => ({ commit_number: Date.now(), op_number: Date.parse('2026-02-06T11:00:00Z') });
+  expect(await endings(ticking(state, { faults: [], properties: { 'nodes converge': false } }), 1)).toEqual(['passed']);
 });

@@ -79,9 +79,13 @@ it.each<[string, SystemDefinition['state']]>([
 
 it.each([
   ['export const add = () => {}', /main.mjs has no function list/],
-  ['export const add = () => {}, list = () => [1]', /returned \[1\] for list.*expected an array of strings/],
+  ['export const add = () => {}, list = () => [1]', /returned \[ 1 \] for list.*expected an array of strings/],
   ['\nexport const add = () => fecth(), list = add', /fecth is not defined at main.mjs:2/],
   ["export const add = () => fetch('http://store:81'), list = add", /no successful add.*ECONNREFUSED/],
+  [
+    "setTimeout(() => { throw new Error('closed') }); export const add = () => {}, list = () => []",
+    /crashes with Error: closed at main.mjs:1/,
+  ],
   ['export const add = (', /main.mjs/],
 ])('the adapter %j is bad input', async (source, text) => {
   const system = fileStore('', { workload: { kind: 'set', adapter: program(source), clients: 1 } });
@@ -101,8 +105,11 @@ describe('Maelstrom', () => {
     },
   );
 
-  it('a node that logs to stdout is bad input', async () => {
-    await expect(replay(cluster('kafka', '-e', 'console.log("hello")'), 1)).rejects.toThrow('not a message: hello');
+  it.each([
+    ['hello', 'not a message: hello'],
+    ['{"src":"n0","dest":"c1","body":{"type":"send_ok","in_reply_to":1}}', 'lacks an integer offset'],
+  ])('a node that prints %s is bad input', async (line, problem) => {
+    await expect(replay(cluster('kafka', '-e', `console.log('${line}')`), 1)).rejects.toThrow(problem);
   });
 });
 
