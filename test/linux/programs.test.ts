@@ -62,6 +62,28 @@ describe('faults', () => {
   });
 
   it.each([
+    [false, ['new', 'old']],
+    [true, ['new']],
+  ])(
+    'with orderedMetadata %s, a rename before the sync of another file leaves %j',
+    async (orderedMetadata, expected) => {
+      const script =
+        '[ -e log ] && cat name || { echo new > next; sync next; mv next name; : > log; sync log; }; sleep 99';
+      const db = { command: ['sh', '-c', script], files: { name: 'old\n' } };
+      const defined = system({
+        services: { db },
+        faults: ['host.power-loss'],
+        bootMs: 100,
+        durationMs: 200,
+        orderedMetadata,
+      });
+      const seen = [];
+      for (let seed = 1; seed <= 6; seed++) seen.push(...(await replay(defined, seed)).logs('db'));
+      expect([...new Set(seen)].sort()).toEqual(expected);
+    },
+  );
+
+  it.each([
     ['disk.full', 'ENOSPC'],
     ['disk.fsync-error', 'EIO'],
     ['disk.write-error', 'EIO'],

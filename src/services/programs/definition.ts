@@ -119,6 +119,8 @@ export interface SystemDefinition
   readonly shareBoots?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
   readonly writeBack?: boolean;
+  /** With `true`, every fsync also makes earlier renames, creations and removals of other files durable. */
+  readonly orderedMetadata?: boolean;
   /**
    * Which uncaught errors of a service fail the run. `unexpected`, the default, ignores errors that a fault caused,
    * such as ENOSPC and ECONNRESET, and any error of a boot at which another host was down. An uncaught error of a client always fails the run, unless the client has `restart`.

@@ -96,6 +96,7 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
   episodes: z.int().min(1).max(100),
   shareBoots: z.boolean(),
   writeBack: z.boolean(),
+  orderedMetadata: z.boolean(),
   checks: CHECKS,
   races: RACES,
   operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)),

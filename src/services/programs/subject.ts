@@ -93,6 +93,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       outside?.beginRun(world, this.realServers.faults, (error) => this.evidence.abandon(error)) ?? new Map();
     Object.assign(this.view, this.realServers.queries, { requests: (name: string) => requestsTo(name, this.outside) });
     this.faults = new ProgramFaults(engine, definition.writeBack ?? true);
+    if (definition.orderedMetadata) for (const { disk } of world.machines) disk.orderMetadata();
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
     this.fallbacks = new Fallbacks(definition, engine.plan);

@@ -27,6 +27,8 @@ export class Directory {
   readonly durable: Map<string, DiskFile>;
   /** Sequence of the next operation: an fsync covers those below the value at its issue. */
   nextSequence: number;
+  /** Whether an fsync covers the earlier operations on all names. */
+  isOrdered = false;
   private readonly context: DiskContext;
   /** How many files had a name so far. */
   private readonly generations: Map<string, number>;
@@ -119,7 +121,7 @@ export class Directory {
 
   /** Completes an fsync of `name` that was issued at `below`. */
   finishSync(name: string, below: number): void {
-    if (!this.concerns(name)) return;
+    if (!this.isOrdered && !this.concerns(name)) return;
     // The usual case of a file that is appended to.
     if (this.pending.every((operation) => operation.name === name && operation.sequence < below)) {
       this.finishAll();
@@ -131,7 +133,7 @@ export class Directory {
     for (let index = this.pending.length - 1; index >= 0; index--) {
       const operation = this.pending[index]!;
       const covered = names.has(operation.name) || (operation.to !== '' && names.has(operation.to));
-      if (operation.sequence < below && covered) {
+      if (operation.sequence < below && (covered || this.isOrdered)) {
         names.add(operation.name);
         if (operation.to !== '') names.add(operation.to);
         chosen.push(operation);
