@@ -215,4 +215,11 @@ describe('faults of programs', () => {
     expect(reason).toContain('fails again and again');
     expect(logs('s').length).toBeLessThan(30);
   });
+
+  it('a service that stays down is reported with the last error that it printed', async () => {
+    const lines = ['Error: cannot start', 'Caused by: IOException: bad epoch', '  at error: 1', 'exiting'];
+    const s = code(`for (const line of ${JSON.stringify(lines)}) console.log(line); process.exit(1)`);
+    const { reason } = await runAlone(code(''), { services: { s }, timeoutMs: 1_000 });
+    expect(reason).toContain('printed: Caused by: IOException: bad epoch');
+  });
 });

@@ -23,6 +23,7 @@ import { noWorkIn } from '../work/no-work.ts';
 import { type Baseline, endOf, type Reached } from './draw.ts';
 import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
 import { Evidence } from './evidence.ts';
+import { lastErrorIn } from './last-error.ts';
 
 /** What they get to read their disks after the last restart. */
 const RECOVERY_US = SECOND;
@@ -324,8 +325,15 @@ export abstract class UserSubject implements Subject, Judging {
     const pending = this.pending(hosts);
     // A client may wait for a node that rightly refuses to start. What it has seen until then is still checked.
     if (this.cluster.mayBeUnavailable) return engine.running;
-    if (engine.running && pending !== '') engine.report('INV-RECOVERS', site, { pending });
+    if (engine.running && pending !== '') engine.report('INV-RECOVERS', site, { pending, ...this.complaintOf(hosts) });
     return engine.running && pending === '';
+  }
+
+  /** For a finding: what the first of these services that is not at work has printed. */
+  protected complaintOf(hosts: readonly number[]): { printed?: string } {
+    const host = hosts.find((each) => this.servers.includes(each) && this.pending([each]) !== '');
+    const printed = host === undefined ? undefined : lastErrorIn(this.evidence.logs(host));
+    return printed === undefined ? {} : { printed };
   }
 
   /** Looks often at first, so that short work is measured well, and not at all while nothing happens. */

@@ -5,7 +5,7 @@ import { userProject } from '../../support/user-project.ts';
 import { needs } from '../kit.ts';
 
 const OLD = process.env['FIREDRILL_OLD_ETCD'];
-needs('etcd');
+needs('etcd', 'etcdctl');
 
 it('three nodes of etcd pass under the usual faults, with equal hashes from two folders', () => {
   const explored = () => {
@@ -14,6 +14,11 @@ it('three nodes of etcd pass under the usual faults, with equal hashes from two 
     return /"hash": "(\w+)"/.exec(out)![1];
   };
   expect(explored()).toBe(explored());
+});
+
+it('its runbook works on a healthy cluster, where a restore lets the terms begin again', () => {
+  const { code, out } = firedrillIn(userProject({}, 'etcd'), 'runbook', 'RUNBOOK.md');
+  expect([code, out]).toEqual([0, '19 of 19 commands worked on etcd: 0 wrong, 0 not modelled, 0 not checked.\n']);
 });
 
 it('one node of etcd 3.4.16 answers before it syncs, and loses a put', { timeout: 600_000 }, ({ skip }) => {

@@ -83,8 +83,10 @@ export class ClusterSubject extends ScenarioSubject {
     super.onStop(machine, cause);
     if (this.isFinishing || !this.cluster.nodes.includes(machine)) return;
     this.health.disturb();
-    const mayBeRestored = this.engine.plan.budget === 'declared-loss' && !this.cluster.nodes.some(({ isUp }) => isUp);
-    if (mayBeRestored) this.cluster.states?.forgetTerms();
+    // `shell` and `runbook` on a healthy cluster have no scenario that could announce a restore.
+    const { budget, faults } = this.engine.plan;
+    const mayBeRestored = budget === 'declared-loss' || faults.length === 0;
+    if (mayBeRestored && !this.cluster.nodes.some(({ isUp }) => isUp)) this.cluster.states?.forgetTerms();
     if (!isOwn || !this.writeFaults.torn.has(id)) return;
     this.refusals.set(id, (this.refusals.get(id) ?? 0) + 1);
     if (this.refusals.get(id)! >= REFUSALS) this.cluster.refusing.add(id);
@@ -150,6 +152,11 @@ export class ClusterSubject extends ScenarioSubject {
     if (!engine.running || health.isHealthy) return;
     if (hasRefused())
       engine.giveUp('too many nodes refuse to start after torn writes, so the data cannot be read back');
-    else engine.report('INV-RECOVERS', 'not-healthy', { waitedUs: limitUs(), pending: health.lack });
+    else
+      engine.report('INV-RECOVERS', 'not-healthy', {
+        waitedUs: limitUs(),
+        pending: health.lack,
+        ...this.complaintOf(this.servers),
+      });
   }
 }
