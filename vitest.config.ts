@@ -20,8 +20,8 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 
 /** Each of these takes about ten seconds or more. `npm test` leaves them to `npm run test:long`, and `.ci/run` runs both. */
 const LONG = [
-  'test/campaign/bullmq.test.ts',
-  'test/cli/{config,examples-ci}.test.ts',
+  'test/campaign/{bullmq,corpus,fuzz,own-system}.test.ts',
+  'test/cli/{config,examples-ci,init}.test.ts',
   'test/cli/users-bundles.test.ts',
   'test/examples/*.test.ts',
   'test/linux/servers/*.test.ts',
@@ -30,9 +30,11 @@ const LONG = [
   'test/node/loading/loose-forms.test.ts',
   'test/services/{false-alarms,shared-boots}.test.ts',
   'test/services/{accept,no-work,checks,examples,explore-loop}.test.ts',
-  'test/services/oncall/{containers,incidents,scenarios,servers,strictness}.test.ts',
+  'test/services/oncall/{clients,containers,incidents,scenarios,servers,strictness}.test.ts',
   'test/services/races/{search,commands,inside,isolate,kinds}.test.ts',
-  'test/scenarios/drill.test.ts',
+  'test/report/page/{campaign,kinds,steps}.test.ts',
+  'test/scenarios/{controls,drill}.test.ts',
+  'test/servers/{postgres,redis}.test.ts',
   'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential,redis-edges}.test.ts',
   'test/services/jobs.test.ts',
   'test/services/record/{hook,record}.test.ts',
@@ -49,8 +51,8 @@ const STORES = ['test/servers/{mongodb,mysql}{,-differential}.test.ts', 'test/se
 
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
 const STARTERS = [
-  'test/campaign/{bisect,commit,coordinator,fuzz,isolation,pool}.test.ts',
-  'test/cli/{code-coverage,init,main}.test.ts',
+  'test/campaign/{bisect,commit,coordinator,isolation,pool}.test.ts',
+  'test/cli/{code-coverage,main}.test.ts',
   'test/readme.test.ts',
   'test/campaign/store/{crash,race}.test.ts',
   'test/report/tui/tmux.test.ts',

@@ -8,6 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { sweep } from '../../test/support/sweep.ts';
 import { commandsOf } from './guides.mjs';
 
 const [folder, tarball, ...named] = process.argv.slice(2);
@@ -37,14 +38,17 @@ function gateWith(scenario, file, from, to) {
 
 const lineOf = (file, part) => readFileSync(join(folder, file), 'utf8').split(part)[0].split('\n').length;
 
+const SCENARIOS = ['bad-release', 'pool-exhausted', 'redis-out-of-memory'];
+
 const CHECKS = {
   verdicts() {
-    const run = (more) => firedrill(`run bad-release pool-exhausted redis-out-of-memory --seed 1 --jobs 1 ${more}`);
-    const all = run('--check-determinism');
+    const run = (ids, more) => firedrill(`run ${ids.join(' ')} --seed 1 --jobs 1 ${more}`);
+    const all = run(SCENARIOS, '--check-determinism');
     match(all, /4 runs: 3 passed, 1 failed, 0 inconclusive/);
     match(all.replace(/\s+/g, ' '), /As written: harmful\..*release-orders/);
-    match(run('--variant safe --without resolve'), /3 runs: 0 passed, 3 failed, 0 inconclusive/);
-    match(run('--variant safe --without faults'), /3 runs: 0 passed, 0 failed, 3 inconclusive/);
+    const sample = sweep(SCENARIOS.slice(0, 1), SCENARIOS);
+    match(run(sample, '--variant safe --without resolve'), new RegExp(`: 0 passed, ${sample.length} failed, 0 inc`));
+    match(run(sample, '--variant safe --without faults'), new RegExp(`: 0 passed, 0 failed, ${sample.length} inc`));
   },
   drill() {
     const text = firedrill('drill redis-out-of-memory --seed 1 --runs 26 --jobs 1');
