@@ -78,7 +78,8 @@ export interface SteeredStatement {
   readonly isInTransaction: boolean;
   /** The user's file and line, while a run is recorded. */
   readonly site: string;
-  text(): string;
+  /** With its values. Very long SQL is cut, unless `lengthMax` allows it. */
+  text(lengthMax?: number): string;
   /** It may ask the real server, so it must not be called during an event. */
   access(): Access;
   /** Where the server can stop inside statements: how many such points it has passed, and before how many it wrote a row. */

@@ -19,10 +19,10 @@ export function shapeOf(sql: string): string {
   return standardShapeOf(standard.replace(/\bx\?|(?<=[=(,] ?)(?:-\d+(?:\.\d+)?|true|false|NULL)\b/gi, '?'));
 }
 
-/** Puts texts into the places of `?`. */
+/** Puts texts into the places of `?`, and removes the comments that need the end of their line. */
 export function filled(sql: string, values: readonly string[]): string {
   let at = 0;
-  return sql.replace(PLACEHOLDER, (text) => (text === '?' ? (values[at++] ?? text) : text));
+  return sql.replace(PLACEHOLDER, (text) => (text === '?' ? (values[at++] ?? text) : text.replace(/^(#|--).*/, '')));
 }
 
 export const stringsIn = (sql: string): string[] =>

@@ -10,6 +10,7 @@ import { type Answer, COMMAND, Fields } from './wire.ts';
 
 /** So that the outcome still fits on the line. The record's `data` has the whole text. */
 const LINE_SQL_MAX = 100;
+const TEXT_MAX = 1_000;
 
 export interface Statement {
   readonly sql: string;
@@ -20,7 +21,7 @@ export interface Statement {
   readonly sentUs: Us;
   readonly isBinary: boolean;
   /** On one line, with its parameters in their places. */
-  text(): string;
+  text(lengthMax?: number): string;
   steered?: SteeredStatement;
 }
 
@@ -51,14 +52,15 @@ export class Statements {
     if (payload[0] === COMMAND.query || payload[0] === COMMAND.prepare) {
       const sql = payload.toString('utf8', 1);
       const shape = shapeOf(sql);
-      return { sql, shape, what: classOf(shape), site, sentUs, isBinary: false, text: () => shortened(sql, 1_000) };
+      const text = (lengthMax = TEXT_MAX): string => shortened(filled(sql, []), lengthMax);
+      return { sql, shape, what: classOf(shape), site, sentUs, isBinary: false, text };
     }
     const id = new Fields(payload, 1).int(4);
     if (payload[0] === COMMAND.closeStatement) this.prepared.delete(id);
     const prepared = payload[0] === COMMAND.execute ? this.prepared.get(id) : undefined;
     if (prepared === undefined) return undefined;
-    const text = (): string =>
-      shortened(filled(prepared.sql, parametersIn(payload, prepared.parameters).map(shown)), 1_000);
+    const text = (lengthMax = TEXT_MAX): string =>
+      shortened(filled(prepared.sql, parametersIn(payload, prepared.parameters).map(shown)), lengthMax);
     const statement = { ...prepared, site: prepared.site ?? site, sentUs, isBinary: true, text };
     prepared.site = undefined;
     return statement;

@@ -1,6 +1,6 @@
 /** MySQL's values as JavaScript, as SQL, and as words in a trace. */
 import { isUtf8 } from 'node:buffer';
-import { shortened } from '../sql/text.ts';
+import { shortened, sqlString } from '../sql/text.ts';
 import { type Answer, BINARY, type Column, Fields, type Result, valuesIn } from './wire.ts';
 
 const TYPE = { float: 4, double: 5, null: 6, time: 11, bit: 16, json: 245, decimal: 246 } as const;
@@ -59,7 +59,7 @@ export function shown({ value, type }: Parameter): string {
   if (value === null) return 'NULL';
   if (!isUtf8(value) || value.includes(0)) return `(${value.length} bytes)`;
   const text = shortened(value.toString('utf8', 0, 4 * VALUE_LENGTH_MAX), VALUE_LENGTH_MAX);
-  return isNumber(type) || type === TYPE.decimal ? text : `'${text}'`;
+  return isNumber(type) || type === TYPE.decimal ? text : sqlString(text.replaceAll('\\', '\\\\'));
 }
 
 /** A value of the binary protocol, as the text protocol would have it. */

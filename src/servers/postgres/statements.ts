@@ -1,5 +1,5 @@
 import type { Us } from '../../sim/time.ts';
-import { shortened } from '../sql/text.ts';
+import { shortened, sqlString, withoutLineComments } from '../sql/text.ts';
 import { type Column, errorFields, Fields, typeOf } from './wire.ts';
 
 /** A statement that a client has sent. */
@@ -29,22 +29,22 @@ const VALUE_LENGTH_MAX = 40;
 const COLUMNS_SHOWN = 6;
 
 /** The SQL on one line, with its parameters in their places. */
-export function textOf({ sql, bind }: Statement): string {
-  const line = shortened(sql.replace(/^\s*--.*/gm, ''), 1_000);
+export function textOf({ sql, bind }: Statement, lengthMax = 1_000): string {
+  const line = shortened(withoutLineComments(sql), lengthMax);
   if (bind === null) return line;
   const fields = new Fields(bind);
   fields.text();
   fields.text();
   const formats = fields.list(() => fields.int(2));
   const values = fields.values().map((value, at) => valueText(value, (formats[at] ?? formats[0]) === 1));
-  return line.replace(/\$(\d+)/g, (place, index) => values[Number(index) - 1] ?? place);
+  return line.replace(/'[^']*'|"[^"]*"|\$(\d+)/g, (place, index) => values[Number(index) - 1] ?? place);
 }
 
 function valueText(value: Buffer | null, isBinary: boolean): string {
   if (value === null) return 'NULL';
   if (isBinary) return `(${value.length} bytes)`;
   const text = shortened(value.toString('utf8', 0, 4 * VALUE_LENGTH_MAX), VALUE_LENGTH_MAX);
-  return /^-?\d+(\.\d+)?$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`;
+  return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text) ? text : sqlString(text);
 }
 
 /** Follows both directions of one session, and pairs each statement with its answer. */

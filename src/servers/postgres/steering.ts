@@ -28,7 +28,7 @@ export class Steering {
       kind: kindOf(shape),
       isInTransaction: this.statements.state !== 'idle',
       site: statement.site,
-      text: () => textOf(statement),
+      text: (lengthMax) => textOf(statement, lengthMax),
       access: () => this.accessOf(shape),
       inside: { points: 0, writes: 0, stopAt: 0 },
       hasWaited: false,

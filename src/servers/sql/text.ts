@@ -13,6 +13,12 @@ export const shortened = (text: string, lengthMax = 300): string => {
   return line.length > lengthMax ? `${line.slice(0, lengthMax)}...` : line;
 };
 
+/** A comment that runs to the end of its line would swallow the rest of a statement that is shown on one line. */
+export const withoutLineComments = (sql: string): string =>
+  sql.replace(/('[^']*'|"[^"]*"|\/\*[\s\S]*?\*\/)|--.*/g, '$1');
+
+export const sqlString = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+
 const COMMENTS = /--.*|\/\*[\s\S]*?\*\//g;
 
 /** The verb and the first table, as in `UPDATE orders`. */

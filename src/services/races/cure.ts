@@ -55,7 +55,12 @@ function lostUpdateCure(verdict: Verdict, table: string): string {
   const isOfRedis = verdict.acts.every((act) => !act.call && !isSql(act) && !isMongo(act));
   if (isOfRedis)
     return (one ?? other) && verdict.got.entries.every((entry) => entry.table === table) ? CURES.useAtomicCommand : '';
-  if (one === undefined || other === undefined || one.read.statement.text() !== other.read.statement.text()) return '';
+  if (
+    one === undefined ||
+    other === undefined ||
+    one.read.statement.text(Infinity) !== other.read.statement.text(Infinity)
+  )
+    return '';
   const { read, write } = one;
   if (!isSql(read) && !isMongo(read)) return '';
   const rows = verdict.got.entries.filter((entry) => entry.table === table);

@@ -1,4 +1,5 @@
 /** The first screen of a finding. */
+import { masked } from '../../plan/secrets/masking.ts';
 import { cut } from '../../report/explain/words.ts';
 import type { Explanation, Step } from '../../report/explanation.ts';
 import { type Act, isSql } from './acts.ts';
@@ -14,23 +15,18 @@ const STATEMENTS_MAX = 8;
 const COMMAND_LENGTH_MAX = 160;
 const OUTCOME_LENGTH_MAX = 60;
 
-/** A store cuts the text of a very long statement. Its shape lacks the values, but is whole. */
-function textOf(act: Act, { differences }: AnyVerdict): string {
+function textOf(act: Act, { differences, got }: AnyVerdict): string {
   if (!isSql(act)) return cut(act.statement.text(), COMMAND_LENGTH_MAX);
-  // PostgreSQL gets parameters without their types, so a text of digits looks like a number until the data shows otherwise.
-  const cells = differences.flatMap(({ got, allowed }) => (got ?? allowed)!.cells);
-  const text = act.statement
-    .text()
-    .replace(/'(?:[^']|'')*'|(?<=[=(,] ?)\d+(?![\w.])/g, (value) =>
-      cells.some((cell) => cell.text === `"${value}"`) ? `'${value}'` : value,
-    );
-  const columns = differences.flatMap(({ got, allowed, paths }) =>
-    paths.length > 0 ? paths : (got ?? allowed)!.cells.flatMap(({ path, isGiven }) => (isGiven ? path : [])),
-  );
-  return briefSql(
-    /(\.\.\.|\u2026)$/.test(text) ? act.statement.shape : text,
-    columns.map((path) => path.split('.')[0]!),
-  );
+  const entries = differences.length === 0 ? got.entries : differences.map((each) => (each.got ?? each.allowed)!);
+  const cells = entries.flatMap((entry) => entry.cells);
+  const columns = [
+    ...differences.flatMap(({ paths }) => paths),
+    ...cells.filter(({ isGiven }) => isGiven).map(({ path }) => path),
+    ...cells.filter(({ text }) => !text.startsWith('<')).map(({ path }) => path),
+  ].map((path) => path.split('.')[0]!);
+  const texts = cells.filter(({ text }) => text.startsWith('"')).map(({ text }) => text.slice(1, -1));
+  // A secret is masked before its literal is cut, because a part of it might not be recognized.
+  return briefSql(masked(act.statement.text(Infinity)), columns, texts);
 }
 
 /** The acts that are always shown: where the trial steps in, and the last write of each request to the main table. */

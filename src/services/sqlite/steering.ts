@@ -6,6 +6,7 @@ import type { RunningJob } from '../../node/sqlite/process.ts';
 import type { Syscalls } from '../../node/syscalls.ts';
 import type { SteeredStatement, Stop } from '../../servers/data.ts';
 import { kindOf, shapeOf } from '../../servers/sql/access.ts';
+import { withoutLineComments } from '../../servers/sql/text.ts';
 import { killInCall } from '../programs/call-faults.ts';
 import type { SqliteData } from './data.ts';
 import { Pauses } from './pauses.ts';
@@ -37,7 +38,7 @@ export class Steering {
   /** False if the search wants the statement to fail. */
   begins(execution: Execution): boolean {
     let goesOn = true;
-    const statement = this.describe(execution, 'sync', () => textOf(execution));
+    const statement = this.describe(execution, 'sync', (lengthMax) => textOf(execution, lengthMax));
     const interrupt = (): void => {
       goesOn = false;
     };
@@ -60,7 +61,8 @@ export class Steering {
 
   stops(when: 'before' | 'after', job: RunningJob, go: () => void): void {
     if (when === 'before') {
-      const text = (): string => (job.last?.sql === job.sql ? textOf(job.last) : shortened(job.sql, 1_000));
+      const text = (lengthMax = 1_000): string =>
+        job.last?.sql === job.sql ? textOf(job.last, lengthMax) : shortened(withoutLineComments(job.sql), lengthMax);
       Object.defineProperty(this.describe(job, 'async', text), 'hasWaited', { get: () => job.hasWaited });
     }
     const cut = (): void => {
@@ -70,7 +72,11 @@ export class Steering {
     this.hold(when, this.statements.get(job)!, go, cut);
   }
 
-  private describe(of: Execution | RunningJob, embedded: 'sync' | 'async', text: () => string): SteeredStatement {
+  private describe(
+    of: Execution | RunningJob,
+    embedded: 'sync' | 'async',
+    text: SteeredStatement['text'],
+  ): SteeredStatement {
     const { connection, sql, site } = of;
     const shape = shapeOf(sql.replaceAll('`', '"')).replace(/ ?;$/, '');
     const statement: SteeredStatement = {

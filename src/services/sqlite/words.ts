@@ -1,6 +1,7 @@
 /** Statements of SQLite and their outcomes, as traces show them. */
 import { isError, type Value } from '../../node/sqlite/codes.ts';
 import type { Execution } from '../../node/sqlite/connection.ts';
+import { sqlString, withoutLineComments } from '../../servers/sql/text.ts';
 
 const [TEXT_MAX, VALUE_MAX, COLUMNS_MAX] = [1_000, 40, 4];
 /** Literals and quoted names are matched too, so that nothing inside them is taken for a parameter. */
@@ -14,20 +15,20 @@ export function shortened(text: string, length: number): string {
 function valueText(value: Value | undefined): string {
   if (value === null || value === undefined) return 'NULL';
   if (typeof value === 'object') return `(${value.length} bytes)`;
-  return typeof value === 'string' ? `'${shortened(value.slice(0, 4 * VALUE_MAX), VALUE_MAX)}'` : String(value);
+  return typeof value === 'string' ? sqlString(shortened(value.slice(0, 4 * VALUE_MAX), VALUE_MAX)) : String(value);
 }
 
 /** With its values. SQLite could write them in, but then a recorded run would use its memory in another way. */
-export function textOf({ sql, statement, values }: Execution): string {
+export function textOf({ sql, statement, values }: Execution, lengthMax = TEXT_MAX): string {
   const names = statement?.parameters ?? [];
   let last = 0;
-  const filled = sql.replace(/^\s*--.*/gm, '').replace(TOKEN, (token) => {
+  const filled = withoutLineComments(sql).replace(TOKEN, (token) => {
     const position = token === '?' ? last + 1 : names.indexOf(token) + 1;
     if (position === 0 || position > names.length) return token;
     last = Math.max(last, position);
     return valueText(values[position - 1]);
   });
-  return shortened(filled, TEXT_MAX).replace(/ ?;$/, '');
+  return shortened(filled, lengthMax).replace(/ ?;$/, '');
 }
 
 export const verbOf = (sql: string): string => /^(?:\s|--.*|\/\*[\s\S]*?\*\/)*(\w*)/.exec(sql)![1]!.toUpperCase();
