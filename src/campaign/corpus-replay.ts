@@ -46,7 +46,8 @@ function insteadOfFailing(
   [result, honest]: readonly RunResult[],
 ): string {
   const isFound = result!.findings.some(
-    (each) => each.property === property && (site === '' || covers(site, each.site)),
+    (each) =>
+      each.property === property && (site === '' || covers(site, each.site) || site === each.args['formerSite']),
   );
   if (!isFound) return `it ${ending(result!)}`;
   return honest?.verdict === 'failed' ? `without the mutant it ${ending(honest)}` : '';

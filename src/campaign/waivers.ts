@@ -40,6 +40,8 @@ export type FailureKey = Pick<Waiver, 'scenario' | 'signature' | 'code' | 'detai
 export interface KeyedFailure {
   readonly key: FailureKey;
   readonly exact: string;
+  /** The signature that earlier versions gave it, if that was another. */
+  readonly former?: string;
   readonly finding: Finding;
 }
 
@@ -67,7 +69,9 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
     const detail = isOurs ? '' : detailOf(finding);
     const signature = isOurs ? exact : exact.replace(SOURCE_PLACE, '$1').trim();
     const key = { scenario: plan.scenario, signature, ...(code && { code }), ...(detail && { detail }) };
-    if (!failures.has(keyText(key))) failures.set(keyText(key), { key, exact, finding });
+    const { formerSite } = finding.args;
+    const former = formerSite === undefined ? {} : { former: failureSignature(finding.property, `${formerSite}`) };
+    if (!failures.has(keyText(key))) failures.set(keyText(key), { key, exact, ...former, finding });
   }
   return [...failures.values()];
 }
@@ -78,12 +82,12 @@ export function keyText({ signature, code, detail }: FailureKey): string {
 }
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
-export function waives(waiver: FailureKey, { key, exact }: Pick<KeyedFailure, 'key' | 'exact'>): boolean {
+export function waives(waiver: FailureKey, { key, exact, former }: Omit<KeyedFailure, 'finding'>): boolean {
   // A waiver may have been written before a value in it was known as a secret.
   const signature = masked(waiver.signature);
   return (
     waiver.scenario === key.scenario &&
-    (covers(signature, exact) || covers(signature, key.signature)) &&
+    (covers(signature, exact) || covers(signature, key.signature) || signature === former) &&
     (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
     (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)
   );

@@ -33,7 +33,6 @@ export interface Judged {
   /** From the nearest allowed outcome, the most telling first. */
   readonly differences: readonly Difference[];
   readonly acts: readonly Act[];
-
   readonly death: string;
   /** A field that the journey's reads return otherwise than after every allowed outcome. */
   readonly seenBy?: string;
@@ -44,6 +43,8 @@ export interface Verdict extends Judged {
   /** The act at which the request was held or interrupted. */
   readonly at: Act;
   readonly account?: undefined;
+  /** Where only the answers are wrong, the table that should have prevented them, if the serial orders show one. */
+  readonly blamed?: string | undefined;
   /** A cure that this run has applied and tried. */
   readonly testedCure?: string;
 }

@@ -1,4 +1,5 @@
 /** Two requests at once. Their outcome must be that of a serial order, and a refused request may count as absent. */
+import type { HttpResponse } from '../journeys/journey.ts';
 import type { Act } from './acts.ts';
 import { spendsToken, storesWhatItHandsOut } from './answers.ts';
 import { differencesOf, type Hides, learnColumns, nearest } from './compare.ts';
@@ -156,7 +157,30 @@ function judge(
       all.find((each) => each.first === first)!,
   );
   const differences = isRefusal ? [] : differencesOf(got, nearest(got, all).outcome);
-  return { grade, got, statuses, allowed, differences, acts: attributed(trial.acts, all), at: trial.held, death };
+  const blamed = grade === 'lost' || grade === 'reused' ? blamedTable(trial, orders) : undefined;
+  const acts = attributed(trial.acts, all);
+  return { grade, got, statuses, allowed, differences, blamed, acts, at: trial.held, death };
+}
+
+/**
+ * A request may write many tables, and can be held at any of them. The race is on the one that lacks a value which was
+ * handed out, or else on the last one that the second request of a serial order reads before it is refused.
+ */
+function blamedTable(trial: Observed, orders: readonly Order[]): string | undefined {
+  const storing = (response: HttpResponse, { changes }: Effects): string[] =>
+    changes.filter((change) => storesWhatItHandsOut(response, [change])).map(({ table }) => table);
+  const lacking = orders.flatMap(({ first, responses, parts }) => {
+    const kept = storing(trial.responses[first]!, trial.effects);
+    return storing(responses[first]!, parts[0]!.effects).filter((table) => !kept.includes(table));
+  });
+  const refusing = orders
+    .filter(({ first, statuses }) => !isOk(statuses[1 - first]))
+    .flatMap(({ parts: [earlier, refused] }) =>
+      refused!.acts
+        .flatMap(({ statement }) => statement.access().reads)
+        .filter((table) => earlier!.effects.changes.some((change) => change.table === table)),
+    );
+  return lacking[0] ?? refusing.at(-1);
 }
 
 /** Every serial order refuses the second use of a token, but here both requests have got as far as their writes. */
@@ -170,7 +194,7 @@ function isSpentTwice(sent: readonly Sending[], { acts, effects }: Interleaved, 
   return orders.every(refusesSecond) && [0, 1].every(writes) && effects.changes.some(({ sign }) => sign !== 'new');
 }
 
-/** When both requests move at once, a statement goes to the one that sends it in a serial order and has waited longer. */
+/** When both requests move at once, a statement goes to the one that sends it next in a serial order and has waited longer. */
 function attributed(acts: readonly Act[], orders: readonly Order[]): Act[] {
   const expected = [0, 1].map((who) =>
     orders
@@ -179,8 +203,9 @@ function attributed(acts: readonly Act[], orders: readonly Order[]): Act[] {
   );
   let last = 0;
   return acts.map((act) => {
-    const who =
-      act.who >= 0 ? act.who : ([1 - last, last].find((each) => expected[each]!.includes(act.place.shape)) ?? -1);
+    const senders = [1 - last, last].filter((each) => expected[each]!.includes(act.place.shape));
+    const isNextOf = (each: number): boolean => expected[each]![0] === act.place.shape;
+    const who = act.who >= 0 ? act.who : (senders.find(isNextOf) ?? senders[0] ?? -1);
     if (who < 0) return act;
     const at = expected[who]!.indexOf(act.place.shape);
     if (at >= 0) expected[who]!.splice(at, 1);

@@ -10,7 +10,7 @@ import { runTrial } from './confirm.ts';
 import { RunDriver, RunEnded } from './driver.ts';
 import { explanationOf } from './explain.ts';
 import { isSerious } from './grades.ts';
-import { HALF_DONE, harmOf, propertyOf, RACE, siteOf } from './words.ts';
+import { formerSiteOf, HALF_DONE, harmOf, propertyOf, RACE, siteOf } from './words.ts';
 
 /** The form of `races` in a definition. */
 export const RACES = z.strictObject({ ignore: z.array(z.string().min(1)), isolate: z.boolean() }).partial();
@@ -74,12 +74,13 @@ function drive(engine: Engine, driver: RunDriver, trial: TrialPlan, ignored: rea
   if (typeof verdict === 'string') return verdict;
   if (verdict === null || !isSerious(verdict.grade)) return '';
   const { world } = engine;
-  const args: Finding['args'] = { harm: harmOf(trial, verdict) };
+  const [site, formerSite] = [siteOf(trial, verdict), formerSiteOf(trial, verdict)];
+  const args: Finding['args'] = { harm: harmOf(trial, verdict), ...(formerSite !== site && { formerSite }) };
   // Naming a statement's tables may ask a server, so this is done whether or not the run is recorded.
   const explanation = explanationOf(trial, verdict, (name) => world.machine(name)?.id ?? -1);
   driver.note(`the comparison shows that ${args['harm']}`);
   if (world.trace.recording) giveExplanation(world.trace.records.at(-1)!, explanation);
-  engine.report(propertyOf(trial, verdict), siteOf(trial, verdict), args);
+  engine.report(propertyOf(trial, verdict), site, args);
   return '';
 }
 

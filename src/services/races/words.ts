@@ -51,7 +51,8 @@ export function tablesOf(verdict: AnyVerdict): string[] {
   const main = mainDifference(verdict);
   if (main !== undefined || verdict.account) return [...new Set(differences.map(({ table }) => table))];
   const { writes, reads } = verdict.at.statement.access();
-  return [...new Set([...writes, ...got.entries.map(({ table }) => table), ...reads])].slice(0, 1);
+  const [held] = [...writes, ...got.entries.map(({ table }) => table), ...reads];
+  return [...new Set([verdict.blamed, held])].filter((table) => table !== undefined);
 }
 
 /** What tells this finding from others. It has no values and no line numbers, so that an accepted one survives edits. */
@@ -63,6 +64,11 @@ export function siteOf(attempt: Attempt, verdict: AnyVerdict): string {
   if (isRace(attempt)) return verdict.grade === 'dies' ? `${route} dies of a race` : `${route} races on ${table}`;
   const who = verdict.at.isLate ? `the background work of ${route}` : route;
   return repeatsCall(verdict) ? `${who} repeats ${table}` : `${who} is left half done`;
+}
+
+/** Earlier versions named a race after the table of the held statement, and users may have accepted it under that name. */
+export function formerSiteOf(attempt: Attempt, verdict: AnyVerdict): string {
+  return siteOf(attempt, verdict.account ? verdict : { ...verdict, blamed: undefined });
 }
 
 export const routesText = ({ requests }: Attempt): string =>
