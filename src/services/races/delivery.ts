@@ -14,8 +14,10 @@ export interface Delivery {
 }
 
 const EVENT_HEADER =
-  /(^|-)(event|delivery|message|webhook|notification|transmission|svix|ce)-(id|uuid)$|-delivery$|(stripe|hub|webhook|twilio)-signature/i;
+  /(^|-)(event|delivery|message|webhook|notification|transmission|svix|ce)-(id|uuid)$|-delivery$|(stripe|paddle|hub|webhook|twilio|slack)-signature/i;
 const EVENT_FIELD = /^(event|delivery|notification)(id|uuid)$/;
+/** Providers name the type of an event after what has happened, as in `payment.captured`. */
+const EVENT_TYPE = /^(type|event|topic|event_?(type|name))=\w+([./]\w+)*[./]\w*(ed|paid|sent)$/i;
 const WEBHOOK_ROUTE = /[/_-](web-?hooks?|hooks?|ipn|callbacks?)([/_-]|$)/i;
 /** Such routes manage the webhooks that the service sends, or end a login. */
 const OTHER_ROUTE = /auth|login|sso|saml|\/(test|ping|retry|resend|redeliver|rotate\S*)$/i;
@@ -36,6 +38,9 @@ export function deliveryOf(
     (EVENT_FIELD.test(plainName(path)) || (path === 'id' && /^evt[_-]/.test(`${value}`))) && !isStored(before, value);
   const id = isOfUser ? undefined : leaves.find(isEventId);
   if (id !== undefined) return asEvent(`its field ${id[0]} looks like the id of an event`);
+  const hasType = leaves.some(([path, value]) => EVENT_TYPE.test(`${path}=${value}`));
+  const hasOwnId = leaves.some(([path, value]) => /^(id|uuid|message_?id)$/i.test(path) && !isStored(before, value));
+  if (hasType && hasOwnId && !isOfUser) return asEvent('its body has the id and the type of an event');
   const registers = leaves.some(([path]) => /^(target|callback|endpoint|webhook)?_?ur[li]$/i.test(path));
   if (
     step.method === 'POST' &&

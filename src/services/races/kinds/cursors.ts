@@ -29,7 +29,7 @@ function cursorsIn(shape: string, { filters }: Access): string[] {
   const names = [...shape.matchAll(GREATER)]
     .map(([, sql, mongo]) => (sql ?? mongo)!)
     .filter((name) => GROWING.test(name) && !DEADLINE.test(name));
-  return filters.filter((column) => names.some((name) => column.endsWith(`.${name}`)));
+  return filters.filter((column) => names.some((name) => column.toLowerCase().endsWith(`.${name.toLowerCase()}`)));
 }
 
 function readersOf({ timers, steps, profile }: JourneyFacts): Reader[] {

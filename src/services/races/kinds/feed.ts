@@ -1,5 +1,5 @@
-import { fieldsOf, withFields } from '../../journeys/fields.ts';
-import type { HttpResponse } from '../../journeys/journey.ts';
+import { type Field, fieldsOf, withFields } from '../../journeys/fields.ts';
+import type { HttpRequest, HttpResponse } from '../../journeys/journey.ts';
 import { leavesOf } from '../compare.ts';
 import { parsed } from '../effects.ts';
 import { plainName } from '../reads.ts';
@@ -13,6 +13,16 @@ const PAGES_MAX = 4;
 function itemsIn(value: unknown): unknown[] {
   if (Array.isArray(value)) return value;
   return value !== null && typeof value === 'object' ? Object.values(value).flatMap(itemsIn) : [];
+}
+
+/** Without a usual name, the cursor is the last number or time in the URL that is not the size of a page. */
+export function cursorParameterOf(request: HttpRequest): Field | undefined {
+  const fields = fieldsOf(request);
+  const mayBeCursor = ({ place, key, value }: Field): boolean =>
+    /^(path|query)/.test(place) &&
+    /^\d[\d:.TZ-]*$/.test(value) &&
+    !/limit|size|count|page|take|max|wait|timeout/i.test(key);
+  return fields.find(({ key }) => CURSOR_PARAMETER.test(key)) ?? fields.findLast(mayBeCursor);
 }
 
 /** A client that keeps asking for what is new, with the reads of the journey that the trial names. */
@@ -51,7 +61,7 @@ export class Feed {
 
   /** The cursor is a field of the answer, or else the compared column of the last item. */
   private withCursorOf(read: Sending, { body }: HttpResponse): Sending {
-    const parameter = fieldsOf(read.request).find(({ key }) => CURSOR_PARAMETER.test(key));
+    const parameter = cursorParameterOf(read.request);
     const leaves = leavesOf(parsed(body));
     const column = plainName(this.setup.attempt.feed!.column);
     const [, cursor] =

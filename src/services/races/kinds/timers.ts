@@ -1,13 +1,13 @@
 /** One timer on two instances. The runs for comparison pause one instance, because a serial run has both timers too. */
 import type { Stop } from '../../../servers/data.ts';
 import { type Act, Watch } from '../acts.ts';
-import { distinctWrites, movesBefore } from '../cases.ts';
+import { type Attempt, type Case, distinctWrites, type JourneyFacts, movesBefore } from '../cases.ts';
 import { lineOf, without } from '../compare.ts';
 import { meet } from '../conflicts.ts';
 import { CURES } from '../cure.ts';
 import { recordsFailure } from '../grades.ts';
-import { isNamedLikeLog } from '../learn.ts';
-import { isOk, type TrialOptions } from '../runner.ts';
+import { isNamedLikeLog, type Timer } from '../learn.ts';
+import { isOk, type TrialOptions, type TrialRunner } from '../runner.ts';
 import { resultText } from '../words.ts';
 import { caseOf, type Method, NOWHERE, type RaceKind, type TrialSetup } from './kind.ts';
 import { References, type Watched } from './reference.ts';
@@ -17,6 +17,13 @@ const [START_MS, STEP_MS] = [300, 20];
 /** The statements of one turn of a timer come within this time. */
 const TURN_MS = 1_000;
 const MARGIN_MS = 5_000;
+/** Rare timers are awaited for a day, unless the idle system is so busy that trials of that length would cost too much. */
+const RARE_MS_MAX = 86_400_000;
+const IDLE_EVENTS_MAX = 20_000;
+const IDLE_STATEMENTS_MAX = 300;
+
+/** A driver may ask for the version or test a connection on one instance only, which must not put that one a step behind. */
+const WITHOUT_TABLE = /^SELECT\b(?!.*\bFROM\b)/i;
 
 const writesOf = ({ call, statement }: Act): readonly string[] =>
   call ? [statement.shape] : statement.access().writes;
@@ -28,7 +35,9 @@ function inLockstep({ runner: { driver, profile }, attempt }: TrialSetup): reado
   const watch = new Watch(driver, profile, {
     seesBackground: true,
     stop: ({ statement }, stop) =>
-      stop.when === 'after' && hosts.includes(statement.client) ? waiting.push(stop) : stop.go(),
+      stop.when === 'after' && hosts.includes(statement.client) && !WITHOUT_TABLE.test(statement.shape)
+        ? waiting.push(stop)
+        : stop.go(),
   });
   const untilMs = driver.nowMs + attempt.holdMs;
   const haveBoth = (): boolean => hosts.every((host) => waiting.some(({ statement }) => statement.client === host));
@@ -140,36 +149,56 @@ const run: Method['run'] = (setup) => {
   );
 };
 
+/** The timers that the search has not seen while it watched the idle system. Their period is the time until their first turn. */
+function rareTimers(runner: TrialRunner): Timer[] {
+  const { driver, profile } = runner;
+  const state = { ...runner.stateAfter([]), saved: runner.booted };
+  return runner.trial(state, { restarts: true }, ({ look, end }) => {
+    const fromMs = driver.nowMs;
+    const watch = new Watch(driver, profile, { seesBackground: true });
+    let events = 0;
+    driver.wait(RARE_MS_MAX, () => ++events > IDLE_EVENTS_MAX || watch.acts.length > IDLE_STATEMENTS_MAX);
+    const timers = watch
+      .end()
+      .filter(({ place, statement }) => place.earlier === 0 && !statement.embedded)
+      .map(({ statement, atUs }) => {
+        const { shape, client } = statement;
+        return { ...statement.access(), shape, client, periodMs: atUs / 1_000 - fromMs, isStaggered: false };
+      });
+    return { ...end([], [], look(0)), timers };
+  }).timers;
+}
+
+/** One trial for the starting data, and one after each write that may give one of these timers work. */
+function attemptsOf(journey: JourneyFacts, instances: [string, string], all: readonly Timer[]): Attempt[] {
+  const own = all.filter(({ client, namespace }) => instances.includes(client) && namespace === '');
+  return [...new Set([journey.steps[0]!, ...distinctWrites(journey)])].flatMap((step, at) => {
+    const timers = own.filter(({ reads }) => (at === 0 ? reads.length > 0 : meet(reads, step.names)));
+    if (timers.length === 0 || !step.succeeds) return [];
+    const longestMs = Math.max(step.move.waitMs, ...timers.map(({ periodMs }) => periodMs));
+    const staggered = timers.find(({ isStaggered }) => isStaggered);
+    return {
+      action: 'two-timers',
+      before: movesBefore(journey, step),
+      requests: [step.move],
+      at: NOWHERE,
+      holdMs: Math.min(Math.ceil(longestMs) + MARGIN_MS, RARE_MS_MAX),
+      instances,
+      // The restart also makes the timers of both instances begin together.
+      restarts: true,
+      ...(staggered && { poller: journey.profile.digestOf(staggered.shape) }),
+    };
+  });
+}
+
+function casesOf(journey: JourneyFacts, instances: [string, string]): Case[] {
+  const frequent = attemptsOf(journey, instances, journey.timers).flatMap((attempt) => caseOf([], [attempt]));
+  const attempts = (runner: TrialRunner): Attempt[] => attemptsOf(journey, instances, rareTimers(runner));
+  return [...frequent, { steps: [], requests: [journey.steps[0]!.move], befores: [[]], attempts }];
+}
+
 export const TIMERS: RaceKind = {
   title: 'timers on two instances',
-  cases: (journey) =>
-    [...journey.seconds].flatMap((instances) =>
-      [...new Set([journey.steps[0]!, ...distinctWrites(journey)])].flatMap((step, at) => {
-        const timers = journey.timers.filter(
-          ({ client, reads, namespace }) =>
-            instances.includes(client) && namespace === '' && (at === 0 ? reads.length > 0 : meet(reads, step.names)),
-        );
-        if (timers.length === 0 || !step.succeeds) return [];
-        const holdMs = Math.ceil(Math.max(step.move.waitMs, ...timers.map(({ periodMs }) => periodMs))) + MARGIN_MS;
-        const before = movesBefore(journey, step);
-        const staggered = timers.find(({ isStaggered }) => isStaggered);
-        // The restart also makes the timers of both instances begin together.
-        return caseOf(
-          [step],
-          [
-            {
-              action: 'two-timers',
-              before,
-              requests: [step.move],
-              at: NOWHERE,
-              holdMs,
-              instances,
-              restarts: true,
-              ...(staggered && { poller: journey.profile.digestOf(staggered.shape) }),
-            },
-          ],
-        );
-      }),
-    ),
+  cases: (journey) => [...journey.seconds].flatMap((instances) => casesOf(journey, instances)),
   method: { action: 'two-timers', run },
 };
