@@ -1,9 +1,9 @@
 /** A unique index needs no change of the code, so it is applied and tried before it is recommended. */
 import { isExpected } from '../journeys/journey.ts';
-import { type Act, isSql } from './acts.ts';
+import { isSql } from './acts.ts';
 import { asReceived } from './answers.ts';
 import type { Attempt } from './cases.ts';
-import { textAt } from './compare.ts';
+import { type Entry, textAt } from './compare.ts';
 import { checkOf } from './cure.ts';
 import type { Verdict } from './grades.ts';
 import { type Hold, interleaved } from './interleave.ts';
@@ -14,6 +14,10 @@ import { duplicatedPath, statusText } from './words.ts';
 
 /** A check for an open row needs a partial index, because a whole one would also forbid two closed rows. */
 const STATE = /status|state|active|deleted|revoked|archived|^is_?[A-Z_]/i;
+/** A service moves the rows of a list one by one, so two of them have one position for a moment. An index would refuse that. */
+const LIST_POSITION = /position|^pos$|rank|sort|order$|ordinal|index|idx|priority|weight/i;
+const IDENTITY = /(mail|name|nick|login|handle|phone|slug|code|key|token|hash|sku|isbn|url|reference)$/i;
+const ASKS_FOR_ONE = /^SELECT (\?|\S*\bid"?) FROM\b|\bEXISTS\b|\bLIMIT\b|\.findOne\(/i;
 const EQUALITY = /(?:["`]?\w+["`]?\.)*["`]?(\w+)["`]? ?= ?(?:\?|[:@$]\w+)/g;
 
 /** The keys that a check looks up: one for columns joined by AND, and one each for those joined by OR. Other conditions give none. */
@@ -39,29 +43,45 @@ export function keysCheckedBy(shape: string, columns: readonly string[]): string
   return joins.size === 0 || joins.has('AND') ? [named] : [];
 }
 
+/** Whether a query takes the highest value of a column that numbers the rows for good. */
+export function countsUp(shape: string, column: string): boolean {
+  const name = `[\\w."]*\\b${column.replace(/\W/g, '.')}\\b"?`;
+  const highest = new RegExp(`max\\(${name}\\)|ORDER BY ${name} DESC LIMIT|findOne\\(.*sort"?: ?\\{ ?${name}`, 'i');
+  return highest.test(shape) && !LIST_POSITION.test(column);
+}
+
+/**
+ * Whether a query only asks if a row with this key exists. A service that counts the rows, takes the latest one or
+ * examines their other values may allow several, as it does for the bookings of one room.
+ */
+export function checksExistence(shape: string, key: readonly string[], hasOtherValues: boolean): boolean {
+  if (/\b(sum|max|min)\(|\bDESC\b|\bsort"?:/i.test(shape)) return false;
+  if (key.some((column) => IDENTITY.test(column))) return true;
+  return !/\bcount\(/i.test(shape) && (ASKS_FOR_ONE.test(shape) || (key.length > 1 && !hasOtherValues));
+}
+
+/** The value is not generated, and is no time or flag. */
+const hasPlainValue = (row: Entry, column: string): boolean => !/^(<|true$|false$)/.test(textAt(row, column) ?? '<');
+
 function keysOf(verdict: Verdict, table: string): string[][] {
   const main = verdict.differences.find(
     (each) => each.table === table && each.got?.sign === 'new' && each.got.of === 'row',
   );
-  if (main === undefined) return [];
+  const check = checkOf(verdict, 0, table)?.read.statement;
+  if (main === undefined || check === undefined) return [];
   const row = main.got!;
-  const number = duplicatedPath(main, verdict.got);
-  const read: Act | undefined = checkOf(verdict, 0, table)?.read;
-  if (read === undefined || (main.allowed !== undefined && number === undefined)) return [];
-  const { shape } = read.statement;
-  const columns = read.statement
+  const columns = check
     .access()
     .filters.flatMap((each) => (each.startsWith(`${table}.`) ? each.slice(table.length + 1) : []));
-  // A number that is counted up must be unique. A running total, or a count that a deletion lowers, need not be.
-  const isCountedUp = new RegExp(
-    `(max\\(|ORDER BY |sort"?: ?\\{ ?)[\\w."\`]*\\b${number?.replace(/\W/g, '.')}\\b`,
-    'i',
-  ).test(shape);
-  if (number === undefined ? /\b(sum|max)\(/i.test(shape) : !isCountedUp) return [];
-  const keys = keysCheckedBy(shape, columns).map((key) => [...new Set(number === undefined ? key : [...key, number])]);
-  const isPlain = (column: string): boolean =>
-    !STATE.test(column) && !/^(<|true$|false$)/.test(textAt(row, column) ?? '<');
-  return keys.every((key) => key.length > 0 && key.every(isPlain)) ? keys : [];
+  const number = duplicatedPath(main, verdict.got);
+  const keys = keysCheckedBy(check.shape, columns).map((key) => [...new Set(key.concat(number ?? []))]);
+  const mustBeUnique = (key: readonly string[]): boolean => {
+    if (key.length === 0 || key.some((column) => STATE.test(column) || !hasPlainValue(row, column))) return false;
+    if (number !== undefined) return countsUp(check.shape, number);
+    const hasOtherValues = row.cells.some(({ path }) => !key.includes(path) && hasPlainValue(row, path));
+    return main.allowed === undefined && checksExistence(check.shape, key, hasOtherValues);
+  };
+  return keys.every(mustBeUnique) ? keys : [];
 }
 
 function playsJourney(runner: TrialRunner): boolean {
@@ -99,5 +119,5 @@ export function testedIndex(used: TrialRunner, attempt: Attempt, hold: Hold, ver
   const failure = trial.statuses.find(isFailure);
   const symptom =
     trial.death !== '' ? 'ends the process' : failure === undefined ? '' : `gives one request ${statusText(failure)}`;
-  return `add ${indexes}. The same steps then leave correct data.${symptom && ` Also handle the violation, which now ${symptom}.`}`;
+  return `add ${indexes}. With that, these steps left correct data and the journey still passed. Other requests were not tried.${symptom && ` Also handle the violation, which now ${symptom}.`}`;
 }

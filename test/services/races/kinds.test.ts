@@ -58,7 +58,7 @@ const FINDINGS = {
   'GET /limited races on the expiry of hits': '',
   'POST /book races on the expiry of rooms': '',
   'POST /members races on members':
-    'add a unique index on members (nick) and a unique index on members (phone). The same steps then leave correct data. Also handle the violation, which now gives one request 500.',
+    'add a unique index on members (nick) and a unique index on members (phone). With that, these steps left correct data and the journey still passed. Other requests were not tried. Also handle the violation, which now gives one request 500.',
 };
 
 describe('each kind of race', { timeout: 900_000 }, () => {
@@ -88,6 +88,11 @@ describe('each kind of race', { timeout: 900_000 }, () => {
     });
     const { cures, races } = await search('timer.http', { HAS_TIMER: '1', CURED: '1' });
     expect([cures, races.kinds]).toEqual([{}, { 'timers on two instances': 1 }]);
+  });
+
+  it('includes an hourly timer', async () => {
+    const { cures } = await search('timer.http', { HAS_TIMER: 'hourly' });
+    expect(Object.keys(cures)).toEqual(['a timer of api races on POST mail.example/reminders']);
   });
 });
 
