@@ -19,6 +19,7 @@ const node = (name: string) => ({
 
 export default defineSystem({
   name: 'etcd',
+  root: new URL('.', import.meta.url),
   services: Object.fromEntries(names.map((name) => [name, node(name)])),
   workload: { kind: 'key-value', adapter: new URL('./adapter.ts', import.meta.url), everyMs: 500 },
   state: {

@@ -5,7 +5,17 @@
 // The guides are the pages in docs/guides. A command must exit with 0, or with the code that its comment gives
 // ("# exits with 1"). A block after the words "Save this as `FILE`:" is written to that file.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import MarkdownIt from 'markdown-it';
@@ -67,8 +77,13 @@ function passes(path) {
   const text = read(path);
   const commands = commandsOf(text);
   if (commands.length === 0) return true;
-  const folder = freshFolder();
   const named = /the\s+folder\s+`(examples\/[\w-]+)`\s+of\s+a\s+clone/.exec(text)?.[1] ?? '.';
+  // The fresh folder would hide this, because firedrill is installed there.
+  if (named !== '.' && existsSync(join(root, named, 'package.json')))
+    throw new Error(
+      `${path}: in a clone, npx and imports do not find firedrill from ${named}, which has a package.json`,
+    );
+  const folder = freshFolder();
   // Job control gives each background command a process group, as in the reader's terminal.
   const script = ['exec 2>&1', 'set -m', "trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT", ...commands];
   const env = { ...process.env, PATH: `${dirname(process.execPath)}:${process.env.PATH}` };

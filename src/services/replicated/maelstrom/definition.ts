@@ -1,7 +1,7 @@
 import type { Isolation } from '../../../engine/histories/workloads/transactions.ts';
 import type { SystemDefinition } from '../../programs/definition.ts';
 
-/** As in Maelstrom, the only fault by default is `net.partition`, and the nodes are not restarted at the end. */
+/** The only fault by default is `net.partition`, and the nodes are not restarted at the end. */
 export interface MaelstromDefinition
   extends Pick<
     SystemDefinition,
