@@ -9,6 +9,7 @@ const ABOUT_A_SECRET =
 /** The password of a URL or of `--user`, a long key in the place of a URL's user, the logins of Go's and Oracle's drivers, and a bearer token. */
 const LOGINS = [
   /:\/\/[^\s:/]*:([^\s/]+)@/dg,
+  /:\/\/[\w.-]*:(?!\d+\/)([\w+=-]*\/[\w+=/-]*)@/dg,
   /(?<!\S)(?:-u|--user)[ =]["']?[\w.@-]+:([^\s"']+)/dg,
   /(?:https?|wss?|nats|rediss?):\/\/([^\s:/@]{12,})(?::[^\s/]*)?@/dg,
   /^\w+:(\S+)@(?:tcp|unix)\(/dg,

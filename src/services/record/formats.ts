@@ -53,7 +53,10 @@ function formatOf(value: string, key: string): Format | undefined {
 
 /** Whether a body has a format whose values have names. */
 export const isUnderstood = (value: string, type: string): boolean =>
-  /json|urlencoded/.test(type) || /^\W*$/.test(value) || formatOf(value, '') !== undefined;
+  /urlencoded/.test(type) ||
+  (/json/.test(type) && !/^\s*["\d]/.test(value)) ||
+  /^\W*$/.test(value) ||
+  formatOf(value, '') !== undefined;
 
 const LINK = /(\bhttps?:\/\/[^\s"<>]+|^\/\S*\?\S+$)/;
 

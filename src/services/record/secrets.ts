@@ -58,9 +58,9 @@ export class Secrets {
     mapValues(material, (whole, place) => {
       if (!VARIABLE.test(whole) && !values.has(whole)) values.set(whole, place);
       const parts = whole.split(VARIABLE).filter((_, at) => at % 2 === 0);
+      const key = parts.length === 1 || isPasswordName(place.key) ? place.key : '';
       for (const part of parts)
-        for (const found of sensitiveIn(part, parts.length > 1 ? '' : place.key, place.origin === 'environment'))
-          this.add(found, place);
+        for (const found of sensitiveIn(part, key, place.origin === 'environment')) this.add(found, place);
       return whole;
     });
     this.values = values;
@@ -196,6 +196,7 @@ export class Secrets {
     if (whole !== undefined && (isDistinct(value) || isTelling())) return replace(whole);
     const parts = value.split(VARIABLE).map((part, at) => {
       if (at % 2 === 1) return part;
+      if (part !== value && isPasswordName(key) && this.all.has(part)) return replace(this.all.get(part)!);
       let [result, from] = ['', 0];
       for (const [start, end] of secretSpans(part)) {
         const secret = this.all.get(part.slice(start, end));

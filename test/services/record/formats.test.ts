@@ -44,6 +44,7 @@ it.each([
   '{"headers":[["x-api-key","zqx1"],["accept","stays"]],"db.password.new":"zqx2"}',
   '{"query":"mutation($p: String) { a(password: $p) }","variables":{"p":"zqx1","q":"stays"}}',
   '{"yaml":"a: stays\\npassword: zqx1","run":"a --token zqx2","state":"%7B%22token%22%3A%22zqx3%22%7D"}',
+  '{"password":"zqx1{{run}}","note":"stays{{run}}"}',
   '{"url":"postgres://ann@server:zqx1@db/stays"}',
   '[{"name":"password","value":"zqx1"},{"name":"colour","value":"stays"}]',
   JSON.stringify({
@@ -96,10 +97,12 @@ it.each([
   'cache:6380,password=zqx1,name=stays',
   'jdbc:mysql://db/a?Password=zqx1&user=stays',
   'https://zqx1234567890@stays.example.com',
+  'postgres://app:zqx1/zqx2@stays/a',
   'app:zqx1@tcp(stays:3306)/a',
 ])('finds the secret in the connection string %s', (value) => check({ ...EMPTY, env: { STORE: value } }));
 
 it.each([
+  ['application/json', '"zqx1"'],
   ['text/csv', 'user,pass\nann,zqx1'],
   ['application/octet-stream', Buffer.from('\0zqx1')],
   ['multipart/form-data; boundary=b', '--b\nContent-Disposition: form-data; name="a"; filename="a"\n\nzqx1\n--b--'],
