@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Repeatable, Server } from '../../servers/server.ts';
+import { mixString } from '../../sim/mix.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
 import { partsFor, preparePrograms } from '../programs/prepare.ts';
 import { isDebugged } from '../run/evidence.ts';
@@ -23,6 +24,11 @@ interface Migrated {
   readonly definedBy: string;
   readonly host: string;
   readonly url: string;
+}
+
+/** Each migration has a seed of its own, so that no run generates a migrated row's id again. */
+export function migrationStart(host: string, index: number, unixMs: number): { startTime: Date; [FIRST_SEED]: number } {
+  return { startTime: new Date(unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
 }
 
 /**

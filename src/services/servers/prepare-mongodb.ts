@@ -6,11 +6,9 @@ import { failSchemaOf } from '../../plan/user-error.ts';
 import { MongoServer } from '../../servers/mongodb/server.ts';
 import { commandsIn, type Script } from '../../servers/mongodb/setup.ts';
 import type { Server } from '../../servers/server.ts';
-import { mixString } from '../../sim/mix.ts';
 import { checkForm } from '../run/form.ts';
-import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
-import { MIGRATIONS, runMigration, SOURCE } from './migration.ts';
+import { MIGRATIONS, migrationStart, runMigration, SOURCE } from './migration.ts';
 import type { MongoOptions, MongoSource } from './mongodb-options.ts';
 import { passwordsIn } from './mongodb-passwords.ts';
 
@@ -57,9 +55,7 @@ export async function prepareMongo(
   try {
     server.setUp(commands, startMs - (programs.length + 1) * STEP_MS);
     for (const [index, program] of programs.entries()) {
-      // With a seed of its own, no run generates a migrated document's id again.
-      const seed = mixString(index, `migration of ${host}`) >>> 0;
-      const own = { startTime: new Date(startMs - (programs.length - index) * STEP_MS), [FIRST_SEED]: seed };
+      const own = migrationStart(host, index, startMs - (programs.length - index) * STEP_MS);
       await server.migrate((repeatable) => runMigration(migrated, server, program, { ...loading, ...own }, repeatable));
     }
     return server;

@@ -4,11 +4,9 @@ import { failSchemaOf } from '../../plan/user-error.ts';
 import { MysqlServer } from '../../servers/mysql/server.ts';
 import type { Server } from '../../servers/server.ts';
 import { scriptsOf } from '../../servers/sql/sql-files.ts';
-import { mixString } from '../../sim/mix.ts';
 import { checkForm } from '../run/form.ts';
-import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
-import { MIGRATIONS, runMigration, SOURCE } from './migration.ts';
+import { MIGRATIONS, migrationStart, runMigration, SOURCE } from './migration.ts';
 import type { MysqlOptions } from './mysql-options.ts';
 
 const FORM = z
@@ -38,9 +36,7 @@ export async function prepareMysql(
   try {
     server.setUp(scripts, startMs - (programs.length + 1) * STEP_MS);
     for (const [index, program] of programs.entries()) {
-      // With a seed of its own, no run generates a migrated row's UUID again.
-      const seed = mixString(index, `migration of ${host}`) >>> 0;
-      const own = { startTime: new Date(startMs - (programs.length - index) * STEP_MS), [FIRST_SEED]: seed };
+      const own = migrationStart(host, index, startMs - (programs.length - index) * STEP_MS);
       await server.migrate((repeatable) => runMigration(migrated, server, program, { ...loading, ...own }, repeatable));
     }
     return server;

@@ -8,12 +8,10 @@ import { Instance } from '../../servers/postgres/pglite/instance.ts';
 import { Postgres, type Prepared, type ScriptCache } from '../../servers/postgres/server.ts';
 import type { Server } from '../../servers/server.ts';
 import { scriptsOf } from '../../servers/sql/sql-files.ts';
-import { mixString } from '../../sim/mix.ts';
 import { cachedResult } from '../run/cached-result.ts';
 import { checkForm } from '../run/form.ts';
-import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
-import { MIGRATE, MIGRATIONS, runMigration, SOURCE } from './migration.ts';
+import { MIGRATE, MIGRATIONS, migrationStart, runMigration, SOURCE } from './migration.ts';
 import type { PostgresOptions, SqlSource } from './postgres-options.ts';
 
 const FORM = z
@@ -60,8 +58,7 @@ export async function preparePostgres(
     const cache: ScriptCache = (run) => cachedResult('setups', [empty, configuration, scripts], run);
     const server = new Postgres(engine, configuration, scripts, installed && isLong ? cache : undefined);
     for (const [index, program] of programs.entries()) {
-      // With a seed of its own, no run generates a migrated row's UUID again.
-      const own = { startTime: new Date(server.unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
+      const own = migrationStart(host, index, server.unixMs);
       const repeatable = installed && {
         state: `${empty} ${port} ${startUnixMs} ${server.digest}`,
         effect: () => server.endMigration()!,

@@ -2,7 +2,7 @@ import { Failure } from '../../language/leave.ts';
 import type { Key } from './array.ts';
 import type { Machine } from './code.ts';
 import { type Code, chosen, combined, evaluate, plain, type Target, waiting } from './code.ts';
-import { callBuiltin } from './functions.ts';
+import { asPattern, callBuiltin } from './functions.ts';
 import type { Token } from './tokens.ts';
 import { compare, isTrue, negated, signed, type Value } from './values.ts';
 
@@ -110,7 +110,7 @@ export class ExpressionReader {
     let left = this.comparison();
     for (let operator = this.take('~', '!~'); operator !== null; operator = this.take('~', '!~')) {
       const wanted = operator === '~';
-      const [text, pattern] = [left, regexText(this.comparison())];
+      const [text, pattern] = [left, asPattern(this.comparison())];
       left = combined([text, pattern], (machine, [one, other]) =>
         machine.regex(machine.text(other)).test(machine.text(one)) === wanted ? 1 : 0,
       );
@@ -319,12 +319,6 @@ export class ExpressionReader {
       target: { kind: 'element', name, key },
     };
   }
-}
-
-/** An operand that is taken as a pattern: `/x/` is its text there. */
-function regexText(code: Code): Code {
-  const { regex } = code;
-  return regex === null ? code : plain(() => regex);
 }
 
 /** What is stored, from the old value and the operand. */

@@ -99,7 +99,8 @@ function wrongCount(name: string): never {
   throw new Failure(`line 1: wrong number of arguments in call to ${name}`, 2);
 }
 
-function asPattern(code: Code): Code {
+/** An operand that is taken as a pattern: `/x/` is its text there. */
+export function asPattern(code: Code): Code {
   const { regex } = code;
   return regex === null ? code : plain(() => regex);
 }
