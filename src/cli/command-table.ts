@@ -328,7 +328,6 @@ function withConfig(row: CommandRow): CommandRow {
   return { ...row, options: [...row.options, config, flag('no-config', 'do not look for firedrill.config.*')] };
 }
 
-/** Every command, in the order of the help. */
 /** The commands by the job that they do, in the order of the help. */
 export const COMMAND_GROUPS: readonly (readonly [job: string, rows: readonly CommandRow[]])[] = [
   ['Run incidents', [RUN, LIST, EXPLAIN]],

@@ -28,7 +28,7 @@ export async function bench({ json, workloads }: BenchOptions, out: CommandOutpu
   const names = workloads.length === 0 ? known.filter((name) => !onRequest.includes(name)) : workloads;
   const results: BenchResult[] = [];
   for (const workload of offered.filter(({ name }) => names.includes(name))) {
-    if (names.length > 1 || missingFlags(workload.name).length > 0)
+    if (names.length > 1 || missingFlags().length > 0)
       results.push(await inFreshProcess(workload.name, report));
     else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
   }
@@ -46,14 +46,13 @@ function ownWords(): string[] {
 }
 
 /** Plans run in workers, so that is the kind of process to measure. */
-function missingFlags(_name: string): string[] {
-  const flags = workerFlags();
-  return flags.filter((flag) => !process.execArgv.includes(flag));
+function missingFlags(): string[] {
+  return workerFlags().filter((flag) => !process.execArgv.includes(flag));
 }
 
 /** What one workload has compiled and learnt would show in the figures of the next. */
 async function inFreshProcess(name: string, report: (line: string) => void): Promise<BenchResult> {
-  const words = [...missingFlags(name), ...ownWords(), 'bench', name, '--json'];
+  const words = [...missingFlags(), ...ownWords(), 'bench', name, '--json'];
   const running = promisify(execFile)(process.execPath, words);
   running.child.stderr?.on('data', (text: string) => report(text.trimEnd()));
   const { results } = JSON.parse((await running).stdout) as { results: readonly [BenchResult] };

@@ -10,7 +10,6 @@ import { cut } from './words.ts';
 const COMMON: Readonly<Record<string, string>> = {
   'INV-RECOVERS not-within-mttr': 'the system had not recovered within the {mttrS} s allowed: {pending}',
   'INV-RECOVERS not-converged': 'the system did not recover after all faults had ended: {pending}',
-  'INV-RECOVERS not-healthy': 'the cluster was not healthy {waitedUs} after the last fault: {pending}',
   'INV-RECOVERS client-does-not-end': 'a client did not finish after all faults had ended: {pending}',
   'INV-RECOVERS service-stays-down': 'a service did not come back after all faults had ended: {pending}',
   'INV-ALERT-FIRES': 'the alert {alert} did not fire in time',
