@@ -151,7 +151,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   protected override programHosts(): ProgramHosts {
     const ports = (host: number) => this.kernels[host]?.sockets.ports ?? [];
-    return { servers: this.placed, faults: this.realServers.faults, ports };
+    const isReplicated = this.definition.workload !== undefined;
+    return { servers: this.placed, faults: this.realServers.faults, isReplicated, ports };
   }
 
   protected override converges(): boolean {

@@ -22,6 +22,8 @@ export interface ProgramHosts {
   /** The real servers, with the function that defined each. */
   readonly servers: readonly { readonly host: number; readonly name: string; readonly definedBy: string }[];
   readonly faults: ServerFaults;
+  /** The nodes of a log also write for each other and in the background, so no request can be named as the cause. */
+  readonly isReplicated: boolean;
   /** The TCP ports on which a host listens now. */
   ports(host: number): readonly number[];
 }
@@ -176,7 +178,8 @@ export class Meter {
     this.faults.sawDisk(host);
     if (this.programs?.servers.some((server) => server.host === host)) return;
     this.count('total', 'files', writes);
-    this.changed(this.requests.open.filter(({ exchange }) => exchange.service === host));
+    const suspects = this.programs?.isReplicated ? [] : this.requests.open;
+    this.changed(suspects.filter(({ exchange }) => exchange.service === host));
   }
 
   /** A change is put down to a route only where no other route can have caused it. Writes are suspected before reads. */
