@@ -9,6 +9,7 @@ import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import type { Engine } from './engine.ts';
 import type { FirstRun } from './first-run.ts';
+import type { Screen } from './look.ts';
 import type { KnownMark } from './marks.ts';
 import type { Narrator } from './narrator.ts';
 import type { PlantedBug } from './planted-bug.ts';
@@ -32,6 +33,8 @@ export interface HostEntry {
  */
 export interface System {
   readonly id: string;
+  /** The numbers that its nodes report, where a first run has shown that. They replace the heads of a subject's screen. */
+  readonly heads?: Screen['heads'] | undefined;
   /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
   readonly digest?: string;
   /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */

@@ -7,11 +7,12 @@ import type { RecordedParts } from '../tui/recording/layout.ts';
 /** What a recording of a run has to show. It holds on to nothing of the run's world. */
 export function partsOf(engine: Engine): RecordedParts {
   const { plan, subject } = engine;
-  const hosts = systemOf(plan.system).hosts(plan);
+  const system = systemOf(plan.system);
+  const hosts = system.hosts(plan);
   const servers = hosts.flatMap(({ role }, host) => (role === 'replica' || role === 'standby' ? [host] : []));
   return {
     hosts: hosts.map(({ name, role }) => ({ name, kind: role })),
-    heads: subject.screen?.heads ?? { term: '', held: '', settled: '' },
+    heads: system.heads ?? subject.screen?.heads ?? { term: '', held: '', settled: '' },
     columns: columnsOf(engine).map(({ read: _, ...column }) => column),
     words: ['-'],
     serverCount: servers.length,

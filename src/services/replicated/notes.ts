@@ -52,7 +52,10 @@ export function notedMoments(run: FailedRun): Moment[] {
 function lossMoments(run: FailedRun, suspectFromUs: number): Moment[] {
   const byPowerLoss = Map.groupBy(notesOf(run, LOSS), ({ host, atUs }) => `${host} ${atUs}`);
   return [...byPowerLoss.values()].map((notes) => {
-    const { place, host, atUs } = notes[0]!;
+    const { host, atUs } = notes[0]!;
+    // A fault is recorded after its effects, but must be told before them.
+    const fault = run.records.findLastIndex((record) => record.kind === RECORD.fault && record.atUs === atUs);
+    const place = Math.min(Math.max(notes[0]!.place, fault + 1), run.records.length - 1);
     const text = `the power loss undoes what was never synced: ${lossText(notes, LOSSES_MAX)}`;
     return { place, host, kind: 'event', text, weight: atUs >= suspectFromUs ? 12 : 6, topic: text };
   });

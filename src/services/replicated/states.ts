@@ -68,15 +68,14 @@ export class NodeStates {
   }
 
   /** The views leave out a number that no node has reported. */
-  get screen(): Screen {
+  get heads(): Screen['heads'] {
     const headOf = (field: keyof NodeState, head: string): string =>
       [...this.latest.values()].some(({ state }) => state[field] !== undefined) ? head : '';
-    const heads = {
+    return {
       term: headOf('term', 'term'),
       held: headOf('op_number', 'op'),
       settled: headOf('commit_number', 'commit'),
     };
-    return { heads, columns: [] };
   }
 
   /** Takes what the user's function reads of a node. `life` changes whenever the node's process does. */

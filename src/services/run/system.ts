@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { Screen } from '../../engine/look.ts';
 import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
@@ -59,7 +58,6 @@ export async function systemFrom(
   });
   let baseline: Baseline | null = null;
   let aimed: Aimed;
-  let screen: Screen | undefined;
   const system: System = {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
@@ -84,16 +82,16 @@ export async function systemFrom(
         );
       }
       if (baseline !== null) collectGarbageIfDue();
-      return Object.assign(build(engine, options, baseline), screen && { screen });
+      return build(engine, options, baseline);
     },
   };
   const { subject, result } = await runOn(system, blank(Reflect.get(definition, FIRST_SEED) ?? 0), {
     recording: false,
   });
   baseline = subject.baseline;
-  screen = subject.cluster.states?.screen;
   aimed = new Aimed(definition, baseline, traffic);
   const texts = [result.traceHash, definition.atEnd, ...code()];
   const digest = createHash('sha256').update(texts.join()).digest('hex').slice(0, 8);
-  return { ...system, digest, firstRun: judgedFirstRun(result, subject.observe(), definition) };
+  const heads = subject.cluster.states?.heads;
+  return { ...system, heads, digest, firstRun: judgedFirstRun(result, subject.observe(), definition) };
 }

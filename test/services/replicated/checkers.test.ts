@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { NEVER_RETURNED } from '../../../src/engine/histories/sequential-model.ts';
 import type { Attempt, ListStep } from '../../../src/engine/histories/workloads/attempt.ts';
 import { checkKeyValue } from '../../../src/engine/histories/workloads/linearizable.ts';
 import { checkSet } from '../../../src/engine/histories/workloads/set.ts';
@@ -86,7 +87,7 @@ it.each<[string, Attempt[]]>([
 });
 
 it('a write without an answer counts as done once it was read', () => {
-  const unanswered = (write: Attempt): Attempt => ({ ...write, outcome: 'unknown', returnSeq: Infinity });
+  const unanswered = (write: Attempt): Attempt => ({ ...write, outcome: 'unknown', returnSeq: NEVER_RETURNED });
   const final = (read: Attempt): Attempt => ({ ...read, callSeq: 2, returnSeq: 3, isFinal: true });
   const add = unanswered(overlapping({ op: 'add', value: '1' }, null));
   const [full, empty] = [overlapping({ op: 'list' }, ['1']), overlapping({ op: 'list' }, [])];
@@ -97,6 +98,21 @@ it('a write without an answer counts as done once it was read', () => {
   expect(checkTransactions([both, half], 'read-committed')).toBeNull();
   expect(checkTransactions([both, half], 'serializable')).toMatchObject({ name: 'G-single' });
   expect(checkTransactions([both, half, final(half)], 'read-committed')).toMatchObject({ name: 'lost' });
+});
+
+it('a put that took effect twice is shown with the read that saw it first', () => {
+  const put = (value: string) => overlapping({ op: 'put', key: 'k', value }, null);
+  const get = overlapping({ op: 'get', key: 'k' }, 'a');
+  const history = [put('a'), get, put('b'), get].map((each, at) => ({
+    ...each,
+    callSeq: 2 * at,
+    returnSeq: 2 * at + 1,
+  }));
+  Object.assign(history[0], { outcome: 'unknown', returnSeq: NEVER_RETURNED });
+  expect(checkKeyValue(history)).toMatchObject({
+    attempts: history,
+    text: expect.stringContaining('although put k = b'),
+  });
 });
 
 it('a history beyond the budget of the search has no verdict', () => {

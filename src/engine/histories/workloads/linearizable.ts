@@ -49,6 +49,14 @@ function onRegister(access: Access): Operation<RegisterInput, RegisterOutput> {
   return operation({ kind: 'cas', from: input.from, to: input.to }, { kind: 'compared', swapped: output === true });
 }
 
+/** The first operation to return that shows that `write` has taken effect. */
+function firstToShow(write: Access, accesses: readonly Access[]): Access {
+  const value = write.input.op === 'cas' ? write.input.to : (write.input as InputOf<'put'>).value;
+  return accesses
+    .filter(({ input, output }) => output === value || (input.op === 'cas' && output === true && input.from === value))
+    .reduce((first, each) => (each.returnSeq < first.returnSeq ? each : first), write);
+}
+
 /** Checks that each key is a linearizable register. */
 export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX): Judgement {
   const gets = only(history, 'get').filter(isOk);
@@ -66,10 +74,12 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
   const [change, witness] = [accesses[found.change ?? -1], accesses[found.witness ?? -1]];
   const source = writes.get(blocked.input.op === 'cas' ? blocked.input.from : blocked.output);
   const answer = `${inputText(blocked.input)} returned ${blocked.output}`;
-  const isOverwritten = change !== undefined && (source === undefined || source.returnSeq < change.callSeq);
+  // A write that has not returned could have taken effect later, unless somebody has seen it.
+  const proof = source && (source.returnSeq < (change ?? blocked).callSeq ? source : firstToShow(source, accesses));
+  const isOverwritten = change !== undefined && (proof === undefined || proof.returnSeq < change.callSeq);
   if (isOverwritten && blocked.output !== false && (witness ?? change).returnSeq < blocked.callSeq) {
     const text = `${answer}, although ${inputText(change.input)} had been ${witness ? 'seen' : 'acknowledged'} before`;
-    return anomaly('not linearizable', text, source, change, witness, blocked);
+    return anomaly('not linearizable', text, source, proof, change, witness, blocked);
   }
   const overlapping = accesses.filter(
     (each) =>
@@ -78,5 +88,5 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
       each.returnSeq > (change ?? blocked).callSeq,
   );
   const text = `${answer}, which no order of the operations on that key explains`;
-  return anomaly('not linearizable', text, source, change, witness, ...overlapping.slice(-3), blocked);
+  return anomaly('not linearizable', text, source, proof, change, witness, ...overlapping.slice(-3), blocked);
 }
