@@ -51,7 +51,7 @@ export function foundInstructions(runs: readonly JudgedRun[]): FoundRun[] {
 export function proceduresOf(runs: readonly JudgedRun[]): { procedure: Procedure | undefined; passed: boolean }[] {
   const safe = runs.filter(({ result: { plan, verdict, course }, expected, observed, isControl }) => {
     // An incident that a cluster gets over by itself has no procedure.
-    if (course?.service !== undefined && plan.operator === null) return false;
+    if (course?.checked.includes('INV-WORKLOAD') && plan.operator === null) return false;
     // Stored reports do not mark their controls, but only a control is expected to end badly.
     const endsAsControl =
       expected && (verdict === 'inconclusive' || (verdict === 'failed' && plan.expectedFailure === null));

@@ -4,6 +4,7 @@ import { suggestion } from '../../plan/input/issues.ts';
 import { readForm } from '../../plan/input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
+import { activeConfig } from '../active-config.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
 import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 
@@ -91,6 +92,9 @@ function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
   if (upgrade === undefined) return [];
   const system = replicatedSystem(upgrade.system);
   if (system === undefined) {
+    // The policy is not to blame if the config could not be loaded, as when a release is missing.
+    const cause = activeConfig()?.problem;
+    if (cause !== undefined) throw cause;
     const problem = `the config has no system ${upgrade.system ? `${upgrade.system} ` : ''}with a workload and state`;
     return [mistake(['upgrade'], problem, 'add both to the system (docs/reference/workloads.md)')];
   }

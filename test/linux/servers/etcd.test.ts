@@ -23,6 +23,13 @@ it('its runbook works on a healthy cluster, where a restore lets the terms begin
   expect([code, out]).toEqual([0, '19 of 19 commands worked on etcd: 0 wrong, 0 not modelled, 0 not checked.\n']);
 });
 
+it('its gate names a last release that is missing', () => {
+  vi.stubEnv('LAST_ETCD', '/no/such/etcd');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { code, err } = firedrillIn(userProject({}, 'etcd'), 'gate', '--policy', 'firedrill.gate.yaml');
+  expect([code, err]).toEqual([64, expect.stringContaining('firedrill: the command /no/such/etcd is not at')]);
+});
+
 it('one node of etcd 3.4.16 answers before it syncs, and loses a put', { timeout: 600_000 }, ({ skip }) => {
   skip(OLD === undefined, 'FIREDRILL_OLD_ETCD does not name an installation of etcd 3.4.16');
   vi.stubEnv('PATH', `${join(OLD!, 'bin')}:${process.env['PATH']}`);

@@ -9,6 +9,7 @@ import { register, systemOf } from '../../../src/cluster/registry/registry.ts';
 import { prepared } from '../../../src/engine/systems/defined.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { withoutFaults } from '../../../src/plan/without.ts';
+import { proceduresOf } from '../../../src/report/class-sums.ts';
 import { ownScenarios } from '../../../src/scenarios/selection/own-scenarios.ts';
 import type { ScenarioSource } from '../../../src/scenarios/selection/scenario-source.ts';
 import { readShelf } from '../../../src/scenarios/selection/shelf.ts';
@@ -30,7 +31,9 @@ describe('the standard incidents', { timeout }, () => {
     const { verdict, findings, course } = await resultOf(plan);
     expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
     expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
-    expect((await resultOf(withoutFaults(plan))).reason).toBe('vacuous');
+    const result = await resultOf(withoutFaults(plan));
+    expect(result.reason).toBe('vacuous');
+    expect(proceduresOf([{ result, expected: false }])).toEqual([]);
   });
 
   it.each([
