@@ -67,6 +67,14 @@ describe('shrinking a planted bug', () => {
     );
   });
 
+  it('removes faults before decisions where runs are slow', async () => {
+    const passes = [];
+    const cancelled = () => passes.at(-2) === 'rates';
+    const onPass = ({ pass }) => passes.push(pass);
+    await shrink(PLAN, runPlan, { ...budget(8, { cancelled }), hasSlowRuns: true, onPass });
+    expect(passes.slice(-2)).toEqual(['rates', 'faults']);
+  });
+
   it('gives the same plan for the same number of runs, and the best so far when it is cut off', async () => {
     const few = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
     const again = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });

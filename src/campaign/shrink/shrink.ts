@@ -17,6 +17,8 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly onPass: (progress: ShrinkProgress) => void;
   /** For a test that waits for its message: numbers only shrink by large steps, and no neighbours are run. */
   readonly isQuick?: boolean;
+  /** Where runs are slow, the time may end before the decisions are few. Faults matter more to a reader, so they go first. */
+  readonly hasSlowRuns?: boolean;
   /** The failure to keep, where the run has several, and the hash that the run must have again. */
   readonly known?: { readonly failure: Failure; readonly traceHash: string };
   /** Hears of the best plan so far, before each run of the search. */
@@ -95,6 +97,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   await pass('rates', async () => {
     materialised = await materialise(search);
   });
+  if (options.hasSlowRuns) await pass('faults', () => reduceFaults(search));
   for (let round = 0; round < ROUNDS_MAX && search.over === ''; round++) {
     const before = search.best;
     const partsMax = LIST_PARTS[round] ?? Number.MAX_SAFE_INTEGER;

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
+import { changedSince, environmentOf, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import {
   type BundleContent,
   bundleOf,
@@ -103,6 +103,7 @@ async function search(
   const interrupt = onInterrupt();
   try {
     return await shrink(plan, await engine.runPlan(), {
+      hasSlowRuns: environmentOf(plan.system) !== undefined,
       runsMax: options.runsMax,
       wallMs: options.seconds * 1_000,
       nowMs: () => performance.now(),

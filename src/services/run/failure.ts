@@ -131,6 +131,7 @@ async function shrunkOf(
     onPass() {},
     onRun,
     isQuick: true,
+    hasSlowRuns: system.environment !== undefined,
     known: { failure: failureAt(failure.finding), traceHash: result.traceHash },
   });
 }
