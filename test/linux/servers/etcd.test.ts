@@ -41,7 +41,7 @@ it('one node of etcd 3.4.16 answers before it syncs, and loses a put', { timeout
     folder,
     'explore',
     '--seeds',
-    '45..300',
+    '11..300',
     '--jobs',
     '1',
     '--shrink-for',
