@@ -217,9 +217,9 @@ describe('faults of programs', () => {
   });
 
   it('a service that stays down is reported with the last error that it printed', async () => {
-    const lines = ['Error: cannot start', 'Caused by: IOException: bad epoch', '  at error: 1', 'exiting'];
+    const lines = ['Error: cannot start', 'Caused by: EOFException', '  at error: 1', 'exiting'];
     const s = code(`for (const line of ${JSON.stringify(lines)}) console.log(line); process.exit(1)`);
     const { reason } = await runAlone(code(''), { services: { s }, timeoutMs: 1_000 });
-    expect(reason).toContain('printed: Caused by: IOException: bad epoch');
+    expect(reason).toContain('printed: Caused by: EOFException');
   });
 });

@@ -2,7 +2,7 @@ import { masked } from '../../plan/secrets/masking.ts';
 import { cut } from '../../report/explain/words.ts';
 
 /** The frames of a stack are indented. Of a chain of errors, the cause is printed last. */
-const ERROR_LINE = /^(?=\S).*(error|exception|panic|fatal)\b.*: /i;
+const ERROR_LINE = /^Caused by: |^(?=\S).*(error|exception|panic|fatal)\b.*: /i;
 const RECENT_LINES = 100;
 const LENGTH_MAX = 240;
 
