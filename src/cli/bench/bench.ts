@@ -28,8 +28,7 @@ export async function bench({ json, workloads }: BenchOptions, out: CommandOutpu
   const names = workloads.length === 0 ? known.filter((name) => !onRequest.includes(name)) : workloads;
   const results: BenchResult[] = [];
   for (const workload of offered.filter(({ name }) => names.includes(name))) {
-    if (names.length > 1 || missingFlags().length > 0)
-      results.push(await inFreshProcess(workload.name, report));
+    if (names.length > 1 || missingFlags().length > 0) results.push(await inFreshProcess(workload.name, report));
     else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
   }
   const withCampaign = names.includes('campaign');
