@@ -5,6 +5,7 @@ import { type Addon, loadAddon } from '../../linux/tracing/addon.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { compileLibrary } from '../../servers/compile.ts';
 import { turnSeconds } from '../programs/runaway.ts';
+import { collectGarbageEarly } from '../run/garbage.ts';
 
 const RESIDENT_BYTES_MAX = 4 * 2 ** 30;
 const VDSO_FLAGS = [
@@ -50,6 +51,7 @@ function load(): Addon {
 export function tracer(): Addon {
   requireLinux();
   loaded ??= load();
+  collectGarbageEarly();
   loaded.limit(turnSeconds() * 1_000, RESIDENT_BYTES_MAX);
   return loaded;
 }

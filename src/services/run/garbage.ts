@@ -6,7 +6,7 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
 /** The old generation may grow by half, and at least by this much. */
-const GROWTH_MIN = 96 * 2 ** 20;
+let growthMin = 96 * 2 ** 20;
 
 let collect: (() => void) | undefined;
 let liveBytes: number | undefined;
@@ -28,9 +28,14 @@ function collectGarbage(): void {
   liveBytes = oldBytes();
 }
 
+/** For runs that hold much memory outside the heap, and that cost far more than a collection. */
+export function collectGarbageEarly(): void {
+  growthMin = 0;
+}
+
 /** A user's own process, such as a test runner's, is left alone. */
 export function collectGarbageIfDue(): void {
   if (!process.execArgv.includes('--single-threaded-gc')) return;
   liveBytes ??= oldBytes();
-  if (oldBytes() > liveBytes + Math.max(GROWTH_MIN, liveBytes / 2)) collectGarbage();
+  if (oldBytes() > liveBytes + Math.max(growthMin, liveBytes / 2)) collectGarbage();
 }
