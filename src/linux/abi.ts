@@ -1,5 +1,7 @@
 /** Error numbers, and the layout of the structures that Linux exchanges with programs on x86-64. */
+
 import { constants } from 'node:os';
+import { type CType, long, readLong, struct, writeLong } from './struct.ts';
 
 /** The machine's own numbers are the right ones, because Linux programs run only on Linux. */
 export const { errno: ERRNO, signals: SIGNAL } = constants;
@@ -38,21 +40,9 @@ export function checked<Value>(result: Value): Exclude<Value, string> {
 /** A program has passed a limit of the simulation, so its run can show nothing. */
 export class LimitReached extends Error {}
 
-const TWO_TO_32 = 4_294_967_296;
-
-/** Exact up to 2^53, which holds every address, size and time that matters here. */
-export function readLong(bytes: Buffer, offset: number): number {
-  return bytes.readUInt32LE(offset) + bytes.readInt32LE(offset + 4) * TWO_TO_32;
-}
-
-export function writeLong(bytes: Buffer, offset: number, value: number): void {
-  bytes.writeInt32LE(value | 0, offset);
-  bytes.writeInt32LE(Math.floor(value / TWO_TO_32) | 0, offset + 4);
-}
-
-export function longs(...values: number[]): Buffer {
-  const bytes = Buffer.allocUnsafe(8 * values.length);
-  for (let index = 0; index < values.length; index++) writeLong(bytes, 8 * index, values[index]!);
+export function longBytes(value: number): Buffer {
+  const bytes = Buffer.allocUnsafe(8);
+  writeLong(bytes, 0, value);
   return bytes;
 }
 
@@ -62,20 +52,33 @@ export function ints(...values: number[]): Buffer {
   return bytes;
 }
 
-/** A structure of `size` bytes that begins with the parts and ends with zeros. */
-export const struct = (size: number, ...parts: Uint8Array[]): Buffer => Buffer.concat(parts, size);
+/** The parts, followed by zeros up to `size` bytes. */
+export const padded = (size: number, ...parts: Uint8Array[]): Buffer => Buffer.concat(parts, size);
 
-export const roundUp = (value: number, unit: number): number => Math.ceil(value / unit) * unit;
+export const TIMESPEC = struct({ tv_sec: long, tv_nsec: long });
+export const TIMEVAL = struct({ tv_sec: long, tv_usec: long });
 
-/** The unit of the second field of a `timespec` and of a `timeval`, in nanoseconds. */
-export const [TIMESPEC, TIMEVAL] = [1, 1_000];
-
-export function timeBytes(ns: number, unitNs = TIMESPEC): Buffer {
-  return longs(Math.floor(ns / 1e9), Math.floor((ns % 1e9) / unitNs));
+function inNanoseconds(unitNs: number): CType<number> {
+  return {
+    size: TIMESPEC.size,
+    alignment: TIMESPEC.alignment,
+    read(bytes, offset) {
+      const seconds = readLong(bytes, offset);
+      const ns = readLong(bytes, offset + long.size) * unitNs;
+      return seconds < 0 || ns < 0 || ns >= 1e9 ? fail('EINVAL') : seconds * 1e9 + ns;
+    },
+    write(bytes, offset, ns) {
+      writeLong(bytes, offset, Math.floor(ns / 1e9));
+      writeLong(bytes, offset + long.size, Math.floor((ns % 1e9) / unitNs));
+    },
+  };
 }
 
-export function readTime(bytes: Buffer, offset = 0, unitNs = TIMESPEC): number {
-  const seconds = readLong(bytes, offset);
-  const ns = readLong(bytes, offset + 8) * unitNs;
-  return seconds < 0 || ns < 0 || ns >= 1e9 ? fail('EINVAL') : seconds * 1e9 + ns;
+/** A `timespec` and a `timeval` as one number of nanoseconds. Reading an invalid one fails the call. */
+export const [TIMESPEC_NS, TIMEVAL_NS] = [inNanoseconds(1), inNanoseconds(1_000)];
+
+export function timeBytes(ns: number, type = TIMESPEC_NS): Buffer {
+  const bytes = Buffer.allocUnsafe(type.size);
+  type.write(bytes, 0, ns);
+  return bytes;
 }

@@ -1,11 +1,12 @@
 /** System calls as text, in the manner of `strace -f -y`. */
+
 import { isUtf8 } from 'node:buffer';
 import { getSystemErrorName } from 'node:util';
-import { readLong } from './abi.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, systemCall } from './calls/table.ts';
 import { AT_FDCWD } from './files/paths.ts';
-import { FAMILY } from './net/addresses.ts';
+import { AF } from './net/addresses.ts';
+import { readLong } from './struct.ts';
 import type { Thread } from './tasks/tasks.ts';
 
 /** Longer data is left out whole. A cut could split a secret, whose halves would then not be masked. */
@@ -38,7 +39,7 @@ function pointerText(thread: Thread, kind: string, at: number, next: number): st
   if (kind === 't') return `{tv_sec=${readLong(peek(16), 0)}, tv_nsec=${readLong(peek(16), 8)}}`;
   if (kind !== 'a') return hex(at);
   const address = peek(110);
-  return address[0] === FAMILY.inet
+  return address[0] === AF.INET
     ? `{${address.subarray(4, 8).join('.')}:${address.readUInt16BE(2)}}`
     : quoted(untilNul(address.subarray(2)));
 }

@@ -1,5 +1,5 @@
 import type { Closable } from '../kernel/calls.ts';
-import { longs } from './abi.ts';
+import { TIMESPEC } from './abi.ts';
 import type { Surroundings } from './surroundings.ts';
 
 /** Programs take a monotonic time near 0 for "never", so a host has been up for a while when a run begins. */
@@ -12,7 +12,13 @@ const STAGGER_NS = 1_037_000;
 /** A longer wait than a year never ends within a run. */
 const WAIT_NS_MAX = 365 * 86_400e9;
 
-export const isWallClock = (id: number): boolean => id === 0 || id === 5 || id === 8 || id === 11;
+// biome-ignore format: a table
+export const CLOCK = {
+  REALTIME: 0, MONOTONIC: 1, PROCESS_CPUTIME_ID: 2, THREAD_CPUTIME_ID: 3, REALTIME_COARSE: 5, REALTIME_ALARM: 8, TAI: 11,
+} as const;
+
+export const isWallClock = (id: number): boolean =>
+  id === CLOCK.REALTIME || id === CLOCK.REALTIME_COARSE || id === CLOCK.REALTIME_ALARM || id === CLOCK.TAI;
 
 /**
  * The clocks of a host in nanoseconds. System calls and readings take a little time, so this clock can be slightly ahead
@@ -52,7 +58,10 @@ export class FineClock {
   /** As a `timespec`. Nanoseconds since 1970 do not fit into a number. */
   get wallTime(): Buffer {
     const { wallUs } = this;
-    return longs(Math.floor(wallUs / 1e6), (wallUs % 1e6) * 1_000 + (this.nowNs % 1_000));
+    return TIMESPEC.encode({
+      tv_sec: Math.floor(wallUs / 1e6),
+      tv_nsec: (wallUs % 1e6) * 1_000 + (this.nowNs % 1_000),
+    });
   }
 
   /** The monotonic time at which a clock shows `ns`. A wall time is rounded up, because it is exact only to 256 ns. */

@@ -1,10 +1,10 @@
 import { DOMAIN, mix3, scale } from '../sim/mix.ts';
-import { roundUp } from './abi.ts';
 import { FineClock } from './clock.ts';
 import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
 import type { Pipe } from './files/pipe.ts';
 import type { TcpSocket, TcpTable } from './net/tcp.ts';
 import type { UnixSocket, UnixTable } from './net/unix.ts';
+import { roundUp } from './struct.ts';
 import type { Surroundings } from './surroundings.ts';
 import { Futexes } from './tasks/futexes.ts';
 import type { Process, Thread } from './tasks/tasks.ts';

@@ -10,7 +10,7 @@ import type { Launch, Started, Surroundings } from './surroundings.ts';
 import { execute } from './tasks/exec.ts';
 import { Job } from './tasks/job.ts';
 import { addProcess, closeJob, killJob } from './tasks/lifetime.ts';
-import { ORIGIN, send, signalOf } from './tasks/signals.ts';
+import { SI, send, signalOf } from './tasks/signals.ts';
 import type { Process } from './tasks/tasks.ts';
 import type { Addon } from './tracing/addon.ts';
 
@@ -83,7 +83,7 @@ export function start(surroundings: Surroundings, { addon, tree, path, cores }: 
   const input = openStreams(host, process);
   executeFirst(host, process, path);
   return {
-    signal: (name) => send(process, signalOf(SIGNAL[name as keyof typeof SIGNAL], ORIGIN.user)),
+    signal: (name) => send(process, signalOf(SIGNAL[name as keyof typeof SIGNAL], SI.USER)),
     input(bytes) {
       if (input.isClosed) return;
       if (bytes === null) input.release();

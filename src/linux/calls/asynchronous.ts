@@ -1,32 +1,37 @@
 /** Linux's own asynchronous I/O on files, which libaio wraps. */
-import { CallFailure, fail, longs, PAGE_BYTES, readLong, unsupported } from '../abi.ts';
+
+import { CallFailure, fail, longBytes, PAGE_BYTES, unsupported } from '../abi.ts';
 import { EventFile } from '../files/counters.ts';
 import { type OpenFile, SeekableFile } from '../files/open-file.ts';
+import { int, long, pointer, struct, u16, u64, type ValueOf } from '../struct.ts';
 import type { Range } from '../tracing/memory.ts';
 import { type Listener, type Outcome, WaitQueue } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
-import { sync } from './durability.ts';
+import { fsync } from './durability.ts';
+import { MAP, PROT } from './memory.ts';
 import { read, writeWithFlags } from './transfer.ts';
 
-const OPERATION = { read: 0, write: 1, fsync: 2, fdatasync: 3, readRanges: 7, writeRanges: 8 };
-/** The offsets in `struct iocb`, which begins with eight bytes of the program's own. */
-const FIELD = { writeFlags: 12, operation: 16, fd: 20, buffer: 24, length: 32, offset: 40, flags: 56, eventFd: 60 };
-const REQUEST_BYTES = 64;
-const NOTIFIES_EVENT_FD = 1;
-/** RWF_HIPRI and RWF_NOWAIT. They change nothing here, because submitting a request never waits. */
-const HINTS = 1 | 8;
-const [PROT_READ, MAP_PRIVATE_ANONYMOUS] = [1, 0x22];
+const IOCB_CMD = { PREAD: 0, PWRITE: 1, FSYNC: 2, FDSYNC: 3, PREADV: 7, PWRITEV: 8 };
+// biome-ignore format: a table
+const IOCB = struct({
+  aio_data: u64, aio_key: int, aio_rw_flags: int, aio_lio_opcode: u16, aio_reqprio: u16, aio_fildes: int,
+  aio_buf: pointer, aio_nbytes: long, aio_offset: long, aio_reserved2: long, aio_flags: int, aio_resfd: int,
+});
+const IO_EVENT = struct({ data: u64, obj: pointer, res: long, res2: long });
+const IOCB_FLAG_RESFD = 1;
+/** These change nothing here, because submitting a request never waits. */
+const [RWF_HIPRI, RWF_NOWAIT] = [1, 8];
 
-function setUp({ process, thread, memory }: Caller, capacity: number, idAt: number): number {
+function io_setup({ process, thread, memory }: Caller, capacity: number, idAt: number): number {
   if (capacity <= 0 || memory.long(idAt) !== 0) fail('EINVAL');
   // The id is the address of a ring of events. Libraries that find zeros there ask with a system call.
-  const id = thread.tracee.perform('mmap', 0, PAGE_BYTES, PROT_READ, MAP_PRIVATE_ANONYMOUS, -1, 0);
+  const id = thread.tracee.perform('mmap', 0, PAGE_BYTES, PROT.READ, MAP.PRIVATE | MAP.ANONYMOUS, -1, 0);
   if (id < 0) return id;
   process.aioContexts.set(id, { events: [], unfinished: 0, changes: new WaitQueue() });
-  return memory.write(idAt, longs(id));
+  return memory.write(idAt, longBytes(id));
 }
 
-function destroy({ process, thread }: Caller, id: number): Outcome {
+function io_destroy({ process, thread }: Caller, id: number): Outcome {
   const context = process.aioContexts.get(id) ?? fail('EINVAL');
   const retry = (): number | undefined => (context.unfinished === 0 ? 0 : undefined);
   process.aioContexts.delete(id);
@@ -35,19 +40,19 @@ function destroy({ process, thread }: Caller, id: number): Outcome {
 }
 
 /** Checks a request as `io_submit` does, and returns the function that starts it. */
-function workOf(caller: Caller, request: Buffer, fd: number, file: OpenFile): () => Outcome {
-  const operation = request.readUInt16LE(FIELD.operation);
-  if (!Object.values(OPERATION).includes(operation)) unsupported(`the AIO operation ${operation}`, 'EINVAL');
+function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: OpenFile): () => Outcome {
+  const operation = iocb.aio_lio_opcode;
+  if (!Object.values(IOCB_CMD).includes(operation)) unsupported(`the AIO operation ${operation}`, 'EINVAL');
   if (!(file instanceof SeekableFile)) unsupported('AIO on a pipe or a socket', 'EINVAL');
-  if (operation === OPERATION.fsync || operation === OPERATION.fdatasync) return () => sync(caller, fd);
+  if (operation === IOCB_CMD.FSYNC || operation === IOCB_CMD.FDSYNC) return () => fsync(caller, fd);
 
-  const reads = operation === OPERATION.read || operation === OPERATION.readRanges;
-  const offset = readLong(request, FIELD.offset);
+  const reads = operation === IOCB_CMD.PREAD || operation === IOCB_CMD.PREADV;
+  const offset = iocb.aio_offset;
   if (!(reads ? file.isReadable : file.isWritable)) fail('EBADF');
   if (offset < 0) fail('EINVAL');
-  const buffer: Range = [readLong(request, FIELD.buffer), readLong(request, FIELD.length)];
-  const ranges = operation >= OPERATION.readRanges ? caller.memory.ranges(...buffer) : [buffer];
-  const flags = request.readInt32LE(FIELD.writeFlags) & ~HINTS;
+  const buffer: Range = [iocb.aio_buf, iocb.aio_nbytes];
+  const ranges = operation >= IOCB_CMD.PREADV ? caller.memory.ranges(...buffer) : [buffer];
+  const flags = iocb.aio_rw_flags & ~(RWF_HIPRI | RWF_NOWAIT);
   return () => (reads ? read(caller, fd, ranges, offset) : writeWithFlags(caller, fd, ranges, offset, flags));
 }
 
@@ -82,52 +87,52 @@ function outcomeOf({ process }: Caller, step: () => Outcome): Outcome {
   }
 }
 
-function submitOne(caller: Caller, id: number, requestAt: number): 0 {
+function submitOne(caller: Caller, id: number, iocbAt: number): 0 {
   const { descriptors, memory, process } = caller;
   const context = process.aioContexts.get(id)!;
-  const request = memory.read(requestAt, REQUEST_BYTES);
-  const fd = request.readInt32LE(FIELD.fd);
+  const iocb = memory.get(IOCB, iocbAt);
+  const fd = iocb.aio_fildes;
   const file = descriptors.get(fd);
-  const notifies = request.readInt32LE(FIELD.flags) & NOTIFIES_EVENT_FD;
-  const counter = notifies ? descriptors.get(request.readInt32LE(FIELD.eventFd)) : null;
+  const notifies = iocb.aio_flags & IOCB_FLAG_RESFD;
+  const counter = notifies ? descriptors.get(iocb.aio_resfd) : null;
   if (counter !== null && !(counter instanceof EventFile)) fail('EINVAL');
-  const work = workOf(caller, request, fd, file);
+  const work = workOf(caller, iocb, fd, file);
   file.hold();
   context.unfinished++;
   inBackground(caller, work, (result) => {
     file.release();
     context.unfinished--;
-    context.events.push(Buffer.concat([request.subarray(0, 8), longs(requestAt, result, 0)]));
+    context.events.push(IO_EVENT.encode({ data: iocb.aio_data, obj: iocbAt, res: result }));
     context.changes.notify();
-    counter?.write(longs(1));
+    counter?.write(longBytes(1));
   });
   return 0;
 }
 
 /** Returns how many requests it has taken, or the error of the first one. */
-function submit(caller: Caller, id: number, count: number, pointersAt: number): Outcome {
+function io_submit(caller: Caller, id: number, count: number, pointersAt: number): Outcome {
   const { process, memory } = caller;
   if (count < 0 || !process.aioContexts.has(id)) fail('EINVAL');
   for (let taken = 0; taken < count && process.job.isAlive; taken++) {
-    const error = outcomeOf(caller, () => submitOne(caller, id, memory.long(pointersAt + 8 * taken)));
+    const error = outcomeOf(caller, () => submitOne(caller, id, memory.long(pointersAt + pointer.size * taken)));
     if (error !== 0) return taken || error;
   }
   return count;
 }
 
-function getEvents(caller: Caller, id: number, least: number, most: number, at: number, timeAt: number): Outcome {
+function io_getevents(caller: Caller, id: number, min_nr: number, nr: number, at: number, timeAt: number): Outcome {
   const { process, memory, host } = caller;
   const { events, changes } = process.aioContexts.get(id) ?? fail('EINVAL');
-  if (least < 0 || least > most) fail('EINVAL');
+  if (min_nr < 0 || min_nr > nr) fail('EINVAL');
   const take = (): number => {
-    memory.write(at, Buffer.concat(events.slice(0, most)));
-    return events.splice(0, most).length;
+    memory.write(at, Buffer.concat(events.slice(0, nr)));
+    return events.splice(0, nr).length;
   };
   const timeoutNs = memory.time(timeAt);
-  if (events.length >= least || timeoutNs === 0) return take();
+  if (events.length >= min_nr || timeoutNs === 0) return take();
   return {
     on: [changes],
-    retry: () => (events.length >= least ? take() : undefined),
+    retry: () => (events.length >= min_nr ? take() : undefined),
     deadlineNs: host.clock.nowNs + timeoutNs,
     onTimeout: take,
     signals: 'interrupt',
@@ -136,10 +141,10 @@ function getEvents(caller: Caller, id: number, least: number, most: number, at: 
 }
 
 export const ASYNCHRONOUS_CALLS: Calls = {
-  io_setup: ['ip', setUp],
-  io_destroy: ['p', destroy],
-  io_submit: ['pnp', submit],
-  io_getevents: ['pnnpt', getEvents],
+  io_setup: ['ip', io_setup],
+  io_destroy: ['p', io_destroy],
+  io_submit: ['pnp', io_submit],
+  io_getevents: ['pnnpt', io_getevents],
   // Linux cannot cancel a request on a file either.
   io_cancel: ['ppp', () => fail('EINVAL')],
 };

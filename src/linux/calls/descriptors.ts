@@ -1,14 +1,16 @@
 /** Making, copying, closing and setting up descriptors. */
-import { fail, ints, PAGE_BYTES, roundUp, SIGNAL, unsupported } from '../abi.ts';
+
+import { fail, ints, PAGE_BYTES, SIGNAL, unsupported } from '../abi.ts';
 import { EventFile } from '../files/counters.ts';
 import { FLAG, type OpenFile } from '../files/open-file.ts';
 import { Pipe, PipeEnd } from '../files/pipe.ts';
 import { askInterfaces } from '../net/interfaces.ts';
 import { Socket } from '../net/socket.ts';
-import { ORIGIN, send, signalOf } from '../tasks/signals.ts';
+import { roundUp } from '../struct.ts';
+import { SI, send, signalOf } from '../tasks/signals.ts';
 import type { Listener, Outcome } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
-import { LOCK_COMMANDS, lockRange, lockWhole } from './locks.ts';
+import { fcntlLock, flock, LOCK_COMMANDS } from './locks.ts';
 
 const F = {
   DUPFD: 0,
@@ -26,6 +28,8 @@ const TERMINAL_REQUESTS = 0x54;
 const [SIOCOUTQ, FIOASYNC] = [0x5411, 0x5452];
 const CHANGEABLE_FLAGS = FLAG.O_APPEND | FLAG.O_NONBLOCK | FLAG.O_DIRECT | FLAG.O_ASYNC;
 const CLOSE_RANGE_CLOEXEC = 4;
+const FD_CLOEXEC = 1;
+const EFD_SEMAPHORE = 1;
 
 function setCloseOnExec({ descriptors }: Caller, fd: number, closes: boolean): number {
   if (closes) descriptors.closeOnExec.add(fd);
@@ -45,7 +49,7 @@ function setOwner({ host }: Caller, file: OpenFile, pid: number): number {
   if (pid < 0) unsupported('F_SETOWN with a process group', 'EINVAL');
   const wake = (events: number): void => {
     const owner = host.processes.get(pid);
-    if (owner && events !== 0 && file.flags & FLAG.O_ASYNC) send(owner, signalOf(SIGNAL.SIGIO, ORIGIN.kernel));
+    if (owner && events !== 0 && file.flags & FLAG.O_ASYNC) send(owner, signalOf(SIGNAL.SIGIO, SI.KERNEL));
   };
   if (owners.has(file)) file.changes.listeners.delete(owners.get(file)!);
   owners.set(file, { wake });
@@ -53,7 +57,7 @@ function setOwner({ host }: Caller, file: OpenFile, pid: number): number {
   return 0;
 }
 
-function control(caller: Caller, fd: number, command: number, argument: number): Outcome {
+function fcntl(caller: Caller, fd: number, command: number, argument: number): Outcome {
   const { descriptors } = caller;
   const file = descriptors.get(fd);
   const value = argument | 0;
@@ -65,7 +69,7 @@ function control(caller: Caller, fd: number, command: number, argument: number):
     case F.GETFD:
       return Number(descriptors.closeOnExec.has(fd));
     case F.SETFD:
-      return setCloseOnExec(caller, fd, (value & 1) !== 0);
+      return setCloseOnExec(caller, fd, (value & FD_CLOEXEC) !== 0);
     case F.GETFL:
       return file.flags;
     case F.SETFL:
@@ -79,12 +83,12 @@ function control(caller: Caller, fd: number, command: number, argument: number):
       return file.pipe.capacity;
     default:
       return LOCK_COMMANDS.includes(command)
-        ? lockRange(caller, file, command, argument)
+        ? fcntlLock(caller, file, command, argument)
         : unsupported(`fcntl with the command ${command}`, 'EINVAL');
   }
 }
 
-function controlDevice(caller: Caller, fd: number, request: number, at: number): number {
+function ioctl(caller: Caller, fd: number, request: number, at: number): number {
   const { descriptors, memory, host } = caller;
   const file = descriptors.get(fd);
   if (request === FIONREAD) return memory.write(at, ints(file.unreadBytes()));
@@ -98,14 +102,14 @@ function controlDevice(caller: Caller, fd: number, request: number, at: number):
   return answer ?? unsupported(`ioctl with the request 0x${(request >>> 0).toString(16)}`, 'ENOTTY');
 }
 
-function makePipe({ host, descriptors, memory }: Caller, at: number, flags: number): number {
+function pipe2({ host, descriptors, memory }: Caller, at: number, flags: number): number {
   if (flags & ~(FLAG.O_CLOEXEC | FLAG.O_NONBLOCK)) unsupported(`pipe2 with the flags ${flags}`, 'EINVAL');
   const pipe = new Pipe(host.nextId());
   const ends = [FLAG.O_RDONLY, FLAG.O_WRONLY].map((mode) => descriptors.add(new PipeEnd(pipe, mode), flags));
   return memory.write(at, ints(...ends));
 }
 
-function closeRange(caller: Caller, first: number, last: number, flags: number): number {
+function close_range(caller: Caller, first: number, last: number, flags: number): number {
   if (first >>> 0 > last >>> 0) fail('EINVAL');
   for (const fd of caller.descriptors.numbers.filter((each) => each >= first >>> 0 && each <= last >>> 0)) {
     if (flags & CLOSE_RANGE_CLOEXEC) setCloseOnExec(caller, fd, true);
@@ -114,25 +118,26 @@ function closeRange(caller: Caller, first: number, last: number, flags: number):
   return 0;
 }
 
-function duplicateTo({ descriptors }: Caller, fd: number, to: number, flags: number): number {
+function dup3({ descriptors }: Caller, fd: number, to: number, flags: number): number {
   const file = descriptors.get(fd);
   return fd === to ? fd : descriptors.put(to, file, flags);
 }
 
 export const DESCRIPTOR_CALLS: Calls = {
   close: ['f', ({ descriptors }, fd) => descriptors.close(fd)],
-  close_range: ['iix', closeRange],
+  close_range: ['iix', close_range],
   dup: ['f', ({ descriptors }, fd) => descriptors.add(descriptors.get(fd), 0)],
-  dup2: ['fi', duplicateTo],
-  dup3: ['fix', (caller, fd, to, flags) => (fd === to ? fail('EINVAL') : duplicateTo(caller, fd, to, flags))],
-  fcntl: ['fip', control],
-  ioctl: ['fxp', controlDevice],
-  flock: ['fi', lockWhole],
-  pipe: ['p', makePipe],
-  pipe2: ['px', makePipe],
+  dup2: ['fi', dup3],
+  dup3: ['fix', (caller, fd, to, flags) => (fd === to ? fail('EINVAL') : dup3(caller, fd, to, flags))],
+  fcntl: ['fip', fcntl],
+  ioctl: ['fxp', ioctl],
+  flock: ['fi', flock],
+  pipe: ['p', pipe2],
+  pipe2: ['px', pipe2],
   eventfd: ['i', ({ descriptors }, count) => descriptors.add(new EventFile(count >>> 0, false), 0)],
   eventfd2: [
     'ix',
-    ({ descriptors }, count, flags) => descriptors.add(new EventFile(count >>> 0, (flags & 1) !== 0), flags),
+    ({ descriptors }, count, flags) =>
+      descriptors.add(new EventFile(count >>> 0, (flags & EFD_SEMAPHORE) !== 0), flags),
   ],
 };

@@ -8,7 +8,7 @@ import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { seekable } from './transfer.ts';
 
-const [KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE] = [1, 2, 0x10];
+const [FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE] = [1, 2, 0x10];
 
 /** Acts on a file for which the program has no descriptor. */
 function briefly({ process }: Caller, handle: number, action: (file: DiskFile) => Outcome): Outcome {
@@ -19,7 +19,7 @@ function briefly({ process }: Caller, handle: number, action: (file: DiskFile) =
   });
 }
 
-export function sync(caller: Caller, fd: number): Outcome {
+export function fsync(caller: Caller, fd: number): Outcome {
   const { storage } = caller.process.job;
   const file = caller.descriptors.get(fd);
   if (file instanceof DiskFile) return file.sync();
@@ -29,18 +29,18 @@ export function sync(caller: Caller, fd: number): Outcome {
   return briefly(caller, storage.now(['open', file.name, FLAG.O_RDONLY]) as number, (moved) => moved.sync());
 }
 
-function syncAll({ host }: Caller): number {
+function sync({ host }: Caller): number {
   host.mapped.collectAll();
   host.surroundings.machine.disk.syncAll();
   return 0;
 }
 
-function truncate({ descriptors }: Caller, fd: number, size: number): Outcome {
+function ftruncate({ descriptors }: Caller, fd: number, size: number): Outcome {
   const file = descriptors.get(fd);
   return file instanceof DiskFile && file.isWritable && size >= 0 ? file.truncate(size) : fail('EINVAL');
 }
 
-function truncateAt(caller: Caller, pathAt: number, size: number): Outcome {
+function truncate(caller: Caller, pathAt: number, size: number): Outcome {
   if (size < 0) fail('EINVAL');
   const { path } = findExisting(caller, caller.memory.text(pathAt));
   return changeAt(caller, ['open', path, FLAG.O_RDWR], (handle) =>
@@ -49,34 +49,36 @@ function truncateAt(caller: Caller, pathAt: number, size: number): Outcome {
 }
 
 /** The simulated disk reserves the whole size of a file, and nothing beyond it. */
-function allocate({ descriptors, host }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
+function fallocate({ descriptors, host }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
   const file = seekable(descriptors.get(fd));
   if (offset < 0 || length <= 0) fail('EINVAL');
   if (!(file instanceof DiskFile) || !file.isWritable) fail('EBADF');
   const { size } = file.status();
   host.mapped.collect(file.inode, offset, length);
   const written = Math.min(size, host.surroundings.machine.disk.writtenBytes(file.name));
-  const zeros = mode & (PUNCH_HOLE | ZERO_RANGE) ? Math.min(length, written - offset) : 0;
-  if (mode & ~(KEEP_SIZE | PUNCH_HOLE | ZERO_RANGE)) unsupported(`fallocate with the mode ${mode}`, 'EOPNOTSUPP');
-  const grow = (): Outcome => (mode & KEEP_SIZE || offset + length <= size ? 0 : file.truncate(offset + length, true));
+  const zeros = mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE) ? Math.min(length, written - offset) : 0;
+  if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
+    unsupported(`fallocate with the mode ${mode}`, 'EOPNOTSUPP');
+  const grow = (): Outcome =>
+    mode & FALLOC_FL_KEEP_SIZE || offset + length <= size ? 0 : file.truncate(offset + length, true);
   return then(zeros > 0 ? file.store(offset, new Uint8Array(zeros), offset) : 0, grow);
 }
 
 /** These only start or advise on I/O, and promise nothing about what survives. */
-function advise({ descriptors }: Caller, fd: number): number {
+function fadvise64({ descriptors }: Caller, fd: number): number {
   seekable(descriptors.get(fd));
   return 0;
 }
 
 export const DURABILITY_CALLS: Calls = {
-  fsync: ['f', sync],
-  fdatasync: ['f', sync],
-  sync: ['', syncAll],
-  syncfs: ['f', syncAll],
-  ftruncate: ['fn', truncate],
-  truncate: ['sn', truncateAt],
-  fallocate: ['fxnn', allocate],
-  sync_file_range: ['fnnx', advise],
-  fadvise64: ['fnni', advise],
-  readahead: ['fnn', advise],
+  fsync: ['f', fsync],
+  fdatasync: ['f', fsync],
+  sync: ['', sync],
+  syncfs: ['f', sync],
+  ftruncate: ['fn', ftruncate],
+  truncate: ['sn', truncate],
+  fallocate: ['fxnn', fallocate],
+  sync_file_range: ['fnnx', fadvise64],
+  fadvise64: ['fnni', fadvise64],
+  readahead: ['fnn', fadvise64],
 };

@@ -1,21 +1,39 @@
 /** What a program learns about its user, its limits and its machine. None of it comes from the real ones. */
-import { fail, ints, longs, readLong, struct, TIMEVAL, timeBytes, USER_ID, unsupported } from '../abi.ts';
+
+import { fail, ints, longBytes, padded, USER_ID, unsupported } from '../abi.ts';
 import { DESCRIPTORS_MAX } from '../files/descriptors.ts';
 import { ENDLESS_READ_BYTES } from '../files/plain-files.ts';
 import { RESIDENT_BYTES, TICK_NS } from '../files/process-folder.ts';
 import { KERNEL_RELEASE, MEMORY_BYTES } from '../host.ts';
+import { array, chars, int, long, struct, u16, u64 } from '../struct.ts';
 import { checkedSignal } from '../tasks/signals.ts';
 import type { Caller, Calls, Handler } from './call.ts';
-import { processOf, USAGE_BYTES } from './processes.ts';
+import { processOf, RUSAGE } from './processes.ts';
 import { TIMER_SLACK_NS } from './time.ts';
 
-const RLIMIT = { stack: 3, core: 4, files: 7, last: 15 };
-const UNLIMITED = -1;
+const [RLIMIT_STACK, RLIMIT_CORE, RLIMIT_NOFILE, RLIM_NLIMITS] = [3, 4, 7, 16];
+const RLIM_INFINITY = 2n ** 64n - 1n;
+const RLIMIT = struct({ rlim_cur: u64, rlim_max: u64 });
+const UNLIMITED = { rlim_cur: RLIM_INFINITY, rlim_max: RLIM_INFINITY };
 const USUAL_LIMITS = new Map([
-  [RLIMIT.stack, longs(8 << 20, UNLIMITED)],
-  [RLIMIT.core, longs(0, UNLIMITED)],
-  [RLIMIT.files, longs(DESCRIPTORS_MAX, DESCRIPTORS_MAX)],
+  [RLIMIT_STACK, { ...UNLIMITED, rlim_cur: 8n << 20n }],
+  [RLIMIT_CORE, { ...UNLIMITED, rlim_cur: 0n }],
+  [RLIMIT_NOFILE, { rlim_cur: BigInt(DESCRIPTORS_MAX), rlim_max: BigInt(DESCRIPTORS_MAX) }],
 ]);
+// biome-ignore format: a table
+const UTSNAME = struct({
+  sysname: chars(65), nodename: chars(65), release: chars(65), version: chars(65), machine: chars(65),
+  domainname: chars(65),
+});
+// biome-ignore format: a table
+const SYSINFO = struct({
+  uptime: long, loads: array(long, 3), totalram: long, freeram: long, sharedram: long, bufferram: long,
+  totalswap: long, freeswap: long, procs: u16, totalhigh: long, freehigh: long, mem_unit: int,
+});
+const TMS = struct({ tms_utime: long, tms_stime: long, tms_cutime: long, tms_cstime: long });
+const CAP_USER_DATA = array(struct({ effective: int, permitted: int, inheritable: int }), 2);
+const [SCHED_OTHER, SCHED_FIFO, SCHED_RR] = [0, 1, 2];
+const TASK_COMM_LEN = 16;
 const [PR_SET_PDEATHSIG, PR_SET_NAME, PR_GET_NAME] = [1, 15, 16];
 /** The answers to the operations of `prctl` that change nothing in a simulation. */
 const FIXED_ANSWERS = new Map([
@@ -36,69 +54,80 @@ const FIXED_ANSWERS = new Map([
 ]);
 
 /** Only the limit on descriptors is enforced. */
-function limit(caller: Caller, pid: number, resource: number, at: number, oldAt: number): number {
+function prlimit64(caller: Caller, pid: number, resource: number, at: number, oldAt: number): number {
   const { limits, descriptors } = processOf(caller, pid);
-  if (resource < 0 || resource > RLIMIT.last) fail('EINVAL');
-  const before = limits.get(resource) ?? USUAL_LIMITS.get(resource) ?? longs(UNLIMITED, UNLIMITED);
+  if (resource < 0 || resource >= RLIM_NLIMITS) fail('EINVAL');
+  const before = limits.get(resource) ?? USUAL_LIMITS.get(resource) ?? UNLIMITED;
   if (at !== 0) {
-    const asked = caller.memory.read(at, 16);
-    if (asked.readBigUInt64LE(0) > asked.readBigUInt64LE(8)) fail('EINVAL');
-    if (asked.readBigUInt64LE(8) > before.readBigUInt64LE(8)) fail('EPERM');
+    const asked = caller.memory.get(RLIMIT, at);
+    if (asked.rlim_cur > asked.rlim_max) fail('EINVAL');
+    if (asked.rlim_max > before.rlim_max) fail('EPERM');
     limits.set(resource, asked);
-    if (resource === RLIMIT.files) descriptors.limit = readLong(asked, 0);
+    if (resource === RLIMIT_NOFILE) descriptors.limit = Number(asked.rlim_cur);
   }
-  return caller.memory.writeIfAsked(oldAt, before);
+  return caller.memory.writeIfAsked(oldAt, RLIMIT.encode(before));
 }
 
-function controlProcess({ thread, process, memory }: Caller, operation: number, argument: number): number {
-  if (operation === PR_SET_NAME) thread.name = memory.peek(argument, 15).toString().split('\0')[0]!;
-  else if (operation === PR_GET_NAME) memory.write(argument, struct(16, Buffer.from(thread.name)));
+function prctl({ thread, process, memory }: Caller, operation: number, argument: number): number {
+  if (operation === PR_SET_NAME)
+    thread.name = memory
+      .peek(argument, TASK_COMM_LEN - 1)
+      .toString()
+      .split('\0')[0]!;
+  else if (operation === PR_GET_NAME) memory.write(argument, padded(TASK_COMM_LEN, Buffer.from(thread.name)));
   else if (operation === PR_SET_PDEATHSIG) process.parentDeathSignal = checkedSignal(argument);
   else return FIXED_ANSWERS.get(operation) ?? unsupported(`prctl with the operation ${operation}`, 'EINVAL');
   return 0;
 }
 
-function describeSystem({ host, memory }: Caller, at: number): number {
-  const fields = ['Linux', host.surroundings.machine.name, KERNEL_RELEASE, '#1 SMP', 'x86_64', '(none)'];
-  return memory.write(at, Buffer.concat(fields.map((field) => struct(65, Buffer.from(field.slice(0, 64))))));
+function uname({ host, memory }: Caller, at: number): number {
+  const bytes = UTSNAME.encode({
+    sysname: 'Linux',
+    nodename: host.surroundings.machine.name,
+    release: KERNEL_RELEASE,
+    version: '#1 SMP',
+    machine: 'x86_64',
+    domainname: '(none)',
+  });
+  return memory.write(at, bytes);
 }
 
-function describeLoad({ host, memory }: Caller, at: number): number {
-  const uptime = Math.floor(host.clock.nowNs / 1e9);
-  return memory.write(
-    at,
-    longs(uptime, 0, 0, 0, MEMORY_BYTES, MEMORY_BYTES / 2, 0, 0, 0, 0, host.threads.size, 0, 0, 1),
-  );
+function sysinfo({ host, memory }: Caller, at: number): number {
+  const bytes = SYSINFO.encode({
+    uptime: Math.floor(host.clock.nowNs / 1e9),
+    totalram: MEMORY_BYTES,
+    freeram: MEMORY_BYTES / 2,
+    procs: host.threads.size,
+    mem_unit: 1,
+  });
+  return memory.write(at, bytes);
 }
 
-function usage({ process, memory }: Caller, who: number, at: number): number {
-  return memory.write(
-    at,
-    struct(USAGE_BYTES, timeBytes(who < 0 ? 0 : process.usedNs, TIMEVAL), longs(0, 0, RESIDENT_BYTES / 1_024)),
-  );
+function getrusage({ process, memory }: Caller, who: number, at: number): number {
+  return memory.write(at, RUSAGE.encode({ ru_utime: who < 0 ? 0 : process.usedNs, ru_maxrss: RESIDENT_BYTES / 1_024 }));
 }
 
-function ticks({ host, process, memory }: Caller, at: number): number {
-  memory.writeIfAsked(at, longs(Math.floor(process.usedNs / TICK_NS), 0, 0, 0));
+function times({ host, process, memory }: Caller, at: number): number {
+  memory.writeIfAsked(at, TMS.encode({ tms_utime: Math.floor(process.usedNs / TICK_NS) }));
   return Math.floor(host.clock.nowNs / TICK_NS);
 }
 
-function listCores({ process, memory }: Caller, _pid: number, size: number, at: number): number {
-  return size < 8 ? fail('EINVAL') : memory.scatter([[at, 8]], longs(2 ** process.job.cores - 1));
+function sched_getaffinity({ process, memory }: Caller, _pid: number, size: number, at: number): number {
+  return size < 8 ? fail('EINVAL') : memory.scatter([[at, 8]], longBytes(2 ** process.job.cores - 1));
 }
 
-function setUmask({ process }: Caller, mask: number): number {
+function umask({ process }: Caller, mask: number): number {
   const before = process.umask;
   process.umask = mask & 0o777;
   return before;
 }
 
-function setNiceness({ process }: Caller, _kind: number, _who: number, niceness: number): number {
+function setpriority({ process }: Caller, _kind: number, _who: number, niceness: number): number {
   process.niceness = niceness < process.niceness ? fail('EACCES') : Math.min(19, niceness);
   return 0;
 }
 
-function randomBytes({ host, memory }: Caller, at: number, length: number): number {
+function getrandom({ host, memory }: Caller, at: number, length: number): number {
   return length < 0
     ? fail('EINVAL')
     : memory.scatter([[at, length]], host.randomBytes(Math.min(length, ENDLESS_READ_BYTES)));
@@ -132,28 +161,28 @@ export const IDENTITY_CALLS: Calls = {
   setregid: setIds(2),
   setresuid: setIds(3),
   setresgid: setIds(3),
-  capget: ['pp', ({ memory }, _headerAt, at) => memory.writeIfAsked(at, Buffer.alloc(24))],
-  umask: ['x', setUmask],
-  getrlimit: ['ip', (caller, resource, at) => limit(caller, 0, resource, 0, at)],
-  setrlimit: ['ip', (caller, resource, at) => limit(caller, 0, resource, at, 0)],
-  prlimit64: ['iipp', limit],
-  prctl: ['ip', controlProcess],
-  uname: ['p', describeSystem],
-  sysinfo: ['p', describeLoad],
-  getrusage: ['ip', usage],
-  times: ['p', ticks],
-  getrandom: ['onx', randomBytes],
+  capget: ['pp', ({ memory }, _headerAt, at) => memory.writeIfAsked(at, Buffer.alloc(CAP_USER_DATA.size))],
+  umask: ['x', umask],
+  getrlimit: ['ip', (caller, resource, at) => prlimit64(caller, 0, resource, 0, at)],
+  setrlimit: ['ip', (caller, resource, at) => prlimit64(caller, 0, resource, at, 0)],
+  prlimit64: ['iipp', prlimit64],
+  prctl: ['ip', prctl],
+  uname: ['p', uname],
+  sysinfo: ['p', sysinfo],
+  getrusage: ['ip', getrusage],
+  times: ['p', times],
+  getrandom: ['onx', getrandom],
   getcpu: ['pp', fillWith(0)],
-  sched_getaffinity: ['iip', listCores],
+  sched_getaffinity: ['iip', sched_getaffinity],
   // The seed alone chooses the next thread, so priorities and affinities are accepted and have no effect.
   sched_setaffinity: ['iip', () => 0],
   getpriority: ['ii', ({ process }) => 20 - process.niceness],
-  setpriority: ['iii', setNiceness],
-  sched_getscheduler: ['i', () => 0],
+  setpriority: ['iii', setpriority],
+  sched_getscheduler: ['i', () => SCHED_OTHER],
   sched_setscheduler: ['iip', () => 0],
   sched_getparam: ['ip', ({ memory }, _pid, at) => memory.write(at, ints(0))],
   sched_setparam: ['ip', () => 0],
-  sched_get_priority_min: ['i', (_caller, policy) => (policy === 1 || policy === 2 ? 1 : 0)],
-  sched_get_priority_max: ['i', (_caller, policy) => (policy === 1 || policy === 2 ? 99 : 0)],
+  sched_get_priority_min: ['i', (_caller, policy) => (policy === SCHED_FIFO || policy === SCHED_RR ? 1 : 0)],
+  sched_get_priority_max: ['i', (_caller, policy) => (policy === SCHED_FIFO || policy === SCHED_RR ? 99 : 0)],
   ioprio_set: ['iii', () => 0],
 };

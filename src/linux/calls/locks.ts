@@ -1,21 +1,21 @@
 /** The three kinds of advisory locks, all on the locks of the shared kernel. */
+
 import type { LockMode } from '../../kernel/calls.ts';
-import { fail, ints, longs, readLong } from '../abi.ts';
+import { fail } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
+import { int, long, struct, u16 } from '../struct.ts';
 import type { Outcome } from '../waiting.ts';
 import type { Caller } from './call.ts';
 
 const [F_GETLK, F_SETLK, F_SETLKW] = [5, 6, 7];
-/** F_OFD_GETLK and its two fellows have numbers that are higher by this. */
-const OF_OPEN_FILE = 31;
-export const LOCK_COMMANDS: readonly number[] = [F_GETLK, F_SETLK, F_SETLKW].flatMap((each) => [
-  each,
-  each + OF_OPEN_FILE,
-]);
-const MODES: readonly LockMode[] = ['read', 'write', 'unlock'];
-const FLOCK_MODES: Readonly<Record<number, LockMode>> = { 1: 'read', 2: 'write', 8: 'unlock' };
-const LOCK_NB = 4;
+const [F_OFD_GETLK, F_OFD_SETLK, F_OFD_SETLKW] = [36, 37, 38];
+export const LOCK_COMMANDS: readonly number[] = [F_GETLK, F_SETLK, F_SETLKW, F_OFD_GETLK, F_OFD_SETLK, F_OFD_SETLKW];
+const [F_RDLCK, F_WRLCK, F_UNLCK] = [0, 1, 2];
+const [LOCK_SH, LOCK_EX, LOCK_NB, LOCK_UN] = [1, 2, 4, 8];
+const MODES: Readonly<Record<number, LockMode>> = { [F_RDLCK]: 'read', [F_WRLCK]: 'write', [F_UNLCK]: 'unlock' };
+const FLOCK_MODES: Readonly<Record<number, LockMode>> = { [LOCK_SH]: 'read', [LOCK_EX]: 'write', [LOCK_UN]: 'unlock' };
+const FLOCK = struct({ l_type: u16, l_whence: u16, l_start: long, l_len: long, l_pid: int });
 /** The locks of `flock` never meet those of `fcntl`, so they take a range that no file has. */
 const WHOLE_FILE = [-2, -1] as const;
 
@@ -56,7 +56,7 @@ function take(
   return retry() ?? (waits ? { on: [host.unlocked], retry, signals: 'restart' } : WOULD_BLOCK);
 }
 
-export function lockWhole(caller: Caller, fd: number, operation: number): Outcome {
+export function flock(caller: Caller, fd: number, operation: number): Outcome {
   const file = caller.descriptors.get(fd);
   const mode = FLOCK_MODES[operation & ~LOCK_NB] ?? fail('EINVAL');
   // Linux gives up the old lock before it asks for the new one.
@@ -64,26 +64,29 @@ export function lockWhole(caller: Caller, fd: number, operation: number): Outcom
   return take(caller, file, holderOf(caller, file), mode, WHOLE_FILE, !(operation & LOCK_NB));
 }
 
-export function lockRange(caller: Caller, file: OpenFile, asked: number, at: number): Outcome {
+export function fcntlLock(caller: Caller, file: OpenFile, command: number, at: number): Outcome {
   const { memory, process, host } = caller;
   const position = file instanceof SeekableFile ? file.position : 0;
-  const [command, holder] =
-    asked > OF_OPEN_FILE ? [asked - OF_OPEN_FILE, holderOf(caller, file)] : [asked, -process.pid];
-  const bytes = memory.read(at, 24);
-  const mode = MODES[bytes.readInt16LE(0)] ?? fail('EINVAL');
-  const start = readLong(bytes, 8) + ([0, position, file.status().size][bytes.readInt16LE(2)] ?? fail('EINVAL'));
-  const end = start + (readLong(bytes, 16) || Infinity);
+  const holder = command >= F_OFD_GETLK ? holderOf(caller, file) : -process.pid;
+  const asked = memory.get(FLOCK, at);
+  const mode = MODES[asked.l_type] ?? fail('EINVAL');
+  const start = asked.l_start + ([0, position, file.status().size][asked.l_whence] ?? fail('EINVAL'));
+  const end = start + (asked.l_len || Infinity);
   const range = [Math.min(start, end), Math.max(start, end)] as const;
   if (range[0] < 0) fail('EINVAL');
-  if (command !== F_GETLK) {
+  if (command !== F_GETLK && command !== F_OFD_GETLK) {
     if (mode === 'read' ? !file.isReadable : mode === 'write' && !file.isWritable) fail('EBADF');
-    return take(caller, file, holder, mode, range, command === F_SETLKW);
+    return take(caller, file, holder, mode, range, command === F_SETLKW || command === F_OFD_SETLKW);
   }
   const [lock] = host.surroundings.files.locks.inWay(file.identity, holder, mode, ...range);
-  if (lock === undefined) return memory.write(at, Buffer.of(MODES.indexOf('unlock'), 0));
-  const length = lock.until === Infinity ? 0 : lock.until - lock.from;
+  if (lock === undefined) return memory.write(at, FLOCK.encode({ l_type: F_UNLCK }).subarray(0, u16.size));
   return memory.write(
     at,
-    Buffer.concat([longs(Number(lock.isExclusive), lock.from, length), ints(lock.fd < 0 ? -lock.fd : -1)]),
+    FLOCK.encode({
+      l_type: lock.isExclusive ? F_WRLCK : F_RDLCK,
+      l_start: lock.from,
+      l_len: lock.until === Infinity ? 0 : lock.until - lock.from,
+      l_pid: lock.fd < 0 ? -lock.fd : -1,
+    }),
   );
 }

@@ -1,8 +1,10 @@
 /** Sending and receiving on sockets, with addresses, flags and passed descriptors. */
+
 import { NO_BYTES } from '../../kernel/packet.ts';
-import { fail, ints, longs, readLong, roundUp, struct, unsupported } from '../abi.ts';
+import { fail, ints, longBytes, padded, unsupported } from '../abi.ts';
 import { FLAG, type OpenFile, WOULD_BLOCK } from '../files/open-file.ts';
-import { type Message, SOCKET_TYPE } from '../net/socket.ts';
+import { type Message, SOCK } from '../net/socket.ts';
+import { int, long, pointer, roundUp, struct } from '../struct.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -14,23 +16,23 @@ const MSG = {
   OOB: 1, PEEK: 2, CTRUNC: 8, TRUNC: 0x20, DONTWAIT: 0x40, WAITALL: 0x100, ERRQUEUE: 0x2000, NOSIGNAL: 0x4000,
   WAITFORONE: 0x1_0000, FASTOPEN: 0x2000_0000, CMSG_CLOEXEC: 0x4000_0000,
 };
-/** Offsets in `struct mmsghdr`, which begins with a `struct msghdr`. */
-const AT = {
-  name: 0,
-  nameLength: 8,
-  ranges: 16,
-  rangeCount: 24,
-  control: 32,
-  controlLength: 40,
-  flags: 48,
-  result: 56,
-};
-const BATCH_ENTRY_BYTES = 64;
-const CONTROL_HEADER_BYTES = 16;
-/** SOL_SOCKET and SCM_RIGHTS. */
-const RIGHTS = ints(1, 1);
+// biome-ignore format: a table
+const MSGHDR = struct({
+  msg_name: pointer, msg_namelen: int, msg_iov: pointer, msg_iovlen: long, msg_control: pointer, msg_controllen: long,
+  msg_flags: int,
+});
+const MMSGHDR = struct({ msg_hdr: MSGHDR, msg_len: int });
+const CMSGHDR = struct({ cmsg_len: long, cmsg_level: int, cmsg_type: int });
+const [SOL_SOCKET, SCM_RIGHTS] = [1, 1];
+const UIO_MAXIOV = 1_024;
 
-function send(caller: Caller, fd: number, { bytes, files }: Message, flags: number, [toAt, toLength]: Range): Outcome {
+function sendto(
+  caller: Caller,
+  fd: number,
+  { bytes, files }: Message,
+  flags: number,
+  [toAt, toLength]: Range,
+): Outcome {
   const socket = socketOf(caller, fd);
   if (flags & (MSG.OOB | MSG.FASTOPEN)) unsupported(flags & MSG.OOB ? 'MSG_OOB' : 'MSG_FASTOPEN', 'EOPNOTSUPP');
   const peer = toAt === 0 || toLength === 0 ? undefined : destination(caller, socket, toAt, toLength);
@@ -46,28 +48,28 @@ function send(caller: Caller, fd: number, { bytes, files }: Message, flags: numb
 
 function passedFiles({ descriptors }: Caller, control: Buffer): OpenFile[] {
   const files: OpenFile[] = [];
-  for (let at = 0; at + CONTROL_HEADER_BYTES <= control.length; ) {
-    const length = readLong(control, at);
-    if (length < CONTROL_HEADER_BYTES || at + length > control.length) fail('EINVAL');
-    if (!RIGHTS.equals(control.subarray(at + 8, at + 16)))
+  for (let at = 0; at + CMSGHDR.size <= control.length; ) {
+    const { cmsg_len: length, cmsg_level, cmsg_type } = CMSGHDR.read(control, at);
+    if (length < CMSGHDR.size || at + length > control.length) fail('EINVAL');
+    if (cmsg_level !== SOL_SOCKET || cmsg_type !== SCM_RIGHTS)
       unsupported('a control message other than SCM_RIGHTS', 'EINVAL');
-    for (let offset = CONTROL_HEADER_BYTES; offset + 4 <= length; offset += 4)
+    for (let offset = CMSGHDR.size; offset + int.size <= length; offset += int.size)
       files.push(descriptors.get(control.readInt32LE(at + offset)));
-    at += roundUp(length, 8);
+    at += roundUp(length, CMSGHDR.alignment);
   }
   return files;
 }
 
-function sendMessage(caller: Caller, fd: number, at: number, flags: number): Outcome {
+function sendmsg(caller: Caller, fd: number, at: number, flags: number): Outcome {
   const { memory } = caller;
-  const header = memory.read(at, AT.flags);
-  const bytes = memory.gather(memory.ranges(readLong(header, AT.ranges), readLong(header, AT.rangeCount)));
-  const files = passedFiles(caller, memory.read(readLong(header, AT.control), readLong(header, AT.controlLength)));
-  return send(caller, fd, { bytes, files }, flags, [readLong(header, AT.name), header.readInt32LE(AT.nameLength)]);
+  const header = memory.get(MSGHDR, at);
+  const bytes = memory.gather(memory.ranges(header.msg_iov, header.msg_iovlen));
+  const files = passedFiles(caller, memory.read(header.msg_control, header.msg_controllen));
+  return sendto(caller, fd, { bytes, files }, flags, [header.msg_name, header.msg_namelen]);
 }
 
 /** `describe` writes down where the message came from, and what came with it. */
-function receive(
+function recvfrom(
   caller: Caller,
   fd: number,
   ranges: readonly Range[],
@@ -77,7 +79,7 @@ function receive(
   const socket = socketOf(caller, fd);
   const length = lengthOf(ranges);
   const waits = socket.isBlocking && !(flags & MSG.DONTWAIT);
-  const needsAll = waits && socket.type === SOCKET_TYPE.stream && (flags & (MSG.WAITALL | MSG.PEEK)) === MSG.WAITALL;
+  const needsAll = waits && socket.type === SOCK.STREAM && (flags & (MSG.WAITALL | MSG.PEEK)) === MSG.WAITALL;
   if (flags & (MSG.OOB | MSG.ERRQUEUE)) fail(flags & MSG.OOB ? 'EINVAL' : 'EAGAIN');
   let bytes = NO_BYTES;
   const outcome = whenReady(caller, socket, waits, socket.readTimeoutNs, () => {
@@ -96,21 +98,25 @@ function receive(
   return { ...outcome, onTimeout: () => bytes.length || WOULD_BLOCK, onSignal: () => bytes.length || undefined };
 }
 
-function receiveMessage(caller: Caller, fd: number, at: number, flags: number): Outcome {
+function recvmsg(caller: Caller, fd: number, at: number, flags: number): Outcome {
   const { memory, descriptors } = caller;
-  const header = memory.read(at, AT.flags);
-  const ranges = memory.ranges(readLong(header, AT.ranges), readLong(header, AT.rangeCount));
-  const room = readLong(header, AT.controlLength);
-  return receive(caller, fd, ranges, flags, ({ bytes, files = [] }, sender) => {
-    const fitting = files.slice(0, Math.max(0, Math.floor((room - CONTROL_HEADER_BYTES) / 4)));
+  const header = memory.get(MSGHDR, at);
+  const ranges = memory.ranges(header.msg_iov, header.msg_iovlen);
+  const room = header.msg_controllen;
+  return recvfrom(caller, fd, ranges, flags, ({ bytes, files = [] }, sender) => {
+    const fitting = files.slice(0, Math.max(0, Math.floor((room - CMSGHDR.size) / int.size)));
     const fds = fitting.map((file) => descriptors.add(file, flags & MSG.CMSG_CLOEXEC ? FLAG.O_CLOEXEC : 0));
-    const length = CONTROL_HEADER_BYTES + 4 * fds.length;
+    const length = CMSGHDR.size + int.size * fds.length;
+    const cmsg = { cmsg_len: length, cmsg_level: SOL_SOCKET, cmsg_type: SCM_RIGHTS };
     const control =
-      fds.length === 0 ? NO_BYTES : struct(Math.min(room, roundUp(length, 8)), longs(length), RIGHTS, ints(...fds));
+      fds.length === 0
+        ? NO_BYTES
+        : padded(Math.min(room, roundUp(length, CMSGHDR.alignment)), CMSGHDR.encode(cmsg), ints(...fds));
     const cuts = (bytes.length > lengthOf(ranges) ? MSG.TRUNC : 0) | (fds.length < files.length ? MSG.CTRUNC : 0);
-    memory.writeSized(readLong(header, AT.name), at + AT.nameLength, sender);
-    memory.write(readLong(header, AT.control), control);
-    memory.write(at + AT.controlLength, Buffer.concat([longs(control.length), ints(cuts)]));
+    memory.writeSized(header.msg_name, at + MSGHDR.offsetOf.msg_namelen, sender);
+    memory.write(header.msg_control, control);
+    memory.write(at + MSGHDR.offsetOf.msg_controllen, longBytes(control.length));
+    memory.write(at + MSGHDR.offsetOf.msg_flags, ints(cuts));
   });
 }
 
@@ -122,40 +128,40 @@ function batch(
   transfer: (at: number, index: number) => Outcome,
 ): Outcome {
   const from = (index: number): Outcome => {
-    const entryAt = at + index * BATCH_ENTRY_BYTES;
-    if (index >= Math.min(count, 1_024)) return index;
+    const entryAt = at + index * MMSGHDR.size;
+    if (index >= Math.min(count, UIO_MAXIOV)) return index;
     return then(transfer(entryAt, index), (result) => {
       if (result < 0) return index || result;
-      memory.write(entryAt + AT.result, ints(result));
+      memory.write(entryAt + MMSGHDR.offsetOf.msg_len, ints(result));
       return from(index + 1);
     });
   };
   return from(0);
 }
 
-function receiveBatch(caller: Caller, fd: number, at: number, count: number, flags: number, timeAt: number): Outcome {
+function recvmmsg(caller: Caller, fd: number, at: number, count: number, flags: number, timeAt: number): Outcome {
   const later = flags & MSG.WAITFORONE || timeAt !== 0 ? flags | MSG.DONTWAIT : flags;
-  return batch(caller, at, count, (entryAt, index) => receiveMessage(caller, fd, entryAt, index === 0 ? flags : later));
+  return batch(caller, at, count, (entryAt, index) => recvmsg(caller, fd, entryAt, index === 0 ? flags : later));
 }
 
 export const MESSAGE_CALLS: Calls = {
   sendto: [
     'fbnxai',
     (caller, fd, at, length, flags, toAt, toLength) =>
-      send(caller, fd, { bytes: caller.memory.read(at, length) }, flags, [toAt, toLength]),
+      sendto(caller, fd, { bytes: caller.memory.read(at, length) }, flags, [toAt, toLength]),
   ],
   recvfrom: [
     'fonxpp',
     (caller, fd, at, length, flags, fromAt, lengthAt) =>
-      receive(caller, fd, [[at, length]], flags, (_message, sender) =>
+      recvfrom(caller, fd, [[at, length]], flags, (_message, sender) =>
         caller.memory.writeSized(fromAt, lengthAt, sender),
       ),
   ],
-  sendmsg: ['fpx', sendMessage],
-  recvmsg: ['fpx', receiveMessage],
+  sendmsg: ['fpx', sendmsg],
+  recvmsg: ['fpx', recvmsg],
   sendmmsg: [
     'fpix',
-    (caller, fd, at, count, flags) => batch(caller, at, count, (entryAt) => sendMessage(caller, fd, entryAt, flags)),
+    (caller, fd, at, count, flags) => batch(caller, at, count, (entryAt) => sendmsg(caller, fd, entryAt, flags)),
   ],
-  recvmmsg: ['fpixp', receiveBatch],
+  recvmmsg: ['fpixp', recvmmsg],
 };

@@ -1,16 +1,22 @@
 /** The calls that open, make, list, move and remove names. */
+
 import { posix } from 'node:path';
-import { fail, longs, roundUp, struct, unsupported } from '../abi.ts';
+import { fail, padded, unsupported } from '../abi.ts';
 import { FLAG, type SeekableFile } from '../files/open-file.ts';
 import { changeAt, makeSpecialFile, openAt } from '../files/opening.ts';
 import { AT_FDCWD, entryAt, type Found, find, findExisting, namesIn } from '../files/paths.ts';
 import { entryTypeOf } from '../files/status.ts';
+import { chars, long, roundUp, struct, u8, u16 } from '../struct.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { seekable } from './transfer.ts';
 
 const [AT_REMOVEDIR, AT_SYMLINK_FOLLOW, RENAME_NOREPLACE] = [0x200, 0x400, 1];
-const [TYPE_MASK, TYPE_PIPE] = [0o170000, 0o010000];
+const [S_IFMT, S_IFIFO] = [0o170000, 0o010000];
+const MFD_CLOEXEC = 1;
+/** The older structure has `d_type` in its last byte, after the name. */
+const LINUX_DIRENT = struct({ d_ino: long, d_off: long, d_reclen: u16, d_name: chars(0) });
+const LINUX_DIRENT64 = struct({ d_ino: long, d_off: long, d_reclen: u16, d_type: u8, d_name: chars(0) });
 /** The names of an open folder, as they were when it was read from its start. */
 const listings = new WeakMap<SeekableFile, readonly string[]>();
 
@@ -20,32 +26,32 @@ export const fromHere =
   (caller, a, b, c, d, e) =>
     handler(caller, AT_FDCWD, a, b, c, d, e);
 
-const existing = (caller: Caller, folder: number, pathAt: number, follows = false): Found =>
-  findExisting(caller, caller.memory.text(pathAt), follows, folder);
+const existing = (caller: Caller, dirfd: number, pathAt: number, follows = false): Found =>
+  findExisting(caller, caller.memory.text(pathAt), follows, dirfd);
 
-function vacant(caller: Caller, folder: number, pathAt: number): string {
-  const { path, entry } = find(caller, caller.memory.text(pathAt).replace(/(?<=.)\/+$/, ''), false, folder);
+function vacant(caller: Caller, dirfd: number, pathAt: number): string {
+  const { path, entry } = find(caller, caller.memory.text(pathAt).replace(/(?<=.)\/+$/, ''), false, dirfd);
   return entry === null ? path : fail('EEXIST');
 }
 
-function open(caller: Caller, folder: number, pathAt: number, flags: number, mode: number): Outcome {
+function openat(caller: Caller, dirfd: number, pathAt: number, flags: number, mode: number): Outcome {
   const asked = caller.memory.text(pathAt);
   const follows = !(flags & FLAG.O_NOFOLLOW) && !(flags & FLAG.O_CREAT && flags & FLAG.O_EXCL);
   if (flags & FLAG.O_CREAT && asked.endsWith('/')) fail('EISDIR');
-  return openAt(caller, find(caller, asked, follows, folder), flags, mode);
+  return openAt(caller, find(caller, asked, follows, dirfd), flags, mode);
 }
 
-function makeFolder(caller: Caller, folder: number, pathAt: number, mode: number): Outcome {
-  return changeAt(caller, ['mkdir', vacant(caller, folder, pathAt), mode & ~caller.process.umask]);
+function mkdirat(caller: Caller, dirfd: number, pathAt: number, mode: number): Outcome {
+  return changeAt(caller, ['mkdir', vacant(caller, dirfd, pathAt), mode & ~caller.process.umask]);
 }
 
-function makeNode(caller: Caller, folder: number, pathAt: number, mode: number): Outcome {
-  if ((mode & TYPE_MASK) !== TYPE_PIPE) unsupported('mknod of anything but a named pipe', 'EPERM');
-  return makeSpecialFile(caller, vacant(caller, folder, pathAt), 'device', mode, () => 0);
+function mknodat(caller: Caller, dirfd: number, pathAt: number, mode: number): Outcome {
+  if ((mode & S_IFMT) !== S_IFIFO) unsupported('mknod of anything but a named pipe', 'EPERM');
+  return makeSpecialFile(caller, vacant(caller, dirfd, pathAt), 'device', mode, () => 0);
 }
 
-function remove(caller: Caller, folder: number, pathAt: number, flags: number): Outcome {
-  const { path } = existing(caller, folder, pathAt);
+function unlinkat(caller: Caller, dirfd: number, pathAt: number, flags: number): Outcome {
+  const { path } = existing(caller, dirfd, pathAt);
   if (flags & AT_REMOVEDIR && posix.basename(caller.memory.text(pathAt)) === '.') fail('EINVAL');
   return changeAt(caller, flags & AT_REMOVEDIR ? ['rmdir', path] : ['unlink', path], () => {
     caller.host.mapped.dropDeleted();
@@ -53,17 +59,17 @@ function remove(caller: Caller, folder: number, pathAt: number, flags: number): 
   });
 }
 
-function rename(
+function renameat2(
   caller: Caller,
-  folder: number,
+  dirfd: number,
   pathAt: number,
-  toFolder: number,
+  newdirfd: number,
   toAt: number,
   flags: number,
 ): Outcome {
   if (flags & ~RENAME_NOREPLACE) unsupported(`renameat2 with the flags ${flags}`, 'EINVAL');
-  const from = find(caller, caller.memory.text(pathAt), false, folder);
-  const to = find(caller, caller.memory.text(toAt), false, toFolder);
+  const from = find(caller, caller.memory.text(pathAt), false, dirfd);
+  const to = find(caller, caller.memory.text(toAt), false, newdirfd);
   if (from.entry === null) fail('ENOENT');
   if (flags !== 0 && to.entry !== null) fail('EEXIST');
   if (to.path.startsWith(`${from.path}/`)) fail('EINVAL');
@@ -78,23 +84,22 @@ function rename(
   return changeAt(caller, ['rename', from.path, to.path], finish, instead);
 }
 
-function link(caller: Caller, folder: number, pathAt: number, toFolder: number, toAt: number, flags: number): Outcome {
-  const { path } = existing(caller, folder, pathAt, (flags & AT_SYMLINK_FOLLOW) !== 0);
-  return changeAt(caller, ['link', path, vacant(caller, toFolder, toAt)]);
+function linkat(caller: Caller, dirfd: number, pathAt: number, newdirfd: number, toAt: number, flags: number): Outcome {
+  const { path } = existing(caller, dirfd, pathAt, (flags & AT_SYMLINK_FOLLOW) !== 0);
+  return changeAt(caller, ['link', path, vacant(caller, newdirfd, toAt)]);
 }
 
-function makeLink(caller: Caller, targetAt: number, folder: number, pathAt: number): Outcome {
-  return changeAt(caller, ['symlink', vacant(caller, folder, pathAt), caller.memory.text(targetAt)]);
+function symlinkat(caller: Caller, targetAt: number, dirfd: number, pathAt: number): Outcome {
+  return changeAt(caller, ['symlink', vacant(caller, dirfd, pathAt), caller.memory.text(targetAt)]);
 }
 
-function readLink(caller: Caller, folder: number, pathAt: number, at: number, size: number): number {
-  const { target } = existing(caller, folder, pathAt).entry;
+function readlinkat(caller: Caller, dirfd: number, pathAt: number, at: number, size: number): number {
+  const { target } = existing(caller, dirfd, pathAt).entry;
   if (target === undefined || size <= 0) fail('EINVAL');
   return caller.memory.scatter([[at, size]], Buffer.from(target).subarray(0, size));
 }
 
-/** The older format has the type of an entry in its last byte, and the newer one before its name. */
-function list(caller: Caller, fd: number, at: number, size: number, isOldFormat: boolean): number {
+function getdents(caller: Caller, fd: number, at: number, size: number, isOldFormat: boolean): number {
   const opened = caller.descriptors.get(fd);
   const file = opened.status().kind === 'folder' ? seekable(opened) : fail('ENOTDIR');
   if (file.position === 0 || !listings.has(file)) listings.set(file, ['.', '..', ...namesIn(caller, file.name)]);
@@ -104,10 +109,11 @@ function list(caller: Caller, fd: number, at: number, size: number, isOldFormat:
     const name = names[file.position]!;
     const status = entryAt(caller, posix.join(file.name, name))?.status;
     if (status === undefined) continue;
-    const record = struct(roundUp(20 + Buffer.byteLength(name), 8), longs(status.ino, file.position + 1));
-    record.writeUInt16LE(record.length, 16);
-    record.write(name, isOldFormat ? 18 : 19);
-    record[isOldFormat ? record.length - 1 : 18] = entryTypeOf(status);
+    const dirent = isOldFormat ? LINUX_DIRENT : LINUX_DIRENT64;
+    const d_reclen = roundUp(LINUX_DIRENT64.offsetOf.d_name + Buffer.byteLength(name) + 1, dirent.alignment);
+    const record = padded(d_reclen, dirent.encode({ d_ino: status.ino, d_off: file.position + 1, d_reclen }));
+    record.write(name, dirent.offsetOf.d_name);
+    record[isOldFormat ? d_reclen - 1 : LINUX_DIRENT64.offsetOf.d_type] = entryTypeOf(status);
     if (record.length > size) fail('EINVAL');
     used += record.length;
     if (used > size) break;
@@ -116,47 +122,47 @@ function list(caller: Caller, fd: number, at: number, size: number, isOldFormat:
   return caller.memory.scatter([[at, size]], Buffer.concat(records));
 }
 
-function changeFolder({ process }: Caller, { path, entry }: Found): number {
+function chdir({ process }: Caller, { path, entry }: Found): number {
   process.folder = entry.status.kind === 'folder' ? path : fail('ENOTDIR');
   return 0;
 }
 
-function workingFolder(caller: Caller, at: number, size: number): number {
+function getcwd(caller: Caller, at: number, size: number): number {
   const bytes = Buffer.from(`${findExisting(caller, '.').path}\0`);
   return bytes.length > size ? fail('ERANGE') : caller.memory.scatter([[at, size]], bytes);
 }
 
 /** It is a deleted file on the disk, so it takes space there. */
-function makeMemoryFile(caller: Caller, _nameAt: number, flags: number): Outcome {
+function memfd_create(caller: Caller, _nameAt: number, flags: number): Outcome {
   const path = `/tmp/.memfd-${caller.host.nextId()}`;
-  const how = FLAG.O_RDWR | FLAG.O_CREAT | FLAG.O_TRUNC | (flags & 1 ? FLAG.O_CLOEXEC : 0);
+  const how = FLAG.O_RDWR | FLAG.O_CREAT | FLAG.O_TRUNC | (flags & MFD_CLOEXEC ? FLAG.O_CLOEXEC : 0);
   return then(openAt(caller, { path, entry: null }, how, 0o777), (fd) => changeAt(caller, ['unlink', path], () => fd));
 }
 
 export const NAME_CALLS: Calls = {
-  open: ['sxx', fromHere(open)],
-  openat: ['fsxx', open],
-  creat: ['sx', (caller, at, mode) => open(caller, AT_FDCWD, at, FLAG.O_CREAT | FLAG.O_WRONLY | FLAG.O_TRUNC, mode)],
-  memfd_create: ['sx', makeMemoryFile],
-  mkdir: ['sx', fromHere(makeFolder)],
-  mkdirat: ['fsx', makeFolder],
-  mknod: ['sx', fromHere(makeNode)],
-  mknodat: ['fsx', makeNode],
-  rmdir: ['s', (caller, at) => remove(caller, AT_FDCWD, at, AT_REMOVEDIR)],
-  unlink: ['s', fromHere(remove)],
-  unlinkat: ['fsx', remove],
-  rename: ['ss', (caller, at, toAt) => rename(caller, AT_FDCWD, at, AT_FDCWD, toAt, 0)],
-  renameat: ['fsfs', rename],
-  renameat2: ['fsfsx', rename],
-  link: ['ss', (caller, at, toAt) => link(caller, AT_FDCWD, at, AT_FDCWD, toAt, 0)],
-  linkat: ['fsfsx', link],
-  symlink: ['ss', (caller, targetAt, at) => makeLink(caller, targetAt, AT_FDCWD, at)],
-  symlinkat: ['sfs', makeLink],
-  readlink: ['soi', fromHere(readLink)],
-  readlinkat: ['fsoi', readLink],
-  getdents: ['fpi', (caller, fd, at, size) => list(caller, fd, at, size, true)],
-  getdents64: ['fpi', (caller, fd, at, size) => list(caller, fd, at, size, false)],
-  chdir: ['s', (caller, at) => changeFolder(caller, existing(caller, AT_FDCWD, at, true))],
-  fchdir: ['f', (caller, fd) => changeFolder(caller, findExisting(caller, '.', true, fd))],
-  getcwd: ['on', workingFolder],
+  open: ['sxx', fromHere(openat)],
+  openat: ['fsxx', openat],
+  creat: ['sx', (caller, at, mode) => openat(caller, AT_FDCWD, at, FLAG.O_CREAT | FLAG.O_WRONLY | FLAG.O_TRUNC, mode)],
+  memfd_create: ['sx', memfd_create],
+  mkdir: ['sx', fromHere(mkdirat)],
+  mkdirat: ['fsx', mkdirat],
+  mknod: ['sx', fromHere(mknodat)],
+  mknodat: ['fsx', mknodat],
+  rmdir: ['s', (caller, at) => unlinkat(caller, AT_FDCWD, at, AT_REMOVEDIR)],
+  unlink: ['s', fromHere(unlinkat)],
+  unlinkat: ['fsx', unlinkat],
+  rename: ['ss', (caller, at, toAt) => renameat2(caller, AT_FDCWD, at, AT_FDCWD, toAt, 0)],
+  renameat: ['fsfs', renameat2],
+  renameat2: ['fsfsx', renameat2],
+  link: ['ss', (caller, at, toAt) => linkat(caller, AT_FDCWD, at, AT_FDCWD, toAt, 0)],
+  linkat: ['fsfsx', linkat],
+  symlink: ['ss', (caller, targetAt, at) => symlinkat(caller, targetAt, AT_FDCWD, at)],
+  symlinkat: ['sfs', symlinkat],
+  readlink: ['soi', fromHere(readlinkat)],
+  readlinkat: ['fsoi', readlinkat],
+  getdents: ['fpi', (caller, fd, at, size) => getdents(caller, fd, at, size, true)],
+  getdents64: ['fpi', (caller, fd, at, size) => getdents(caller, fd, at, size, false)],
+  chdir: ['s', (caller, at) => chdir(caller, existing(caller, AT_FDCWD, at, true))],
+  fchdir: ['f', (caller, fd) => chdir(caller, findExisting(caller, '.', true, fd))],
+  getcwd: ['on', getcwd],
 };

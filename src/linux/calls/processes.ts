@@ -1,9 +1,11 @@
 /** Starting, ending and waiting for threads and processes. */
-import { fail, ints, SIGNAL, unsupported } from '../abi.ts';
+
+import { fail, ints, SIGNAL, TIMEVAL_NS, unsupported } from '../abi.ts';
 import { findExisting } from '../files/paths.ts';
+import { long, pointer, struct } from '../struct.ts';
 import { execute } from '../tasks/exec.ts';
 import { addProcess, addThread, childrenOf, endProcess, endThread } from '../tasks/lifetime.ts';
-import { CONTINUED, childSignal, INFO_BYTES } from '../tasks/signals.ts';
+import { CONTINUED, childSignal, SIGINFO } from '../tasks/signals.ts';
 import type { Process } from '../tasks/tasks.ts';
 import { REGISTER } from '../tracing/tracee.ts';
 import type { Outcome } from '../waiting.ts';
@@ -15,11 +17,12 @@ const CLONE = {
   SETTLS: 0x8_0000, PARENT_SETTID: 0x10_0000, CHILD_CLEARTID: 0x20_0000, DETACHED: 0x40_0000, CHILD_SETTID: 0x100_0000,
 };
 const OF_THREAD = CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD;
-const KNOWN_FLAGS = Object.values(CLONE).reduce((all, flag) => all | flag, 0xff);
-const WAIT = { noHang: 1, stopped: 2, exited: 4, continued: 8, leaves: 0x100_0000 };
-/** MAX_ARG_STRLEN. */
-const WORD_BYTES_MAX = 131_072;
-export const USAGE_BYTES = 144;
+const CSIGNAL = 0xff;
+const KNOWN_FLAGS = Object.values(CLONE).reduce((all, flag) => all | flag, CSIGNAL);
+const [WNOHANG, WSTOPPED, WEXITED, WCONTINUED, WNOWAIT] = [1, 2, 4, 8, 0x100_0000];
+const [P_ALL, P_PID, P_PGID] = [0, 1, 2];
+const MAX_ARG_STRLEN = 131_072;
+export const RUSAGE = struct({ ru_utime: TIMEVAL_NS, ru_stime: TIMEVAL_NS, ru_maxrss: long }, 144);
 
 function clone(caller: Caller, flags: number, stack = 0, parentTidAt = 0, childTidAt = 0, threadPointer = 0): Outcome {
   const { host, thread, process } = caller;
@@ -45,12 +48,12 @@ function clone(caller: Caller, flags: number, stack = 0, parentTidAt = 0, childT
 
 function wordsAt({ memory }: Caller, listAt: number): Buffer[] {
   const words: Buffer[] = [];
-  for (let at = listAt; at !== 0 && memory.long(at) !== 0; at += 8)
-    words.push(memory.terminated(memory.long(at), WORD_BYTES_MAX));
+  for (let at = listAt; at !== 0 && memory.long(at) !== 0; at += pointer.size)
+    words.push(memory.terminated(memory.long(at), MAX_ARG_STRLEN));
   return words;
 }
 
-function exec(caller: Caller, path: string, argvAt: number, envAt: number): number {
+function execve(caller: Caller, path: string, argvAt: number, envAt: number): number {
   const { host, process, thread } = caller;
   const next = execute(host, process, path, wordsAt(caller, argvAt), wordsAt(caller, envAt));
   next.blocked = thread.blocked;
@@ -58,11 +61,11 @@ function exec(caller: Caller, path: string, argvAt: number, envAt: number): numb
   return 0;
 }
 
-function execAt(caller: Caller, folder: number, pathAt: number, argvAt: number, envAt: number): number {
+function execveat(caller: Caller, dirfd: number, pathAt: number, argvAt: number, envAt: number): number {
   const asked = caller.memory.text(pathAt);
-  return exec(
+  return execve(
     caller,
-    asked === '' ? caller.descriptors.get(folder).name : findExisting(caller, asked, true, folder).path,
+    asked === '' ? caller.descriptors.get(dirfd).name : findExisting(caller, asked, true, dirfd).path,
     argvAt,
     envAt,
   );
@@ -84,14 +87,14 @@ function wait(
   const isMeant = (child: Process): boolean =>
     pid === -1 || (pid > 0 ? child.pid === pid : child.group === (-pid || process.group));
   const kindOf = ({ hasEnded, unreported }: Process): number =>
-    hasEnded ? WAIT.exited : unreported === CONTINUED ? WAIT.continued : WAIT.stopped;
+    hasEnded ? WEXITED : unreported === CONTINUED ? WCONTINUED : WSTOPPED;
   const retry = (): number | undefined => {
     const children = childrenOf(host, process).filter(isMeant);
     const child = children.find((each) => each.unreported !== null && options & kindOf(each));
     if (children.length === 0) fail('ECHILD');
-    if (child === undefined) return options & WAIT.noHang ? 0 : undefined;
+    if (child === undefined) return options & WNOHANG ? 0 : undefined;
     const status = child.unreported!;
-    if (!(options & WAIT.leaves)) {
+    if (!(options & WNOWAIT)) {
       child.unreported = null;
       if (child.hasEnded) host.processes.delete(child.pid);
     }
@@ -100,18 +103,18 @@ function wait(
   return retry() ?? { on: [process.childChanges], retry, signals: 'restart' };
 }
 
-function waitForStatus(caller: Caller, asked: number, statusAt: number, options: number, usageAt: number): Outcome {
-  return wait(caller, asked, options | WAIT.exited, (pid, status) => {
+function wait4(caller: Caller, asked: number, statusAt: number, options: number, usageAt: number): Outcome {
+  return wait(caller, asked, options | WEXITED, (pid, status) => {
     caller.memory.writeIfAsked(statusAt, ints(status));
-    caller.memory.writeIfAsked(usageAt, Buffer.alloc(USAGE_BYTES));
+    caller.memory.writeIfAsked(usageAt, RUSAGE.encode({}));
     return pid;
   });
 }
 
-function waitForInfo(caller: Caller, kind: number, id: number, infoAt: number, options: number): Outcome {
+function waitid(caller: Caller, idtype: number, id: number, infoAt: number, options: number): Outcome {
   const { memory } = caller;
-  memory.writeIfAsked(infoAt, Buffer.alloc(INFO_BYTES));
-  return wait(caller, [-1, id, -id][kind] ?? fail('EINVAL'), options, (pid, status) =>
+  memory.writeIfAsked(infoAt, SIGINFO.encode({}));
+  return wait(caller, { [P_ALL]: -1, [P_PID]: id, [P_PGID]: -id }[idtype] ?? fail('EINVAL'), options, (pid, status) =>
     memory.writeIfAsked(infoAt, childSignal(pid, status).info),
   );
 }
@@ -121,7 +124,7 @@ export function processOf({ host, process }: Caller, pid: number): Process {
   return pid === 0 ? process : (host.processes.get(pid) ?? host.threads.get(pid)?.process ?? fail('ESRCH'));
 }
 
-function setGroup(caller: Caller, pid: number, group: number): number {
+function setpgid(caller: Caller, pid: number, group: number): number {
   const process = group < 0 ? fail('EINVAL') : processOf(caller, pid);
   if (process !== caller.process && process.hasExecuted) fail('EACCES');
   if (process.session === process.pid) fail('EPERM');
@@ -129,7 +132,7 @@ function setGroup(caller: Caller, pid: number, group: number): number {
   return 0;
 }
 
-function startSession({ process }: Caller): number {
+function setsid({ process }: Caller): number {
   if (process.group === process.pid) fail('EPERM');
   process.session = process.group = process.pid;
   return process.pid;
@@ -139,17 +142,17 @@ export const PROCESS_CALLS: Calls = {
   clone: ['xpppp', clone],
   fork: ['', (caller) => clone(caller, SIGNAL.SIGCHLD)],
   vfork: ['', (caller) => clone(caller, CLONE.VM | CLONE.VFORK | SIGNAL.SIGCHLD)],
-  execve: ['spp', (caller, pathAt, argvAt, envAt) => exec(caller, caller.memory.text(pathAt), argvAt, envAt)],
-  execveat: ['fsppx', execAt],
+  execve: ['spp', (caller, pathAt, argvAt, envAt) => execve(caller, caller.memory.text(pathAt), argvAt, envAt)],
+  execveat: ['fsppx', execveat],
   exit: ['i', (caller, code) => exit(caller, code, false)],
   exit_group: ['i', (caller, code) => exit(caller, code, true)],
-  wait4: ['ipxp', waitForStatus],
-  waitid: ['iipx', waitForInfo],
+  wait4: ['ipxp', wait4],
+  waitid: ['iipx', waitid],
   getpid: ['', ({ process }) => process.pid],
   getppid: ['', ({ process }) => process.parent?.pid ?? 1],
   getpgrp: ['', ({ process }) => process.group],
   getpgid: ['i', (caller, pid) => processOf(caller, pid).group],
   getsid: ['i', (caller, pid) => processOf(caller, pid).session],
-  setpgid: ['ii', setGroup],
-  setsid: ['', startSession],
+  setpgid: ['ii', setpgid],
+  setsid: ['', setsid],
 };

@@ -1,15 +1,18 @@
 /** Waiting for one of several descriptors. */
-import { fail, roundUp, TIMESPEC, TIMEVAL, timeBytes } from '../abi.ts';
+
+import { fail, TIMESPEC_NS, TIMEVAL_NS, timeBytes } from '../abi.ts';
 import { Epoll, EVENT_BYTES } from '../files/epoll.ts';
 import { type OpenFile, POLL } from '../files/open-file.ts';
+import { array, type CType, int, roundUp, struct, u16 } from '../struct.ts';
 import { blockDuringCall } from '../tasks/signals.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
-const [ADD, REMOVE, MODIFY] = [1, 2, 3];
+const [EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD] = [1, 2, 3];
 const FD_SETSIZE = 1_024;
+const POLLFD = struct({ fd: int, events: u16, revents: u16 });
 /** What counts for each of the three sets of `select`. */
-const SELECTED = [POLL.in | POLL.hangUp | POLL.error, POLL.out | POLL.error, POLL.urgent];
+const SELECTED = [POLL.IN | POLL.HUP | POLL.ERR, POLL.OUT | POLL.ERR, POLL.PRI];
 
 const fromMs = (ms: number): number => (ms < 0 ? Infinity : ms * 1e6);
 
@@ -34,22 +37,22 @@ function untilAny(
   };
 }
 
-function poll(caller: Caller, at: number, length: number, timeoutNs: number, maskAt = 0): Outcome {
+function poll(caller: Caller, at: number, nfds: number, timeoutNs: number, maskAt = 0): Outcome {
   const { memory, descriptors } = caller;
-  const bytes = length > descriptors.limit ? fail('EINVAL') : memory.read(at, 8 * length);
-  const fds = Array.from({ length }, (_, index) => bytes.readInt32LE(8 * index));
+  const bytes = nfds > descriptors.limit ? fail('EINVAL') : memory.read(at, POLLFD.size * nfds);
+  const fds = array(POLLFD, nfds).read(bytes, 0);
   return untilAny(
     caller,
-    fds.flatMap((fd) => descriptors.find(fd) ?? []),
+    fds.flatMap(({ fd }) => descriptors.find(fd) ?? []),
     timeoutNs,
     maskAt,
     () => {
       let count = 0;
-      for (const [index, fd] of fds.entries()) {
-        const wanted = bytes.readUInt16LE(8 * index + 4) | POLL.error | POLL.hangUp | POLL.invalid;
-        const events = fd < 0 ? 0 : (descriptors.find(fd)?.poll() ?? POLL.invalid) & wanted;
-        bytes.writeUInt16LE(events, 8 * index + 6);
-        if (events !== 0) count++;
+      for (const [index, { fd, events }] of fds.entries()) {
+        const wanted = events | POLL.ERR | POLL.HUP | POLL.NVAL;
+        const revents = fd < 0 ? 0 : (descriptors.find(fd)?.poll() ?? POLL.NVAL) & wanted;
+        POLLFD.write(bytes, POLLFD.size * index, { fd, events, revents });
+        if (revents !== 0) count++;
       }
       memory.write(at, bytes);
       return count;
@@ -62,25 +65,25 @@ function select(
   given: number,
   sets: readonly number[],
   timeAt: number,
-  unitNs: number,
+  timeType: CType<number>,
   maskAt: number,
 ): Outcome {
   const { memory, descriptors, host } = caller;
   // Programs pass their limit on descriptors with a smaller set. Linux reads only as much as its table has.
-  const length =
+  const nfds =
     given <= FD_SETSIZE ? given : Math.min(given, Math.max(FD_SETSIZE, (descriptors.numbers.at(-1) ?? 0) + 1));
-  const size = length < 0 ? fail('EINVAL') : roundUp(length, 64) / 8;
+  const size = nfds < 0 ? fail('EINVAL') : roundUp(nfds, 64) / 8;
   const asked: { set: number; fd: number; file: OpenFile }[] = [];
   for (const [set, at] of sets.entries()) {
     const bits = at === 0 ? Buffer.alloc(size) : memory.read(at, size);
-    for (let fd = 0; fd < length; fd++)
+    for (let fd = 0; fd < nfds; fd++)
       if (bits[fd >> 3]! & (1 << (fd & 7))) asked.push({ set, fd, file: descriptors.get(fd) });
   }
-  const timeoutNs = memory.time(timeAt, unitNs);
+  const timeoutNs = memory.time(timeAt, timeType);
   const endNs = host.clock.nowNs + timeoutNs;
   const ready = (): typeof asked => asked.filter(({ set, file }) => file.poll() & SELECTED[set]!);
   const writeTimeLeft = (): undefined =>
-    void memory.writeIfAsked(timeAt, timeBytes(Math.max(0, endNs - host.clock.nowNs), unitNs));
+    void memory.writeIfAsked(timeAt, timeBytes(Math.max(0, endNs - host.clock.nowNs), timeType));
   const waiting = untilAny(
     caller,
     asked.map(({ file }) => file),
@@ -102,52 +105,56 @@ function epollOf({ descriptors }: Caller, fd: number): Epoll {
   return file instanceof Epoll ? file : fail('EINVAL');
 }
 
-function controlEpoll(caller: Caller, epollFd: number, operation: number, fd: number, at: number): number {
+function epoll_ctl(caller: Caller, epfd: number, operation: number, fd: number, at: number): number {
   const file = caller.descriptors.get(fd);
-  const epoll = epollOf(caller, epollFd);
-  if (operation === ADD) epoll.add(fd, file, caller.memory.read(at, EVENT_BYTES));
-  else if (operation === MODIFY) epoll.modify(fd, file, caller.memory.read(at, EVENT_BYTES));
-  else if (operation === REMOVE) epoll.remove(fd, file);
+  const epoll = epollOf(caller, epfd);
+  if (operation === EPOLL_CTL_ADD) epoll.add(fd, file, caller.memory.read(at, EVENT_BYTES));
+  else if (operation === EPOLL_CTL_MOD) epoll.modify(fd, file, caller.memory.read(at, EVENT_BYTES));
+  else if (operation === EPOLL_CTL_DEL) epoll.remove(fd, file);
   else fail('EINVAL');
   return 0;
 }
 
-function waitForEvents(
+function epoll_pwait(
   caller: Caller,
   fd: number,
   at: number,
-  most: number,
+  maxevents: number,
   timeoutNs: number,
   maskAt: number,
 ): Outcome {
-  const epoll = most <= 0 ? fail('EINVAL') : epollOf(caller, fd);
+  const epoll = maxevents <= 0 ? fail('EINVAL') : epollOf(caller, fd);
   return untilAny(caller, [epoll], timeoutNs, maskAt, () => {
-    const events = epoll.collect(most);
+    const events = epoll.collect(maxevents);
     if (events.length > 0) caller.memory.write(at, Buffer.concat(events));
     return events.length;
   });
 }
 
 export const READINESS_CALLS: Calls = {
-  poll: ['pii', (caller, at, length, ms) => poll(caller, at, length, fromMs(ms))],
-  ppoll: ['pipp', (caller, at, length, timeAt, maskAt) => poll(caller, at, length, caller.memory.time(timeAt), maskAt)],
+  poll: ['pii', (caller, at, nfds, ms) => poll(caller, at, nfds, fromMs(ms))],
+  ppoll: ['pipp', (caller, at, nfds, timeAt, maskAt) => poll(caller, at, nfds, caller.memory.time(timeAt), maskAt)],
   select: [
     'ipppp',
-    (caller, length, reads, writes, urgent, timeAt) =>
-      select(caller, length, [reads, writes, urgent], timeAt, TIMEVAL, 0),
+    (caller, nfds, readfds, writefds, exceptfds, timeAt) =>
+      select(caller, nfds, [readfds, writefds, exceptfds], timeAt, TIMEVAL_NS, 0),
   ],
   pselect6: [
     'ippppp',
-    (caller, length, reads, writes, urgent, timeAt, pairAt) =>
-      select(caller, length, [reads, writes, urgent], timeAt, TIMESPEC, pairAt && caller.memory.long(pairAt)),
+    (caller, nfds, readfds, writefds, exceptfds, timeAt, pairAt) =>
+      select(caller, nfds, [readfds, writefds, exceptfds], timeAt, TIMESPEC_NS, pairAt && caller.memory.long(pairAt)),
   ],
   epoll_create: ['i', ({ descriptors }, size) => (size <= 0 ? fail('EINVAL') : descriptors.add(new Epoll(), 0))],
   epoll_create1: ['x', ({ descriptors }, flags) => descriptors.add(new Epoll(), flags)],
-  epoll_ctl: ['fifp', controlEpoll],
-  epoll_wait: ['fpii', (caller, fd, at, most, ms) => waitForEvents(caller, fd, at, most, fromMs(ms), 0)],
-  epoll_pwait: ['fpiip', (caller, fd, at, most, ms, maskAt) => waitForEvents(caller, fd, at, most, fromMs(ms), maskAt)],
+  epoll_ctl: ['fifp', epoll_ctl],
+  epoll_wait: ['fpii', (caller, fd, at, maxevents, ms) => epoll_pwait(caller, fd, at, maxevents, fromMs(ms), 0)],
+  epoll_pwait: [
+    'fpiip',
+    (caller, fd, at, maxevents, ms, maskAt) => epoll_pwait(caller, fd, at, maxevents, fromMs(ms), maskAt),
+  ],
   epoll_pwait2: [
     'fpipp',
-    (caller, fd, at, most, timeAt, maskAt) => waitForEvents(caller, fd, at, most, caller.memory.time(timeAt), maskAt),
+    (caller, fd, at, maxevents, timeAt, maskAt) =>
+      epoll_pwait(caller, fd, at, maxevents, caller.memory.time(timeAt), maskAt),
   ],
 };

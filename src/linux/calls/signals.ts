@@ -1,18 +1,19 @@
-import { ERRNO, fail, ints, longs, readLong, SIGNAL, struct } from '../abi.ts';
+import { ERRNO, fail, SIGNAL } from '../abi.ts';
 import { OpenFile, POLL } from '../files/open-file.ts';
-import { isOnSignalStack, leaveHandler, STACK_DISABLED, signalStackBytes } from '../tasks/signal-frame.ts';
+import { int, pointer, struct, u32, u64 } from '../struct.ts';
+import { isOnSignalStack, leaveHandler, SS_DISABLE, STACK_T, signalStackBytes } from '../tasks/signal-frame.ts';
 import {
   BLOCKABLE,
   bitOf,
   blockDuringCall,
   checkedSignal,
   discard,
-  INFO_BYTES,
   isIgnored,
   maskBytes,
   nextSignal,
-  ORIGIN,
-  SIGNAL_MAX,
+  SI,
+  SIGINFO,
+  SIGRTMAX,
   send,
   signalOf,
   takeSignal,
@@ -21,7 +22,14 @@ import type { PendingSignal, Process, Thread } from '../tasks/tasks.ts';
 import type { Listener, Outcome } from '../waiting.ts';
 import { type Caller, type Calls, NO_RESULT } from './call.ts';
 
-const SIGNAL_STACK_BYTES_MIN = 2_048;
+const MINSIGSTKSZ = 2_048;
+const [SIG_BLOCK, SIG_UNBLOCK, SIG_SETMASK] = [0, 1, 2];
+const SIGACTION = struct({ sa_handler: pointer, sa_flags: u32, sa_restorer: pointer, sa_mask: u64 });
+// biome-ignore format: a table
+const SIGNALFD_SIGINFO = struct({
+  ssi_signo: int, ssi_errno: int, ssi_code: int, ssi_pid: int, ssi_uid: int, ssi_fd: int, ssi_tid: int, ssi_band: int,
+  ssi_overrun: int, ssi_trapno: int, ssi_status: int, ssi_int: int, ssi_ptr: u64,
+}, 128);
 
 /** A signalfd. It reads the signals of whichever thread uses it. */
 class SignalFile extends OpenFile implements Listener {
@@ -44,18 +52,28 @@ class SignalFile extends OpenFile implements Listener {
   }
 
   wake(): void {
-    this.changes.notify(POLL.in);
+    this.changes.notify(POLL.IN);
   }
 
   override poll(): number {
-    return nextSignal(this.user(), this.set) === undefined ? 0 : POLL.in;
+    return nextSignal(this.user(), this.set) === undefined ? 0 : POLL.IN;
   }
 
   override read(length: number): Uint8Array | null {
-    const info = length < INFO_BYTES ? fail('EINVAL') : takeSignal(this.user(), this.set)?.info;
+    const info = length < SIGNALFD_SIGINFO.size ? fail('EINVAL') : takeSignal(this.user(), this.set)?.info;
     if (info === undefined) return null;
-    const [numberAndCode, sender, status] = [info.subarray(0, 12), info.subarray(16, 24), info.subarray(24, 28)];
-    return struct(INFO_BYTES, numberAndCode, sender, ints(0, 0, 0, 0, 0), status, status, info.subarray(24, 32));
+    const { si_signo, si_errno, si_code, si_pid, si_uid, si_value } = SIGINFO.read(info, 0);
+    const si_int = Number(BigInt.asIntN(32, si_value));
+    return SIGNALFD_SIGINFO.encode({
+      ssi_signo: si_signo,
+      ssi_errno: si_errno,
+      ssi_code: si_code,
+      ssi_pid: si_pid,
+      ssi_uid: si_uid,
+      ssi_status: si_int,
+      ssi_int: si_int,
+      ssi_ptr: si_value,
+    });
   }
 
   protected override close(): void {
@@ -63,41 +81,39 @@ class SignalFile extends OpenFile implements Listener {
   }
 }
 
-function setAction({ process, memory }: Caller, number: number, at: number, oldAt: number): number {
-  if (number < 1 || number > SIGNAL_MAX || (at !== 0 && (number === SIGNAL.SIGKILL || number === SIGNAL.SIGSTOP)))
+function rt_sigaction({ process, memory }: Caller, number: number, at: number, oldAt: number): number {
+  if (number < 1 || number > SIGRTMAX || (at !== 0 && (number === SIGNAL.SIGKILL || number === SIGNAL.SIGSTOP)))
     fail('EINVAL');
   const { handler = 0, flags = 0, restorer = 0, mask = 0n } = process.actions.get(number) ?? {};
   if (at !== 0) {
-    const bytes = memory.read(at, 32);
-    process.actions.set(number, {
-      handler: readLong(bytes, 0),
-      flags: bytes.readUInt32LE(8),
-      restorer: readLong(bytes, 16),
-      mask: bytes.readBigUInt64LE(24),
-    });
+    const { sa_handler, sa_flags, sa_restorer, sa_mask } = memory.get(SIGACTION, at);
+    process.actions.set(number, { handler: sa_handler, flags: sa_flags, restorer: sa_restorer, mask: sa_mask });
     if (isIgnored(process, number)) discard(process, [number]);
   }
-  return memory.writeIfAsked(oldAt, Buffer.concat([longs(handler, flags, restorer), maskBytes(mask)]));
+  return memory.writeIfAsked(
+    oldAt,
+    SIGACTION.encode({ sa_handler: handler, sa_flags: flags, sa_restorer: restorer, sa_mask: mask }),
+  );
 }
 
-function setMask({ thread, process, memory }: Caller, how: number, at: number, oldAt: number): number {
+function rt_sigprocmask({ thread, process, memory }: Caller, how: number, at: number, oldAt: number): number {
   const before = thread.blocked;
   if (at !== 0) {
     const set = memory.mask(at);
-    thread.blocked = ([before | set, before & ~set, set][how] ?? fail('EINVAL')) & BLOCKABLE;
+    const masks = { [SIG_BLOCK]: before | set, [SIG_UNBLOCK]: before & ~set, [SIG_SETMASK]: set };
+    thread.blocked = (masks[how] ?? fail('EINVAL')) & BLOCKABLE;
     // A signal that was meant for this thread may now have to go to another.
     if (process.pending.length > 0) for (const other of process.threads) other.wake();
   }
   return memory.writeIfAsked(oldAt, maskBytes(before));
 }
 
-function setStack({ thread, memory }: Caller, at: number, oldAt: number): number {
+function sigaltstack({ thread, memory }: Caller, at: number, oldAt: number): number {
   const before = signalStackBytes(thread);
   if (at !== 0) {
-    const bytes = isOnSignalStack(thread) ? fail('EPERM') : memory.read(at, 24);
-    const stack = { address: readLong(bytes, 0), size: readLong(bytes, 16) };
-    if (bytes.readInt32LE(8) & STACK_DISABLED) thread.signalStack = null;
-    else thread.signalStack = stack.size < SIGNAL_STACK_BYTES_MIN ? fail('ENOMEM') : stack;
+    const { ss_sp, ss_flags, ss_size } = isOnSignalStack(thread) ? fail('EPERM') : memory.get(STACK_T, at);
+    if (ss_flags & SS_DISABLE) thread.signalStack = null;
+    else thread.signalStack = ss_size < MINSIGSTKSZ ? fail('ENOMEM') : { address: ss_sp, size: ss_size };
   }
   return memory.writeIfAsked(oldAt, before);
 }
@@ -116,17 +132,17 @@ function kill({ host, process }: Caller, pid: number, signal: PendingSignal): nu
   return sendTo([...host.processes.values()].filter(isMeant), signal);
 }
 
-function killThread({ host, process }: Caller, tid: number, number: number): number {
+function tkill({ host, process }: Caller, tid: number, number: number): number {
   const thread = host.threads.get(tid) ?? fail('ESRCH');
-  return sendTo([thread.process], signalOf(number, ORIGIN.thread, process.pid), thread);
+  return sendTo([thread.process], signalOf(number, SI.TKILL, process.pid), thread);
 }
 
-function suspend({ thread }: Caller, maskAt: number): Outcome {
+function rt_sigsuspend({ thread }: Caller, maskAt: number): Outcome {
   blockDuringCall(thread, maskAt);
   return { signals: 'interrupt' };
 }
 
-function waitForSignal({ host, thread, memory }: Caller, setAt: number, infoAt: number, timeAt: number): Outcome {
+function rt_sigtimedwait({ host, thread, memory }: Caller, setAt: number, infoAt: number, timeAt: number): Outcome {
   const set = memory.mask(setAt) & BLOCKABLE;
   const deadlineNs = host.clock.nowNs + memory.time(timeAt);
   const retry = (): number | undefined => {
@@ -145,12 +161,12 @@ function waitForSignal({ host, thread, memory }: Caller, setAt: number, infoAt: 
   );
 }
 
-function listPending({ thread, process, memory }: Caller, at: number): number {
+function rt_sigpending({ thread, process, memory }: Caller, at: number): number {
   const all = [...thread.pending, ...process.pending].reduce((set, { number }) => set | bitOf(number), 0n);
   return memory.write(at, maskBytes(all & thread.blocked));
 }
 
-function makeSignalFile(
+function signalfd4(
   { host, descriptors, memory }: Caller,
   fd: number,
   setAt: number,
@@ -163,27 +179,27 @@ function makeSignalFile(
   return fd === -1 ? descriptors.add(file, flags) : fd;
 }
 
-function returnFromHandler({ thread }: Caller): number {
+function rt_sigreturn({ thread }: Caller): number {
   leaveHandler(thread);
   return NO_RESULT;
 }
 
 export const SIGNAL_CALLS: Calls = {
-  rt_sigaction: ['ipp', setAction],
-  rt_sigprocmask: ['ipp', setMask],
-  rt_sigreturn: ['', returnFromHandler],
-  rt_sigpending: ['p', listPending],
-  rt_sigsuspend: ['p', suspend],
-  rt_sigtimedwait: ['ppt', waitForSignal],
+  rt_sigaction: ['ipp', rt_sigaction],
+  rt_sigprocmask: ['ipp', rt_sigprocmask],
+  rt_sigreturn: ['', rt_sigreturn],
+  rt_sigpending: ['p', rt_sigpending],
+  rt_sigsuspend: ['p', rt_sigsuspend],
+  rt_sigtimedwait: ['ppt', rt_sigtimedwait],
   rt_sigqueueinfo: [
     'iip',
-    (caller, pid, number, at) => kill(caller, pid, { number, info: caller.memory.read(at, INFO_BYTES) }),
+    (caller, pid, number, at) => kill(caller, pid, { number, info: caller.memory.read(at, SIGINFO.size) }),
   ],
-  pause: ['', suspend],
-  sigaltstack: ['pp', setStack],
-  signalfd: ['fpn', makeSignalFile],
-  signalfd4: ['fpnx', makeSignalFile],
-  kill: ['ii', (caller, pid, number) => kill(caller, pid, signalOf(number, ORIGIN.user, caller.process.pid))],
-  tkill: ['ii', killThread],
-  tgkill: ['iii', (caller, _pid, tid, number) => killThread(caller, tid, number)],
+  pause: ['', rt_sigsuspend],
+  sigaltstack: ['pp', sigaltstack],
+  signalfd: ['fpn', signalfd4],
+  signalfd4: ['fpnx', signalfd4],
+  kill: ['ii', (caller, pid, number) => kill(caller, pid, signalOf(number, SI.USER, caller.process.pid))],
+  tkill: ['ii', tkill],
+  tgkill: ['iii', (caller, _pid, tid, number) => tkill(caller, tid, number)],
 };

@@ -1,21 +1,25 @@
 /** Making, naming and connecting sockets. */
+
 import type { Address } from '../../kernel/calls.ts';
 import { fail, ints, unsupported } from '../abi.ts';
 import { makeSpecialFile } from '../files/opening.ts';
 import { find, findExisting } from '../files/paths.ts';
-import { ANYWHERE, FAMILY } from '../net/addresses.ts';
+import { AF, ANYWHERE } from '../net/addresses.ts';
 import { UdpSocket } from '../net/datagrams.ts';
 import { NetlinkSocket } from '../net/interfaces.ts';
 import { getOption, setOption } from '../net/options.ts';
-import { SOCKET_TYPE, Socket } from '../net/socket.ts';
+import { SOCK, Socket } from '../net/socket.ts';
 import { TcpSocket } from '../net/tcp.ts';
 import { UnixSocket } from '../net/unix.ts';
+import { struct, u16 } from '../struct.ts';
 import type { Outcome } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { whenReady } from './transfer.ts';
 
-const [TCP, UDP, MULTIPATH_TCP] = [6, 17, 262];
-const [SHUT_READING, SHUT_WRITING, SHUT_BOTH] = [0, 1, 2];
+const [IPPROTO_TCP, IPPROTO_UDP, IPPROTO_MPTCP] = [6, 17, 262];
+const [SHUT_RD, SHUT_WR, SHUT_RDWR] = [0, 1, 2];
+const SOCK_TYPE_MASK = 0xf;
+const SOCKADDR = struct({ sa_family: u16 });
 
 export function socketOf({ descriptors }: Caller, fd: number): Socket {
   const file = descriptors.get(fd);
@@ -30,26 +34,24 @@ export function destination(caller: Caller, socket: Socket, at: number, length: 
   return namesFile(to) ? { ...to, address: `${findExisting(caller, to.path!).entry.status.ino}` } : to;
 }
 
-function make({ host, process }: Caller, family: number, typeAndFlags: number, protocol: number): Socket {
-  const type = typeAndFlags & 0xf;
-  const { stream, datagram, packets } = SOCKET_TYPE;
-  if (family === FAMILY.unix && (type === stream || type === datagram || type === packets))
+function newSocket({ host, process }: Caller, family: number, typeAndFlags: number, protocol: number): Socket {
+  const type = typeAndFlags & SOCK_TYPE_MASK;
+  if (family === AF.UNIX && (type === SOCK.STREAM || type === SOCK.DGRAM || type === SOCK.SEQPACKET))
     return new UnixSocket(host, type, process.pid);
-  if (family === FAMILY.netlink && protocol === 0)
-    return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
-  if (family !== FAMILY.inet && family !== FAMILY.inet6)
-    unsupported(`a socket of the family ${family}`, 'EAFNOSUPPORT');
-  if (type === stream && (protocol === 0 || protocol === TCP)) return new TcpSocket(process.job, host, family);
-  if (type === datagram && (protocol === 0 || protocol === UDP))
+  if (family === AF.NETLINK && protocol === 0) return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
+  if (family !== AF.INET && family !== AF.INET6) unsupported(`a socket of the family ${family}`, 'EAFNOSUPPORT');
+  if (type === SOCK.STREAM && (protocol === 0 || protocol === IPPROTO_TCP))
+    return new TcpSocket(process.job, host, family);
+  if (type === SOCK.DGRAM && (protocol === 0 || protocol === IPPROTO_UDP))
     return new UdpSocket(process.job, host.nextId(), family);
   return unsupported(
-    protocol === MULTIPATH_TCP ? 'Multipath TCP' : `a socket of the type ${type} and the protocol ${protocol}`,
+    protocol === IPPROTO_MPTCP ? 'Multipath TCP' : `a socket of the type ${type} and the protocol ${protocol}`,
     'EPROTONOSUPPORT',
   );
 }
 
-function makePair(caller: Caller, family: number, type: number, protocol: number, at: number): number {
-  const [one, other] = [make(caller, family, type, protocol), make(caller, family, type, protocol)];
+function socketpair(caller: Caller, family: number, type: number, protocol: number, at: number): number {
+  const [one, other] = [newSocket(caller, family, type, protocol), newSocket(caller, family, type, protocol)];
   if (!(one instanceof UnixSocket && other instanceof UnixSocket)) fail('EOPNOTSUPP');
   one.pairWith(other);
   return caller.memory.write(at, ints(caller.descriptors.add(one, type), caller.descriptors.add(other, type)));
@@ -71,7 +73,7 @@ function bind(caller: Caller, fd: number, at: number, length: number): Outcome {
 
 function connect(caller: Caller, fd: number, at: number, length: number): Outcome {
   const socket = socketOf(caller, fd);
-  const disconnects = socket instanceof UdpSocket && caller.memory.read(at, 2).readUInt16LE(0) === FAMILY.none;
+  const disconnects = socket instanceof UdpSocket && caller.memory.get(SOCKADDR, at).sa_family === AF.UNSPEC;
   if (!disconnects) return socket.connect(destination(caller, socket, at, length));
   socket.remote = null;
   return 0;
@@ -82,9 +84,9 @@ function listen(caller: Caller, fd: number): number {
   return 0;
 }
 
-function accept(caller: Caller, fd: number, at: number, lengthAt: number, flags: number): Outcome {
+function accept4(caller: Caller, fd: number, at: number, lengthAt: number, flags: number): Outcome {
   const listener = socketOf(caller, fd);
-  if (listener.type === SOCKET_TYPE.datagram) fail('EOPNOTSUPP');
+  if (listener.type === SOCK.DGRAM) fail('EOPNOTSUPP');
   return whenReady(caller, listener, listener.isBlocking, listener.readTimeoutNs, () => {
     if (caller.descriptors.isFull) fail('EMFILE');
     const socket = (listener.backlog ?? fail('EINVAL')).shift();
@@ -94,9 +96,9 @@ function accept(caller: Caller, fd: number, at: number, lengthAt: number, flags:
   });
 }
 
-function shutDown(caller: Caller, fd: number, how: number): number {
-  if (how < 0 || how > SHUT_BOTH) fail('EINVAL');
-  socketOf(caller, fd).shutDown(how !== SHUT_WRITING, how !== SHUT_READING);
+function shutdown(caller: Caller, fd: number, how: number): number {
+  if (how < 0 || how > SHUT_RDWR) fail('EINVAL');
+  socketOf(caller, fd).shutDown(how !== SHUT_WR, how !== SHUT_RD);
   return 0;
 }
 
@@ -105,29 +107,29 @@ function nameOf(caller: Caller, fd: number, end: 'local' | 'remote', at: number,
   return caller.memory.writeSized(at, lengthAt, socket.encode(socket[end] ?? fail('ENOTCONN')));
 }
 
-function readOption(caller: Caller, fd: number, level: number, number: number, at: number, lengthAt: number): number {
-  const value = getOption(socketOf(caller, fd), level, number);
+function getsockopt(caller: Caller, fd: number, level: number, optname: number, at: number, lengthAt: number): number {
+  const value = getOption(socketOf(caller, fd), level, optname);
   return caller.memory.writeSized(at, lengthAt, value.subarray(0, caller.memory.int(lengthAt)));
 }
 
 export const SOCKET_CALLS: Calls = {
   socket: [
     'ixi',
-    (caller, family, type, protocol) => caller.descriptors.add(make(caller, family, type, protocol), type),
+    (caller, family, type, protocol) => caller.descriptors.add(newSocket(caller, family, type, protocol), type),
   ],
-  socketpair: ['ixip', makePair],
+  socketpair: ['ixip', socketpair],
   bind: ['fai', bind],
   connect: ['fai', connect],
   listen: ['fi', listen],
-  accept: ['fpp', accept],
-  accept4: ['fppx', accept],
-  shutdown: ['fi', shutDown],
+  accept: ['fpp', accept4],
+  accept4: ['fppx', accept4],
+  shutdown: ['fi', shutdown],
   getsockname: ['fpp', (caller, fd, at, lengthAt) => nameOf(caller, fd, 'local', at, lengthAt)],
   getpeername: ['fpp', (caller, fd, at, lengthAt) => nameOf(caller, fd, 'remote', at, lengthAt)],
-  getsockopt: ['fiipp', readOption],
+  getsockopt: ['fiipp', getsockopt],
   setsockopt: [
     'fiibi',
-    (caller, fd, level, number, at, length) =>
-      setOption(socketOf(caller, fd), level, number, caller.memory.read(at, length)),
+    (caller, fd, level, optname, at, length) =>
+      setOption(socketOf(caller, fd), level, optname, caller.memory.read(at, length)),
   ],
 };

@@ -1,65 +1,70 @@
 /** How threads wait for each other. */
 import { ERRNO, fail, ints, unsupported } from '../abi.ts';
-import { ALL_BITS } from '../tasks/futexes.ts';
+import { CLOCK } from '../clock.ts';
+import { FUTEX_BITSET_MATCH_ANY } from '../tasks/futexes.ts';
 import type { Outcome } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
-const FUTEX = { wait: 0, wake: 1, requeue: 3, compareAndRequeue: 4, wakeTwo: 5, waitBits: 9, wakeBits: 10 };
-const [PRIVATE, WALL_CLOCK] = [128, 256];
+const FUTEX = { WAIT: 0, WAKE: 1, REQUEUE: 3, CMP_REQUEUE: 4, WAKE_OP: 5, WAIT_BITSET: 9, WAKE_BITSET: 10 };
+const [FUTEX_PRIVATE_FLAG, FUTEX_CLOCK_REALTIME] = [128, 256];
 /** A thread that yields again and again waits for something, so each time it stays away twice as long. */
 const [YIELD_NS, YIELD_DOUBLINGS_MAX] = [2_000, 9];
 
 /** The change and the comparison of FUTEX_WAKE_OP. Returns whether the comparison holds. */
-function changeWord({ memory }: Caller, at: number, code: number): boolean {
-  const old = memory.int(at);
-  const [given, compared] = [(code << 8) >> 20, (code << 20) >> 20];
-  const operand = code < 0 ? 1 << given : given;
+function changeWord({ memory }: Caller, uaddr: number, code: number): boolean {
+  const old = memory.int(uaddr);
+  const [oparg, cmparg] = [(code << 8) >> 20, (code << 20) >> 20];
+  const operand = code < 0 ? 1 << oparg : oparg;
   const results = [operand, old + operand, old | operand, old & ~operand, old ^ operand];
-  const comparisons = [
-    old === compared,
-    old !== compared,
-    old < compared,
-    old <= compared,
-    old > compared,
-    old >= compared,
-  ];
-  memory.write(at, ints(results[(code >> 28) & 7] ?? fail('ENOSYS')));
+  const comparisons = [old === cmparg, old !== cmparg, old < cmparg, old <= cmparg, old > cmparg, old >= cmparg];
+  memory.write(uaddr, ints(results[(code >> 28) & 7] ?? fail('ENOSYS')));
   return comparisons[(code >> 24) & 15] ?? fail('ENOSYS');
 }
 
-/** `fourth` points to a time for the operations that wait, and is a count for the others. */
+/** `val2` points to a time for the operations that wait, and is a count for the others. */
 function futex(
   caller: Caller,
-  at: number,
-  how: number,
-  value: number,
-  fourth: number,
-  otherAt: number,
-  last: number,
+  uaddr: number,
+  futex_op: number,
+  val: number,
+  val2: number,
+  uaddr2: number,
+  val3: number,
 ): Outcome {
   const { thread, memory } = caller;
   const { futexes, clock } = caller.host;
-  const operation = how & ~(PRIVATE | WALL_CLOCK);
-  const isShared = !(how & PRIVATE);
+  const operation = futex_op & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
+  const isShared = !(futex_op & FUTEX_PRIVATE_FLAG);
   switch (operation) {
-    case FUTEX.wait:
-      if (memory.int(at) !== value) return -ERRNO.EAGAIN;
-      return futexes.wait(thread, at, ALL_BITS, isShared, clock.nowNs + memory.time(fourth));
-    case FUTEX.waitBits:
-      if (memory.int(at) !== value) return -ERRNO.EAGAIN;
-      return futexes.wait(thread, at, last, isShared, clock.whenShows(how & WALL_CLOCK ? 0 : 1, memory.time(fourth)));
-    case FUTEX.wake:
-    case FUTEX.wakeBits:
-      return futexes.wake(thread, at, Math.max(1, value), isShared, operation === FUTEX.wake ? ALL_BITS : last);
-    case FUTEX.requeue:
-    case FUTEX.compareAndRequeue:
-      if (operation === FUTEX.compareAndRequeue && memory.int(at) !== last) return -ERRNO.EAGAIN;
-      return futexes.wake(thread, at, value, isShared) + futexes.requeue(thread, at, otherAt, fourth | 0);
-    case FUTEX.wakeTwo: {
-      const wakesOther = changeWord(caller, otherAt, last);
+    case FUTEX.WAIT:
+      if (memory.int(uaddr) !== val) return -ERRNO.EAGAIN;
+      return futexes.wait(thread, uaddr, FUTEX_BITSET_MATCH_ANY, isShared, clock.nowNs + memory.time(val2));
+    case FUTEX.WAIT_BITSET:
+      if (memory.int(uaddr) !== val) return -ERRNO.EAGAIN;
+      return futexes.wait(
+        thread,
+        uaddr,
+        val3,
+        isShared,
+        clock.whenShows(futex_op & FUTEX_CLOCK_REALTIME ? CLOCK.REALTIME : CLOCK.MONOTONIC, memory.time(val2)),
+      );
+    case FUTEX.WAKE:
+    case FUTEX.WAKE_BITSET:
+      return futexes.wake(
+        thread,
+        uaddr,
+        Math.max(1, val),
+        isShared,
+        operation === FUTEX.WAKE ? FUTEX_BITSET_MATCH_ANY : val3,
+      );
+    case FUTEX.REQUEUE:
+    case FUTEX.CMP_REQUEUE:
+      if (operation === FUTEX.CMP_REQUEUE && memory.int(uaddr) !== val3) return -ERRNO.EAGAIN;
+      return futexes.wake(thread, uaddr, val, isShared) + futexes.requeue(thread, uaddr, uaddr2, val2 | 0);
+    case FUTEX.WAKE_OP: {
+      const wakesOther = changeWord(caller, uaddr2, val3);
       return (
-        futexes.wake(thread, at, value, isShared) +
-        (wakesOther ? futexes.wake(thread, otherAt, fourth | 0, isShared) : 0)
+        futexes.wake(thread, uaddr, val, isShared) + (wakesOther ? futexes.wake(thread, uaddr2, val2 | 0, isShared) : 0)
       );
     }
     default:
@@ -67,27 +72,27 @@ function futex(
   }
 }
 
-function giveWay({ host, thread }: Caller): Outcome {
+function sched_yield({ host, thread }: Caller): Outcome {
   return {
     deadlineNs: host.clock.nowNs + (YIELD_NS << Math.min(thread.repeats, YIELD_DOUBLINGS_MAX)),
     signals: 'wait',
   };
 }
 
-function setClearedWord({ thread }: Caller, at: number): number {
-  thread.clearsAt = at;
+function set_tid_address({ thread }: Caller, uaddr: number): number {
+  thread.clearsAt = uaddr;
   return thread.tid;
 }
 
-function setRobustList({ thread }: Caller, at: number): number {
-  thread.robustListAt = at;
+function set_robust_list({ thread }: Caller, uaddr: number): number {
+  thread.robustListAt = uaddr;
   return 0;
 }
 
 export const THREAD_CALLS: Calls = {
   futex: ['pxippx', futex],
-  sched_yield: ['', giveWay],
-  set_tid_address: ['p', setClearedWord],
-  set_robust_list: ['pn', setRobustList],
+  sched_yield: ['', sched_yield],
+  set_tid_address: ['p', set_tid_address],
+  set_robust_list: ['pn', set_robust_list],
   gettid: ['', ({ thread }) => thread.tid],
 };

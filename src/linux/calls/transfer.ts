@@ -1,15 +1,15 @@
 /** Reading and writing through any descriptor. */
-import { ERRNO, fail, longs, SIGNAL, unsupported } from '../abi.ts';
+import { ERRNO, fail, longBytes, SIGNAL, unsupported } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
-import { ORIGIN, send, signalOf } from '../tasks/signals.ts';
+import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type Outcome, then, type Wait } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const COPY_BYTES = 1 << 20;
-/** RWF_DSYNC and RWF_SYNC. */
-const SYNCS = 2 | 4;
+const [RWF_DSYNC, RWF_SYNC] = [2, 4];
+const [SEEK_SET, SEEK_CUR, SEEK_END, SEEK_DATA, SEEK_HOLE] = [0, 1, 2, 3, 4];
 
 /** Tries something now and, if it `waits`, whenever the file changes. `attempt` returns undefined if it must wait. */
 export function whenReady(
@@ -44,7 +44,7 @@ export function writeAll(
   const outcome = whenReady(caller, file, waits, file.writeTimeoutNs, () => {
     const count = put(done === 0 ? bytes : bytes.subarray(done));
     if (count === WOULD_BLOCK) return undefined;
-    if (count === -ERRNO.EPIPE && signals) send(process, signalOf(SIGNAL.SIGPIPE, ORIGIN.user, process.pid), thread);
+    if (count === -ERRNO.EPIPE && signals) send(process, signalOf(SIGNAL.SIGPIPE, SI.USER, process.pid), thread);
     if (count < 0) return done || count;
     done += count;
     return waits && done < bytes.length && file.status().kind !== 'none' ? undefined : done;
@@ -82,7 +82,7 @@ function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Outc
     : writeAll(caller, file, bytes, (rest) => file.write(rest) as number);
 }
 
-function writeRanges(caller: Caller, fd: number, at: number, count: number, offset: number, flags = 0): Outcome {
+function pwritev2(caller: Caller, fd: number, at: number, count: number, offset: number, flags = 0): Outcome {
   return writeWithFlags(caller, fd, caller.memory.ranges(at, count), offset, flags);
 }
 
@@ -94,7 +94,7 @@ export function writeWithFlags(
   flags: number,
 ): Outcome {
   const file = caller.descriptors.get(fd);
-  if (flags & ~SYNCS) unsupported(`a write with the flags ${flags}`, 'EOPNOTSUPP');
+  if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with the flags ${flags}`, 'EOPNOTSUPP');
   const outcome = write(caller, fd, caller.memory.gather(ranges), offset);
   return flags !== 0 && file instanceof DiskFile
     ? then(outcome, (written) => then(file.sync(), () => written))
@@ -111,13 +111,13 @@ function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: nu
   return then(write(caller, to, source.readAt(offset, Math.min(length, COPY_BYTES)), target), (count) => {
     if (count <= 0) return count;
     if (fromAt === 0) source.position += count;
-    memory.writeIfAsked(fromAt, longs(offset + count));
-    memory.writeIfAsked(toAt, longs(target + count));
+    memory.writeIfAsked(fromAt, longBytes(offset + count));
+    memory.writeIfAsked(toAt, longBytes(target + count));
     return count;
   });
 }
 
-function copyBetweenFiles(
+function copy_file_range(
   caller: Caller,
   from: number,
   fromAt: number,
@@ -129,13 +129,19 @@ function copyBetweenFiles(
   return copy(caller, from, fromAt, to, toAt, length);
 }
 
-function seek({ descriptors }: Caller, fd: number, offset: number, whence: number): number {
-  const [SEEK_DATA, SEEK_HOLE] = [3, 4];
+function lseek({ descriptors }: Caller, fd: number, offset: number, whence: number): number {
   const file = seekable(descriptors.get(fd));
   const { size } = file.status();
   // A file system may report a file as having no holes.
   if ((whence === SEEK_DATA || whence === SEEK_HOLE) && offset >= size) fail('ENXIO');
-  const position = [offset, file.position + offset, size + offset, offset, size][whence] ?? fail('EINVAL');
+  const positions = {
+    [SEEK_SET]: offset,
+    [SEEK_CUR]: file.position + offset,
+    [SEEK_END]: size + offset,
+    [SEEK_DATA]: offset,
+    [SEEK_HOLE]: size,
+  };
+  const position = positions[whence] ?? fail('EINVAL');
   file.position = Number.isSafeInteger(position) ? checkedOffset(position) : fail('EINVAL');
   return position;
 }
@@ -154,13 +160,10 @@ export const TRANSFER_CALLS: Calls = {
     'fbnn',
     (caller, fd, at, length, offset) => write(caller, fd, caller.memory.read(at, length), checkedOffset(offset)),
   ],
-  writev: ['fpi', (caller, fd, at, count) => writeRanges(caller, fd, at, count, -1)],
-  pwritev: ['fpin', (caller, fd, at, count, offset) => writeRanges(caller, fd, at, count, checkedOffset(offset))],
-  pwritev2: [
-    'fpinnx',
-    (caller, fd, at, count, offset, _high, flags) => writeRanges(caller, fd, at, count, offset, flags),
-  ],
+  writev: ['fpi', (caller, fd, at, count) => pwritev2(caller, fd, at, count, -1)],
+  pwritev: ['fpin', (caller, fd, at, count, offset) => pwritev2(caller, fd, at, count, checkedOffset(offset))],
+  pwritev2: ['fpinnx', (caller, fd, at, count, offset, _high, flags) => pwritev2(caller, fd, at, count, offset, flags)],
   sendfile: ['ffpn', (caller, to, from, fromAt, length) => copy(caller, from, fromAt, to, 0, length)],
-  copy_file_range: ['fpfpn', copyBetweenFiles],
-  lseek: ['fni', seek],
+  copy_file_range: ['fpfpn', copy_file_range],
+  lseek: ['fni', lseek],
 };

@@ -1,5 +1,5 @@
 /** The files whose contents are one 64-bit number. */
-import { fail, longs } from '../abi.ts';
+import { fail, longBytes } from '../abi.ts';
 import { type FineClock, IntervalTimer } from '../clock.ts';
 import { OpenFile, POLL, WOULD_BLOCK } from './open-file.ts';
 
@@ -17,7 +17,7 @@ export class EventFile extends OpenFile {
   }
 
   override poll(): number {
-    return (this.count > 0n ? POLL.in : 0) | (this.count < COUNT_MAX ? POLL.out : 0);
+    return (this.count > 0n ? POLL.IN : 0) | (this.count < COUNT_MAX ? POLL.OUT : 0);
   }
 
   override read(length: number): Uint8Array | null {
@@ -25,7 +25,7 @@ export class EventFile extends OpenFile {
     if (this.count === 0n) return null;
     const taken = this.isSemaphore ? 1n : this.count;
     this.count -= taken;
-    this.changes.notify(POLL.out);
+    this.changes.notify(POLL.OUT);
     return new Uint8Array(BigUint64Array.of(taken).buffer);
   }
 
@@ -34,7 +34,7 @@ export class EventFile extends OpenFile {
     if (added > COUNT_MAX) fail('EINVAL');
     if (this.count + added > COUNT_MAX) return WOULD_BLOCK;
     this.count += added;
-    this.changes.notify(POLL.in);
+    this.changes.notify(POLL.IN);
     return 8;
   }
 }
@@ -48,19 +48,19 @@ export class TimerFile extends OpenFile {
     super();
     this.timer = new IntervalTimer(clock, clockId, (count) => {
       this.expiries += count;
-      this.changes.notify(POLL.in);
+      this.changes.notify(POLL.IN);
     });
   }
 
   override poll(): number {
-    return this.expiries > 0 ? POLL.in : 0;
+    return this.expiries > 0 ? POLL.IN : 0;
   }
 
   override read(length: number): Uint8Array | null {
     const { expiries } = this;
     if (length < 8) fail('EINVAL');
     this.expiries = 0;
-    return expiries === 0 ? null : longs(expiries);
+    return expiries === 0 ? null : longBytes(expiries);
   }
 
   protected override close(): void {

@@ -32,7 +32,7 @@ export class Epoll extends OpenFile {
   modify(fd: number, file: OpenFile, event: Buffer): void {
     const interest = this.find(fd, file) ?? fail('ENOENT');
     interest.event = event;
-    interest.mask = event.readInt32LE(0) | POLL.error | POLL.hangUp;
+    interest.mask = event.readInt32LE(0) | POLL.ERR | POLL.HUP;
     this.wake(interest, file.poll());
   }
 
@@ -63,7 +63,7 @@ export class Epoll extends OpenFile {
   }
 
   override poll(): number {
-    return [...this.woken].some(({ file, mask }) => file.poll() & mask) ? POLL.in : 0;
+    return [...this.woken].some(({ file, mask }) => file.poll() & mask) ? POLL.IN : 0;
   }
 
   protected override close(): void {
@@ -83,7 +83,7 @@ export class Epoll extends OpenFile {
     if (interest.file.isClosed) this.remove(interest.fd, interest.file);
     else if (events & interest.mask) {
       this.woken.add(interest);
-      this.changes.notify(POLL.in);
+      this.changes.notify(POLL.IN);
     }
   }
 }

@@ -1,4 +1,5 @@
 /** /proc, /sys, /dev and the files of /etc that describe a machine. They all come from the simulation. */
+
 import { addressOf } from '../../kernel/packet.ts';
 import { USER_ID } from '../abi.ts';
 import { KERNEL_RELEASE, type LinuxHost, MEMORY_BYTES } from '../host.ts';

@@ -17,13 +17,13 @@ export const FLAG = {
 
 /** The bits of poll(2) and epoll. `in` and `out` include POLLRDNORM and POLLWRNORM. */
 export const POLL = {
-  in: 0x41,
-  urgent: 2,
-  out: 0x104,
-  error: 8,
-  hangUp: 0x10,
-  invalid: 0x20,
-  peerEnded: 0x2000,
+  IN: 0x41,
+  PRI: 2,
+  OUT: 0x104,
+  ERR: 8,
+  HUP: 0x10,
+  NVAL: 0x20,
+  RDHUP: 0x2000,
 } as const;
 
 export const WOULD_BLOCK = -ERRNO.EAGAIN;
@@ -70,7 +70,7 @@ export abstract class OpenFile {
   }
 
   poll(): number {
-    return POLL.in | POLL.out;
+    return POLL.IN | POLL.OUT;
   }
 
   /** Null if it would have to wait. */

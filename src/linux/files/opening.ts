@@ -1,4 +1,5 @@
 /** Opening and changing what is at a path. A real file is first copied to the simulated disk, and never changed itself. */
+
 import type { FileCall } from '../../kernel/calls.ts';
 import type { Instead } from '../../kernel/file-requests.ts';
 import { PASSED } from '../../kernel/overlay.ts';

@@ -1,4 +1,5 @@
 /** One tree of names from three sources: the simulated disk, then the made-up files, then the real ones. */
+
 import { posix } from 'node:path';
 import { fail } from '../abi.ts';
 import type { Process } from '../tasks/tasks.ts';

@@ -43,15 +43,15 @@ export class PipeEnd extends OpenFile {
 
   override poll(): number {
     const { bytes, capacity, readers, writers, openings } = this.pipe;
-    const reading = (bytes.length > 0 ? POLL.in : 0) | (writers.size === 0 && openings.writers > 0 ? POLL.hangUp : 0);
-    const writing = (capacity - bytes.length >= ATOMIC_BYTES ? POLL.out : 0) | (readers.size === 0 ? POLL.error : 0);
+    const reading = (bytes.length > 0 ? POLL.IN : 0) | (writers.size === 0 && openings.writers > 0 ? POLL.HUP : 0);
+    const writing = (capacity - bytes.length >= ATOMIC_BYTES ? POLL.OUT : 0) | (readers.size === 0 ? POLL.ERR : 0);
     return (this.isReadable ? reading : 0) | (this.isWritable ? writing : 0);
   }
 
   override read(length: number): Uint8Array | null {
     const { bytes, writers, capacity } = this.pipe;
     if (bytes.length === 0 && writers.size > 0 && length > 0) return null;
-    if (capacity - bytes.length < ATOMIC_BYTES) notify(writers, POLL.out);
+    if (capacity - bytes.length < ATOMIC_BYTES) notify(writers, POLL.OUT);
     return bytes.take(length);
   }
 
@@ -62,7 +62,7 @@ export class PipeEnd extends OpenFile {
     const count = Math.min(given.length, capacity - bytes.length);
     if (count < Math.min(given.length, ATOMIC_BYTES)) return WOULD_BLOCK;
     bytes.push(given.subarray(0, count));
-    notify(readers, POLL.in);
+    notify(readers, POLL.IN);
     return count;
   }
 
@@ -76,8 +76,8 @@ export class PipeEnd extends OpenFile {
 
   protected override close(): void {
     const { readers, writers } = this.pipe;
-    if (readers.delete(this) && readers.size === 0) notify(writers, POLL.error);
-    if (writers.delete(this) && writers.size === 0) notify(readers, POLL.hangUp);
+    if (readers.delete(this) && readers.size === 0) notify(writers, POLL.ERR);
+    if (writers.delete(this) && writers.size === 0) notify(readers, POLL.HUP);
   }
 }
 
@@ -94,7 +94,7 @@ export class Output extends OpenFile {
   }
 
   override poll(): number {
-    return POLL.out;
+    return POLL.OUT;
   }
 
   override write(bytes: Uint8Array): number {

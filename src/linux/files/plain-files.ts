@@ -1,4 +1,5 @@
 /** Open files that are not on the simulated disk. Reading them takes no time and meets no fault. */
+
 import { closeSync, openSync, readSync } from 'node:fs';
 import { NO_BYTES } from '../../kernel/packet.ts';
 import { fail, LimitReached } from '../abi.ts';

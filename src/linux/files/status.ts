@@ -1,6 +1,7 @@
 import type { FileStatus } from '../../kernel/calls.ts';
 import { mixString } from '../../sim/mix.ts';
-import { ints, longs, PAGE_BYTES, struct, USER_ID } from '../abi.ts';
+import { PAGE_BYTES, TIMESPEC, USER_ID } from '../abi.ts';
+import { int, long, struct, type ValueOf } from '../struct.ts';
 
 const TYPE_BITS = {
   none: 0,
@@ -19,7 +20,19 @@ export interface Status extends Omit<FileStatus, 'kind'> {
 /** The time of whatever has none in the simulation: 2020-01-01. */
 const LONG_AGO_MS = 1_577_836_800_000;
 const [DISK_MAJOR, DISK_MINOR] = [8, 1];
-const STATX_BASIC_AND_BIRTH = 0xfff;
+const [STATX_BASIC_STATS, STATX_BTIME] = [0x7ff, 0x800];
+// biome-ignore format: a table
+const STAT = struct({
+  st_dev: long, st_ino: long, st_nlink: long, st_mode: int, st_uid: int, st_gid: int, st_rdev: long, st_size: long,
+  st_blksize: long, st_blocks: long, st_atim: TIMESPEC, st_mtim: TIMESPEC, st_ctim: TIMESPEC,
+}, 144);
+// biome-ignore format: a table
+const STATX = struct({
+  stx_mask: int, stx_blksize: int, stx_attributes: long, stx_nlink: int, stx_uid: int, stx_gid: int, stx_mode: int,
+  stx_ino: long, stx_size: long, stx_blocks: long, stx_attributes_mask: long,
+  stx_atime: TIMESPEC, stx_btime: TIMESPEC, stx_ctime: TIMESPEC, stx_mtime: TIMESPEC,
+  stx_rdev_major: int, stx_rdev_minor: int, stx_dev_major: int, stx_dev_minor: int,
+}, 256);
 
 /** For a file that is not on the simulated disk. Its inode number comes from its name, and lies above those of the disk. */
 export function madeUpStatus(kind: Status['kind'], name: string, mode: number, size = 0, timeMs = LONG_AGO_MS): Status {
@@ -31,30 +44,47 @@ export function madeUpStatus(kind: Status['kind'], name: string, mode: number, s
 /** The `d_type` of a folder's entry. */
 export const entryTypeOf = ({ kind }: Status): number => TYPE_BITS[kind] >> 12;
 
-function timeOf(ms: number): Buffer {
+function timeOf(ms: number): ValueOf<typeof TIMESPEC> {
   const seconds = Math.floor(ms / 1_000);
-  return longs(seconds, Math.min(999_999_999, Math.round((ms - seconds * 1_000) * 1e6)));
+  return { tv_sec: seconds, tv_nsec: Math.min(999_999_999, Math.round((ms - seconds * 1_000) * 1e6)) };
 }
 
 const blocksOf = (size: number): number => Math.ceil(size / PAGE_BYTES) * (PAGE_BYTES / 512);
 
 export function statBytes({ kind, mode, nlink, uid, gid, size, ino, atimeMs, mtimeMs, ctimeMs }: Status): Buffer {
-  return struct(
-    144,
-    longs((DISK_MAJOR << 8) | DISK_MINOR, ino, nlink),
-    ints(TYPE_BITS[kind] | mode, uid, gid, 0),
-    longs(0, size, PAGE_BYTES, blocksOf(size)),
-    ...[atimeMs, mtimeMs, ctimeMs].map(timeOf),
-  );
+  return STAT.encode({
+    st_dev: (DISK_MAJOR << 8) | DISK_MINOR,
+    st_ino: ino,
+    st_nlink: nlink,
+    st_mode: TYPE_BITS[kind] | mode,
+    st_uid: uid,
+    st_gid: gid,
+    st_size: size,
+    st_blksize: PAGE_BYTES,
+    st_blocks: blocksOf(size),
+    st_atim: timeOf(atimeMs),
+    st_mtim: timeOf(mtimeMs),
+    st_ctim: timeOf(ctimeMs),
+  });
 }
 
 export function statxBytes(status: Status): Buffer {
   const { kind, mode, nlink, uid, gid, size, ino } = status;
-  return struct(
-    256,
-    ints(STATX_BASIC_AND_BIRTH, PAGE_BYTES, 0, 0, nlink, uid, gid, TYPE_BITS[kind] | mode),
-    longs(ino, size, blocksOf(size), 0),
-    ...[status.atimeMs, status.birthtimeMs, status.ctimeMs, status.mtimeMs].map(timeOf),
-    ints(0, 0, DISK_MAJOR, DISK_MINOR),
-  );
+  return STATX.encode({
+    stx_mask: STATX_BASIC_STATS | STATX_BTIME,
+    stx_blksize: PAGE_BYTES,
+    stx_nlink: nlink,
+    stx_uid: uid,
+    stx_gid: gid,
+    stx_mode: TYPE_BITS[kind] | mode,
+    stx_ino: ino,
+    stx_size: size,
+    stx_blocks: blocksOf(size),
+    stx_atime: timeOf(status.atimeMs),
+    stx_btime: timeOf(status.birthtimeMs),
+    stx_ctime: timeOf(status.ctimeMs),
+    stx_mtime: timeOf(status.mtimeMs),
+    stx_dev_major: DISK_MAJOR,
+    stx_dev_minor: DISK_MINOR,
+  });
 }

@@ -5,7 +5,7 @@ import { sourceOf } from '../../kernel/sockets.ts';
 import { checked, fail, unsupported } from '../abi.ts';
 import { POLL } from '../files/open-file.ts';
 import { answerQuery, NAME_SERVER } from './name-server.ts';
-import { type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
+import { type Message, SOCK, Socket, type SocketOwner } from './socket.ts';
 
 const DATAGRAM_BYTES_MAX = 65_507;
 /** About so many small datagrams fit into Linux's default receive buffer. Further ones are dropped. */
@@ -31,7 +31,7 @@ export abstract class DatagramSocket extends Socket {
   }
 
   override poll(): number {
-    return POLL.out | (this.queue.length > 0 || this.hasReadAll ? POLL.in : 0);
+    return POLL.OUT | (this.queue.length > 0 || this.hasReadAll ? POLL.IN : 0);
   }
 
   override unreadBytes(): number {
@@ -41,7 +41,7 @@ export abstract class DatagramSocket extends Socket {
   protected arrives(peer: Address, bytes: Uint8Array): void {
     if (this.queue.length >= QUEUE_MAX || (this.remote !== null && !isSame(peer, this.remote))) return;
     this.queue.push({ peer, bytes });
-    this.changes.notify(POLL.in);
+    this.changes.notify(POLL.IN);
   }
 }
 
@@ -50,7 +50,7 @@ export class UdpSocket extends DatagramSocket {
   private port: DatagramPort | null = null;
 
   constructor(owner: SocketOwner, id: number, family: number) {
-    super(id, family, SOCKET_TYPE.datagram);
+    super(id, family, SOCK.DGRAM);
     this.owner = owner;
   }
 

@@ -1,11 +1,13 @@
 /** The two network interfaces of a host, as netlink and ioctl describe them. */
+
 import { type Address, LOOPBACK } from '../../kernel/calls.ts';
 import { addressOf } from '../../kernel/packet.ts';
-import { fail, ints, roundUp, struct, unsupported } from '../abi.ts';
+import { fail, ints, padded, unsupported } from '../abi.ts';
+import { roundUp } from '../struct.ts';
 import type { Memory } from '../tracing/memory.ts';
-import { ANYWHERE, FAMILY, inetBytes, ipBytes } from './addresses.ts';
+import { AF, ANYWHERE, inetBytes, ipBytes } from './addresses.ts';
 import { DatagramSocket } from './datagrams.ts';
-import { type Message, SOCKET_TYPE } from './socket.ts';
+import { type Message, SOCK } from './socket.ts';
 
 interface Interface {
   readonly index: number;
@@ -31,7 +33,7 @@ const ADDRESS = { peer: 1, local: 2, label: 3 };
 const ROUTE = { interface: 4, source: 7 };
 
 function attribute(type: number, value: Buffer): Buffer {
-  return struct(4 + roundUp(value.length, 4), ints((type << 16) | (4 + value.length)), value);
+  return padded(4 + roundUp(value.length, 4), ints((type << 16) | (4 + value.length)), value);
 }
 
 function describe(
@@ -44,11 +46,11 @@ function describe(
     return [header, attribute(LINK.name, label), attribute(LINK.mtu, ints(mtu)), attribute(LINK.address, mac)];
   }
   if (request === GET_ADDRESSES) {
-    const header = Buffer.of(FAMILY.inet, prefix, 0x80, name === 'lo' ? 254 : 0, index, 0, 0, 0);
+    const header = Buffer.of(AF.INET, prefix, 0x80, name === 'lo' ? 254 : 0, index, 0, 0, 0);
     return [header, attribute(ADDRESS.peer, ip), attribute(ADDRESS.local, ip), attribute(ADDRESS.label, label)];
   }
   if (request !== GET_ROUTES) unsupported(`the netlink request ${request}`, 'EOPNOTSUPP');
-  const defaultRoute = struct(12, Buffer.of(FAMILY.inet, 0, 0, 0, 254, 3, 0, 1));
+  const defaultRoute = padded(12, Buffer.of(AF.INET, 0, 0, 0, 254, 3, 0, 1));
   return name === 'lo' ? [] : [defaultRoute, attribute(ROUTE.interface, ints(index)), attribute(ROUTE.source, ip)];
 }
 
@@ -57,7 +59,7 @@ export class NetlinkSocket extends DatagramSocket {
   private readonly host: number;
 
   constructor(id: number, host: number) {
-    super(id, FAMILY.netlink, SOCKET_TYPE.raw);
+    super(id, AF.NETLINK, SOCK.RAW);
     this.host = host;
     this.local = { address: '', port: id };
   }
@@ -65,7 +67,7 @@ export class NetlinkSocket extends DatagramSocket {
   bind(): void {}
 
   override encode({ port }: Address): Buffer {
-    return ints(FAMILY.netlink, port, 0);
+    return ints(AF.NETLINK, port, 0);
   }
 
   override decode(): Address {
@@ -80,7 +82,7 @@ export class NetlinkSocket extends DatagramSocket {
       if (body.length > 0) this.arrives(ANYWHERE, Buffer.concat([header, body]));
     };
     // Each RTM_NEW message has the number of its RTM_GET request, less two.
-    if (request[16] !== FAMILY.inet6)
+    if (request[16] !== AF.INET6)
       for (const each of interfacesOf(this.host)) reply(asked - 2, Buffer.concat(describe(asked, each)));
     reply(DONE, ints(0));
     return bytes.length;
@@ -105,11 +107,11 @@ const PROPERTIES = new Map<number, (each: Interface) => Buffer>([
 /** Undefined if the ioctl is not about interfaces. */
 export function askInterfaces(host: number, memory: Memory, request: number, at: number): number | undefined {
   const all = interfacesOf(host);
-  const nameOf = ({ name }: Interface): Buffer => struct(NAME_BYTES, Buffer.from(name));
+  const nameOf = ({ name }: Interface): Buffer => padded(NAME_BYTES, Buffer.from(name));
   if (request === SIOCGIFCONF) {
     const listAt = memory.long(at + 8);
     const fitting = listAt === 0 ? all : all.slice(0, Math.floor(memory.int(at) / REQUEST_BYTES));
-    const list = Buffer.concat(fitting.map((each) => struct(REQUEST_BYTES, nameOf(each), inet(each.address))));
+    const list = Buffer.concat(fitting.map((each) => padded(REQUEST_BYTES, nameOf(each), inet(each.address))));
     memory.writeIfAsked(listAt, list);
     return memory.write(at, ints(list.length));
   }

@@ -1,6 +1,6 @@
-import { fail, ints, readTime, struct, TIMEVAL, USER_ID, unsupported } from '../abi.ts';
-import { FAMILY } from './addresses.ts';
-import { SOCKET_TYPE, type Socket } from './socket.ts';
+import { fail, ints, padded, TIMEVAL_NS, USER_ID, unsupported } from '../abi.ts';
+import { AF } from './addresses.ts';
+import { SOCK, type Socket } from './socket.ts';
 import { UnixSocket } from './unix.ts';
 
 const [IP, SOCKET, TCP, UDP, IPV6] = [0, 1, 6, 17, 41];
@@ -28,7 +28,7 @@ const SETTABLE: readonly (readonly [level: number, number: number, name: string,
 ];
 
 const protocolOf = ({ family, type }: Socket): number =>
-  family !== FAMILY.inet && family !== FAMILY.inet6 ? 0 : type === SOCKET_TYPE.stream ? TCP : UDP;
+  family !== AF.INET && family !== AF.INET6 ? 0 : type === SOCK.STREAM ? TCP : UDP;
 const stateOf = ({ backlog, remote }: Socket): number => (backlog ? TCP_LISTEN : remote ? TCP_ESTABLISHED : TCP_CLOSE);
 
 const READ_ONLY: readonly (readonly [level: number, number: number, name: string, read: (socket: Socket) => Buffer])[] =
@@ -45,11 +45,11 @@ const READ_ONLY: readonly (readonly [level: number, number: number, name: string
     [SOCKET, 38, 'SO_PROTOCOL', (socket) => ints(protocolOf(socket))],
     [SOCKET, 39, 'SO_DOMAIN', ({ family }) => ints(family)],
     [SOCKET, 56, 'SO_INCOMING_NAPI_ID', () => ints(0)],
-    [TCP, 11, 'TCP_INFO', (socket) => struct(TCP_INFO_BYTES, Buffer.of(stateOf(socket)))],
+    [TCP, 11, 'TCP_INFO', (socket) => padded(TCP_INFO_BYTES, Buffer.of(stateOf(socket)))],
   ];
 
 function settable(socket: Socket, level: number, number: number): { name: string; usual: Buffer } {
-  if (level !== SOCKET && socket.family === FAMILY.unix) fail('EOPNOTSUPP');
+  if (level !== SOCKET && socket.family === AF.UNIX) fail('EOPNOTSUPP');
   const row = SETTABLE.find((each) => each[0] === level && each[1] === number);
   if (row === undefined) unsupported(`the socket option ${number} of level ${level}`, 'ENOPROTOOPT');
   return { name: row[2], usual: row[3] ?? ints(0) };
@@ -58,8 +58,8 @@ function settable(socket: Socket, level: number, number: number): { name: string
 export function setOption(socket: Socket, level: number, number: number, value: Buffer): 0 {
   const { name, usual } = settable(socket, level, number);
   if (value.length < usual.length) fail('EINVAL');
-  if (name === 'SO_RCVTIMEO') socket.readTimeoutNs = readTime(value, 0, TIMEVAL) || Infinity;
-  if (name === 'SO_SNDTIMEO') socket.writeTimeoutNs = readTime(value, 0, TIMEVAL) || Infinity;
+  if (name === 'SO_RCVTIMEO') socket.readTimeoutNs = TIMEVAL_NS.read(value, 0) || Infinity;
+  if (name === 'SO_SNDTIMEO') socket.writeTimeoutNs = TIMEVAL_NS.read(value, 0) || Infinity;
   // Linux doubles the size of a buffer, for its own bookkeeping.
   socket.options.set(name, name.endsWith('BUF') ? ints(2 * value.readInt32LE(0)) : value.subarray(0, usual.length));
   socket.applyOptions();

@@ -7,9 +7,9 @@ import { madeUpStatus, type Status } from '../files/status.ts';
 import type { Steps } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
 import type { Outcome } from '../waiting.ts';
-import { ANYWHERE, FAMILY, inetBytes, readInet } from './addresses.ts';
+import { AF, ANYWHERE, inetBytes, readInet } from './addresses.ts';
 
-export const SOCKET_TYPE = { stream: 1, datagram: 2, raw: 3, packets: 5 } as const;
+export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, SEQPACKET: 5 } as const;
 
 /** A program, to its sockets. */
 export interface SocketOwner extends Owner {
@@ -43,7 +43,7 @@ export abstract class Socket extends OpenFile {
     this.name = `socket:[${id}]`;
     this.family = family;
     this.type = type;
-    this.local = family === FAMILY.inet6 ? { address: '::', port: 0 } : ANYWHERE;
+    this.local = family === AF.INET6 ? { address: '::', port: 0 } : ANYWHERE;
   }
 
   abstract bind(at: Address): void;

@@ -7,7 +7,7 @@ import { checked, ERRNO, type ErrorName, fail } from '../abi.ts';
 import { ByteQueue } from '../files/byte-queue.ts';
 import { POLL, WOULD_BLOCK } from '../files/open-file.ts';
 import type { Outcome } from '../waiting.ts';
-import { type Message, SOCKET_TYPE, Socket, type SocketOwner } from './socket.ts';
+import { type Message, SOCK, Socket, type SocketOwner } from './socket.ts';
 
 /** Linux's default for tcp_rmem. */
 const RECEIVE_BYTES = 131_072;
@@ -35,7 +35,7 @@ export class TcpSocket extends Socket implements StreamEvents {
   private hasWrittenAll = false;
 
   constructor(owner: SocketOwner, table: TcpTable, family: number) {
-    super(table.nextId(), family, SOCKET_TYPE.stream);
+    super(table.nextId(), family, SOCK.STREAM);
     this.owner = owner;
     this.table = table;
   }
@@ -114,15 +114,15 @@ export class TcpSocket extends Socket implements StreamEvents {
   }
 
   override poll(): number {
-    if (this.backlog !== null) return this.backlog.length > 0 ? POLL.in : 0;
-    if (this.state === 'new') return POLL.out | POLL.hangUp;
+    if (this.backlog !== null) return this.backlog.length > 0 ? POLL.IN : 0;
+    if (this.state === 'new') return POLL.OUT | POLL.HUP;
     if (this.state === 'connecting') return 0;
     this.noticeReset();
-    let events = this.unread.length > 0 ? POLL.in : 0;
-    if (this.hasReadAll) events |= POLL.in | POLL.peerEnded;
-    if (this.hasWrittenAll || !this.connection!.isFull) events |= POLL.out;
-    if (this.hasReadAll && this.hasWrittenAll) events |= POLL.hangUp;
-    return this.error === '' ? events : events | POLL.error;
+    let events = this.unread.length > 0 ? POLL.IN : 0;
+    if (this.hasReadAll) events |= POLL.IN | POLL.RDHUP;
+    if (this.hasWrittenAll || !this.connection!.isFull) events |= POLL.OUT;
+    if (this.hasReadAll && this.hasWrittenAll) events |= POLL.HUP;
+    return this.error === '' ? events : events | POLL.ERR;
   }
 
   override unreadBytes(): number {
@@ -142,13 +142,13 @@ export class TcpSocket extends Socket implements StreamEvents {
     this.state = 'open';
     this.remote = this.connection!.remote;
     this.applyOptions();
-    this.changes.notify(POLL.out);
+    this.changes.notify(POLL.OUT);
   }
 
   onData(bytes: Uint8Array): void {
     this.unread.push(bytes);
     if (this.unread.length >= RECEIVE_BYTES) this.connection!.setReading(false);
-    this.changes.notify(POLL.in);
+    this.changes.notify(POLL.IN);
   }
 
   onEnd(): void {
@@ -157,7 +157,7 @@ export class TcpSocket extends Socket implements StreamEvents {
   }
 
   onDrain(): void {
-    this.changes.notify(POLL.out);
+    this.changes.notify(POLL.OUT);
   }
 
   onError(code: string): void {
@@ -217,7 +217,7 @@ export class TcpSocket extends Socket implements StreamEvents {
       socket.wasAccepted = true;
       for (const [name, value] of chosen.options) socket.options.set(name, value);
       chosen.backlog!.push(socket);
-      chosen.changes.notify(POLL.in);
+      chosen.changes.notify(POLL.IN);
       return socket;
     });
     this.listener = checked(bound);

@@ -2,8 +2,8 @@ import type { Address } from '../../kernel/calls.ts';
 import { NO_BYTES } from '../../kernel/packet.ts';
 import { ERRNO, fail } from '../abi.ts';
 import { POLL, WOULD_BLOCK } from '../files/open-file.ts';
-import { FAMILY } from './addresses.ts';
-import { type Message, SOCKET_TYPE, Socket } from './socket.ts';
+import { AF } from './addresses.ts';
+import { type Message, SOCK, Socket } from './socket.ts';
 
 /** Linux's default for the send buffer. */
 const BUFFER_BYTES = 212_992;
@@ -30,14 +30,14 @@ export class UnixSocket extends Socket {
   private hasWrittenAll = false;
 
   constructor(table: UnixTable, type: number, pid: number) {
-    super(table.nextId(), FAMILY.unix, type);
+    super(table.nextId(), AF.UNIX, type);
     this.table = table;
     this.pid = pid;
     this.local = UNNAMED;
   }
 
   private get hasConnections(): boolean {
-    return this.type !== SOCKET_TYPE.datagram;
+    return this.type !== SOCK.DGRAM;
   }
 
   pairWith(other: UnixSocket): void {
@@ -49,11 +49,11 @@ export class UnixSocket extends Socket {
 
   override encode({ path = '' }: Address): Buffer {
     const name = path === '' || path.startsWith('\0') ? Buffer.from(path, 'latin1') : Buffer.from(`${path}\0`);
-    return Buffer.concat([Buffer.of(FAMILY.unix, 0), name]);
+    return Buffer.concat([Buffer.of(AF.UNIX, 0), name]);
   }
 
   override decode(bytes: Buffer): Address {
-    if (bytes.length < 2 || bytes.length > ADDRESS_BYTES_MAX || bytes.readUInt16LE(0) !== FAMILY.unix) fail('EINVAL');
+    if (bytes.length < 2 || bytes.length > ADDRESS_BYTES_MAX || bytes.readUInt16LE(0) !== AF.UNIX) fail('EINVAL');
     if (bytes[2]) return { address: '', port: 0, path: bytes.toString('utf8', 2).split('\0')[0]! };
     const path = bytes.toString('latin1', 2) || `\0${this.table.nextId().toString(16).padStart(5, '0')}`;
     return { address: path, port: 0, path };
@@ -85,13 +85,13 @@ export class UnixSocket extends Socket {
     accepted.local = other.local;
     this.pairWith(accepted);
     other.backlog.push(accepted);
-    other.changes.notify(POLL.in);
+    other.changes.notify(POLL.IN);
     return 0;
   }
 
   send({ bytes, peer: to, files }: Message): number {
     const other = to === undefined || this.hasConnections ? (this.peer ?? fail('ENOTCONN')) : this.find(to);
-    const isStream = this.type === SOCKET_TYPE.stream;
+    const isStream = this.type === SOCK.STREAM;
     if (this.hasWrittenAll) return -ERRNO.EPIPE;
     if (other.isClosed) fail('ECONNREFUSED');
     if (!isStream && bytes.length > BUFFER_BYTES) fail('EMSGSIZE');
@@ -103,7 +103,7 @@ export class UnixSocket extends Socket {
     const peer = this.local === UNNAMED ? undefined : this.local;
     other.queue.push({ bytes: taken, peer, files: files?.map((file) => file.hold()) });
     other.queuedBytes += taken.length;
-    other.changes.notify(POLL.in);
+    other.changes.notify(POLL.IN);
     return taken.length;
   }
 
@@ -114,7 +114,7 @@ export class UnixSocket extends Socket {
       if (this.hasConnections && this.peer === null) fail('EINVAL');
       return this.hasReadAll ? { bytes: NO_BYTES } : null;
     }
-    const message = this.type === SOCKET_TYPE.stream ? takeBytes(queue, length) : queue.shift()!;
+    const message = this.type === SOCK.STREAM ? takeBytes(queue, length) : queue.shift()!;
     if (peeks) return { ...message, files: message.files?.map((file) => file.hold()) };
     this.queuedBytes -= message.bytes.length;
     this.wakeSenders();
@@ -127,12 +127,12 @@ export class UnixSocket extends Socket {
   }
 
   override poll(): number {
-    if (this.backlog !== null) return this.backlog.length > 0 ? POLL.in : 0;
-    let events = this.queue.length > 0 ? POLL.in : 0;
-    if (this.hasReadAll) events |= POLL.in | POLL.peerEnded;
-    if ((this.peer?.queuedBytes ?? 0) < BUFFER_BYTES) events |= POLL.out;
-    if ((this.hasReadAll && this.hasWrittenAll) || (this.hasConnections && this.peer === null)) events |= POLL.hangUp;
-    return this.error === '' ? events : events | POLL.error;
+    if (this.backlog !== null) return this.backlog.length > 0 ? POLL.IN : 0;
+    let events = this.queue.length > 0 ? POLL.IN : 0;
+    if (this.hasReadAll) events |= POLL.IN | POLL.RDHUP;
+    if ((this.peer?.queuedBytes ?? 0) < BUFFER_BYTES) events |= POLL.OUT;
+    if ((this.hasReadAll && this.hasWrittenAll) || (this.hasConnections && this.peer === null)) events |= POLL.HUP;
+    return this.error === '' ? events : events | POLL.ERR;
   }
 
   override unreadBytes(): number {
@@ -151,8 +151,8 @@ export class UnixSocket extends Socket {
   }
 
   private wakeSenders(): void {
-    this.peer?.changes.notify(POLL.out);
-    for (const sender of this.blockedSenders) sender.changes.notify(POLL.out);
+    this.peer?.changes.notify(POLL.OUT);
+    for (const sender of this.blockedSenders) sender.changes.notify(POLL.OUT);
     if (this.queuedBytes < BUFFER_BYTES) this.blockedSenders.clear();
   }
 

@@ -1,8 +1,9 @@
-import { ERRNO, ints, PAGE_BYTES, readLong } from '../abi.ts';
+import { ERRNO, ints, PAGE_BYTES } from '../abi.ts';
+import { readLong } from '../struct.ts';
 import type { Wait } from '../waiting.ts';
 import type { Thread } from './tasks.ts';
 
-export const ALL_BITS = -1;
+export const FUTEX_BITSET_MATCH_ANY = -1;
 const [OWNER_BITS, OWNER_DIED, HAS_WAITERS] = [0x3fff_ffff, 1 << 30, 1 << 31];
 /** ROBUST_LIST_LIMIT. */
 const ROBUST_LOCKS_MAX = 2_048;
@@ -34,7 +35,7 @@ export class Futexes {
    * Another process may have the same memory at another address. So its waiters are woken whenever the offset within the
    * page is the same. That is sometimes a spurious wake-up, which futex(2) allows.
    */
-  wake({ process }: Thread, address: number, most: number, isShared: boolean, bits = ALL_BITS): number {
+  wake({ process }: Thread, address: number, most: number, isShared: boolean, bits = FUTEX_BITSET_MATCH_ANY): number {
     let own = 0;
     let others = 0;
     for (const waiter of this.waiters.values()) {

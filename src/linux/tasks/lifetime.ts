@@ -3,7 +3,7 @@ import { LimitReached, SIGNAL } from '../abi.ts';
 import type { LinuxHost } from '../host.ts';
 import type { Tracee } from '../tracing/tracee.ts';
 import type { Job } from './job.ts';
-import { ACTION, IGNORE_HANDLER, ORIGIN, send, signalName, signalOf, tellParent } from './signals.ts';
+import { ACTION, IGNORE_HANDLER, SI, send, signalName, signalOf, tellParent } from './signals.ts';
 import { Process, Thread } from './tasks.ts';
 
 const THREADS_MAX = 1_000;
@@ -77,7 +77,7 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
   for (const child of childrenOf(host, process)) {
     child.parent = null;
     if (child.hasEnded) host.processes.delete(child.pid);
-    else if (child.parentDeathSignal !== 0) send(child, signalOf(child.parentDeathSignal, ORIGIN.user, process.pid));
+    else if (child.parentDeathSignal !== 0) send(child, signalOf(child.parentDeathSignal, SI.USER, process.pid));
   }
   const action = parent?.actions.get(SIGNAL.SIGCHLD);
   if (parent === null || action?.handler === IGNORE_HANDLER || (action?.flags ?? 0) & ACTION.noZombies)

@@ -1,7 +1,7 @@
 /** Calls a signal handler as Linux does. Runtimes read and change the saved registers, so the layout must be exact. */
-import { longs, readLong, writeLong } from '../abi.ts';
+import { int, long, pointer, readLong, struct, writeLong } from '../struct.ts';
 import { REGISTER } from '../tracing/tracee.ts';
-import { ACTION, BLOCKABLE, bitOf, INFO_BYTES } from './signals.ts';
+import { ACTION, BLOCKABLE, bitOf, SIGINFO } from './signals.ts';
 import type { PendingSignal, SignalAction, Thread } from './tasks.ts';
 
 /** The order of the registers in `struct sigcontext`. */
@@ -16,8 +16,9 @@ const VECTORS_OFFSET = 456;
 const VECTOR_BYTES_MAX = 2_696;
 const RED_ZONE_BYTES = 128;
 const DIRECTION_FLAG = 0x400;
-const STACK_IN_USE = 1;
-export const STACK_DISABLED = 2;
+const SS_ONSTACK = 1;
+export const SS_DISABLE = 2;
+export const STACK_T = struct({ ss_sp: pointer, ss_flags: int, ss_size: long });
 
 export function isOnSignalStack({ signalStack, tracee }: Thread): boolean {
   const rsp = tracee.get(REGISTER.rsp);
@@ -28,8 +29,8 @@ export function isOnSignalStack({ signalStack, tracee }: Thread): boolean {
 export function signalStackBytes(thread: Thread): Buffer {
   const { signalStack: stack } = thread;
   return stack === null
-    ? longs(0, STACK_DISABLED, 0)
-    : longs(stack.address, isOnSignalStack(thread) ? STACK_IN_USE : 0, stack.size);
+    ? STACK_T.encode({ ss_flags: SS_DISABLE })
+    : STACK_T.encode({ ss_sp: stack.address, ss_flags: isOnSignalStack(thread) ? SS_ONSTACK : 0, ss_size: stack.size });
 }
 
 /** False if the stack has no room for the frame. */
@@ -47,7 +48,7 @@ export function enterHandler(thread: Thread, { number, info }: PendingSignal, ac
   info.copy(frame, AT.faultAddress, 16, 24);
   writeLong(frame, AT.vectorsPointer, vectorsAt);
   frame.writeBigUInt64LE(thread.blockedBefore ?? thread.blocked, AT.mask);
-  info.copy(frame, AT.info, 0, INFO_BYTES);
+  info.copy(frame, AT.info, 0, SIGINFO.size);
   tracee.vectors().copy(frame, VECTORS_OFFSET);
   if (!tracee.memory.tryWrite(frameAt, frame)) return false;
   tracee.set(REGISTER.rdi, number);

@@ -1,5 +1,7 @@
 /** Which signals are pending, and for whom. */
-import { fail, ints, longs, SIGNAL, struct, USER_ID } from '../abi.ts';
+
+import { fail, SIGNAL, USER_ID } from '../abi.ts';
+import { int, struct, u64 } from '../struct.ts';
 import type { PendingSignal, Process, Thread } from './tasks.ts';
 
 const DEFAULT_HANDLER = 0;
@@ -9,9 +11,13 @@ export const ACTION = {
   noChildStops: 1, noZombies: 2, onStack: 0x0800_0000, restarts: 0x1000_0000, noDefer: 0x4000_0000, once: 1 << 31,
 } as const;
 /** Values of `si_code`. */
-export const ORIGIN = { user: 0, kernel: 0x80, timer: -2, thread: -6 } as const;
-export const SIGNAL_MAX = 64;
-export const INFO_BYTES = 128;
+export const SI = { USER: 0, KERNEL: 0x80, TIMER: -2, TKILL: -6 } as const;
+export const SIGRTMAX = 64;
+/** `si_status` of SIGCHLD is the low half of `si_value`. */
+export const SIGINFO = struct(
+  { si_signo: int, si_errno: int, si_code: int, __pad0: int, si_pid: int, si_uid: int, si_value: u64 },
+  128,
+);
 /** The statuses of `wait` for a process that has continued, and the low byte of one that has stopped. */
 export const [CONTINUED, STOPPED] = [0xffff, 0x7f];
 
@@ -20,7 +26,7 @@ const FIRST_QUEUED = 32;
 const IGNORED: readonly number[] = [SIGNAL.SIGCHLD, SIGNAL.SIGCONT, SIGNAL.SIGURG, SIGNAL.SIGWINCH];
 export const STOPPING: readonly number[] = [SIGNAL.SIGSTOP, SIGNAL.SIGTSTP, SIGNAL.SIGTTIN, SIGNAL.SIGTTOU];
 
-export const checkedSignal = (number: number): number => (number < 0 || number > SIGNAL_MAX ? fail('EINVAL') : number);
+export const checkedSignal = (number: number): number => (number < 0 || number > SIGRTMAX ? fail('EINVAL') : number);
 export const bitOf = (signal: number): bigint => 1n << BigInt(signal - 1);
 export const BLOCKABLE = BigInt.asUintN(64, ~(bitOf(SIGNAL.SIGKILL) | bitOf(SIGNAL.SIGSTOP)));
 export const maskBytes = (mask: bigint): Uint8Array => new Uint8Array(BigUint64Array.of(mask).buffer);
@@ -30,7 +36,11 @@ export function signalName(number: number): string {
 }
 
 export function signalOf(number: number, origin: number, pid = 0, value = 0): PendingSignal {
-  return { number, info: struct(INFO_BYTES, ints(number, 0, origin, 0, pid, pid && USER_ID), longs(value)) };
+  const si_value = BigInt.asUintN(64, BigInt(value));
+  return {
+    number,
+    info: SIGINFO.encode({ si_signo: number, si_code: origin, si_pid: pid, si_uid: pid && USER_ID, si_value }),
+  };
 }
 
 /** SIGCHLD for a status of `wait`. */

@@ -54,7 +54,7 @@ export class Process {
   argv: readonly Buffer[];
   env: readonly Buffer[];
   /** The soft and hard limits that the program has set, by resource. */
-  readonly limits: Map<number, Buffer>;
+  readonly limits: Map<number, { readonly rlim_cur: bigint; readonly rlim_max: bigint }>;
   readonly actions: Map<number, SignalAction>;
   pending: PendingSignal[] = [];
   /** Notified when a signal becomes pending, even a blocked one. */

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { fail, ints, PAGE_BYTES, readLong, readTime, TIMESPEC, unsupported } from '../abi.ts';
+import { fail, ints, PAGE_BYTES, TIMESPEC_NS, unsupported } from '../abi.ts';
+import { type CType, readLong } from '../struct.ts';
 import type { Addon } from './addon.ts';
 
 const PATH_BYTES_MAX = 4_095;
@@ -48,6 +49,10 @@ export class Memory {
     return bytes.subarray(0, Math.max(0, this.addon.copy(this.pid, address, bytes, length, 0)));
   }
 
+  get<Value>(type: CType<Value>, address: number): Value {
+    return type.read(this.read(address, type.size), 0);
+  }
+
   int(address: number): number {
     return this.fill(this.word, address, 4).readInt32LE(0);
   }
@@ -61,8 +66,8 @@ export class Memory {
   }
 
   /** In nanoseconds. A null pointer is a time without end. */
-  time(address: number, unitNs = TIMESPEC): number {
-    return address === 0 ? Infinity : readTime(this.fill(this.word, address, 16), 0, unitNs);
+  time(address: number, type = TIMESPEC_NS): number {
+    return address === 0 ? Infinity : type.read(this.fill(this.word, address, type.size), 0);
   }
 
   /** The bytes before the next NUL. */

@@ -2,8 +2,9 @@
  * Programs in C++ take their randomness from `std::random_device`, which uses `rdseed` where the processor has it. Many
  * processors cannot hide that instruction, so the one function of libstdc++ is replaced in memory by a system call.
  */
+
 import { readFileSync } from 'node:fs';
-import { readLong } from '../abi.ts';
+import { readLong } from '../struct.ts';
 import type { Tracee } from './tracee.ts';
 
 const LIBRARY = /\/libstdc\+\+\.so[.\d]*$/;

@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';
 import { UserError } from '../../plan/user-error.ts';
-import { type ErrorName, fail, LimitReached, longs, USER_ID } from '../abi.ts';
+import { type ErrorName, fail, LimitReached, longBytes, USER_ID } from '../abi.ts';
+import { pointer, struct, u16 } from '../struct.ts';
 import { type Addon, ARGUMENTS_OFFSET, GATE_OFFSET, SHARED_AT } from './addon.ts';
 import { CALL_NUMBERS } from './call-names.ts';
 import { filterBytes } from './filter.ts';
 import { Memory } from './memory.ts';
 
+const SOCK_FPROG = struct({ len: u16, filter: pointer });
 /** The places of the registers in `struct user_regs_struct`. */
 // biome-ignore format: a table
 export const REGISTER = {
@@ -146,14 +148,17 @@ export class Tracee {
     // The auxiliary vector follows the arguments and the environment, each of which ends with a null pointer.
     for (let ends = 0; ends < 2; at += 8) if (memory.long(at) === 0) ends++;
     for (let key = memory.long(at); key !== 0; key = memory.long((at += 16))) {
-      if (key === AT_SYSINFO_EHDR) memory.write(at + 8, longs(SHARED_AT));
+      if (key === AT_SYSINFO_EHDR) memory.write(at + 8, longBytes(SHARED_AT));
       else if (key === AT_RANDOM) memory.write(memory.long(at + 8), random);
-      else if (key >= AT_UID && key <= AT_EGID) memory.write(at + 8, longs(USER_ID));
+      else if (key >= AT_UID && key <= AT_EGID) memory.write(at + 8, longBytes(USER_ID));
     }
     // Only some processors can trap `cpuid`. On the others this fails, and programs see the real answer.
     this.perform('arch_prctl', ARCH_SET_CPUID, 0);
     const programAt = SHARED_AT + ARGUMENTS_OFFSET;
-    this.addon.shared.set(Buffer.concat([longs(FILTER.length / 8, programAt + 16), FILTER]), ARGUMENTS_OFFSET);
+    this.addon.shared.set(
+      Buffer.concat([SOCK_FPROG.encode({ len: FILTER.length / 8, filter: programAt + SOCK_FPROG.size }), FILTER]),
+      ARGUMENTS_OFFSET,
+    );
     return this.perform('seccomp', SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, programAt);
   }
 }
