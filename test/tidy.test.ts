@@ -57,7 +57,11 @@ describe('layers', () => {
   it('the library loads no model, shell or alerts, not through other files either', () => {
     const loaded = new Map(
       ours
-        .filter(({ path }) => /^src\/(library|node|services(?!\/(oncall|init|record)\/))\//.test(path))
+        .filter(({ path }) =>
+          /^src\/(library|node|supervisor|system|runbooks(?!\/oncall\/)|replicated|races|assembly|explore)\//.test(
+            path,
+          ),
+        )
         .map(({ path }) => [path, '']),
     );
     for (const [path] of loaded) {
@@ -278,6 +282,7 @@ describe('the layer test refuses', () => {
       `import 'left-pad'`,
       'left-pad is not listed in test/tidy/layers.ts: say there which layers may import it',
     ],
+    ['src/system/a.ts', `import '../replicated/b.ts'`, 'system may not import replicated; see ARCHITECTURE.md'],
     ['src/odd/a.ts', `import './b.ts'`, 'src/odd/a.ts stands in no layer; see ARCHITECTURE.md and test/tidy/layers.ts'],
   ])('%s: %s', (path, text, message) => {
     expect(judge(path, text)).toEqual([message]);

@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { partsFor } from '../../src/services/programs/prepare.ts';
-import { systemFrom } from '../../src/services/run/system.ts';
+import { builderFor, partsFor } from '../../src/system/programs/prepare.ts';
+import { systemFrom } from '../../src/system/run/system.ts';
 
 const { values, positionals } = parseArgs({ options: { keep: { type: 'string' } }, allowPositionals: true });
 const MODULES =
@@ -37,7 +37,7 @@ function outside(module) {
 async function inside(module, first = 0) {
   const clients = { tests: { command: [...PYTHON, 'runner.py', module, `${first}`], env: ENV } };
   const definition = { root: ROOT, services: { idle: { command: ['sleep', 'infinity'] } }, clients, timeoutMs: 36e6 };
-  const build = (await partsFor('cpython', definition, false)).builderFor(undefined);
+  const build = builderFor(await partsFor('cpython', definition));
   let subject;
   await systemFrom(
     'cpython',

@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
-import { runSeed, systemOf } from '../../src/services/run/seeds.ts';
 
 const sh = (text) => ['bash', '-c', text];
 const curl = (words) => `curl -sf -m 5 ${words}`;

@@ -1,5 +1,6 @@
 import type { FaultSurface } from '../faults/surface.ts';
 import type { Certificate } from '../plan/result.ts';
+import type { IoEvent } from '../sim/events.ts';
 import type { StopCause } from '../sim/host/journal.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
@@ -79,7 +80,7 @@ export interface Subject {
   /** Abstract states that the run went through, as distinct numbers in ascending order (R25). */
   features?(): readonly number[];
 
-  onMark?(mark: string, host: number): void;
+  onMark?(mark: string, host: number, event?: IoEvent): void;
   onStart?(machine: Machine): void;
   /** `isOwn`: the process ended by its own wish. */
   onStop?(machine: Machine, cause: StopCause, isOwn: boolean): void;

@@ -1,4 +1,5 @@
 import type { Host } from '../sim/api.ts';
+import type { IoEvent } from '../sim/events.ts';
 import { DOMAIN, mix1, mix2, mix3, scale } from '../sim/mix.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { Agenda } from './agenda.ts';
@@ -44,7 +45,7 @@ export interface Wire {
   send(to: number, packet: Packet): void;
   isPowered(host: number): boolean;
   /** A coverage point, at which the search can aim faults. */
-  passes(what: string): void;
+  passes(event: IoEvent): void;
   forget(connection: Connection): void;
 }
 
@@ -128,7 +129,7 @@ export class Connection implements StreamEnd {
     this.isFull = bytes.length > room;
     if (count === 0) return 0;
     // Not by `site`, which is known only while a trace is recorded: a plan must run alike without one.
-    this.wire.passes(`writes ${this.writtenBytes === 0 ? 'first' : 'more'} to host ${this.peer}`);
+    this.wire.passes({ type: 'send', peer: this.peer, isFirst: this.writtenBytes === 0 });
     this.written.push(Buffer.from(count < bytes.length ? bytes.subarray(0, count) : bytes));
     if (site !== (this.sites.at(-1)?.[1] ?? '')) this.sites.push([this.writtenBytes, site]);
     if (this.edges.push(this.writtenBytes) > 2 * EDGES_KEPT) this.edges.splice(0, EDGES_KEPT);
@@ -141,7 +142,7 @@ export class Connection implements StreamEnd {
   end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
-    this.wire.passes('ends a connection');
+    this.wire.passes({ type: 'shutdown' });
     this.cutSegments();
     this.unconfirmed.push(NO_BYTES);
     this.wire.due.push(this);
@@ -209,7 +210,7 @@ export class Connection implements StreamEnd {
     if (this.state === 'connecting') {
       this.state = 'open';
       this.calm();
-      this.wire.passes('is connected');
+      this.wire.passes({ type: 'connected' });
       this.owner.enter(() => this.events?.onOpen());
     }
     if (this.probing.idleUs > 0) this.setProbing(this.probing);
@@ -359,7 +360,7 @@ export class Connection implements StreamEnd {
     // Whoever waits for a connection is told like one who waits to write.
     if (this.state === 'connecting') this.isFull = true;
     this.error = code;
-    this.wire.passes(`gets ${code}`);
+    this.wire.passes({ type: 'socket-error', code });
     this.stop();
     this.wire.readable.add(this);
   }

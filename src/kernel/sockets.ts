@@ -1,9 +1,11 @@
+import type { IoEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { World } from '../sim/world.ts';
 import type { Agenda } from './agenda.ts';
 import { type Address, type Bound, type DatagramPort, LOOPBACK, type StreamEnd, type StreamEvents } from './calls.ts';
 import type { TurnClock } from './clock.ts';
 import { Connection, type Wire } from './connection.ts';
+import { markOf } from './io-marks.ts';
 import type { Owner } from './owner.ts';
 import { addressOf, hostAt, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
@@ -71,7 +73,7 @@ export class Sockets implements Wire {
     else if (error !== '') connection.refuse(error);
     else {
       this.connections.set(keyOf(peer, flow.connection, fromPort), connection);
-      this.passes(`connects to host ${peer}`);
+      this.passes({ type: 'connect', peer });
       this.hasConnected = true;
       connection.connect();
     }
@@ -91,7 +93,7 @@ export class Sockets implements Wire {
       const remote = at.path === undefined ? { address: source, port: fromPort } : unixAddress('');
       const connection = new Connection(this, owner, from, reversed(packet), local, remote);
       this.accepted.add(key);
-      this.passes(`accepts host ${from}`);
+      this.passes({ type: 'accept', peer: from });
       this.connections.set(key, connection);
       connection.receive(packet);
       owner.enter(() => {
@@ -172,8 +174,8 @@ export class Sockets implements Wire {
   }
 
   /** The name begins with `IO_MARK` of the search. */
-  passes(what: string): void {
-    this.host.reached(`io:${this.host.name} ${what}`);
+  passes(event: IoEvent): void {
+    this.host.reached(`io:${this.host.name} ${markOf(event)}`, event);
   }
 
   isPowered(host: number): boolean {

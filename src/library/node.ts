@@ -1,18 +1,30 @@
 import { defined, fileInStack } from '../engine/systems/defined.ts';
-import type { DefinedSystem } from '../services/definition.ts';
-import { withCallersFolder, withDefinition } from '../services/journeys/defined.ts';
-import type { SystemDefinition } from '../services/programs/definition.ts';
-import type { MaelstromDefinition } from '../services/replicated/maelstrom/definition.ts';
+import type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
+import { withCallersFolder, withDefinition } from '../system/definition/defined.ts';
+import type { DefinedSystem } from '../system/definition/definition.ts';
+import type { SystemDefinition } from '../system/programs/definition.ts';
 
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { ListStep, LogEntry } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 export type { Isolation } from '../engine/histories/workloads/transactions.ts';
+export { explore, replay } from '../explore/explore.ts';
+export type {
+  Adapter,
+  KeyValueAdapter,
+  LockAdapter,
+  LogAdapter,
+  Request,
+  SetAdapter,
+  TransactionAdapter,
+} from '../replicated/adapter.ts';
+export type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
 export type { OutsideRequest } from '../servers/outside/protocol.ts';
 export type { Mail, MailLink } from '../servers/smtp/mail.ts';
 export type { SmtpOptions } from '../servers/smtp/server.ts';
-export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../services/check.ts';
-export type { Checks, ClientRequest } from '../services/checks/definition.ts';
+export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../system/check.ts';
+export type { Checks, ClientRequest } from '../system/checks/definition.ts';
+export type { Damage, NodeState, StatusAnswer, StatusRequest, Workload } from '../system/definition/cluster.ts';
 export {
   CLIENT_FAULTS,
   type DefinedSystem,
@@ -27,9 +39,8 @@ export {
   type Strike,
   USUAL_FAULTS,
   type World,
-} from '../services/definition.ts';
-export { dotenvOf, secretsIn } from '../services/dotenv.ts';
-export { explore, replay } from '../services/explore.ts';
+} from '../system/definition/definition.ts';
+export { dotenvOf, secretsIn } from '../system/definition/dotenv.ts';
 export type {
   Entry,
   LinuxProgram,
@@ -42,45 +53,30 @@ export type {
   SystemDefinition,
   SystemOutcome,
   Tolerances,
-} from '../services/programs/definition.ts';
-export type {
-  Adapter,
-  Damage,
-  KeyValueAdapter,
-  LockAdapter,
-  LogAdapter,
-  NodeState,
-  Request,
-  SetAdapter,
-  StatusAnswer,
-  StatusRequest,
-  TransactionAdapter,
-  Workload,
-} from '../services/replicated/definition.ts';
-export type { MaelstromDefinition } from '../services/replicated/maelstrom/definition.ts';
+} from '../system/programs/definition.ts';
 export {
   type Explored,
   type ExploreOptions,
   type FoundFailure,
   type Replayed,
   RunFailure,
-} from '../services/results.ts';
-export { mongodb } from '../services/servers/mongodb.ts';
-export type { MongoOptions, MongoSource } from '../services/servers/mongodb-options.ts';
-export { mysql } from '../services/servers/mysql.ts';
-export type { MysqlOptions } from '../services/servers/mysql-options.ts';
-export { postgres } from '../services/servers/postgres.ts';
-export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
-export { type RedisOptions, redis } from '../services/servers/redis.ts';
-export { smtp } from '../services/servers/smtp.ts';
-export { unreachable } from '../services/servers/unreachable.ts';
+} from '../system/results.ts';
+export { mongodb } from '../system/servers/mongodb.ts';
+export type { MongoOptions, MongoSource } from '../system/servers/mongodb-options.ts';
+export { mysql } from '../system/servers/mysql.ts';
+export type { MysqlOptions } from '../system/servers/mysql-options.ts';
+export { postgres } from '../system/servers/postgres.ts';
+export type { PostgresOptions, SqlSource } from '../system/servers/postgres-options.ts';
+export { type RedisOptions, redis } from '../system/servers/redis.ts';
+export { smtp } from '../system/servers/smtp.ts';
+export { unreachable } from '../system/servers/unreachable.ts';
 export { always, exposeState, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */
 export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
   definition = withCallersFolder(definition);
-  const prepare = async () => (await import('../services/programs/prepare.ts')).preparePrograms(name, definition);
+  const prepare = async () => (await import('../assembly/prepare.ts')).preparePrograms(name, definition);
   return withDefinition(defined(name, prepare), definition);
 }
 
@@ -88,7 +84,8 @@ export function defineSystem(definition: SystemDefinition): DefinedSystem {
 export function defineMaelstrom(definition: MaelstromDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
   const config = fileInStack(/\.(?:config|test|spec)\.[cm]?[jt]sx?/);
-  return defined(name, async () =>
-    (await import('../services/replicated/maelstrom/prepare.ts')).prepareMaelstrom(name, definition, config),
-  );
+  return defined(name, async () => {
+    const { programsOfMaelstrom } = await import('../replicated/maelstrom/prepare.ts');
+    return (await import('../assembly/prepare.ts')).preparePrograms(name, programsOfMaelstrom(definition, config));
+  });
 }

@@ -1,5 +1,5 @@
 /** What services may say about themselves. Outside a simulation these do nothing, and this file loads nothing. */
-import type { NodeState } from '../services/replicated/definition.ts';
+import type { NodeState } from '../system/definition/cluster.ts';
 
 /** Marks a case that the tests must reach. `explore` fails if this call was made, but `fact` was never true in any run. */
 export const sometimes: (name: string, fact?: boolean) => void = () => {};

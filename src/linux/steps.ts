@@ -1,4 +1,5 @@
 import type { Address } from '../kernel/calls.ts';
+import type { ProgramEvent } from '../sim/events.ts';
 
 const TEXT_MAX = 110;
 const SAMPLE_BYTES = 4_096;
@@ -14,40 +15,66 @@ function readable(bytes: Uint8Array): string {
   return line.length > TEXT_MAX ? `${line.slice(0, TEXT_MAX)}…` : line;
 }
 
-/** Puts what a program does into words for a recorded trace. src/services/linux/moments.ts weighs these lines. */
-export class Steps {
-  private readonly note: (text: string) => void;
+export function sentenceOf(event: ProgramEvent): string {
+  switch (event.type) {
+    case 'answer':
+      return `answers ${event.address}: ${contentOf(event)}`;
+    case 'send':
+      return `sends to ${event.address}:${event.port}: ${contentOf(event)}`;
+    case 'write':
+      return `writes ${event.bytes} bytes to ${event.path}`;
+    case 'sync-begin':
+      return `begins to sync ${event.path}`;
+    case 'sync-end':
+      return `has synced ${event.path}`;
+    case 'rename':
+      return `renames ${event.path} to ${event.to}`;
+    case 'failure':
+      return `${event.call} of ${event.path} fails: ${event.errno}`;
+    case 'delay': {
+      const { tid, us, call, path } = event;
+      return `thread ${tid} is delayed for ${(us / 1_000).toFixed(1)} ms before its ${call}${path && ` of ${path}`}`;
+    }
+  }
+}
 
-  constructor(note: (text: string) => void) {
+export function contentOf({ excerpt, bytes }: { readonly excerpt: string; readonly bytes: number }): string {
+  return excerpt || `${bytes} bytes`;
+}
+
+/** Reports what a program does to a recorded trace. src/system/linux/moments.ts weighs these events. */
+export class Steps {
+  private readonly note: (event: ProgramEvent) => void;
+
+  constructor(note: (event: ProgramEvent) => void) {
     this.note = note;
   }
 
-  sends(to: Address, isAnswer: boolean, bytes: Uint8Array): void {
-    const text = readable(bytes) || `${bytes.length} bytes`;
-    this.note(isAnswer ? `answers ${to.address}: ${text}` : `sends to ${to.address}:${to.port}: ${text}`);
+  sends({ address, port }: Address, isAnswer: boolean, bytes: Uint8Array): void {
+    this.note({ type: isAnswer ? 'answer' : 'send', address, port, bytes: bytes.length, excerpt: readable(bytes) });
   }
 
-  writes(path: string, length: number): void {
-    this.note(`writes ${length} bytes to ${path}`);
+  writes(path: string, bytes: number): void {
+    this.note({ type: 'write', path, bytes });
   }
 
   beginsSync(path: string): void {
-    this.note(`begins to sync ${path}`);
+    this.note({ type: 'sync-begin', path });
   }
 
   hasSynced(path: string): void {
-    this.note(`has synced ${path}`);
+    this.note({ type: 'sync-end', path });
   }
 
   renames(path: string, to: string): void {
-    this.note(`renames ${path} to ${to}`);
+    this.note({ type: 'rename', path, to });
   }
 
   fails(call: string, path: string, errno: string): void {
-    this.note(`${call} of ${path} fails: ${errno}`);
+    this.note({ type: 'failure', call, path, errno });
   }
 
   isDelayed(tid: number, call: string, path: string, us: number): void {
-    this.note(`thread ${tid} is delayed for ${(us / 1_000).toFixed(1)} ms before its ${call}${path && ` of ${path}`}`);
+    this.note({ type: 'delay', tid, call, path, us });
   }
 }

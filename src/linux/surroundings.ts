@@ -1,8 +1,10 @@
 /** What Linux programs need of their host, and of whoever starts them. */
+
 import type { Agenda } from '../kernel/agenda.ts';
 import type { TurnClock } from '../kernel/clock.ts';
 import type { CallWatcher, FileRequests } from '../kernel/file-requests.ts';
 import type { Sockets } from '../kernel/sockets.ts';
+import type { ProgramEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
@@ -53,7 +55,7 @@ export interface Launch {
   readonly hasInput: boolean;
   onOutput(fd: 1 | 2, bytes: Uint8Array): void;
   /** Adds a step to a recorded trace. */
-  note(text: string): void;
+  note(text: string, event?: ProgramEvent): void;
   /** `isProbe` says that programs usually try this and do without it. */
   onUnsupported(what: string, isProbe: boolean): void;
   onEnd(ending: Ending): void;

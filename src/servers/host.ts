@@ -1,8 +1,6 @@
 import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../kernel/calls.ts';
 import type { Owner } from '../kernel/owner.ts';
 import { addressOf, hostAt } from '../kernel/packet.ts';
-import { type Installation, Kernel } from '../node/kernel/kernel.ts';
-import type { RunContext } from '../node/kernel/unit.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { StopCause } from '../sim/host/journal.ts';
@@ -11,6 +9,8 @@ import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { StatementData } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
+import { type Installation, Kernel } from '../supervisor/kernel.ts';
+import type { RunContext } from '../supervisor/unit.ts';
 import type { Stop } from './data.ts';
 import type { ServerFaults } from './faults.ts';
 import type { FaultParams, ServerHost, ServerProcess, ServerRun } from './server.ts';

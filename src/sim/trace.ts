@@ -1,4 +1,5 @@
 import { digestBytes } from './disk/digest.ts';
+import type { TraceEvent } from './events.ts';
 import { hi32 } from './mix.ts';
 import { PaddedBytes, type Written } from './padded.ts';
 import type { Us } from './time.ts';
@@ -34,6 +35,8 @@ export interface TraceRecord {
   readonly text: string;
   /** Of a statement to a real server. */
   readonly data?: StatementData;
+  /** What `text` was made from. */
+  readonly event?: TraceEvent;
 }
 
 /** A statement when it is answered or begins to wait, or the end of a session inside a transaction. */
@@ -120,8 +123,17 @@ export class Trace {
   }
 
   /** Keeps a record while recording; call {@link fold} as well for anything that is part of the hash. */
-  record(atUs: Us, kind: number, host: number, a: number, b: number, c: number, text: string): void {
-    this.records.push({ index: this.count, atUs, kind, host, a, b, c, text });
+  record(
+    atUs: Us,
+    kind: number,
+    host: number,
+    a: number,
+    b: number,
+    c: number,
+    text: string,
+    event?: TraceEvent,
+  ): void {
+    this.records.push({ index: this.count, atUs, kind, host, a, b, c, text, ...(event && { event }) });
   }
 
   /**

@@ -5,6 +5,7 @@ import type { Decisions } from './decisions.ts';
 import type { DiskOptions } from './disk/disk.ts';
 import { SpareBuffers } from './disk/spare-buffers.ts';
 import type { EventQueue } from './event-queue.ts';
+import type { IoEvent } from './events.ts';
 import type { JournalLine, StopCause } from './host/journal.ts';
 import type { Machine } from './host/machine.ts';
 import type { Ledger } from './ledger.ts';
@@ -77,7 +78,7 @@ export class World implements WorldCore {
   onControl: ControlHandler | null;
   /** After each event that ran a handler: the host's number. */
   afterEvent: ((host: number) => void) | null;
-  onMark: ((mark: string, host: number, count: number) => void) | null;
+  onMark: ((mark: string, host: number, count: number, event: IoEvent | undefined) => void) | null;
   onStart: ((machine: Machine) => void) | null;
   onStop: ((machine: Machine, cause: StopCause, isOwn: boolean) => void) | null;
   onAssertion: ((machine: Machine, error: ProcessAssertion) => void) | null;
@@ -220,12 +221,12 @@ export class World implements WorldCore {
   }
 
   /** Counts a mark (R17). Only `Host.reached` and the engine's fault and operator records call this. */
-  mark(name: string, host: number): void {
+  mark(name: string, host: number, event?: IoEvent): void {
     const count = (this.marks.get(name) ?? 0) + 1;
     this.marks.set(name, count);
     // The third number says whose handler is running, for marks that belong to no host.
     if (this.trace.recording) this.trace.record(this.nowUs, RECORD.mark, host, count, this.queue.host + 1, 0, name);
-    if (this.onMark !== null) this.onMark(name, host, count);
+    if (this.onMark !== null) this.onMark(name, host, count, event);
   }
 
   machine(name: string): Machine | null {

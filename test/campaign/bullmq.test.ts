@@ -82,7 +82,7 @@ describe('what lies in the queue', () => {
     const folder = fileURLToPath(new URL('../../src/', import.meta.url));
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
     // `record` starts this file as a program of its own, so it counts as the queue's code does: nobody may import it.
-    const ownProgram = join('services', 'record', 'hook', 'redis-dump.ts');
+    const ownProgram = join('setup', 'record', 'hook', 'redis-dump.ts');
     const others = files.filter((path) => !path.startsWith(join('campaign', 'bullmq')) && path !== ownProgram);
     expect(others.length).toBeGreaterThan(100);
     // (The digest of the sources needs no library; a campaign stores it, whatever its engine.)

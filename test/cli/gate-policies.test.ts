@@ -145,7 +145,7 @@ describe('policies that keep it shut, each rule once', () => {
   ];
 
   it('are one for each rule', () => {
-    // Only a user's system can do no work: test/services/no-work.test.ts has that case.
+    // Only a user's system can do no work: test/system/no-work.test.ts has that case.
     expect(cases.map(([rule]) => rule)).toEqual(GATE_RULES.filter((rule) => rule !== 'no-work'));
   });
 

@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { composeOf, declaredVariables, serviceVariables } from '../../src/services/init/environment.ts';
-import { bodiesOf } from '../../src/services/init/openapi.ts';
-import { Package } from '../../src/services/init/project.ts';
-import { serviceOf } from '../../src/services/init/scripts.ts';
-import { migrationsOf, storesOf } from '../../src/services/init/stores.ts';
-import { example } from '../../src/services/init/templates.ts';
+import { composeOf, declaredVariables, serviceVariables } from '../../src/setup/init/environment.ts';
+import { bodiesOf } from '../../src/setup/init/openapi.ts';
+import { Package } from '../../src/setup/init/project.ts';
+import { serviceOf } from '../../src/setup/init/scripts.ts';
+import { migrationsOf, storesOf } from '../../src/setup/init/stores.ts';
+import { example } from '../../src/setup/init/templates.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { declareSecret, forgetSecrets, masked, maskedDocument, throwMasked } from '../../src/plan/secrets/masking.ts';
 import { UserError } from '../../src/plan/user-error.ts';
-import { declareSecretsOf } from '../../src/services/programs/secrets.ts';
+import { declareSecretsOf } from '../../src/system/programs/secrets.ts';
 
 beforeEach(forgetSecrets);
 

@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, postgres } from '../../src/library/node.ts';
 import { cacheFolder } from '../../src/node/cache-folder.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { Postgres } from '../../src/servers/postgres/server.ts';
-import { runSeed, systemOf } from '../../src/services/run/seeds.ts';
 import { scratch } from '../support/scratch.ts';
 import { skipWithout } from '../support/servers.ts';
 

@@ -81,8 +81,8 @@ export function importsOf(source: Source): Import[] {
         [
           'src/campaign/config.ts',
           'src/servers/outside/serve.ts',
-          'src/services/replicated/driver.ts',
-          'src/services/init/observer.ts',
+          'src/replicated/driver.ts',
+          'src/setup/init/observer.ts',
         ].includes(source.path)
       )
         return;

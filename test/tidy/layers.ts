@@ -18,13 +18,16 @@ const namesIn = (text = ''): string[] => [...text.matchAll(/`([^`]+)`/g)].map(([
 const PROTOCOLS = namesIn(/`<protocol>` is ([^.]*)\./.exec(PAGE)?.[1]).map((name) => `cluster/${name}`);
 
 /** The layer table of ARCHITECTURE.md. */
-export const LAYERS: readonly Row[] = [...PAGE.matchAll(/^\| `([^`|]+)` \|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm)].map(
-  ([, layer = '', values = '', types], index, all) => {
-    const named = namesIn(values);
-    const others = all.slice(0, index).flatMap(([, name = '']) => (named.includes(name) ? [] : [name]));
-    return { layer, values: values.includes('all above') ? others : named, types: namesIn(types) };
-  },
-);
+export const LAYERS: Row[] = [];
+for (const [, layer = '', text = '', types] of PAGE.matchAll(/^\| `([^`|]+)` \|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm)) {
+  const named = namesIn(text);
+  const inherited = LAYERS.flatMap((row) => (text.includes(`\`${row.layer}\` and its imports`) ? row.values : []));
+  const others = LAYERS.flatMap((row) => (named.includes(row.layer) ? [] : [row.layer]));
+  LAYERS.push({ layer, values: text.includes('all above') ? others : [...named, ...inherited], types: namesIn(types) });
+}
+
+/** The layers of users' systems that may meet files and processes. */
+const USERS_SYSTEMS = /^src\/(system|runbooks(?!\/oncall\/)|replicated|races|assembly|explore|setup)\//;
 
 /** Observation types that checkers may also import as values (their constants and guards). */
 const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
@@ -35,7 +38,8 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|kernel|linux|node|servers|campaign(?!\/selfcheck\/)|services(?!\/oncall\/))\//,
+      /^src\/(cli|kernel|linux|node|supervisor|servers|campaign(?!\/selfcheck\/))\//,
+      USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
@@ -62,18 +66,19 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
     from: [/^src\/node\/loading\//],
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
-  { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/services\/journeys\//] },
-  { name: /^dotenv$/, from: [/^src\/services\/dotenv/] },
-  { name: /^@secretlint\//, from: [/^src\/services\/record\//] },
+  { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/races\/journeys\//] },
+  { name: /^dotenv$/, from: [/^src\/system\/definition\/dotenv/] },
+  { name: /^@secretlint\//, from: [/^src\/setup\/record\//] },
   { name: /^letterparser$/, from: [/^src\/servers\/smtp\//] },
-  { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/services\/record\//] },
-  { name: /^openapi-sampler$/, from: [/^src\/services\/init\//] },
+  { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/setup\/record\//] },
+  { name: /^openapi-sampler$/, from: [/^src\/setup\/init\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/(store|selfcheck)\/))\//] },
   {
     name: /^zod$/,
     from: [
-      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/)|servers|services(?!\/oncall\/))\//,
+      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/)|servers)\//,
+      USERS_SYSTEMS,
     ],
   },
   { name: /^markdown-it$/, from: [/^src\/plan\/input\//] },

@@ -1,10 +1,10 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { NODE_WORKLOADS } from '../../assembly/bench/workloads.ts';
 import { workerFlags } from '../../campaign/worker-flags.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
-import { NODE_WORKLOADS } from '../../services/bench/workloads.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { campaignCost } from './campaign.ts';

@@ -16,6 +16,7 @@ import {
 } from '../../engine/histories/search/linearizability.ts';
 import type { SequentialModel } from '../../engine/histories/sequential-model.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import { isWorkloadHeader } from '../../replicated/history-file.ts';
 import { type Judged, jsonReport, textReport } from '../../report/histories/report.ts';
 import {
   KV_WORDS,
@@ -25,7 +26,6 @@ import {
   REGISTER_WORDS,
   type Words,
 } from '../../report/histories/words.ts';
-import { isWorkloadHeader } from '../../services/replicated/history-file.ts';
 import type { TextOutput } from '../terminal/output.ts';
 import { peekLines, readHistoryFile } from './read.ts';
 import { checkWorkloadFile } from './workloads.ts';

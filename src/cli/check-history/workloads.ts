@@ -1,6 +1,6 @@
 import { checkWorkload } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
-import { readWorkloadHistory } from '../../services/replicated/history-file.ts';
+import { readWorkloadHistory } from '../../replicated/history-file.ts';
 import type { TextOutput } from '../terminal/output.ts';
 
 /** Returns the exit code. */

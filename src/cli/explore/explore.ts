@@ -1,10 +1,10 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
+import type { Variables } from '../../explore/budget.ts';
+import { exploreSeeds } from '../../explore/exploration.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
-import type { Explored, FoundFailure, RunFailure } from '../../services/results.ts';
-import type { Variables } from '../../services/run/budget.ts';
-import { exploreSeeds } from '../../services/run/exploration.ts';
+import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import { interruptOfProcess } from '../fuzz/interrupt.ts';
 import type { CommandOutput } from '../terminal/output.ts';

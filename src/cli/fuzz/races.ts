@@ -3,9 +3,9 @@ import { setImmediate } from 'node:timers/promises';
 import { signatureOf } from '../../campaign/signature.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { journeysOf } from '../../races/journeys/system.ts';
 import { plainText } from '../../report/plain-text.ts';
-import { journeysOf } from '../../services/journeys/system.ts';
-import type { RaceSearch } from '../../services/results.ts';
+import type { RaceSearch } from '../../system/results.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 const PROGRESS_MS = 10_000;
@@ -21,7 +21,7 @@ export async function searchFirst(
   if (journeysOf(system).length === 0 || system.firstRun?.isFutile) return undefined;
   const say = (text: string): void => out.stderr(`firedrill: ${system.id}: ${plainText(text)}\n`);
   let shownMs = performance.now();
-  return (await import('../../services/races/search.ts')).searchRaces(system, {
+  return (await import('../../races/search.ts')).searchRaces(system, {
     isOver,
     leftMs: () => untilMs - performance.now(),
     onFinding({ result }) {

@@ -5,11 +5,11 @@ import type { CampaignRecord } from '../../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { hasSearched } from '../../races/summary.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
-import { hasSearched } from '../../services/races/summary.ts';
-import type { RaceSearch } from '../../services/results.ts';
+import type { RaceSearch } from '../../system/results.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { SessionFigures } from './meter.ts';
 

@@ -1,11 +1,11 @@
 import { covers } from '../../campaign/signature.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { summaryLines } from '../../races/summary.ts';
 import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
-import { summaryLines } from '../../services/races/summary.ts';
 import { countText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 

@@ -6,7 +6,7 @@ import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
-import type { RaceSearch } from '../../services/results.ts';
+import type { RaceSearch } from '../../system/results.ts';
 import type { Comparison } from './comparison.ts';
 
 /** Version of the attestation's form. */

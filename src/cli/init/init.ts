@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import { UserError } from '../../plan/user-error.ts';
-import type { Ask, InitOptions } from '../../services/init/answers.ts';
-import { type InitReport, initialise } from '../../services/init/initialise.ts';
-import { JOURNEY } from '../../services/init/templates.ts';
+import type { Ask, InitOptions } from '../../setup/init/answers.ts';
+import { type InitReport, initialise } from '../../setup/init/initialise.ts';
+import { JOURNEY } from '../../setup/init/templates.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 

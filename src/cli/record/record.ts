@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises';
-import { type Dialogue, type RecordOptions, record as recordCommand } from '../../services/record/record.ts';
-import { summaryOf } from '../../services/record/summary.ts';
+import { type Dialogue, type RecordOptions, record as recordCommand } from '../../setup/record/record.ts';
+import { summaryOf } from '../../setup/record/summary.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 

@@ -10,11 +10,6 @@ import type { MappedFiles } from './mapped-files.ts';
 
 /** The contents of a simulated disk are kept in real memory. */
 const DISK_BYTES_MAX = 1 << 30;
-const COVERAGE_POINTS: Readonly<Record<string, string>> = {
-  write: 'writes a file',
-  fsync: 'syncs a file',
-  rename: 'renames a file',
-};
 
 /** The way from one program to its host's disk. */
 export class Storage {
@@ -58,7 +53,7 @@ export class Storage {
     if (!owner.isAlive) return 0;
     if (call[0] === 'write') owner.steps?.writes(path, call[2].length);
     if (name === 'fsync') owner.steps?.beginsSync(path);
-    if (name in COVERAGE_POINTS) host.sockets.passes(COVERAGE_POINTS[name]!);
+    if (name === 'write' || name === 'fsync' || name === 'rename') host.sockets.passes({ type: 'file', call: name });
     const onDone = (result: unknown): void => {
       answer = { result };
       if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path);

@@ -4,7 +4,7 @@ import type { MappedFiles } from '../files/mapped-files.ts';
 import type { RealTree } from '../files/real-tree.ts';
 import { Storage } from '../files/storage.ts';
 import type { SocketOwner } from '../net/socket.ts';
-import { Steps } from '../steps.ts';
+import { Steps, sentenceOf } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
 import type { WaitQueue } from '../waiting.ts';
 
@@ -38,7 +38,9 @@ export class Job implements SocketOwner {
     this.tree = tree;
     this.cores = cores;
     this.overlay = new Overlay(tree, surroundings.files.files);
-    this.steps = surroundings.world.trace.recording ? new Steps((text) => launch.note(text)) : undefined;
+    this.steps = surroundings.world.trace.recording
+      ? new Steps((event) => launch.note(sentenceOf(event), event))
+      : undefined;
     this.storage = new Storage(surroundings, this, mapped, unlocked);
   }
 

@@ -1,6 +1,7 @@
 import type { ProcessAssertion } from '../api.ts';
 import type { WorldCore } from '../core.ts';
 import type { Decisions } from '../decisions.ts';
+import type { IoEvent } from '../events.ts';
 import type { Network } from '../network/network.ts';
 import type { JournalLine, StopCause } from './journal.ts';
 
@@ -17,5 +18,5 @@ export interface HostWorld<Machine> extends WorldCore {
   readonly onAssertion: ((machine: Machine, error: ProcessAssertion) => void) | null;
   readonly onLog: ((machine: Machine, line: JournalLine) => void) | null;
   onException(machine: Machine, error: unknown): void;
-  mark(name: string, host: number): void;
+  mark(name: string, host: number, event?: IoEvent): void;
 }

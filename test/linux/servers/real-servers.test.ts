@@ -3,7 +3,7 @@ import { defineSystem, replay } from '../../../src/library/node.ts';
 import nats from '../../fixtures/linux/nats/system.mjs';
 import sentinel from '../../fixtures/linux/sentinel/system.mjs';
 import zookeeper from '../../fixtures/linux/zookeeper/system.mjs';
-import { endings } from '../../services/replicated/runs.ts';
+import { endings } from '../../replicated/runs.ts';
 import { needs } from '../kit.ts';
 
 describe('NATS JetStream', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { suspectStatements } from '../../../src/services/run/suspect-statements.ts';
 import type { TraceRecord } from '../../../src/sim/trace.ts';
+import { suspectStatements } from '../../../src/system/run/suspect-statements.ts';
 
 const suspects = (...lines: string[]) => {
   const records = lines.map((line) => {

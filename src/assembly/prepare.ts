@@ -1,0 +1,84 @@
+/** Puts a user's system together from its programs, its workload, its journeys and its scenarios. */
+
+import { extname } from 'node:path';
+import { z } from 'zod';
+import type { System } from '../engine/system.ts';
+import { secondsOf, withInstances } from '../races/instances.ts';
+import { checkFirstPlay } from '../races/journeys/failure.ts';
+import type { Journey } from '../races/journeys/journey.ts';
+import { journeyBuilder } from '../races/journeys/subject.ts';
+import { joined, readJourneys, userHostsOf, withUserHosts } from '../races/journeys/system.ts';
+import { RACES, withTrials } from '../races/system.ts';
+import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
+import { REPLICATION } from '../replicated/replication.ts';
+import { operationsForm } from '../runbooks/form.ts';
+import { withScenarios } from '../runbooks/system.ts';
+import { clusterRules } from '../system/definition/cluster-form.ts';
+import { checkForm } from '../system/definition/form.ts';
+import { withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
+import type { SystemDefinition } from '../system/programs/definition.ts';
+import { ENTRY, PROGRAM, programsForm } from '../system/programs/form.ts';
+import { hosted } from '../system/programs/hosted.ts';
+import { pathOf } from '../system/programs/images.ts';
+import {
+  builderFor,
+  type Parts,
+  partsFor,
+  prepareWith,
+  systemOf,
+  withProcessRules,
+} from '../system/programs/prepare.ts';
+import { partsOf } from '../system/run/subject.ts';
+import { withGeneralFaults } from '../system/servers/prepare.ts';
+
+const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
+const FORM = programsForm({ ...OF_JOURNEYS, races: RACES, operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)) });
+
+const DRIVER = new URL(`../replicated/driver${extname(import.meta.url)}`, import.meta.url);
+
+function withWorkload(given: SystemDefinition): SystemDefinition {
+  if (given?.workload === undefined) return given;
+  checkForm('defineSystem', FORM, { ...withGeneralFaults(given), outside: undefined });
+  return { ...withWorkloadHosts(given), episodes: 1, shareBoots: false };
+}
+
+/** The parts of a definition with the hosts of its workload, or with `hasUsers` those of a journey's users. */
+export function wholeParts(name: string, given: SystemDefinition, hasUsers: boolean): Promise<Parts> {
+  const whole = withInstances(hasUsers ? withUserHosts(given) : withWorkload(given));
+  return partsFor(name, whole, {
+    check(general) {
+      // The form asks for a program on each host, and those of the users have none.
+      const users = hasUsers && Object.fromEntries(userHostsOf(given).map((host) => [host, 'none']));
+      checkForm('defineSystem', FORM, users ? { ...general, clients: { ...general.clients, ...users } } : general);
+      checkForm('defineSystem', clusterRules(true), given);
+    },
+    place: (host, own) => (workloadHostsOf(whole).includes(host) ? [hosted(own[0]!, 'workload', DRIVER)] : own),
+  });
+}
+
+export function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
+  return prepareWith(name, given, (definition) => prepare(name, definition));
+}
+
+async function prepare(name: string, given: SystemDefinition): Promise<System> {
+  if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
+  const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
+  const parts = await wholeParts(name, given, journeys.length > 0);
+  const { definition, programs, servers, compiled } = parts;
+  const systems = new Map<Journey, System>();
+  for (const journey of journeys)
+    systems.set(journey, await systemOf(parts, journeyBuilder(parts, journey, true), REPLICATION, checkFirstPlay));
+  const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts, builderFor(parts), REPLICATION);
+  const kept = await withProcessRules(whole, parts);
+  const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
+  const { ignore = [], isolate = false } = given.races ?? {};
+  const settings = { ignore, isolate, seconds: secondsOf(given) };
+  return withScenarios(journeys.length > 0 ? withTrials(kept, settings) : kept, given, {
+    programs: byHost,
+    servers,
+    compiled,
+    pathOf,
+    replication: REPLICATION,
+    incidents: given.workload && CLUSTER_INCIDENTS,
+  });
+}

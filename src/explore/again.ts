@@ -1,0 +1,111 @@
+/** A failure's bundle, and the commands that replay and accept it. */
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, relative } from 'node:path';
+import { buildWith } from '../campaign/bullmq/build.ts';
+import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
+import { findConfig } from '../campaign/config.ts';
+import { type FailureKey, keyText } from '../campaign/waivers.ts';
+import type { System } from '../engine/system.ts';
+import type { RunResult } from '../plan/result.ts';
+import { shellWord } from '../plan/shell-word.ts';
+import { systemReason } from '../plan/user-error.ts';
+
+export interface Origin {
+  /** The config that exports the system. Without one, only the test can run it. */
+  readonly config: string | undefined;
+  /** The file that called `explore`. */
+  readonly test: string | undefined;
+  /** The folder for the bundle; false for none. */
+  readonly reports: string | false;
+}
+
+/** The bundle of one failure. It keeps its path while shrinking replaces its content, so a printed path stays valid. */
+export class SavedFailure {
+  /** Null until one has been written. */
+  bundle: string | null = null;
+  private problem: string[] = [];
+  private readonly system: System;
+  private readonly origin: Origin;
+  private readonly key: FailureKey;
+  private readonly path: string | null;
+
+  /** Writes the bundle. `taken` has those of earlier failures, which may come from the same run. */
+  constructor(system: System, origin: Origin, key: FailureKey, result: RunResult, taken: readonly (string | null)[]) {
+    this.system = system;
+    this.origin = origin;
+    this.key = key;
+    const usual = origin.reports === false ? null : bundlePath(origin.reports, result);
+    const isFree = usual === null || !(taken.includes(usual) || isOfAnother(usual, key));
+    this.path = isFree ? usual : usual.replace(/\.json$/, `-${checksumOf(key).slice(0, 4)}.json`);
+    this.write(result);
+  }
+
+  write(result: RunResult): void {
+    if (this.path === null) return;
+    try {
+      writeBundle(this.path, this.system, result, this.key);
+      this.bundle = this.path;
+      this.problem = [];
+    } catch (error) {
+      this.problem = [`The bundle ${this.path} could not be written: ${systemReason(error)}`];
+    }
+  }
+
+  /** Null where no command can load the system. */
+  command(name: string): string | null {
+    const { config } = this.origin;
+    if (this.bundle === null || config === undefined) return null;
+    return `npx firedrill ${name} ${shellWord(this.bundle)}${optionFor(config)}`;
+  }
+
+  /** `seed` is undefined for a plan of the corpus, which the test runs again by itself. */
+  lines(seed: number | undefined): string[] {
+    const { config, test } = this.origin;
+    const variable = seed === undefined ? '' : `FIREDRILL_SEED=${seed} `;
+    const byTest = variable + (config === undefined ? testCommand(test) : `npx firedrill explore${optionFor(config)}`);
+    if (this.bundle === null) return [...this.problem, `Replay it: ${byTest}`];
+    return [
+      ...this.problem,
+      `Accept it: ${this.command('accept') ?? `npx firedrill accept ${shellWord(this.bundle)}`} --reason TEXT`,
+      ...(config === undefined ? [`Bundle: ${this.bundle}`] : []),
+      `Replay it: ${this.command('replay') ?? byTest}`,
+    ];
+  }
+}
+
+/** Whether an earlier exploration has saved another failure of the same run there. */
+function isOfAnother(path: string, key: FailureKey): boolean {
+  try {
+    const { failure } = JSON.parse(readFileSync(path, 'utf8')) as BundleContent;
+    return failure !== undefined && keyText(failure) !== keyText(key);
+  } catch {
+    return false;
+  }
+}
+
+function optionFor(config: string): string {
+  const path = relative('.', config);
+  try {
+    if (findConfig() === path) return '';
+  } catch {
+    // There are two configs, so the command has to name one.
+  }
+  return ` --config ${shellWord(path)}`;
+}
+
+function testCommand(test = process.argv[1] ?? ''): string {
+  const runner = process.env['VITEST'] ? 'npx vitest run' : process.env['JEST_WORKER_ID'] ? 'npx jest' : 'node';
+  return `${runner} ${shellWord(relative('.', test))}`;
+}
+
+function writeBundle(path: string, system: System, result: RunResult, failure: FailureKey): void {
+  const { version } = JSON.parse(readFileSync(`${import.meta.dirname}/../../package.json`, 'utf8'));
+  const built = `${version}+${buildWith(version, system.digest).build}`;
+  const unfinished = `${path}.unfinished-${process.pid}`;
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(
+    unfinished,
+    bundleText({ ...bundleContent(result, built, process.version, system.environment), failure }),
+  );
+  renameSync(unfinished, path);
+}

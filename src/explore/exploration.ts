@@ -1,0 +1,296 @@
+/** The loop of `explore`: the project's corpus first, then the search for races, then seed after seed. */
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { Accepted } from '../campaign/accepted.ts';
+import { keyText } from '../campaign/waivers.ts';
+import type { System } from '../engine/system.ts';
+import { configOf } from '../engine/systems/defined.ts';
+import type { RunResult } from '../plan/result.ts';
+import { masked } from '../plan/secrets/masking.ts';
+import { systemReason, UserError } from '../plan/user-error.ts';
+import { journeysOf } from '../races/journeys/system.ts';
+import { hasSearched, RACES_SHARE, summaryLines } from '../races/summary.ts';
+import { countText } from '../report/explain/words.ts';
+import { explanation } from '../report/findings.ts';
+import { errorLines, noWorkText } from '../report/first-run.ts';
+import { plainText } from '../report/plain-text.ts';
+import type { DefinedSystem } from '../system/definition/definition.ts';
+import { needsOneProcess } from '../system/programs/one-process.ts';
+import {
+  type Explored,
+  type ExploreOptions,
+  type FoundFailure,
+  NothingProved,
+  type RaceSearch,
+  RunFailure,
+} from '../system/results.ts';
+import { stemSeedOf } from '../system/run/branches.ts';
+import { isDebugged } from '../system/run/evidence.ts';
+import { runOn } from '../system/run/system.ts';
+import { type Budget, budgetOf, type Variables } from './budget.ts';
+import type { Watcher } from './failure.ts';
+import { Findings } from './findings.ts';
+import { Jobs } from './jobs.ts';
+import { systemOf } from './seeds.ts';
+import { Tally } from './tally.ts';
+
+/** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
+const UNBROKEN_MS = 30_000;
+const PROGRESS_MS = 10_000;
+/** The first seeds are slow, because V8 has compiled little yet. */
+const PACE_SEEDS = 4;
+
+const pathOf = (place: string | URL): string => (typeof place === 'string' ? place : fileURLToPath(place));
+
+/** Who asks for an exploration. */
+export interface Caller {
+  /** The test file that asked. */
+  readonly test?: string | undefined;
+  readonly variables?: Variables;
+  /** By default everything goes to stderr. */
+  readonly watcher?: Watcher;
+  /** Without the option `jobs`, as many cores are used as pay. Otherwise there is one job. */
+  readonly usesAllCores?: boolean;
+}
+
+export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptions, caller: Caller): Promise<Explored> {
+  const budget = budgetOf(options, caller.variables ?? process.env);
+  const isStepped = budget.isReplay && isDebugged();
+  if (isStepped) process.stderr.write('firedrill: first comes a run without faults, which also stops at breakpoints\n');
+  const config = configOf(defined);
+  if ((options.jobs ?? 1) > 1 && config === undefined)
+    throw new UserError(
+      'explore: with `jobs`, further processes must load the system, and it does not come from a config',
+      'export it from a firedrill.config.js and import it from there, or leave `jobs` out',
+    );
+  const beganMs = performance.now();
+  const system = await systemOf(defined);
+  const prepareMs = performance.now() - beganMs;
+  if (isStepped) process.stderr.write(`firedrill: seed ${budget.firstSeed} begins\n`);
+  if (isStepped && stemSeedOf(budget.firstSeed) !== undefined)
+    process.stderr.write(
+      'firedrill: this seed branches from an earlier run, so only the last of three runs is its own\n',
+    );
+  const accepted = await Accepted.read(config);
+  const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
+  exploration.begin();
+  for (const path of budget.isReplay ? [] : keptFiles(system, options.corpus, config)) await exploration.runKept(path);
+  if (options.only === 'races' || (options.only === undefined && !budget.isReplay)) await exploration.runRaces();
+  if (options.only !== 'races')
+    await exploration.runSeeds(
+      new Jobs(system, config, budget),
+      options.jobs ?? (caller.usesAllCores && !needsOneProcess(system) ? { prepareMs } : 1),
+    );
+  return exploration.end();
+}
+
+interface Setting extends Caller {
+  readonly config: string | undefined;
+  readonly budget: Budget;
+  readonly isStepped: boolean;
+  readonly accepted: Accepted;
+}
+
+/** One search of one system. Each of its parts gives all its runs to `tally`, and the failed ones to `findings`. */
+class Exploration {
+  private readonly tally: Tally;
+  private readonly findings: Findings;
+  private readonly watcher: Watcher;
+  private readonly system: System;
+  private readonly budget: Budget;
+  private readonly accepted: Accepted;
+  private readonly all: boolean;
+  private readonly beganMs = performance.now();
+  private readonly only: ExploreOptions['only'];
+  private readonly isTest: boolean;
+  private shownMs = 0;
+  private races: RaceSearch | undefined;
+
+  constructor(system: System, options: ExploreOptions, setting: Setting) {
+    const { config, test, isStepped, variables = process.env } = setting;
+    const { reports = variables['FIREDRILL_REPORTS'] || 'reports', shrinkRuns = 150, shrinkMs = 60_000 } = options;
+    const say = (text: string): void =>
+      void process.stderr.write(`firedrill: ${system.id}: ${plainText(masked(text))}\n`);
+    const origin = { config, test, reports: reports && pathOf(reports) };
+    const watcher = setting.watcher ?? { tell: say, progress: say };
+    this.system = system;
+    this.budget = setting.budget;
+    this.accepted = setting.accepted;
+    this.all = options.all ?? false;
+    this.only = options.only;
+    this.isTest = setting.watcher === undefined;
+    this.watcher = watcher;
+    this.tally = new Tally(options.mustReach ?? []);
+    this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped });
+  }
+
+  /** The time of the search itself. Shrinking comes on top. */
+  private get elapsedMs(): number {
+    return performance.now() - this.beganMs - this.findings.spentMs;
+  }
+
+  private get isInterrupted(): boolean {
+    return this.watcher.signal?.aborted === true;
+  }
+
+  /** Whether the user or a result has ended the search, whatever is left of its budget. */
+  private get mustStop(): boolean {
+    return this.isInterrupted || (!this.all && (this.findings.list.length > 0 || this.tally.undecided !== ''));
+  }
+
+  /** Says what the run without faults has shown. Throws if that leaves nothing to search for. */
+  begin(): void {
+    const { firstRun } = this.system;
+    const lines = errorLines(firstRun?.errors);
+    if (lines.length > 0) this.watcher.progress(lines.join('\n'));
+    if (firstRun?.isFutile && !this.budget.isReplay) throw new NothingProved(noWorkText(firstRun));
+  }
+
+  async runKept(path: string): Promise<void> {
+    const result = this.mustStop ? undefined : await keptResult(this.system, path);
+    if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
+    if (result?.verdict === 'inconclusive')
+      this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
+  }
+
+  /** It lists all its distinct findings, each as soon as a fresh run has confirmed it. */
+  async runRaces(): Promise<void> {
+    const { system, only } = this;
+    const hasJourneys = journeysOf(system).length > 0;
+    if (!hasJourneys && only === 'races')
+      throw new UserError(
+        `the search for races needs a journey, and ${system.id} has none`,
+        'list an .http file under `journeys`, as docs/reference/journeys.md shows',
+      );
+    if (!hasJourneys || this.mustStop) return;
+    const timeMs = this.budget.timeMs * (only === 'races' ? 1 : RACES_SHARE);
+    this.races = await (await import('../races/search.ts')).searchRaces(system, {
+      isOver: () => this.isInterrupted || this.elapsedMs >= timeMs,
+      leftMs: () => timeMs - this.elapsedMs,
+      onFinding: (recorded) => this.findings.add(recorded.result, { shrink: false, recorded }, true),
+      pause: (done) => this.pause(done),
+    });
+    this.watcher.tell(summaryLines(this.races).join('\n  '));
+  }
+
+  /** Without a number of jobs, the pace of the first seeds and the time that preparing took decide it. */
+  async runSeeds(jobs: Jobs, count: number | { readonly prepareMs: number }): Promise<void> {
+    const { firstSeed, seeds, timeMs } = this.budget;
+    const fromMs = this.elapsedMs;
+    if (typeof count === 'number' && !this.mustStop) void jobs.start(count);
+    try {
+      for (let done = 0; !this.mustStop && (done === 0 || (done < seeds && this.elapsedMs < timeMs)); done++) {
+        if (typeof count !== 'number' && done >= PACE_SEEDS) {
+          const bySeeds = ((seeds - done) * (this.elapsedMs - fromMs)) / done;
+          jobs.startIfItPays(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs));
+        }
+        const seed = (firstSeed + done) >>> 0;
+        const result = await jobs.next();
+        this.tally.add(result, `seed ${seed}`);
+        if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
+        if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
+      }
+    } finally {
+      jobs.stop();
+    }
+  }
+
+  /** Called between two runs. It shows progress now and then, and lets timers and signals in. */
+  private async pause(done: string): Promise<void> {
+    const { elapsedMs } = this;
+    if (elapsedMs - this.shownMs >= PROGRESS_MS) {
+      this.shownMs = elapsedMs;
+      const { length } = this.findings.list;
+      const time = `${Math.round(elapsedMs / 1_000)}${ofLimit(this.budget.timeMs / 1_000)} s`;
+      this.watcher.progress(`${done} in ${time}, ${length === 0 ? 'no failure' : countText(length, 'failure')} so far`);
+    }
+    if (this.watcher.signal !== undefined || elapsedMs > UNBROKEN_MS) await setImmediate();
+  }
+
+  end(): Explored {
+    const { tally, findings, accepted, budget, races } = this;
+    const scenarios = [`${this.system.id}-swarm`];
+    const notes = accepted.lines(scenarios, !this.mustStop && !budget.isReplay && this.only === undefined);
+    const [first, ...others] = findings.list;
+    if (first !== undefined) {
+      const message =
+        this.all || others.length > 0 || this.isRace(first) ? this.listText(findings.list) : first.message;
+      const exercised = this.all ? tally.exercised.result().lines : [];
+      const failure = new RunFailure(
+        [message, ...exercised, ...notes].join('\n'),
+        first.seed,
+        first.failure,
+        findings.list,
+      );
+      throw Object.assign(failure, races && { races });
+    }
+    if (this.isInterrupted)
+      throw new NothingProved(`interrupted after ${countText(tally.runs, 'run')}, with no failure so far`);
+    const { firstRun } = this.system;
+    if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
+    if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');
+    const sums = { ...tally.end(budget.isReplay || this.only === 'races'), ...(races && { races }) };
+    for (const line of tally.uses.warning()) this.watcher.progress(line);
+    for (const line of notes) this.watcher.tell(line);
+    const acceptedFailures = accepted
+      .counts(scenarios)
+      .map((each) => ({ signature: keyText(each), reason: each.reason, runs: each.runs }));
+    return { ...sums, accepted: findings.acceptedRuns, acceptedFailures, firstRunErrors: firstRun?.errors ?? [] };
+  }
+
+  private isRace({ failure }: FoundFailure): boolean {
+    return this.races?.findings.some(({ site }) => site === failure) === true;
+  }
+
+  /** The explanations have been printed by now, so each failure gets only a line and its bundle. */
+  private listText(failures: readonly FoundFailure[]): string {
+    const parts = [
+      ...(this.races ? ['the search for races'] : []),
+      ...(this.races && this.tally.runs === 0 ? [] : [countText(this.tally.runs, 'run')]),
+    ];
+    const runs = `${parts.join(' and ')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
+    const rows = failures.map((failure, at) => {
+      const { signature, runs, seed, bundle, message } = failure;
+      // A test runner may show nothing but the error.
+      if (this.isRace(failure) && this.isTest) return `\n${at + 1}. ${message}`;
+      const origin = this.isRace(failure) ? 'the search for races' : `${countText(runs, 'run')}, first seed ${seed}`;
+      const where = `${origin}${bundle === null ? '' : `: ${bundle}`}`;
+      return `  ${at + 1}. ${signature}\n     ${where}`;
+    });
+    return [`${countText(failures.length, 'distinct failure')} in ${runs}:`, ...rows].join('\n');
+  }
+}
+
+const ofLimit = (limit: number): string => (Number.isFinite(limit) ? ` of ${Math.round(limit)}` : '');
+
+/** Only files that name this system are read: a folder called corpus may hold anything. */
+function keptFiles(system: System, given: ExploreOptions['corpus'], config: string | undefined): string[] {
+  if (given === false) return [];
+  const usual = ['corpus', ...(config === undefined ? [] : [join(dirname(config), 'corpus')])].find(existsSync);
+  const folder = given === undefined ? usual : pathOf(given);
+  if (folder === undefined) return [];
+  const sign = new RegExp(`"system":\\s*"${system.id}"`);
+  try {
+    return readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isFile() && entry.name.endsWith('.json'))
+      .map(({ name }) => join(folder, name))
+      .sort()
+      .filter((path) => sign.test(readFileSync(path, 'utf8')));
+  } catch (error) {
+    if (given === undefined) return [];
+    throw new UserError(`cannot read the corpus ${folder}: ${systemReason(error)}`, 'name another folder as `corpus`');
+  }
+}
+
+async function keptResult(system: System, path: string): Promise<RunResult | undefined> {
+  const { plan, expect } = (await import('../campaign/corpus.ts')).readEntry(path);
+  try {
+    return expect === 'passes' ? (await runOn(system, plan, { recording: false })).result : undefined;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    throw new UserError(`${path}: ${error.problem}`, `${error.remedy}; or remove this file from the corpus`);
+  }
+}

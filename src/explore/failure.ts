@@ -1,0 +1,144 @@
+/** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
+import { setImmediate } from 'node:timers/promises';
+import { differingCallLines } from '../campaign/differing-call.ts';
+import { failureAt } from '../campaign/shrink/failure.ts';
+import type { Attempt } from '../campaign/shrink/search.ts';
+import { type Shrunk, shrink } from '../campaign/shrink/shrink.ts';
+import { type KeyedFailure, keyText } from '../campaign/waivers.ts';
+import type { RunOutcome } from '../engine/run.ts';
+import type { System } from '../engine/system.ts';
+import type { RunResult } from '../plan/result.ts';
+import { explain } from '../report/explain/explain.ts';
+import { countText } from '../report/explain/words.ts';
+import { explanationLines } from '../report/explanation.ts';
+import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
+import { type FoundFailure, NotRepeatable } from '../system/results.ts';
+import { runOn } from '../system/run/system.ts';
+import { type Origin, SavedFailure } from './again.ts';
+import { headline } from './seeds.ts';
+
+const PROGRESS_MS = 5_000;
+
+/** Where an exploration says what happens while it runs. */
+export interface Watcher {
+  /** A failure has been found, or is now explained. */
+  tell(text: string): void;
+  progress(text: string): void;
+  /** Present where the user can interrupt. The search then lets signals in between two runs. */
+  readonly signal?: AbortSignal;
+}
+
+export interface FindingsOptions {
+  readonly origin: Origin;
+  readonly watcher: Watcher;
+  readonly shrinkRuns: number;
+  readonly shrinkMs: number;
+  /** In a debugger each further run would stop at the breakpoints again, so a failure is only named. */
+  readonly isStepped: boolean;
+}
+
+/** Where a failed run comes from. */
+export interface Source {
+  /** The seed that gives this run again. Without one, only its bundle does. */
+  readonly seed?: number;
+  /** The file of the corpus that has its plan. */
+  readonly kept?: string;
+  /** False for a plan that is minimal already. */
+  readonly shrink?: boolean;
+  /** The run with its trace, where it has been recorded already. */
+  readonly recorded?: RunOutcome;
+}
+
+interface Failed {
+  readonly result: RunResult;
+  readonly failure: KeyedFailure;
+  readonly source: Source;
+  /** The bundles of earlier failures. */
+  readonly taken: readonly (string | null)[];
+}
+
+export async function explainFailure(system: System, failed: Failed, options: FindingsOptions): Promise<FoundFailure> {
+  const { result, failure, source, taken } = failed;
+  const { origin, watcher } = options;
+  // A branch has another seed than its plan.
+  const seed = source.seed ?? result.plan.seed;
+  const who = source.seed === undefined && source.kept === undefined ? 'a run' : `seed ${seed}`;
+  const found = { seed, failure: failure.finding.site, signature: keyText(failure.key), runs: 1 };
+  const first = `${who} fails: ${headline(failure.finding)}`;
+  if (options.isStepped) return { ...found, message: first, bundle: null };
+  const saved = new SavedFailure(system, origin, failure.key, result, taken);
+  const next = options.shrinkRuns > 0 && options.shrinkMs > 0 ? 'It is being shrunk now.' : 'Its steps follow.';
+  if (source.shrink !== false)
+    watcher.tell(`${first}\n${saved.bundle === null ? '' : `Saved as ${saved.bundle}. `}${next}`);
+  const shrunk = source.shrink === false ? undefined : await shrunkOf(system, failed, saved, options);
+  const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
+  const recorded = shrunk === null ? null : (source.recorded ?? (await runOn(system, plan, { recording: true })));
+  if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
+    throw await notRepeatable(system, result, who);
+  saved.write(recorded.result);
+  const before = result.plan.faults.length;
+  const lines = [
+    plan.trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,
+    ...explanationLines(explain(system, recorded, finding)),
+    '',
+    ...(plan.faults.length < before ? [`Shrunk from ${countText(before, 'fault')} to ${plan.faults.length}.`] : []),
+    ...cutShort(shrunk ?? undefined, saved, options),
+    ...(source.seed !== undefined && origin.config === undefined
+      ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]
+      : []),
+    ...(source.kept === undefined ? [] : [`This failure is kept in ${source.kept}.`]),
+    ...new UnsupportedUses().addMarked(recorded.result.reached).warning(),
+    ...saved.lines(source.seed),
+  ];
+  return { ...found, message: lines.join('\n'), bundle: saved.bundle };
+}
+
+async function notRepeatable(system: System, { plan }: RunResult, who: string): Promise<NotRepeatable> {
+  const problem = `${who} failed, and ended differently when it ran again`;
+  if (system.environment === undefined)
+    return new NotRepeatable(`${problem}: does a check or a process keep something between runs?`);
+  return new NotRepeatable(
+    [`${problem}.`, ...(await differingCallLines((how) => runOn(system, plan, how)))].join('\n'),
+  );
+}
+
+/** Null when the run ends differently the second time. */
+async function shrunkOf(
+  system: System,
+  { result, failure }: Failed,
+  saved: SavedFailure,
+  { watcher, shrinkRuns, shrinkMs }: FindingsOptions,
+): Promise<Shrunk | null> {
+  const beganMs = performance.now();
+  let shownMs = beganMs;
+  let savedFaults = result.plan.faults.length;
+  const onRun = async ({ plan, counts }: Attempt, runs: number): Promise<void> => {
+    if (performance.now() - shownMs < PROGRESS_MS) return;
+    // A process that is killed cannot save anything, so a long search saves its best plan on the way.
+    if (counts.faults < savedFaults) saved.write((await runOn(system, plan, { recording: false })).result);
+    savedFaults = counts.faults;
+    shownMs = performance.now();
+    const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;
+    watcher.progress(`shrinking: ${countText(counts.faults, 'fault')} left after ${countText(runs, 'run')}, ${time}`);
+  };
+  return shrink(result.plan, (smaller, how) => runOn(system, smaller, how), {
+    runsMax: shrinkRuns,
+    wallMs: shrinkMs,
+    nowMs: () => performance.now(),
+    cancelled: () => watcher.signal?.aborted === true,
+    // In a test no timer gets a turn, because the runner's timeout would take the place of the explanation.
+    breathe: async () => (watcher.signal === undefined ? undefined : setImmediate()),
+    onPass() {},
+    onRun,
+    isQuick: true,
+    hasSlowRuns: system.environment !== undefined,
+    known: { failure: failureAt(failure.finding), traceHash: result.traceHash },
+  });
+}
+
+function cutShort(shrunk: Shrunk | undefined, saved: SavedFailure, { shrinkMs }: FindingsOptions): string[] {
+  if (shrunk?.ended !== 'time' && shrunk?.ended !== 'cancelled') return [];
+  const why = shrunk.ended === 'time' ? `reached its limit of ${shrinkMs / 1_000} s` : 'was interrupted';
+  const more = saved.command('shrink');
+  return [`Shrinking ${why}, and this is its best result.${more === null ? '' : ` To go on: ${more}`}`];
+}

@@ -1,0 +1,68 @@
+import { createHash } from 'node:crypto';
+import type { RunResult } from '../plan/result.ts';
+import { ExerciseSum } from '../report/exercised.ts';
+import { explanation } from '../report/findings.ts';
+import { ASKED, HELD } from '../supervisor/unit.ts';
+import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
+import { type Explored, NothingProved } from '../system/results.ts';
+import { FAULT_EPISODE } from '../system/run/episodes.ts';
+
+/** What the runs of an exploration add up to. */
+export class Tally {
+  readonly uses = new UnsupportedUses();
+  readonly exercised = new ExerciseSum();
+  runs = 0;
+  /** Why the first run that ended without a verdict did so; '' if all had one. */
+  undecided = '';
+  private readonly sometimes: Map<string, number>;
+  private readonly hash = createHash('sha256');
+  private passed = 0;
+  private vacuous = 0;
+  private episodes = 0;
+  private events = 0;
+
+  constructor(mustReach: readonly string[]) {
+    this.sometimes = new Map(mustReach.map((each) => [each, 0]));
+  }
+
+  /** `name` says which run it is, as in "seed 17". */
+  add(result: RunResult, name: string): void {
+    this.runs++;
+    if (result.verdict === 'passed') this.passed++;
+    else if (result.reason === 'vacuous') this.vacuous++;
+    else if (result.verdict === 'inconclusive') this.undecided ||= `${name} proves nothing: ${explanation(result)}`;
+    this.events += result.events;
+    this.hash.update(result.traceHash);
+    this.exercised.add(result);
+    this.uses.addMarked(result.reached);
+    for (const [mark, count] of result.reached) {
+      if (mark === FAULT_EPISODE) this.episodes += count;
+      const name = mark.slice(mark.indexOf(':') + 1);
+      if (mark === HELD + name || mark === ASKED + name)
+        this.sometimes.set(name, (this.sometimes.get(name) ?? 0) + Number(mark === HELD + name));
+    }
+  }
+
+  /** For runs without a failure but accepted ones. Throws if they prove nothing. A single seed need not reach everything. */
+  end(isReplay: boolean): Omit<Explored, 'accepted' | 'acceptedFailures' | 'firstRunErrors'> {
+    const { runs, passed, vacuous, episodes, events, sometimes, uses } = this;
+    if (this.undecided !== '') throw new NothingProved(this.undecided);
+    const missed = [...sometimes].filter(([, count]) => count === 0).map(([name]) => `"${name}"`);
+    if (missed.length > 0 && !isReplay) throw new NothingProved(`none of ${runs} runs reached ${missed.join(', ')}`);
+    if (runs > 0 && vacuous === runs)
+      throw new NothingProved(
+        `no fault took effect in any of ${runs} runs: give the clients more to do, or set durationMs`,
+      );
+    return {
+      passed,
+      vacuous,
+      episodes,
+      unsupported: uses.list,
+      caveats: [...uses.caveats],
+      events,
+      exercised: this.exercised.result(),
+      sometimes: Object.fromEntries(sometimes),
+      hash: this.hash.digest('hex').slice(0, 16),
+    };
+  }
+}

@@ -1,0 +1,62 @@
+/** The functions through which a ready workload reaches a user's system. docs/reference/workloads.md describes them. */
+import type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
+
+/** The argument of an adapter's function: the host name of the node to ask, and a signal that aborts at the timeout. */
+export type Request<Fields = unknown> = Fields & { readonly node: string; readonly signal: AbortSignal };
+
+/** What every adapter may have. An operation that throws has an unknown outcome. */
+export interface Adapter {
+  /** Whether an error means that the operation certainly had no effect, and never will. */
+  // biome-ignore lint/suspicious/noExplicitAny: each client library has errors of its own
+  notDone?(error: any): boolean;
+  /** Operations such as a snapshot or a membership change. The fault `action.NAME` runs one. */
+  readonly actions?: Readonly<Record<string, (request: Request) => Promise<unknown>>>;
+}
+
+/** For the workloads `key-value` and `register`. */
+export interface KeyValueAdapter extends Adapter {
+  get(request: Request<{ key: string }>): Promise<string | null>;
+  put(request: Request<{ key: string; value: string }>): Promise<unknown>;
+  /** Returns whether the key held `from`, and so now holds `to`. A store without it needs `cas: false` in the workload. */
+  cas?(request: Request<{ key: string; from: string; to: string }>): Promise<boolean>;
+}
+
+/** For the workload `log`. */
+export interface LogAdapter extends Adapter {
+  /** Returns the entry's offset, if the system tells it. */
+  append(request: Request<{ value: string }>): Promise<number | undefined>;
+  /** Returns the next entries whose offset is at least `from`, and none only at the end of the log. */
+  read(request: Request<{ from: number }>): Promise<readonly LogEntry[]>;
+}
+
+/** For the workload `set`. */
+export interface SetAdapter extends Adapter {
+  add(request: Request<{ value: string }>): Promise<unknown>;
+  list(request: Request): Promise<readonly string[]>;
+}
+
+/** For the workload `lock`. Each attempt has a new owner. */
+export interface LockAdapter extends Adapter {
+  /** Returns false if the lock is taken, and otherwise a fencing token or true. */
+  acquire(request: Request<{ owner: string }>): Promise<number | boolean>;
+  /** Releases the lock if this owner holds it. */
+  release(request: Request<{ owner: string }>): Promise<unknown>;
+}
+
+/** For the workload `transactions`. */
+export interface TransactionAdapter extends Adapter {
+  /** Does all steps in one transaction. Returns an item for each step, which for a read is the whole list. */
+  transact(request: Request<{ steps: readonly ListStep[] }>): Promise<readonly (readonly string[] | null)[]>;
+}
+
+/** An operation for the adapter of a protocol. Answers after the first, or after the timeout, are ignored. */
+export interface Call {
+  /** Unique in a run. */
+  readonly id: number;
+  /** The host to ask. */
+  readonly node: number;
+  readonly input: WorkloadInput;
+  ok(output?: unknown): void;
+  /** The operation certainly had no effect, and never will. */
+  notDone(reason?: string): void;
+}

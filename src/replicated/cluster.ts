@@ -1,0 +1,204 @@
+import type { Engine } from '../engine/engine.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../sim/time.ts';
+import type { World } from '../sim/world.ts';
+import { ASKED, HELD } from '../supervisor/unit.ts';
+import { READY } from '../system/definition/cluster.ts';
+import { clientNames, nodeHostsOf } from '../system/definition/hosts.ts';
+import { dueMark, MOMENTS } from '../system/definition/roles.ts';
+import type { Evidence } from '../system/run/evidence.ts';
+import { noteLosses } from '../system/run/notes.ts';
+import type { ClusterPhases, ClusterRun } from '../system/run/replication.ts';
+import { Claims } from './claims.ts';
+import { WorkloadClients } from './clients.ts';
+import { DamageBudget, limitsDamage } from './damage.ts';
+import { healQuorum, isLasting } from './healed-quorum.ts';
+import { NodeStates } from './states.ts';
+
+/** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
+const QUORUM_ROUNDS = 3;
+const ROUND_US = 2 * SECOND;
+
+const clusters = new WeakMap<World, Cluster>();
+
+/** The cluster of a run that has started. */
+export const clusterOf = (world: World): Cluster => clusters.get(world)!;
+
+/** What a workload, the nodes' states and damaged disks add to the phases of a run. Without them it does nothing. */
+export class Cluster implements ClusterPhases {
+  readonly nodes: readonly Machine[];
+  readonly clients: WorkloadClients | undefined;
+  readonly states: NodeStates | undefined;
+  readonly claims: Claims;
+  readonly evidence: Evidence;
+  /** The hosts that refuse to start after a torn write in a scenario. */
+  readonly refusing = new Set<number>();
+  private readonly damage: DamageBudget | undefined;
+  private readonly run: ClusterRun;
+  private readonly engine: Engine;
+
+  /** To be made when the engine has its world, and before anything has started. */
+  constructor(run: ClusterRun) {
+    const { engine, evidence, definition } = run;
+    const { world, subject } = engine;
+    const { workload, state, properties = {} } = definition;
+    this.run = run;
+    this.evidence = evidence;
+    this.engine = engine;
+    this.nodes = nodeHostsOf(definition).flatMap((host) => (subject.isSpare?.(host) ? [] : world.machines[host]!));
+    const hasClients = workload !== undefined && world.machine(clientNames(workload)[0]!) !== null;
+    this.clients = hasClients ? new WorkloadClients(engine, evidence, workload, this.nodes) : undefined;
+    this.states = state === undefined ? undefined : new NodeStates(engine, evidence, this.nodes, properties);
+    this.claims = new Claims(engine, evidence, properties, run.evaluate);
+    this.damage = limitsDamage(definition) ? new DamageBudget(world, definition) : undefined;
+    for (const host of subject.servers) noteLosses(world, world.machines[host]!);
+    // If each replica keeps a random part of its unsynced data, one of them nearly always has what the others have lost.
+    if (hasClients && engine.plan.seed % 2 === 1) for (const { disk } of this.nodes) disk.losesAll = true;
+    clusters.set(world, this);
+    Object.assign(subject.surface, {
+      primaryHost: () => this.states?.leader ?? -1,
+      ...(definition.nodes && { roleHosts: this.nodes.map(({ id }) => id) }),
+      ...(this.damage && { refusesDamage: this.damage.refuses.bind(this.damage) }),
+    });
+  }
+
+  /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
+  isExcused(host: number): boolean {
+    if (this.refusing.has(host)) return true;
+    return this.damage?.hosts.has(host) === true || this.isRemoved(this.engine.world.machines[host]!);
+  }
+
+  /** Whether the nodes without damage are no majority, so that nobody can demand an answer. */
+  get mayBeUnavailable(): boolean {
+    const damaged = this.damage?.hosts.size ?? 0;
+    return damaged > 0 && 2 * damaged >= this.members.length;
+  }
+
+  mayRemove(node: Machine): boolean {
+    return 2 * this.members.filter((each) => each !== node).length > this.nodes.length;
+  }
+
+  onMark(mark: string, host: number): void {
+    if (mark !== MOMENTS.election && mark !== MOMENTS.acknowledgement) return;
+    const { world, nemesis } = this.engine;
+    for (const [index, { after, atMs }] of (this.run.definition.strikes ?? []).entries())
+      if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= atMs * MS)
+        nemesis.onMark(dueMark(index), host);
+  }
+
+  /** Begins an action of the adapter, unless another is under way. One that never succeeds fails the exploration. */
+  act(name: string, node: Machine): boolean {
+    const { world } = this.engine;
+    world.mark(`${ASKED}the action ${name} succeeds`, -1);
+    return this.clients?.act(name, node, () => world.mark(`${HELD}the action ${name} succeeds`, -1)) === true;
+  }
+
+  /** Lets the workload run for its time, which begins with the first acknowledged write. */
+  work(): void {
+    const { engine, clients } = this;
+    if (clients === undefined) return;
+    if (this.wait(() => clients.writes.length > 0))
+      engine.advance(engine.world.nowUs + (this.run.definition.durationMs ?? 10_000) * MS);
+    if (engine.running) clients.check();
+    if (engine.plan.faults.length > 0) return;
+    // A rare operation may have failed only by chance, so it gets more time.
+    if (clients.writes.length > 0) this.wait(() => clients.broken === undefined);
+    if (engine.running) clients.requireSuccess();
+  }
+
+  /** While a minority stays faulty, the other nodes must accept writes. */
+  checkQuorum(): void {
+    const { clients, engine, states } = this;
+    const { nemesis, plan, world } = engine;
+    if (!this.run.definition.healQuorum || clients === undefined) return;
+    nemesis.callOff(plan.faults.filter((fault) => !isLasting(fault)).map(({ label }) => label));
+    // An action may be about to change who votes.
+    if (!this.wait(() => !clients.isActing) || this.nodes.some(({ id }) => this.isExcused(id))) return;
+    const voters = this.nodes.filter((node) => !states?.isLearner(node)).map(({ id }) => id);
+    if (!engine.running || !healQuorum(engine, voters)) return;
+    for (let round = 0; round < QUORUM_ROUNDS && engine.advance(world.nowUs + ROUND_US); round++)
+      this.demandWrite('quorum-makes-no-progress');
+  }
+
+  /** After the faults the system must accept writes, agree, and still have its data. Returns whether the run goes on. */
+  recovers(): boolean {
+    const { engine, claims } = this;
+    this.demandWrite('no-progress');
+    this.rest();
+    if (engine.running && engine.plan.faults.length === 0) this.states?.requireSeen();
+    this.converge();
+    if (!this.wait(() => claims.awaited() === undefined)) this.stall(claims.awaited()!, { holds: 'never' });
+    this.readBack();
+    return engine.running;
+  }
+
+  /** The same after the last restart. */
+  survives(): boolean {
+    const { kind } = this.run.definition.workload ?? {};
+    // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
+    const onlyGrows = kind === 'log' || kind === 'set';
+    if (!onlyGrows) this.readBack();
+    this.demandWrite('no-progress');
+    this.rest();
+    if (onlyGrows) this.readBack();
+    return this.engine.running;
+  }
+
+  private get members(): Machine[] {
+    return this.nodes.filter((node) => !this.isRemoved(node));
+  }
+
+  private isRemoved(node: Machine): boolean {
+    return this.states?.isRemoved(node) === true || this.clients?.mayHaveRemoved(node) === true;
+  }
+
+  private demandWrite(site: string): void {
+    const { clients } = this;
+    if (clients === undefined) return;
+    const sinceUs = this.engine.world.nowUs;
+    clients.isWorking = true;
+    if (!this.wait(() => (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
+      this.stall(site, { waitedUs: this.engine.subject.restUsMax, last: clients.lastError });
+  }
+
+  private rest(): void {
+    const { clients } = this;
+    if (clients === undefined) return;
+    clients.isWorking = false;
+    this.wait(() => clients.isIdle);
+    if (this.engine.running) clients.check();
+  }
+
+  private converge(): void {
+    const { states } = this;
+    if (states === undefined) return;
+    const { committed } = states;
+    const pending = (): string =>
+      states.disagreement(
+        this.nodes.filter(({ id }) => !this.isExcused(id)),
+        committed,
+      );
+    if (!this.wait(() => pending() === '')) this.stall(READY.converge, { pending: pending() });
+  }
+
+  private readBack(): void {
+    const { clients, engine } = this;
+    if (clients === undefined || !engine.running) return;
+    const { restUsMax } = engine.subject;
+    clients.readAll(engine.world.nowUs + restUsMax, ({ id }) => this.isExcused(id));
+    if (!this.wait(() => clients.isIdle, 2 * restUsMax)) this.stall('no-final-read', { last: clients.lastError });
+    else if (engine.running) clients.check();
+  }
+
+  /** Wrong data is the graver finding, so it is looked for first. */
+  private stall(site: string, args: Record<string, number | string>): void {
+    if (this.engine.running) this.clients?.check();
+    if (this.engine.running && !this.mayBeUnavailable) this.engine.report('INV-RECOVERS', site, args);
+  }
+
+  /** Returns false if the time is over while the run goes on. */
+  private wait(isOver: () => boolean, forUs: Us = this.engine.subject.restUsMax): boolean {
+    this.run.waitFor(isOver, this.engine.world.nowUs + forUs);
+    return !this.engine.running || isOver();
+  }
+}

@@ -1,0 +1,79 @@
+import type { Engine } from '../../engine/engine.ts';
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { inputText } from '../../engine/histories/workloads/words.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import type { Cluster } from '../cluster.ts';
+import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
+
+const READS = ['get', 'read', 'list'];
+
+/** Checks the two promises about a quorum. The simulation's own hosts and links say whether there is one. */
+export class QuorumChecks {
+  private readonly engine: Engine;
+  private readonly cluster: Cluster;
+  private readonly outageUsMax: Us;
+  /** Since when no majority of the nodes can have exchanged a message. */
+  private lostUs: Us = Infinity;
+  /** The last time at which a write was acknowledged, or at which none could be demanded. */
+  private excusedUs: Us = 0;
+  private attemptsSeen = 0;
+
+  constructor(engine: Engine, cluster: Cluster, outageUsMax: Us) {
+    this.engine = engine;
+    this.cluster = cluster;
+    this.outageUsMax = outageUsMax;
+  }
+
+  /** To be called whenever a host or a link may have changed. */
+  update(): void {
+    const { world, nemesis } = this.engine;
+    const { history, lastError } = this.cluster.clients!;
+    for (; this.attemptsSeen < history.length; this.attemptsSeen++) {
+      const { callUs, input, node } = history[this.attemptsSeen]!;
+      if (callUs > this.lostUs && !READS.includes(input.op) && world.machine(node!)!.isUp)
+        world.mark(MARK.noQuorum, -1);
+    }
+    this.lostUs = this.mayHaveQuorum() ? Infinity : Math.min(this.lostUs, world.nowUs);
+    if (nemesis.firstFiredUs < 0 || !this.hasHealthyQuorum()) this.excusedUs = world.nowUs;
+    if (world.nowUs - this.excusedUs > this.outageUsMax)
+      this.report(QUORUM_SERVES, 'no-write', { waitedUs: this.outageUsMax, last: lastError });
+  }
+
+  onAcknowledged({ callUs, input, output, node }: Attempt): void {
+    this.excusedUs = this.engine.world.nowUs;
+    this.update();
+    // A lock that is refused counts as progress, and changes nothing.
+    if (callUs > this.lostUs && output !== false)
+      this.report(NEEDS_QUORUM, 'acknowledged', { on: node!, write: inputText(input) });
+  }
+
+  private report(property: string, site: string, args: Record<string, number | string>): void {
+    const { engine } = this;
+    if (engine.running && engine.plan.properties.includes(property)) engine.report(property, site, args);
+  }
+
+  private isMajority(count: number): boolean {
+    return 2 * count > this.cluster.nodes.filter((node) => !this.cluster.states?.isRemoved(node)).length;
+  }
+
+  /** Any path counts here, because a node may pass messages on. */
+  private mayHaveQuorum(): boolean {
+    const { network } = this.engine.world;
+    const running = this.cluster.nodes.filter(({ isUp }) => isUp);
+    return running.some((first) => {
+      const reached = new Set([first]);
+      for (const from of reached) for (const to of running) if (!network.isCut(from.id, to.id)) reached.add(to);
+      return this.isMajority(reached.size);
+    });
+  }
+
+  private hasHealthyQuorum(): boolean {
+    const { nemesis, world } = this.engine;
+    const hit = [...nemesis.inForce].flatMap(({ hosts }) => hosts);
+    const well = this.cluster.nodes.filter(({ id, isUp }) => isUp && !hit.includes(id));
+    const reachesAll = (from: Machine): boolean =>
+      well.every((to) => from === to || !world.network.isCut(from.id, to.id));
+    return this.isMajority(well.filter(reachesAll).length);
+  }
+}

@@ -1,0 +1,165 @@
+import { heal } from '../../engine/liveness.ts';
+import type { IncidentLog, Operations } from '../../engine/operations.ts';
+import { RELEASE_FAULT } from '../../runbooks/oncall/fault-kinds.ts';
+import { ScenarioSubject } from '../../runbooks/subject.ts';
+import type { IoEvent } from '../../sim/events.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import { MOMENTS } from '../../system/definition/roles.ts';
+import type { Cluster } from '../cluster.ts';
+import { Health } from './health.ts';
+import { QuorumChecks } from './quorum.ts';
+import { CLUSTER_MARKS, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf } from './terms.ts';
+import { WriteFaults } from './write-faults.ts';
+
+const LOOK_US = 50 * MS;
+/** A relapse shows in the workload at once, so a repaired cluster is watched only briefly. */
+const WATCH_US = 2 * SECOND;
+/** A node with a torn write counts as refusing to start when it has ended so often in a row without telling its state. */
+const REFUSALS = 3;
+
+/** A run of a scenario on a system with a workload. The workload and the nodes' states say when it has recovered. */
+export class ClusterSubject extends ScenarioSubject {
+  declare cluster: Cluster;
+  protected override readonly steadyUs: Us = 0;
+  protected override readonly settleUs: Us = 0;
+  protected override readonly watchUs = WATCH_US;
+  private health!: Health;
+  private quorum!: QuorumChecks;
+  private writeFaults!: WriteFaults;
+  private readonly refusals = new Map<number, number>();
+  private hasResolved = false;
+
+  override operate(log: IncidentLog): Operations {
+    const operations = super.operate(log);
+    const asked = [NEEDS_QUORUM, QUORUM_SERVES].filter((id) => this.engine.plan.properties.includes(id));
+    return {
+      ...operations,
+      // These report by themselves. They are listed so that a result names them as checked.
+      properties: [...asked, 'INV-WORKLOAD'].map((id) => ({ id })),
+      isUp: () => this.health.isHealthy,
+      marks: () => [...operations.marks!(), ...CLUSTER_MARKS],
+      restsOn: () => [...operations.restsOn!(), ...this.refusalNotes()],
+      serviceTimes: () => ({ ...this.health.times, ...(!this.isUnattended && { recoveryUs: -1 }) }),
+      ...(this.isUnattended && { runUnattended: () => this.runUnattended() }),
+    };
+  }
+
+  override start(): void {
+    const { engine } = this;
+    super.start();
+    this.health = new Health(engine, this.cluster);
+    this.quorum = new QuorumChecks(engine, this.cluster, tolerancesOf(this.prepared.definition).outageMs * MS);
+    this.writeFaults = new WriteFaults(engine, this.kernels);
+    this.faults.calls.afterSync = (host) => this.writeFaults.afterSync(host);
+    const { onFire } = engine.nemesis;
+    engine.nemesis.onFire = (fault, hosts) => {
+      onFire?.(fault, hosts);
+      if (fault.kind === RELEASE_FAULT.kind) this.health.deploying.add(hosts[0]!);
+      this.health.onFault();
+    };
+    engine.nemesis.onEnd = () => {
+      if (this.isFinishing) return;
+      this.health.disturb();
+      this.quorum.update();
+    };
+    engine.repeat(LOOK_US, () => {
+      if (!this.isFinishing) this.observeNodes();
+      return LOOK_US;
+    });
+  }
+
+  override onMark(mark: string, host: number, event?: IoEvent): void {
+    super.onMark(mark, host, event);
+    if (this.isFinishing) return;
+    if (mark === 'file-changed') this.writeFaults.onWrite(host);
+    if (mark !== MOMENTS.acknowledgement) return;
+    const write = this.cluster.clients!.writes.at(-1)!;
+    this.health.onAcknowledged(write);
+    this.quorum.onAcknowledged(write);
+  }
+
+  override onStop(machine: Machine, cause: StopCause, isOwn = false): void {
+    const { id } = machine;
+    super.onStop(machine, cause);
+    if (this.isFinishing || !this.cluster.nodes.includes(machine)) return;
+    this.health.disturb();
+    // `shell` and `runbook` on a healthy cluster have no scenario that could announce a restore.
+    const { budget, faults } = this.engine.plan;
+    const mayBeRestored = budget === 'declared-loss' || faults.length === 0;
+    if (mayBeRestored && !this.cluster.nodes.some(({ isUp }) => isUp)) this.cluster.states?.forgetTerms();
+    if (!isOwn || !this.writeFaults.torn.has(id)) return;
+    this.refusals.set(id, (this.refusals.get(id) ?? 0) + 1);
+    if (this.refusals.get(id)! >= REFUSALS) this.cluster.refusing.add(id);
+  }
+
+  protected override boot(machine: Machine): Kernel {
+    this.health.deploying.delete(machine.id);
+    return super.boot(machine);
+  }
+
+  /** Where nobody comes to reset a failed unit, a node is restarted for as long as it takes. */
+  protected override get isInService(): boolean {
+    return !this.isUnattended && super.isInService;
+  }
+
+  protected override mayCrash(host: number): boolean {
+    return this.isUnattended ? this.writeFaults.torn.has(host) : super.mayCrash(host);
+  }
+
+  protected override lack(): string {
+    // Only a write that began after the operator's last step shows that the steps have worked.
+    if (!this.hasResolved) this.health.disturb();
+    this.hasResolved = true;
+    this.health.update();
+    return this.health.lack || super.lack();
+  }
+
+  private get isUnattended(): boolean {
+    const { operator, alerts } = this.engine.plan;
+    return operator === null && alerts?.mustFire.length === 0;
+  }
+
+  private observeNodes(): void {
+    for (const host of this.writeFaults.torn) {
+      const { name, startedUs } = this.machine(host);
+      if (!this.cluster.states?.current.has(name) || startedUs < this.engine.injected.at(-1)!.atUs) continue;
+      for (const each of [this.writeFaults.torn, this.refusals, this.cluster.refusing]) each.delete(host);
+    }
+    this.quorum.update();
+    this.health.update();
+  }
+
+  private refusalNotes(): string[] {
+    return [...this.cluster.refusing].map(
+      (host) => `${this.machine(host).name} refused to start after a torn write, and the others went on without it.`,
+    );
+  }
+
+  /** Runs until all faults are over and the cluster has recovered. It has `recovered.within` for that after each of them. */
+  private runUnattended(): void {
+    const { engine, world, health, cluster } = this;
+    const { plan, nemesis } = engine;
+    const hasRefused = (): boolean => 2 * cluster.refusing.size >= cluster.nodes.length;
+    const limitUs = (): Us => (nemesis.firstFiredUs < 0 ? this.bootUs + this.restUsMax : plan.mttrUs || this.restUsMax);
+    const isStuck = (): boolean => hasRefused() || world.nowUs - health.calmFromUs > limitUs();
+    const isOver = (): boolean => health.isHealthy && nemesis.due.every((label) => nemesis.fired.includes(label));
+    const latestUs = Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
+    if (!engine.advanceUntil(() => isOver() || isStuck(), LOOK_US, latestUs + plan.faultPhaseUs) && engine.running) {
+      heal(engine);
+      engine.advanceUntil(() => health.isHealthy || isStuck(), LOOK_US, Infinity);
+    }
+    if (engine.running) cluster.clients!.check();
+    if (!engine.running || health.isHealthy) return;
+    if (hasRefused())
+      engine.giveUp('too many nodes refuse to start after torn writes, so the data cannot be read back');
+    else
+      engine.report('INV-RECOVERS', 'not-healthy', {
+        waitedUs: limitUs(),
+        pending: health.lack,
+        ...this.complaintOf(this.servers),
+      });
+  }
+}

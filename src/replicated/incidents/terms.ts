@@ -1,0 +1,61 @@
+/** What scenarios of a system with a workload can name. This file is loaded with every system, so it stays small. */
+import { type FaultKind, number } from '../../faults/kind.ts';
+import { ownKind } from '../../faults/own-kind.ts';
+import { type Outcome, refused, type Strike } from '../../faults/strike.ts';
+import type { SystemDefinition, Tolerances } from '../../system/programs/definition.ts';
+
+export const MARK = {
+  healthy: 'cluster-healthy',
+  served: 'second-served',
+  servedInFault: 'write-during-fault',
+  allFaults: 'every-fault-took-effect',
+  noQuorum: 'write-tried-without-quorum',
+  slowWrite: 'write-on-slow-disk',
+} as const;
+
+export const CLUSTER_MARKS = [
+  [MARK.healthy, 'no fault is in effect, all nodes agree, and a new write has been acknowledged'],
+  [MARK.served, 'a write that began after the latest fault is acknowledged; at most once a second'],
+  [MARK.servedInFault, 'such a write is acknowledged while the fault is still in effect'],
+  [MARK.allFaults, 'every fault of the scenario has taken effect'],
+  [MARK.noQuorum, 'a client has sent a write to a running node while there was no quorum'],
+  [MARK.slowWrite, 'a node writes to a disk that disk.slow has slowed'],
+] as const;
+
+export const NEEDS_QUORUM = 'INV-WRITE-NEEDS-QUORUM';
+export const QUORUM_SERVES = 'INV-QUORUM-SERVES';
+
+export function tolerancesOf({ operations }: SystemDefinition): Required<Tolerances> {
+  const { outageMs = 15_000, recoveryMs = 60_000, driftPpm = 500, clockJumpMs = 60_000 } = operations?.tolerates ?? {};
+  return { outageMs, recoveryMs, driftPpm, clockJumpMs };
+}
+
+export function invariantsOf(definition: SystemDefinition): Record<string, string> {
+  const { outageMs } = tolerancesOf(definition);
+  return {
+    [NEEDS_QUORUM]: 'no write was acknowledged without a quorum',
+    [QUORUM_SERVES]: `a healthy quorum never went ${outageMs / 1_000} s without a write`,
+    'INV-WORKLOAD': `all answers of the ${definition.workload!.kind} workload are consistent`,
+  };
+}
+
+/** By the world of a run, what injects the two faults below. */
+export const WRITE_INJECTORS = new WeakMap<object, (strike: Strike) => Outcome>();
+
+const strike = (given: Strike): Outcome =>
+  WRITE_INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario');
+
+export const POWER_LOSS_IN_WRITE: FaultKind = ownKind({
+  kind: 'host.power-loss-in-write',
+  words: 'a host loses power while it writes to a file, and the other targets follow',
+  lasts: 'instant',
+  params: [number('nth', 1, 1_000_000, 1)],
+  strike,
+});
+
+export const NO_SPACE: FaultKind = ownKind({
+  kind: 'disk.no-space',
+  words: 'a write fails because the disk is full',
+  lasts: 'lasting',
+  strike,
+});

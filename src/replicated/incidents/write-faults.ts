@@ -1,0 +1,80 @@
+import type { Engine } from '../../engine/engine.ts';
+import type { Outcome, Strike } from '../../faults/strike.ts';
+import { MS } from '../../sim/time.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import { killInCall } from '../../system/programs/call-faults.ts';
+import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
+
+/** When the first host has lost power, the others do so at their next write, or else after this time, before it is back. */
+const FOLLOWS_US = 600 * MS;
+
+/** Faults that take effect only when they hit a write of a node. */
+export class WriteFaults {
+  /** The hosts that may have a torn write on their disks. */
+  readonly torn = new Set<number>();
+  private readonly engine: Engine;
+  private readonly kernels: readonly Kernel[];
+  /** Each power loss that waits, with the number of writes that are still to come. */
+  private readonly armed = new Map<Strike, number>();
+  /** The hosts that lose power at their next write, each with the label of its fault. */
+  private readonly doomed = new Map<number, string>();
+
+  constructor(engine: Engine, kernels: readonly Kernel[]) {
+    this.engine = engine;
+    this.kernels = kernels;
+    WRITE_INJECTORS.set(engine.world, (strike) =>
+      strike.fault.kind === NO_SPACE.kind ? this.fill(strike) : this.armPowerLoss(strike),
+    );
+  }
+
+  /** A program is inside a write, whose bytes have reached the page cache. */
+  onWrite(host: number): void {
+    const { engine } = this;
+    if (this.kernels[host]!.machine.disk.queue.slowFactorPermille > 1_000) engine.world.mark(MARK.slowWrite, host);
+    for (const [strike, left] of this.armed) {
+      if (!strike.hosts.includes(host)) continue;
+      this.armed.set(strike, left - 1);
+      if (left > 1) continue;
+      const { label } = strike.fault;
+      engine.nemesis.onFired(label);
+      engine.mend(label);
+      for (const each of strike.hosts) {
+        this.doomed.set(each, label);
+        engine.appoint(engine.world.nowUs + FOLLOWS_US, () => this.cutPower(each));
+      }
+    }
+    this.cutPower(host);
+  }
+
+  /** A synchronous call of a Node program takes no time, so without this it would not notice a slow disk. */
+  afterSync(host: number): void {
+    const { machine, clock, units } = this.kernels[host]!;
+    const { queue, options } = machine.disk;
+    if (queue.slowFactorPermille > 1_000 && units.every(({ image }) => image.commands === undefined))
+      clock.pass(Math.floor((options.fsyncLatencyUsMean * queue.slowFactorPermille) / 1_000));
+  }
+
+  private cutPower(host: number): void {
+    const label = this.doomed.get(host);
+    if (label === undefined) return;
+    this.doomed.delete(host);
+    this.torn.add(host);
+    killInCall(this.engine, this.kernels[host]!, label);
+  }
+
+  private armPowerLoss(strike: Strike): Outcome {
+    this.armed.set(strike, strike.number('nth'));
+    return { kind: 'armed', end: () => void this.armed.delete(strike) };
+  }
+
+  private fill(strike: Strike): Outcome {
+    const disks = strike.hosts.map((host) => strike.disk(host));
+    for (const disk of disks) disk.exhaust(strike.fault.label);
+    return {
+      kind: 'armed',
+      end() {
+        for (const disk of disks) disk.exhaust('');
+      },
+    };
+  }
+}

@@ -1,0 +1,120 @@
+/** What generated plans do with a workload, the nodes' roles and storage faults. */
+import type { FaultKind } from '../faults/kind.ts';
+import { ownKind } from '../faults/own-kind.ts';
+import { EVERYBODY, following, inLine, REACHER } from '../faults/script.ts';
+import { fired, later, refused } from '../faults/strike.ts';
+import type { FaultPlan, RunPlan, Target, Trigger } from '../plan/plan.ts';
+import { type Stream, stream } from '../sim/random.ts';
+import { MS, SECOND } from '../sim/time.ts';
+import { type Definition, USUAL_FAULTS } from '../system/definition/definition.ts';
+import { ACTION, actionFaultsOf, nodeHostsOf, REMOVE } from '../system/definition/hosts.ts';
+import { MOMENTS, ROLES } from '../system/definition/roles.ts';
+import type { Baseline, Generated } from '../system/run/draw.ts';
+import { isStorageFault } from '../system/run/storage-faults.ts';
+import { clusterOf } from './cluster.ts';
+import { damagedNodesMax, limitsDamage } from './damage.ts';
+import { LASTING, QUORUM_HEALED } from './healed-quorum.ts';
+
+const STOPS_HOST = /^(host\.|process\.crash)/;
+
+export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
+  return actionFaultsOf(definition).map((kind) =>
+    ownKind({
+      kind,
+      words: 'the adapter begins this action',
+      lasts: 'instant',
+      strike(strike) {
+        const cluster = clusterOf(strike.world);
+        const [name, node] = [kind.slice(ACTION.length), strike.machine(strike.hosts[0]!)];
+        if (name === REMOVE && !cluster.mayRemove(node)) return refused('a majority of the nodes must stay');
+        return cluster.act(name, node) ? fired() : later('another action is under way');
+      },
+    }),
+  );
+}
+
+/** A definition without a workload, `state` or storage faults keeps its plan as it is. */
+export function forCluster({ plan, unaimed }: Generated, definition: Definition<unknown>, baseline: Baseline): RunPlan {
+  const draw = stream(plan.seed, 'cluster');
+  const nodes = nodeHostsOf(definition);
+  const damaged = limitsDamage(definition) ? draw.shuffle(nodes).slice(0, damagedNodesMax(definition)) : [];
+  const isAimed = definition.workload !== undefined || definition.state !== undefined;
+  const faults = plan.faults.flatMap((fault, at): FaultPlan[] => {
+    const { kind, target } = fault;
+    if (isStorageFault(kind))
+      return damaged.length > 0 ? revealed(fault, draw.pick(damaged), definition, draw) : [fault];
+    if (target.kind !== 'hosts') return [fault];
+    if (!nodes.includes(target.hosts[0]!)) return [kind.startsWith(ACTION) ? onHost(fault, draw.pick(nodes)) : fault];
+    if (!isAimed || !unaimed.has(fault) || draw.chance(1, 3)) return [fault];
+    return [aimed(fault, plan.faults[at - 1], definition, baseline, draw)];
+  });
+  return { ...plan, faults: [...faults, ...(definition.healQuorum ? lasting(nodes.length, definition, draw) : [])] };
+}
+
+const onHost = (fault: FaultPlan, host: number): FaultPlan => ({ ...fault, target: { kind: 'hosts', hosts: [host] } });
+
+/** A node meets damage only when it reads the disk itself, so a power loss follows where the definition allows one. */
+function revealed(
+  fault: FaultPlan,
+  host: number,
+  { faults = USUAL_FAULTS }: Definition<unknown>,
+  draw: Stream,
+): FaultPlan[] {
+  const damage = onHost(fault, host);
+  if (!faults.includes('host.power-loss') || draw.chance(1, 4)) return [damage];
+  const trigger = following(fault.label, draw.int(MS, SECOND));
+  return [
+    damage,
+    { ...damage, label: `${fault.label}-reboot`, kind: 'host.power-loss', trigger, durationUs: 0, params: {} },
+  ];
+}
+
+/** The fault at a role or a moment of the protocol, and often long enough to cause an election. */
+function aimed(
+  fault: FaultPlan,
+  previous: FaultPlan | undefined,
+  { faultMsMax = 8_000 }: Definition<unknown>,
+  { marks }: Baseline,
+  draw: Stream,
+): FaultPlan {
+  const countOf = (name: string): number =>
+    marks.reduce((sum, { mark, count }) => sum + (mark === name ? count : 0), 0);
+  const [elections, writes] = [countOf(MOMENTS.election), countOf(MOMENTS.acknowledgement)];
+  const on = { kind: 'on', host: -1, delayUs: draw.pick([0, 0, draw.int(0, 5 * MS)]) } as const;
+  const triggers: Trigger[] = [fault.trigger];
+  // Another seed has another mix of operations, and may have far fewer writes.
+  if (writes > 0) triggers.push({ ...on, mark: MOMENTS.acknowledgement, nth: draw.int(1, Math.ceil(writes / 3)) });
+  if (elections > 0 && previous !== undefined)
+    triggers.push({ ...on, mark: MOMENTS.election, nth: 1, after: previous.label });
+  const trigger = draw.pick(triggers);
+  const targets: Target[] = [trigger === fault.trigger ? fault.target : REACHER];
+  if (elections > 0) targets.push(ROLES.leader, ROLES.leader, { ...ROLES.follower, index: draw.int(0, 3) });
+  if (STOPS_HOST.test(fault.kind))
+    targets.push(draw.pick([ROLES.majority, { ...ROLES.majority, index: 1 }, EVERYBODY]));
+  const longUs = Math.ceil((faultMsMax * MS) / draw.int(1, 8));
+  const durationUs = fault.durationUs > 0 && draw.chance(2, 3) ? Math.max(fault.durationUs, longUs) : fault.durationUs;
+  return { ...fault, trigger, target: draw.pick(targets), durationUs };
+}
+
+/** Faults without an end on a minority, which in half of the runs has the leader in it. */
+function lasting(nodes: number, { faults = USUAL_FAULTS }: Definition<unknown>, draw: Stream): FaultPlan[] {
+  const partition = (shape: string, direction = 'both') => ({ kind: 'net.partition', params: { shape, direction } });
+  const choices = [
+    partition('one-way', 'in'),
+    partition('one-way', 'out'),
+    partition('isolate-one'),
+    ...(faults.includes('host.down') ? [{ kind: 'host.down', params: {} }] : []),
+  ];
+  // Two groups that reach each other only through one node leave just one quorum, so nothing else may fail then.
+  const chosen = draw.chance(1, 5)
+    ? [partition('bridge')]
+    : Array.from({ length: (nodes - 1) >> 1 }, () => draw.pick(choices));
+  const first = draw.pick([0, draw.int(1, nodes - 1)]);
+  return chosen.map((fault, at) => ({
+    ...fault,
+    label: `${LASTING}${at + 1}`,
+    trigger: { kind: 'on', mark: QUORUM_HEALED, nth: 1, host: -1, delayUs: 0 },
+    target: inLine(first + at),
+    durationUs: 0,
+  }));
+}

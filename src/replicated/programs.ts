@@ -1,0 +1,105 @@
+/** Connects the programs of a run to its workload and to the states of its nodes. */
+import type { Engine } from '../engine/engine.ts';
+import type { Closable } from '../kernel/calls.ts';
+import { UserError } from '../plan/user-error.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../sim/time.ts';
+import type { Kernel } from '../supervisor/kernel.ts';
+import type { StatusRequest } from '../system/definition/cluster.ts';
+import type { Definition } from '../system/definition/definition.ts';
+import type { Cluster } from './cluster.ts';
+import { MaelstromServices } from './maelstrom/services.ts';
+import { askForStatus } from './status-requests.ts';
+
+const PATIENCE_US = 2 * SECOND;
+
+export class ClusterPrograms {
+  private readonly engine: Engine;
+  private readonly cluster: Cluster;
+  private readonly kernels: readonly (Kernel | undefined)[];
+  private readonly state: StatusRequest | 'exposed' | undefined;
+  private services: MaelstromServices | undefined;
+
+  constructor(engine: Engine, cluster: Cluster, kernels: ClusterPrograms['kernels'], definition: Definition<unknown>) {
+    const state = definition.state as ClusterPrograms['state'];
+    this.engine = engine;
+    this.cluster = cluster;
+    this.kernels = kernels;
+    this.state = state;
+    if (state === undefined) return;
+    const { afterEvent, machines } = engine.world;
+    engine.world.afterEvent = (host) => {
+      cluster.states!.expire(machines[host]!, this.lifeOf(machines[host]!));
+      afterEvent?.(host);
+    };
+    if (state !== 'exposed') for (const node of cluster.nodes) this.poll(node, state);
+  }
+
+  /** Answers the driver of an adapter, `exposeState`, or the bridge of a Maelstrom node. */
+  answer(host: number, question: string): unknown {
+    const { clients, nodes } = this.cluster;
+    const asked = JSON.parse(question);
+    if (asked.unlessFaulted && this.engine.nemesis.fired.length > 0) return undefined;
+    if ('rejected' in asked) return this.rejectNode(host, asked.rejected);
+    if ('service' in asked)
+      return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
+    if (!('exposed' in asked)) return clients?.on(host) && clients.next(host, asked.result);
+    const node = nodes.find(({ id }) => id === host);
+    if (this.state !== 'exposed' || node === undefined) return undefined;
+    return this.take(node, () => {
+      if (asked.error !== undefined) throw asked.error;
+      return asked.state;
+    });
+  }
+
+  private rejectNode(host: number, problem: string): void {
+    const { evidence } = this.cluster;
+    const lines = [`maelstrom: ${this.engine.world.machines[host]!.name} ${problem}`, ...evidence.logs(host).slice(-5)];
+    const remedy =
+      'check `command`; a node prints one { src, dest, body } of JSON a line on stdout, and everything else on stderr';
+    evidence.abandon(new UserError(lines.join('\n  '), remedy));
+  }
+
+  private take(node: Machine, read: () => unknown): void {
+    this.cluster.states!.take(node, this.lifeOf(node), read);
+    this.cluster.claims.check(node.id);
+  }
+
+  /** Grows whenever a program of the host starts or ends. */
+  private lifeOf({ id, incarnation }: Machine): number {
+    const units = this.kernels[id]?.units ?? [];
+    return units.reduce((sum, { lives, exitCode }) => sum + 2 * lives + (exitCode === null ? 0 : 1), incarnation);
+  }
+
+  /** A node has at most one open request, so its answers cannot overtake each other. */
+  private poll(node: Machine, request: StatusRequest): void {
+    const { world } = this.engine;
+    const states = this.cluster.states!;
+    const everyUs = (request.everyMs ?? 200) * MS;
+    let open: { readonly kernel: Kernel; readonly untilUs: Us; readonly request: Closable } | undefined;
+    let viaLoopback = false;
+    const ask = (kernel: Kernel): void => {
+      if (open?.kernel === kernel) {
+        if (world.nowUs < open.untilUs) return;
+        open.request.close();
+        states.lose(node, 'it does not answer');
+      }
+      const life = this.lifeOf(node);
+      const sent = askForStatus(kernel, request, viaLoopback, (answer) => {
+        open = undefined;
+        if (life !== this.lifeOf(node) || !node.isUp) return;
+        if (typeof answer !== 'string') return this.take(node, () => request.read(answer));
+        states.lose(node, answer);
+        // A node may listen on only one of its two addresses.
+        if (answer.startsWith('ECONNREFUSED')) viaLoopback = !viaLoopback;
+      });
+      open = { kernel, untilUs: world.nowUs + PATIENCE_US, request: sent };
+      kernel.finishEvent();
+    };
+    this.engine.repeat(everyUs, () => {
+      const kernel = this.kernels[node.id];
+      if (kernel !== undefined && !node.paused) node.act(() => ask(kernel));
+      return everyUs;
+    });
+  }
+}

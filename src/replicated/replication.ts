@@ -1,0 +1,14 @@
+import type { Replication } from '../system/run/replication.ts';
+import { Cluster, clusterOf } from './cluster.ts';
+import { clusterMoments } from './moments.ts';
+import { actionKindsOf, forCluster } from './plans.ts';
+import { ClusterPrograms } from './programs.ts';
+
+/** What workloads, the nodes' states and properties add to a user's system. */
+export const REPLICATION: Replication = {
+  cluster: (run) => new Cluster(run),
+  connect: (engine, kernels, definition) => new ClusterPrograms(engine, clusterOf(engine.world), kernels, definition),
+  faults: actionKindsOf,
+  plan: forCluster,
+  moments: clusterMoments,
+};

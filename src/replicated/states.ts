@@ -1,0 +1,182 @@
+import { z } from 'zod';
+import type { Engine } from '../engine/engine.ts';
+import type { Look, Screen } from '../engine/look.ts';
+import { leaveNote } from '../engine/narrator.ts';
+import { UserError } from '../plan/user-error.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import type { NodeState } from '../system/definition/cluster.ts';
+import { READY } from '../system/definition/cluster.ts';
+import { MOMENTS } from '../system/definition/roles.ts';
+import type { Evidence } from '../system/run/evidence.ts';
+import { NODE_NOTE } from '../system/run/notes.ts';
+
+const STATE = z
+  .strictObject({
+    role: z.enum(['leader', 'follower', 'candidate', 'learner', 'removed']),
+    term: z.int(),
+    commit_number: z.int(),
+    op_number: z.int(),
+    extra: z.record(z.string(), z.unknown()),
+  })
+  .partial()
+  .refine((state) => Object.values(state).some((value) => value !== undefined), 'all fields are undefined')
+  .nullable();
+
+const REMEDY = 'return { role, term, commit_number, op_number }, or null while the node cannot say';
+
+/** What the nodes have said about themselves, and the invariants of a replicated log on that. */
+export class NodeStates {
+  /** By name, the nodes whose state is known now. */
+  readonly current: Map<string, NodeState>;
+  /** By name: why the last attempt to read a node has failed. */
+  readonly errors = new Map<string, string>();
+  private readonly engine: Engine;
+  private readonly evidence: Evidence;
+  private readonly nodes: readonly Machine[];
+  private readonly properties: Readonly<Record<string, unknown>>;
+  private readonly latest = new Map<Machine, { readonly state: NodeState; readonly life: number }>();
+  private readonly leaders = new Map<number, string>();
+  /** Those that have led, the most recently elected first. */
+  private elected: readonly Machine[] = [];
+
+  constructor(engine: Engine, evidence: Evidence, nodes: readonly Machine[], properties: NodeStates['properties']) {
+    this.engine = engine;
+    this.evidence = evidence;
+    this.nodes = nodes;
+    this.current = evidence.nodes;
+    this.properties = properties;
+  }
+
+  /** The host that leads in the highest term, or -1. */
+  get leader(): number {
+    const termOf = ({ name }: Machine): number => this.current.get(name)?.term ?? 0;
+    const leading = this.elected.filter(({ name }) => this.current.get(name)?.role === 'leader');
+    return leading.sort((one, other) => termOf(other) - termOf(one))[0]?.id ?? -1;
+  }
+
+  /** The highest commit number of a node whose state is known. */
+  get committed(): number {
+    return Math.max(-1, ...[...this.current.values()].map(({ commit_number = -1 }) => commit_number));
+  }
+
+  /** The views leave out a number that no node has reported. */
+  get heads(): Screen['heads'] {
+    const headOf = (field: keyof NodeState, head: string): string =>
+      [...this.latest.values()].some(({ state }) => state[field] !== undefined) ? head : '';
+    return {
+      term: headOf('term', 'term'),
+      held: headOf('op_number', 'op'),
+      settled: headOf('commit_number', 'commit'),
+    };
+  }
+
+  /** Takes what the user's function reads of a node. `life` changes whenever the node's process does. */
+  take(node: Machine, life: number, read: () => unknown): void {
+    const state = this.validated(node, read);
+    if (state === null) {
+      this.lose(node, 'its state is null');
+      return;
+    }
+    const before = this.latest.get(node);
+    this.current.set(node.name, state);
+    this.latest.set(node, { state, life });
+    this.check(node, state, before?.life === life ? before.state : {});
+  }
+
+  lose({ name }: Machine, why: string): void {
+    this.current.delete(name);
+    this.errors.set(name, why);
+  }
+
+  /** Forgets the state of a process that has ended. */
+  expire(node: Machine, life: number): void {
+    if (this.current.has(node.name) && this.latest.get(node)?.life !== life) this.lose(node, 'it has restarted');
+  }
+
+  /** A cluster that is restored from a backup may count its terms from the beginning. */
+  forgetTerms(): void {
+    this.leaders.clear();
+  }
+
+  isRemoved(node: Machine): boolean {
+    return this.latest.get(node)?.state.role === 'removed';
+  }
+
+  isLearner(node: Machine): boolean {
+    return this.latest.get(node)?.state.role === 'learner';
+  }
+
+  look({ name }: Machine): Look | null {
+    const state = this.current.get(name);
+    if (state === undefined) return null;
+    const { role = 'node', term = 0, commit_number: settled = 0, op_number: held = 0 } = state;
+    const look = { leads: role === 'leader', role, term, held, settled };
+    return role === 'candidate' ? { ...look, phase: 'view-change', status: 'election' } : { ...look, phase: 'normal' };
+  }
+
+  /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */
+  disagreement(nodes: readonly Machine[], committed: number): string {
+    if (this.properties[READY.converge] === false) return '';
+    const unknown = nodes.find(({ name }) => !this.current.has(name));
+    if (unknown !== undefined) return `the state of ${unknown.name} is not known: ${this.errors.get(unknown.name)}`;
+    const leader = this.engine.world.machines[this.leader];
+    if (leader === undefined && nodes.some(({ name }) => this.current.get(name)!.role !== undefined))
+      return 'no node leads';
+    const newest = leader && this.current.get(leader.name)!.term;
+    for (const { name } of nodes) {
+      const { role, term = newest, commit_number = committed } = this.current.get(name)!;
+      if (role === 'leader' && name !== leader?.name) return `both ${leader?.name} and ${name} lead`;
+      if (newest !== undefined && term !== newest) return `${name} is in term ${term}, and the leader in ${newest}`;
+      if (commit_number < committed) return `${name} has committed ${commit_number} of ${committed}`;
+    }
+    return '';
+  }
+
+  /** For a run without faults. No property would fail on a node that is never read. */
+  requireSeen(): void {
+    const name = this.nodes.find((node) => !this.latest.has(node))?.name;
+    if (name === undefined) return;
+    const why = this.errors.get(name) ?? 'it does not call exposeState()';
+    const remedy = 'correct `state`, or list the services that are nodes of the cluster under `nodes`';
+    this.evidence.abandon(new UserError(`state: ${name} was never read in the run without faults: ${why}`, remedy));
+  }
+
+  private validated({ name }: Machine, read: () => unknown): NodeState | null {
+    let problem: string;
+    try {
+      const state = read();
+      const { data, error } = STATE.safeParse(state);
+      if (error === undefined) return data as NodeState | null;
+      problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
+      if (state instanceof Promise) {
+        state.catch(() => {});
+        problem = 'the function returns a promise, but must be synchronous';
+      }
+    } catch (error) {
+      const place = /\n +at (?!.*status-requests).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
+      problem = `${error}${place === undefined ? '' : ` at ${place}`}`;
+    }
+    this.evidence.abandon(new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, REMEDY));
+    return null;
+  }
+
+  private check(node: Machine, state: NodeState, before: NodeState): void {
+    const { role, term, commit_number = -Infinity, op_number = Infinity } = state;
+    const fail = (property: string, args: Record<string, number | string>): void => {
+      if (this.properties[property] !== false) this.engine.report('INV-ALWAYS', property, { on: node.name, ...args });
+    };
+    if (commit_number > op_number) fail(READY.bounded, { commit_number, op_number });
+    for (const field of ['commit_number', 'term'] as const) {
+      const [was = -Infinity, is = Infinity] = [before[field], state[field]];
+      if (is < was) fail(READY[field], { was, is });
+    }
+    if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return;
+    this.elected = [node, ...this.elected.filter((each) => each !== node)];
+    leaveNote(this.engine.world, `${NODE_NOTE}leads${term === undefined ? '' : ` in term ${term}`}`, node.id);
+    this.engine.world.mark(MOMENTS.election, node.id);
+    if (term === undefined) return;
+    const other = this.leaders.get(term) ?? node.name;
+    if (other !== node.name) fail(READY.oneLeader, { term, other });
+    this.leaders.set(term, node.name);
+  }
+}

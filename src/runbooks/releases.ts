@@ -1,0 +1,70 @@
+/** The releases of a user's services, and the digests by which a gate tells one build from another. */
+import { hash } from 'node:crypto';
+import type { RunPlan } from '../plan/plan.ts';
+import { UserError } from '../plan/user-error.ts';
+import type { AnyProgram, Release, SystemDefinition } from '../system/programs/definition.ts';
+import { isEntry, pathOf } from '../system/programs/images.ts';
+import type { Compiled } from '../system/programs/subject.ts';
+import { firstReleaseOf, type Layout, type Prepared } from './layout.ts';
+
+/** A single file in the place of a command keeps the arguments. */
+function programOf(first: Compiled, release: Release): AnyProgram {
+  const { entry: _, command, ...shared } = first;
+  if (!isEntry(release))
+    return {
+      ...((release.entry ?? release.command) ? shared : first),
+      ...release,
+      env: { ...first.env, ...release.env },
+    };
+  if (command === undefined) return { ...first, entry: release };
+  return { ...first, command: [release instanceof URL ? pathOf(release) : release, ...command.slice(1)] };
+}
+
+export async function releasesOf(
+  definition: SystemDefinition,
+  programs: Prepared['programs'],
+  compiled: (program: AnyProgram) => Promise<Compiled>,
+): Promise<Prepared['releases']> {
+  const { services, nodes = Object.keys(services), operations = {} } = definition;
+  const releases = new Map<string, Map<string, Compiled>>();
+  for (const host of Object.keys(services)) {
+    const [first] = programs.get(host)!;
+    if (first === undefined) continue;
+    const byTag = new Map([[firstReleaseOf(definition, host), first]]);
+    const given = { ...(nodes.includes(host) && operations.releases), ...operations.services?.[host]?.releases };
+    for (const [tag, release] of Object.entries(given)) byTag.set(tag, await compiled(programOf(first, release)));
+    releases.set(host, byTag);
+  }
+  return releases;
+}
+
+/** The layout in which every service that has the release of the plan's settings begins with it. */
+export function withFirstRelease(layout: Layout, { settings, system }: RunPlan): Layout {
+  const release = String(settings?.['release'] ?? '');
+  if (release === '') return layout;
+  if (!layout.setup.services.some(({ releases }) => releases.includes(release)))
+    throw new UserError(`${system} has no release ${release}`, 'add it to operations.releases');
+  const services = layout.setup.services.map((each) => (each.releases.includes(release) ? { ...each, release } : each));
+  return { ...layout, setup: { ...layout.setup, services } };
+}
+
+function partsOf(name: string, { image, command, args, env, given }: Compiled): [string, string][] {
+  const files = given.map(([path, content]) => [path, hash('sha256', content)]);
+  const settings = hash('sha256', JSON.stringify([command, args ?? [], env ?? {}, files]));
+  const parts = {
+    [`the arguments, variables and files of ${name}`]: `sha256:${settings}`,
+    ...(command === undefined && { [`the code of ${name}`]: `sha256:${image.code.digest()}` }),
+    ...image.commands?.files(),
+  };
+  return Object.entries(parts);
+}
+
+/** What the services are made of in a release, as far as runs in this process have loaded it. */
+export function digestsOf({ definition, programs, releases }: Prepared, tag: string): Record<string, string> {
+  const parts = [...releases].flatMap(([host, byTag]) => {
+    const main = byTag.get(tag) ?? byTag.get(firstReleaseOf(definition, host))!;
+    const others = programs.get(host)!.slice(1);
+    return [partsOf(host, main), ...others.map((each, at) => partsOf(`program ${at + 2} on ${host}`, each))].flat();
+  });
+  return Object.fromEntries(parts.sort());
+}

@@ -1,0 +1,150 @@
+/** Lets scenarios name a system of programs. What their runs need is loaded when the first one is built. */
+
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { extname, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { System } from '../engine/system.ts';
+import type { FaultKind } from '../faults/kind.ts';
+import { readText } from '../plan/input/text.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { isUserError, UserError } from '../plan/user-error.ts';
+import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
+import type { AnyProgram, Entry, SystemDefinition } from '../system/programs/definition.ts';
+import type { Compiled } from '../system/programs/subject.ts';
+import type { Replication } from '../system/run/replication.ts';
+import { storyLines } from '../system/run/story.ts';
+import type { PlacedServer } from '../system/servers/run.ts';
+import { checkOperations, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
+import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from './oncall/fault-kinds.ts';
+import { digestsOf, releasesOf, withFirstRelease } from './releases.ts';
+import type { ScenarioSubject } from './subject.ts';
+
+/** `require` loads an ES module at once, and a system is built without a promise. */
+export function loadAtOnce<Module>(url: URL): Module {
+  return createRequire(import.meta.url)(fileURLToPath(url).replace(/\.ts$/, extname(import.meta.url)));
+}
+
+const loadSubject = (): typeof ScenarioSubject =>
+  loadAtOnce<{ ScenarioSubject: typeof ScenarioSubject }>(new URL('./subject.ts', import.meta.url)).ScenarioSubject;
+
+/** What a system with a workload adds to its scenarios. */
+export interface Incidents {
+  readonly faults: readonly FaultKind[];
+  /** The names of general faults that only these scenarios may use. */
+  readonly generalFaults: readonly string[];
+  invariants(definition: SystemDefinition): Record<string, string>;
+  describe(prepared: Prepared): Pick<NonNullable<System['own']>, 'replicated'>;
+  loadSubject(): typeof ScenarioSubject;
+}
+
+/** What preparing the system has made, and its ways to make more. */
+export interface Made {
+  /** By the name of a host. */
+  readonly programs: ReadonlyMap<string, readonly Compiled[]>;
+  readonly servers: readonly PlacedServer[];
+  readonly replication: Replication;
+  readonly incidents: Incidents | undefined;
+  compiled(program: AnyProgram): Promise<Compiled>;
+  pathOf(entry: Entry): string;
+}
+
+const programOf = <Part extends object>(part: Entry | Part) =>
+  (typeof part === 'string' || part instanceof URL ? { entry: part } : part) as Part;
+
+async function preparedOf(definition: SystemDefinition, { servers, compiled, ...made }: Made): Promise<Prepared> {
+  const { load = {}, tools = [] } = definition.operations ?? {};
+  const programs = new Map(made.programs);
+  for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programOf(part))]);
+  const releases = await releasesOf(definition, programs, compiled);
+  const keepProblem = (error: unknown): UserError => {
+    if (!isUserError(error)) throw error;
+    return error as UserError;
+  };
+  const real = tools.length === 0 ? undefined : await compiled({ command: [tools[0]!], tools }).catch(keepProblem);
+  return { definition, programs, releases, servers, tools: real };
+}
+
+function faultsOf(
+  system: System,
+  { servers }: Prepared,
+  incidents: Incidents | undefined,
+): { faults: FaultKind[]; faultKinds: string[] } {
+  const has = (kind: string): boolean => servers.some(({ definedBy }) => definedBy === kind);
+  const faults = [
+    ...(system.faults ?? []),
+    RELEASE_FAULT,
+    FILE_FAULT,
+    ...(has('postgres') ? [POSTGRES_FAULT] : []),
+    ...(has('redis') ? [REDIS_FAULT] : []),
+    ...(incidents?.faults ?? []),
+  ];
+  const general = [...USUAL_FAULTS, ...DISK_ERRORS, 'operator.mistake', ...(incidents?.generalFaults ?? [])];
+  return { faults, faultKinds: [...general, ...faults.map(({ kind }) => kind)] };
+}
+
+export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {
+  checkOperations(definition);
+  const prepared = await preparedOf(definition, made);
+  let known: Layout | undefined;
+  const layout = (): Layout => (known ??= layoutOf(prepared));
+  const operated = (): Partial<RunPlan['cluster']> => {
+    const count = (wanted: string): number => layout().hosts.filter(({ role }) => role === wanted).length;
+    return { operated: true, replicaCount: count('replica'), clientCount: count('client') };
+  };
+  const rules = [definition.operations?.rules ?? []].flat().map((entry) => {
+    const file = relative('.', made.pathOf(entry));
+    return { file, text: readText(file, 'rule') };
+  });
+  const { incidents, replication } = made;
+  const { faults, faultKinds } = faultsOf(system, prepared, incidents);
+  const whole: System = {
+    ...system,
+    ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
+    own: {
+      cluster: operated,
+      faultKinds,
+      rules,
+      values: valuesOf(definition),
+      digests: (tag) => digestsOf(prepared, tag),
+      ...incidents?.describe(prepared),
+    },
+    ...(incidents && { invariants: () => incidents.invariants(definition) }),
+    settings: { ...system.settings, release: '' },
+    profiles: ['intended'],
+    ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
+    faults,
+    hosts: (plan) => (plan.cluster.operated ? layout().hosts : system.hosts(plan)),
+    story: (plan, records) => storyLines(whole, plan, records),
+    build(engine, options) {
+      const { cluster } = engine.plan;
+      if (cluster.operated === undefined) return system.build(engine, options);
+      const { replicaCount, clientCount } = operated();
+      if (cluster.replicaCount !== replicaCount || cluster.clientCount !== clientCount) {
+        throw new UserError(
+          `the plan was made for other hosts than ${system.id} has now`,
+          'run its scenario again, or go back to the definition that made it',
+        );
+      }
+      if (engine.plan.operator !== null && isUserError(prepared.tools)) throw prepared.tools;
+      const Run = incidents?.loadSubject() ?? loadSubject();
+      return new Run(engine, options, prepared, withFirstRelease(layout(), engine.plan)).replicatedBy(replication);
+    },
+  };
+  return whole;
+}
+
+/** A bundle that ends otherwise after a change of the rules or of `operations` is no sign of nondeterminism. */
+function digestOf({ definition, releases }: Prepared, rules: readonly { readonly text: string }[]): string {
+  const contentOf = (_: string, value: unknown): unknown => {
+    if (typeof value === 'function') return String(value);
+    if (typeof value !== 'string' || !value.startsWith('file:')) return value;
+    const path = fileURLToPath(value);
+    return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, 'latin1') : '';
+  };
+  const programs = [...releases.values()].flatMap((byTag) => [...byTag.values()]);
+  const binaries = programs.flatMap(({ image }) => (image.commands ? [image.digest] : []));
+  const text = JSON.stringify([definition.operations, rules.map((each) => each.text), ...binaries], contentOf);
+  return createHash('sha256').update(text).digest('hex').slice(0, 8);
+}

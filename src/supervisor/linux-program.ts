@@ -1,0 +1,203 @@
+import { posix } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import type { Closable } from '../kernel/calls.ts';
+import { complaintIn, crashIn, refusalIn } from '../linux/last-words.ts';
+import type { Ending, Started } from '../linux/surroundings.ts';
+import { digestBytes } from '../sim/disk/digest.ts';
+import type { ProgramEvent } from '../sim/events.ts';
+import { SECOND, type Us } from '../sim/time.ts';
+import { RECORD } from '../sim/trace.ts';
+import { End } from './channels.ts';
+import type { Running } from './children.ts';
+import type { Facilities } from './facilities.ts';
+import type { Unit } from './unit.ts';
+
+/** What a program has printed, or has been refused, so shortly before its end may be the cause. */
+const RECENT_US = SECOND;
+/** Go prints the stacks of all goroutines after some panics. */
+const RECENT_LINES_MAX = 20_000;
+const DO_WITHOUT = 'turn that feature off in its settings; docs/reference/linux-programs.md says what is simulated';
+
+/** One life of a Linux program, as its host's supervisor or its parent in Node sees it. src/linux runs it. */
+export class LinuxProgram implements Running {
+  readonly pid: number;
+  readonly opened = new Set<Closable>();
+  private readonly host: Facilities;
+  private readonly unit: Unit;
+  private readonly argv: readonly string[];
+  private readonly name: string;
+  /** Standard output and error, each with its unfinished line. */
+  private readonly streams = [1, 2].map(() => ({ decoder: new StringDecoder(), rest: '' }));
+  private readonly recent: { readonly atUs: Us; readonly line: string }[] = [];
+  /** When each thing that is not simulated was last asked for. */
+  private readonly refusedUs = new Map<string, Us>();
+  /** The latest of those that programs do not usually do without. */
+  private lacked = '';
+  private started: Started | undefined;
+  private hasEnded = false;
+  private wasSignalled = false;
+
+  /** `index` is the place of the unit on its host, or the pid of a child. */
+  constructor(host: Facilities, unit: Unit, index: number) {
+    this.host = host;
+    this.unit = unit;
+    this.pid = unit.birth ? index : 100 * unit.lives + index;
+    this.argv = unit.birth?.argv ?? [...unit.image.commands!.argv!, ...unit.args];
+    this.name = posix.basename(this.argv[0]!);
+  }
+
+  get isAlive(): boolean {
+    return !this.hasEnded;
+  }
+
+  set isAlive(isAlive: boolean) {
+    this.hasEnded = !isAlive;
+    if (!isAlive) this.started?.cutOff();
+  }
+
+  begin(): void {
+    const { image, env, localhost, birth } = this.unit;
+    const input = birth?.stdio[0];
+    const started = image.commands!.start(this.host, {
+      argv: this.argv,
+      env,
+      folder: birth?.folder ?? image.folder,
+      localhost,
+      hasInput: input instanceof End,
+      onOutput: (fd, bytes) => this.output(fd, bytes),
+      note: (text, event) => this.note(text, '', event),
+      onUnsupported: (what, isProbe) => this.refuse(what, isProbe),
+      onEnd: (ending) => this.end(ending),
+    });
+    this.started = started;
+    if (!(input instanceof End)) return;
+    input.giveTo(this, () => {
+      for (const chunk of input.inbox.splice(0)) started.input(Object(chunk).bytes ?? null);
+    });
+  }
+
+  enter(action: () => void): void {
+    if (this.isAlive) action();
+  }
+
+  signal(name: string): void {
+    this.wasSignalled = true;
+    this.note(`gets ${name}`, '');
+    if (this.isAlive) this.started?.signal(name);
+  }
+
+  /** A thread's system call says little about what its program waits for. */
+  noteWaits(): void {}
+
+  vanish(): void {
+    this.hasEnded = true;
+    this.started?.vanish();
+  }
+
+  closeAll(): void {
+    this.started?.closeAll();
+    for (const each of this.opened) each.close();
+  }
+
+  note(text: string, site: string, event?: ProgramEvent): void {
+    if (this.isAlive) this.host.machine.traceLine(site || this.name, text, event);
+  }
+
+  private output(fd: 1 | 2, bytes: Uint8Array): void {
+    const target = this.unit.birth === undefined ? 'log' : this.unit.birth.stdio[fd];
+    this.fold(RECORD.log, digestBytes(bytes));
+    if (target !== 'log') {
+      if (bytes.length > 0) target?.send({ bytes });
+      return;
+    }
+    const stream = this.streams[fd - 1]!;
+    const lines = stream.decoder.write(Buffer.from(bytes)).split('\n');
+    lines[0] = stream.rest + lines[0];
+    stream.rest = lines.pop()!;
+    for (const line of lines) this.print(line);
+  }
+
+  private print(line: string): void {
+    const { around, machine, world } = this.host;
+    if (this.recent.push({ atUs: world.nowUs, line }) > 2 * RECENT_LINES_MAX) this.recent.splice(0, RECENT_LINES_MAX);
+    around.print(machine.id, line);
+    this.note(`prints ${line}`, '');
+  }
+
+  private refuse(what: string, isProbe: boolean): void {
+    const { world, around } = this.host;
+    if (!isProbe && !this.refusedUs.has(what)) {
+      world.mark(around.unsupported(what, this.name), -1);
+      this.note(`is denied ${what}`, '');
+    }
+    this.refusedUs.set(what, world.nowUs);
+    if (!isProbe) this.lacked = what;
+  }
+
+  private end(ending: Ending): void {
+    const { host, unit } = this;
+    const { code, signal } = ending;
+    for (const { rest } of this.streams) if (rest !== '') this.print(rest);
+    // The death of a child is for its parent to handle.
+    if (code !== 0 && unit.birth === undefined) this.explain(ending);
+    if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed)
+      host.around.diedOf(
+        host.machine.id,
+        `${this.name} has exited and left processes in the background, which end with it`,
+        'keep the server in the foreground: turn its daemon mode off, or end the script with `exec` or `wait`',
+      );
+    if (code !== 0) this.note(`exits with ${signal || code}`, '');
+    if (signal !== '') unit.birth?.reports.send({ signal });
+    this.hasEnded = true;
+    this.closeAll();
+    this.fold(RECORD.crash, code);
+    if (!host.children.ended(unit, code)) host.ended(unit, code);
+  }
+
+  /** Whether only its definition can be the reason for its end. */
+  private get isUndisturbed(): boolean {
+    const { around, world } = this.host;
+    const { birth, lives } = this.unit;
+    return birth === undefined && lives === 1 && !this.wasSignalled && !around.hadFault(-1, 0, world.nowUs);
+  }
+
+  /** A program that has died of something that is not simulated has shown no bug. */
+  private explain(ending: Ending): void {
+    const { around, machine, world } = this.host;
+    const fromUs = world.nowUs - RECENT_US;
+    const lines = this.recent.flatMap(({ atUs, line }) => (atUs >= fromUs ? [line] : []));
+    const [refused, refusedUs = -Infinity] = [...this.refusedUs].sort(([, one], [, other]) => one - other).at(-1) ?? [];
+    const isOwnEnd = ending.signal === '' || ending.signal === 'SIGABRT';
+    const complaint = isOwnEnd && refusedUs >= fromUs && ending.diskError === '' ? complaintIn(lines) : undefined;
+    const crash = crashIn(lines, ending);
+    const refusal = this.isUndisturbed ? refusalIn(lines, ending, this.unit.isService === true) : undefined;
+    if (complaint !== undefined)
+      around.diedOf(
+        machine.id,
+        `${this.name}: ${refused} is not simulated, and the program ended after printing: ${complaint}`,
+        DO_WITHOUT,
+      );
+    else if (crash !== undefined && this.isUndisturbed && (this.refusedUs.get(this.lacked) ?? -Infinity) >= fromUs)
+      around.diedOf(
+        machine.id,
+        `${this.name}: ${this.lacked} is not simulated, and the program then crashed with ${crash.error}`,
+        DO_WITHOUT,
+      );
+    else if (crash !== undefined) {
+      const { error, code, frames } = crash;
+      this.note(`crashes: ${error}`, frames[0] ?? '');
+      if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
+      around.crashed(machine.id, this.unit, error, code, frames[0] ?? '');
+    } else if (refusal !== undefined)
+      around.diedOf(
+        machine.id,
+        `${this.name} exits with ${ending.code} before any fault, after printing: ${refusal}`,
+        'check `command`; name further executables under `tools`, and folders with libraries under `mounts`',
+      );
+  }
+
+  private fold(kind: number, value: number): void {
+    const { world, machine } = this.host;
+    world.trace.fold(world.nowUs, kind, machine.id, this.pid, value, 0);
+  }
+}

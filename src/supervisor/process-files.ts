@@ -1,0 +1,119 @@
+import { posix } from 'node:path';
+import { type FileCall, type FileStatus, OPEN } from '../kernel/calls.ts';
+import type { FileRequests } from '../kernel/file-requests.ts';
+import { newInode, statusOf } from '../kernel/inodes.ts';
+import { type Overlay, PASSED } from '../kernel/overlay.ts';
+import type { Owner } from '../kernel/owner.ts';
+
+/** Node holds the descriptors below this one when a program starts. */
+const FIRST_FD = 17;
+/** Linux's limits: NAME_MAX, PATH_MAX, and the symbolic links in one path. */
+const NAME_BYTES_MAX = 255;
+const PATH_BYTES_MAX = 4_095;
+const LINKS_MAX = 40;
+const DEVICES = ['/dev/null', '/dev/zero', '/dev/random', '/dev/urandom'];
+/** An endless device gives no more than this to one read. */
+const DEVICE_READ_BYTES = 1 << 20;
+/** Calls that act on a symbolic link itself. */
+const ON_LINK = new Set(['lstat', 'lutime', 'lchown', 'readlink', 'unlink', 'rmdir', 'mkdir', 'rename', 'link']);
+
+/** The file system as one process sees it: its descriptors, symbolic links and devices, above the project and the disk. */
+export class ProcessFiles {
+  private readonly owner: Owner & { random(): number };
+  private readonly requests: FileRequests;
+  private readonly overlay: Overlay;
+  /** From {@link FIRST_FD} on: the host's number of an open file, or the path of a device. */
+  private readonly descriptors: (number | string | undefined)[] = [];
+
+  constructor(owner: Owner & { random(): number }, requests: FileRequests, overlay: Overlay) {
+    this.owner = owner;
+    this.requests = requests;
+    this.overlay = overlay;
+  }
+
+  now(asked: FileCall): unknown {
+    const call = this.translate(asked);
+    if (typeof call === 'string') return call;
+    const answer = this.answer(call);
+    return this.finish(asked, call, answer === PASSED ? this.requests.synchronously(this.owner, call) : answer);
+  }
+
+  /** As {@link now}, with the delays and faults of the disk. */
+  begin(asked: FileCall, done: (result: unknown) => void): void {
+    const call = this.translate(asked);
+    const finish = (result: unknown): void => done(this.finish(asked, call as FileCall, result));
+    const answer = typeof call === 'string' ? call : this.answer(call);
+    if (answer === PASSED) this.requests.begin(this.owner, call as FileCall, finish);
+    else finish(answer);
+  }
+
+  /** The path without symbolic links, or an errno. */
+  resolve(path: string, followsLast: boolean): string {
+    const isLong = (name: string): boolean => Buffer.byteLength(name) > NAME_BYTES_MAX;
+    if (isLong(path) && (Buffer.byteLength(path) > PATH_BYTES_MAX || path.split('/').some(isLong)))
+      return 'ENAMETOOLONG';
+    const { files } = this.requests;
+    if (!files.inodes.hasSymlinks) return path;
+    const rest = path.split('/');
+    let reached = '/';
+    for (let links = 0; rest.length > 0; ) {
+      const next = posix.join(reached, rest.shift()!);
+      const target = rest.length > 0 || followsLast ? files.targetOf(next) : '';
+      if (target === '') reached = next;
+      else if (++links > LINKS_MAX) return 'ELOOP';
+      else {
+        if (target.startsWith('/')) reached = '/';
+        rest.unshift(...target.replace(/\/+$/, '').split('/'));
+      }
+    }
+    return reached;
+  }
+
+  /** The call in the host's terms, or an errno. */
+  private translate(asked: FileCall): FileCall | string {
+    const call: [string, ...unknown[]] = [...asked];
+    const [name, file] = asked;
+    if (typeof file === 'number') {
+      call[1] = this.descriptors[file - FIRST_FD];
+      return call[1] === undefined ? 'EBADF' : (call as FileCall);
+    }
+    const staysOnLink = asked[0] === 'open' ? (asked[2] & (OPEN.O_NOFOLLOW | OPEN.O_EXCL)) !== 0 : ON_LINK.has(name);
+    for (const at of name === 'rename' || name === 'link' ? [1, 2] : [1]) {
+      const path = this.resolve(call[at] as string, !staysOnLink && name !== 'symlink');
+      if (!path.startsWith('/')) return path;
+      call[at] = path;
+    }
+    // With the last link resolved or kept, these are their namesakes.
+    if (name === 'realpath' || name === 'lstat') call[0] = 'stat';
+    else if (name === 'lutime' || name === 'lchown') call[0] = name.slice(1);
+    return call as FileCall;
+  }
+
+  private answer(call: FileCall): unknown {
+    return DEVICES.includes(call[1] as string) ? this.device(call) : this.overlay.answer(call);
+  }
+
+  private finish(asked: FileCall, call: FileCall, result: unknown): unknown {
+    if (typeof result === 'string') return result;
+    const { descriptors } = this;
+    if (asked[0] === 'realpath') return { path: call[1] };
+    if (asked[0] === 'close') descriptors[asked[1] - FIRST_FD] = undefined;
+    if (asked[0] !== 'open') return result;
+    const free = descriptors.indexOf(undefined);
+    const at = free < 0 ? descriptors.length : free;
+    descriptors[at] = DEVICES.includes(call[1] as string) ? call[1] : (result as number);
+    return FIRST_FD + at;
+  }
+
+  private device(call: FileCall): FileStatus | Uint8Array | number | string | undefined {
+    const [name, path] = call;
+    if (name === 'stat') return { ...statusOf(newInode(0, 'device', 0), 0), mode: 0o666 };
+    if (name === 'open' || name === 'close') return undefined;
+    if (call[0] === 'write') return call[2].length;
+    if (name === 'mkdir' || name === 'symlink') return 'EEXIST';
+    if (name === 'scandir' || name === 'rmdir') return 'ENOTDIR';
+    if (call[0] !== 'read') return ['fsync', 'ftruncate', 'readlink'].includes(name) ? 'EINVAL' : 'EACCES';
+    const bytes = new Uint8Array(path === '/dev/null' ? 0 : Math.min(call[2], DEVICE_READ_BYTES));
+    return path === '/dev/zero' ? bytes : bytes.map(() => this.owner.random());
+  }
+}

@@ -1,0 +1,63 @@
+import type { Owner } from '../kernel/owner.ts';
+import type { Birth } from '../node/processes.ts';
+import type { Image } from '../node/realm/image.ts';
+import type { ProcessWatcher } from '../node/sqlite/process.ts';
+import type { Syscalls } from '../node/syscalls.ts';
+import type { Diagnosis } from '../plan/diagnosis.ts';
+import type { Us } from '../sim/time.ts';
+
+/** A program as its host's supervisor knows it, over all its lives. */
+export interface Unit {
+  /** What the next life runs. */
+  image: Image;
+  readonly env: Readonly<Record<string, string>>;
+  readonly args: readonly string[];
+  /** The hosts to which connections to `localhost` go, by port. */
+  readonly localhost?: ReadonlyMap<number, number>;
+  readonly restart: 'no' | 'on-failure' | 'always';
+  readonly restartUs: Us;
+  /** Whether it is meant to keep running. */
+  readonly isService?: boolean;
+  /** For a child process or a worker thread, which has one life. */
+  readonly birth?: Birth;
+  lives: number;
+  /** Of its latest life; null while that lasts, or has not begun. */
+  exitCode: number | null;
+}
+
+/** What a host needs of the run around it, and tells it. */
+export interface RunContext {
+  readonly startUnixMs: number;
+  /** Whether the run is a scenario, with an operator. */
+  readonly isOperated?: boolean;
+  /** Follows a process that begins to use SQLite. */
+  readonly sqlite: { watch(host: number, program: Syscalls & Owner): ProcessWatcher };
+  /** Returns '' if a program may have what is simulated only in part, and otherwise the mark to set. */
+  readonly fallbacks: { ask(): string };
+  /** Whether a real server such as PostgreSQL runs on a host. */
+  isServer(host: number): boolean;
+  /** Whether the run wants to hear of the coverage points in the code of a host's programs. */
+  hearsCode(host: number): boolean;
+  /** The host to which a name leads now, where a platform balances it over several. */
+  route?(name: string): number | undefined;
+  print(host: number, line: string): void;
+  /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */
+  hadFault(host: number, fromUs: Us, untilUs: Us): boolean;
+  /** What was thrown, its `code`, and where. */
+  crashed(host: number, unit: Unit, error: string, code: string, site: string): void;
+  /** A program has ended with a code other than 0, and nobody had told it to stop. */
+  failed(host: number, unit: Unit, code: number): void;
+  refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;
+  /** A program was given an error for something that is not simulated. Returns the mark to set. */
+  unsupported(what: string, site: string): string;
+  /** Hears of the errors that firedrill gives a program, including those that it catches. */
+  onDenial?: (diagnosis: Diagnosis) => void;
+  /** A program has died of an error that firedrill gave it. */
+  diedOf(host: number, problem: string, remedy?: string, diagnosis?: Diagnosis): void;
+  violated(host: number, name: string, detail: string, site: string): void;
+  invoke(host: number, input: unknown): (output: unknown) => void;
+}
+
+/** Marks of `sometimes`: one where it was called, one where its fact held. */
+export const ASKED = 'asked:';
+export const HELD = 'sometimes:';

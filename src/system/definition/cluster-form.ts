@@ -1,0 +1,86 @@
+/** The keys of a definition that are about a replicated system. */
+import { z } from 'zod';
+import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.ts';
+import { READY } from './cluster.ts';
+import type { Definition } from './definition.ts';
+import { actionFaultsOf, nodeHostsOf, workloadHostsOf } from './hosts.ts';
+
+const callable = z.custom((value) => typeof value === 'function', 'expected a function');
+const span = z.int().min(1).max(3_600_000).optional();
+
+function workloadForm(adapter: z.ZodType): z.ZodType {
+  const common = { adapter, clients: z.int().min(1).max(32).optional(), everyMs: span, timeoutMs: span };
+  return z.discriminatedUnion('kind', [
+    z.strictObject({ ...common, kind: z.enum(['key-value', 'register']), cas: z.boolean().optional() }),
+    z.strictObject({ ...common, kind: z.enum(['log', 'set']) }),
+    z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span }),
+    z.strictObject({ ...common, kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
+  ]);
+}
+
+/** Unlike a union, this reports what is wrong inside the object. */
+const orLiteral = (literal: unknown, form: z.ZodType): z.ZodType =>
+  z.preprocess((value) => (value === literal ? undefined : value), form.optional());
+
+export const STATE_OF_PROGRAMS = orLiteral(
+  'exposed',
+  z
+    .strictObject(
+      {
+        port: z.int().min(1).max(65_535),
+        path: z.string().startsWith('/').optional(),
+        body: z.string().optional(),
+        everyMs: span,
+        read: callable,
+      },
+      { error: ({ code }) => (code === 'invalid_type' ? "expected { port, path, read } or 'exposed'" : undefined) },
+    )
+    .refine(({ path, body }) => path !== undefined || body !== undefined, 'expected a `path`, or a `body` to send'),
+);
+
+export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape {
+  const property = z.strictObject({ when: z.enum(['always', 'eventually', 'sometimes']), holds: callable });
+  return {
+    workload: workloadForm(adapter),
+    state,
+    properties: z.record(z.string(), orLiteral(false, property)),
+    nodes: z.array(z.string()).min(1),
+    damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp) }).partial(),
+    healQuorum: z.boolean(),
+    finalRestart: z.boolean(),
+  };
+}
+
+/** The form of what those keys ask of each other. It is for the definition as the user gave it, once each key is valid. */
+export function clusterRules(isOfPrograms: boolean): z.ZodType {
+  return z.custom<Definition<unknown>>().superRefine((definition, context) => {
+    for (const mistake of mistakesOf(definition, isOfPrograms)) context.addIssue(mistake);
+  });
+}
+
+function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {
+  const { services, clients = {}, workload, state, nodes = [], strikes = [], properties = {}, healQuorum } = definition;
+  const ready: readonly string[] = Object.values(READY);
+  for (const name of nodes) if (!Object.hasOwn(services, name)) yield `nodes: ${name} is not a service`;
+  for (const [name, property] of Object.entries(properties)) {
+    if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
+    if (isOfPrograms && state === undefined) yield `properties: ${name} needs \`state\``;
+  }
+  for (const { host, after } of strikes) {
+    const needsLeader = /^(leader|follower)$/.test(host) && !Object.hasOwn({ ...services, ...clients }, host);
+    if (state === undefined && (needsLeader || after === 'election'))
+      yield `strikes: ${needsLeader ? host : after} needs \`state\``;
+    if (workload === undefined && after === 'acknowledgement') yield `strikes: ${after} needs a \`workload\``;
+  }
+  if (healQuorum && nodeHostsOf(definition).length < 3) yield 'healQuorum needs at least three nodes';
+  if (workload === undefined) {
+    for (const name of [...actionFaultsOf(definition), ...(healQuorum ? ['healQuorum'] : [])])
+      yield `${name} needs a \`workload\``;
+    return;
+  }
+  for (const name of workloadHostsOf(definition))
+    if (Object.hasOwn({ ...services, ...clients, ...definition.auditors }, name))
+      yield `the host name ${name} belongs to the workload`;
+  for (const key of ['journeys', 'episodes', 'shareBoots'])
+    if (Reflect.get(definition, key)) yield `${key} cannot be combined with a \`workload\``;
+}

@@ -1,0 +1,66 @@
+/** What users write to test a replicated system. docs/reference/workloads.md describes it. */
+import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
+
+/** Operations that firedrill generates, records and checks. The adapter says how to do one of them. */
+export type Workload<Adapter> = WorkloadKind & {
+  readonly adapter: Adapter;
+  /** How many clients work at once. The default is 3. */
+  readonly clients?: number;
+  /** The clients send a few operations together, once in so many milliseconds. The default is 250. */
+  readonly everyMs?: number;
+  /** After this time the outcome of an operation counts as unknown. The default is 2,000. */
+  readonly timeoutMs?: number;
+};
+
+/** Where a node stands. The checks of a field that is left out are skipped. */
+export interface NodeState {
+  /** A node that is `removed` from the cluster need not catch up. */
+  readonly role?: 'leader' | 'follower' | 'candidate' | 'learner' | 'removed';
+  readonly term?: number;
+  /** The position of the last committed entry. */
+  readonly commit_number?: number;
+  /** The position of the last entry in its log. */
+  readonly op_number?: number;
+  /** Anything else that your own properties need. */
+  readonly extra?: Readonly<Record<string, unknown>>;
+}
+
+/** A node's answer to a status request. */
+export interface StatusAnswer {
+  readonly node: string;
+  readonly text: string;
+  // biome-ignore lint/suspicious/noExplicitAny: as JSON.parse has it
+  readonly json: any;
+  /** The first sample with this name and these labels in Prometheus's text format. It throws if there is none. */
+  metric(name: string, labels?: Readonly<Record<string, string>>): number;
+}
+
+/** A request that each node gets from its own host, so that no partition hides its state. */
+export interface StatusRequest {
+  readonly port: number;
+  /** The path of an HTTP request, which is a POST if there is a `body`. */
+  readonly path?: string;
+  /** Without a `path` this text is sent as it is, and the answer ends when the node closes the connection. */
+  readonly body?: string;
+  /** The default is 200. */
+  readonly everyMs?: number;
+  /** Returns null while the node cannot say. */
+  read(answer: StatusAnswer): NodeState | null;
+}
+
+/** Limits the faults that damage stored data. */
+export interface Damage {
+  /** How many nodes may be damaged in one run. The default is the largest minority, and at least 1. */
+  readonly nodes?: number;
+  /** Only files whose path matches are damaged. By default they are all files that a node has created. */
+  readonly files?: RegExp;
+}
+
+/** The ready properties. A definition switches one off with `false` under its name. */
+export const READY = {
+  bounded: 'commit_number <= op_number',
+  commit_number: 'commit_number never falls',
+  term: 'term never falls',
+  oneLeader: 'one leader in a term',
+  converge: 'nodes converge',
+} as const;

@@ -1,0 +1,36 @@
+import type { Workload } from './cluster.ts';
+import type { Definition } from './definition.ts';
+
+/** The client that runs the adapter's actions. */
+export const ADMIN = 'workload-admin';
+/** What the name of a fault begins with that runs an action. */
+export const ACTION = 'action.';
+/** The action that takes its node out of the cluster. Such a node often exits, so it cannot report that itself. */
+export const REMOVE = 'remove';
+
+export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
+  return Array.from({ length: clients }, (_, at) => `workload-${at + 1}`);
+}
+
+/** The faults of a definition that run actions. */
+export function actionFaultsOf({ faults = [], strikes = [] }: Definition<unknown>): string[] {
+  return [...new Set([...faults, ...strikes.map(({ fault }) => fault)])].filter((kind) => kind.startsWith(ACTION));
+}
+
+/** The numbers of the hosts that make up the cluster. */
+export function nodeHostsOf({ services, nodes }: Definition<unknown>): number[] {
+  return Object.keys(services).flatMap((name, host) => (nodes === undefined || nodes.includes(name) ? [host] : []));
+}
+
+export function workloadHostsOf(definition: Definition<unknown>): string[] {
+  if (definition.workload === undefined) return [];
+  return [...clientNames(definition.workload), ...(actionFaultsOf(definition).length > 0 ? [ADMIN] : [])];
+}
+
+/** The definition with a host for each client of its workload, which runs the adapter. */
+export function withWorkloadHosts<Given extends Definition<unknown>>(definition: Given): Given {
+  const { workload, clients } = definition;
+  if (workload === undefined) return definition;
+  const added = workloadHostsOf(definition).map((name) => [name, workload.adapter]);
+  return { ...definition, clients: { ...clients, ...Object.fromEntries(added) } };
+}

@@ -1,0 +1,165 @@
+/**
+ * Faults inside synchronous file calls. All other faults come between two turns of a program, so they can never part
+ * two `writeSync` calls, or the steps of a commit in SQLite.
+ */
+import type { Engine } from '../../engine/engine.ts';
+import type { System } from '../../engine/system.ts';
+import { choice, type FaultKind, number } from '../../faults/kind.ts';
+import { ownKind } from '../../faults/own-kind.ts';
+import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { CallWatcher } from '../../kernel/file-requests.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { stream } from '../../sim/random.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import { type Definition, LYING_FSYNC, USUAL_FAULTS } from '../definition/definition.ts';
+import { FIRST_AIMED_SEED } from '../run/aimed.ts';
+
+const CALLS = ['open', 'write', 'fsync', 'ftruncate', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink'];
+const [CRASH, POWER_LOSS] = ['process.crash-in-call', 'host.power-loss-in-call'];
+/** The outage and the boot, as `host.power-loss` has them by default. */
+const DOWN_US = 700 * MS;
+const TIMES_MAX = 10_000;
+/** The setting of plans whose errors of the disk also hit synchronous calls. Earlier releases made plans without it. */
+const SETTING = 'diskErrorsInCalls';
+const DISK_ERROR = /^disk\.(fsync-error|read-error|lying-fsync)$/;
+
+interface Armed {
+  readonly fault: FaultPlan;
+  readonly host: number;
+  readonly call: string;
+  readonly when: string;
+  left: number;
+}
+
+/** Ends the programs of a host in the middle of a turn. The host itself can be stopped only between two events. */
+export function killInCall(engine: Engine, kernel: Kernel, powerLoss?: string): void {
+  const { machine } = kernel;
+  kernel.cutOff(powerLoss === undefined);
+  engine.appoint(engine.world.nowUs, () => {
+    if (powerLoss === undefined) {
+      if (machine.process === kernel) machine.stop('oom-kill');
+    } else if (machine.powered) {
+      machine.powerLoss(powerLoss, 'mix');
+      machine.powerOn(DOWN_US);
+    }
+  });
+}
+
+export class CallFaults implements CallWatcher {
+  /** In a run without faults: by `host call`, when such calls were made. */
+  readonly times = new Map<string, Us[]>();
+  afterSync: ((host: number) => void) | undefined;
+  private readonly engine: Engine;
+  private readonly kernelOf: (host: number) => Kernel;
+  private readonly armed = new Set<Armed>();
+
+  constructor(engine: Engine, kernelOf: (host: number) => Kernel) {
+    this.engine = engine;
+    this.kernelOf = kernelOf;
+  }
+
+  get meetsDiskErrors(): boolean {
+    return this.engine.plan.settings?.[SETTING] === 1;
+  }
+
+  passes(host: number, when: 'before' | 'after', call: string, path: string): void {
+    const { engine } = this;
+    if (when === 'before' && engine.plan.faults.length === 0 && !engine.nemesis.hasStopped) {
+      const times = this.times.get(`${host} ${call}`) ?? [];
+      if (times.length < TIMES_MAX) times.push(engine.world.nowUs);
+      this.times.set(`${host} ${call}`, times);
+    }
+    if (when === 'after' && call === 'fsync') this.afterSync?.(host);
+    for (const each of this.armed) {
+      if (each.host !== host || each.call !== call || each.when !== when || --each.left > 0) continue;
+      const { label, kind } = each.fault;
+      const kernel = this.kernelOf(host);
+      this.armed.delete(each);
+      engine.nemesis.onFired(label);
+      kernel.machine.traceLine(kernel.units[0]!.image.name, `is lost ${when} a synchronous ${call} of ${path}`);
+      killInCall(engine, kernel, kind === POWER_LOSS ? label : undefined);
+      return;
+    }
+  }
+
+  arm(strike: Strike): Outcome {
+    const { fault, hosts } = strike;
+    const [call, when, left] = [strike.choice('call'), strike.choice('when'), strike.number('nth')];
+    const armed = { fault, host: hosts[0]!, call, when, left };
+    this.armed.add(armed);
+    return { kind: 'armed', end: () => void this.armed.delete(armed) };
+  }
+}
+
+const ENDING: readonly FaultKind[] = [
+  [CRASH, 'the process is killed at a synchronous file call'],
+  [POWER_LOSS, 'the host loses power at a synchronous file call, and with it all unsynced data'],
+].map(([kind, words]) =>
+  ownKind<{ readonly calls: CallFaults }>({
+    kind: kind!,
+    words: words!,
+    lasts: 'instant',
+    params: [choice('call', CALLS, 'write'), choice('when', ['before', 'after'], 'before'), number('nth', 1, 1e9, 1)],
+    strike: (strike, own) => own.calls.arm(strike),
+  }),
+);
+
+/** The engine's own lying fsync needs the zones of a replicated log, so plans for services have this one in its place. */
+const LIE = ownKind({
+  kind: 'disk.fsync-lie',
+  words: 'an fsync of any file reports success without syncing',
+  lasts: 'instant',
+  params: [number('count', 1, 1_000, 1)],
+  strike(strike) {
+    const { faults } = strike.disk(strike.hosts[0]!);
+    faults.lieFsync(strike.fault.label, strike.number('count'));
+    return { kind: 'armed', end: () => faults.disarm(strike.fault.label) };
+  },
+});
+
+export const CALL_FAULTS: readonly FaultKind[] = [...ENDING, LIE];
+
+const withOwnLie = (fault: FaultPlan): FaultPlan =>
+  fault.kind === LYING_FSYNC ? { ...fault, kind: LIE.kind, params: { count: fault.params['count'] ?? 1 } } : fault;
+
+/**
+ * Where crashes or power losses are wanted, a third of the seeds also get one inside a call. `times` are those of the
+ * run without faults, which was at work from `fromUs` on. Each kind of call is hit equally often, however rare it is.
+ */
+export function withCallFaults(
+  system: System,
+  { faults = USUAL_FAULTS, strikes = [], services }: Definition<unknown>,
+  times: CallFaults['times'],
+  fromUs: Us,
+): System {
+  const kinds = [CRASH, POWER_LOSS].filter((kind) => faults.some((each) => `${each}-in-call` === kind));
+  const targets = [...times].flatMap(([key, all]) => {
+    const [host, call] = key.split(' ') as [string, string];
+    const count = all.filter((atUs) => atUs >= fromUs).length;
+    return count > 0 && Number(host) < Object.keys(services).length ? [{ host: Number(host), call, count }] : [];
+  });
+  const hasDiskErrors = [...faults, ...strikes.map(({ fault }) => fault)].some((kind) => DISK_ERROR.test(kind));
+  return {
+    ...system,
+    settings: { ...system.settings, [SETTING]: 0 },
+    draw(seed) {
+      const drawn = system.draw(seed);
+      const plan = hasDiskErrors
+        ? { ...drawn, faults: drawn.faults.map(withOwnLie), settings: { ...drawn.settings, [SETTING]: 1 } }
+        : drawn;
+      const random = stream(seed, 'in-calls');
+      if (seed < FIRST_AIMED_SEED || kinds.length === 0 || targets.length === 0 || !random.chance(1, 3)) return plan;
+      const { host, call, count } = random.pick(targets);
+      const fault: FaultPlan = {
+        label: 'f201',
+        kind: random.pick(kinds),
+        trigger: { kind: 'at', atUs: fromUs },
+        target: { kind: 'hosts', hosts: [host] },
+        durationUs: 0,
+        params: { call, when: random.pick(['before', 'after']), nth: random.int(1, count) },
+      };
+      return { ...plan, faults: [...plan.faults, fault] };
+    },
+  };
+}

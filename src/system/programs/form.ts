@@ -1,0 +1,74 @@
+import { z } from 'zod';
+import { CHECKS } from '../checks/watch.ts';
+import { clusterKeys, STATE_OF_PROGRAMS } from '../definition/cluster-form.ts';
+import { CLIENT_FAULTS } from '../definition/definition.ts';
+import { formOf, milliseconds, START_TIME } from '../definition/form.ts';
+import { isServerPart } from '../servers/definition.ts';
+import { SQLITE } from '../sqlite/options.ts';
+import type { AnyProgram } from './definition.ts';
+import { isEntry } from './images.ts';
+
+export const programsOf = (part: unknown) =>
+  (isServerPart(part) ? [] : [part].flat()).map((each) => (isEntry(each) ? { entry: each } : each) as AnyProgram);
+
+export const ENTRY = z.custom(isEntry, 'expected the URL or path of a file');
+const WORD = z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL');
+const COMMAND = z
+  .array(WORD, "expected a list of words, such as ['etcd', '--name', 'n1']")
+  .refine(([first]) => Boolean(first), 'expected an executable as the first word');
+const PROGRAM_KEYS = z.strictObject({
+  entry: ENTRY.optional(),
+  command: COMMAND.optional(),
+  tools: z.array(z.string().min(1)).optional(),
+  mounts: z
+    .array(
+      z
+        .string()
+        .regex(/^\/(?!(proc|sys|dev|app)(\/|$))[^/]/, 'expected an absolute path outside /proc, /sys, /dev and /app'),
+    )
+    .optional(),
+  cores: z.int().min(1).max(32).optional(),
+  env: z.record(z.string(), z.string()).optional(),
+  args: z.array(z.string()).optional(),
+  root: ENTRY.optional(),
+  files: z.record(z.string(), z.union([z.string(), z.instanceof(Uint8Array), z.instanceof(URL), z.null()])).optional(),
+  localhost: z.record(z.string().regex(/^[1-9]\d{0,4}$/, 'expected a port'), z.string()).optional(),
+  sqlite: SQLITE.optional(),
+  restart: z.enum(['no', 'on-failure', 'always']).optional(),
+  restartMs: milliseconds.min(1).optional(),
+  upgradeTo: z.union([ENTRY, COMMAND], 'expected the URL or path of a file, or a command').optional(),
+  instances: z.int().min(1).optional(),
+});
+export const PROGRAM = PROGRAM_KEYS.superRefine(({ entry, command }, context) => {
+  if ((entry === undefined) !== (command === undefined)) return;
+  const message =
+    entry === undefined
+      ? 'expected the URL or path of a file, or else a `command`'
+      : 'a program has either an entry or a `command`';
+  context.addIssue({ code: 'custom', path: ['entry'], message });
+});
+/** A server checks its own options. */
+const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }] : programsOf(part));
+
+/** The form of a system of programs, with the keys that other layers add. */
+export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodType =>
+  formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
+    ...added,
+    ...clusterKeys(ENTRY, STATE_OF_PROGRAMS),
+    startTime: START_TIME,
+    http: z.enum(['portable', 'node']),
+    clientFaults: z.array(z.enum(CLIENT_FAULTS)),
+    episodes: z.int().min(1).max(100),
+    shareBoots: z.boolean(),
+    writeBack: z.boolean(),
+    orderedMetadata: z.boolean(),
+    checks: CHECKS,
+    outside: z.undefined(),
+    failOnCrash: z.enum(['any', 'unexpected', 'none']),
+    substitutes: z.record(z.string(), ENTRY),
+    unsupported: z.enum(['catchable', 'error']),
+    strictModules: z.boolean(),
+    keep: z.array(z.string().min(1)),
+    root: ENTRY,
+    exclude: z.array(z.string().min(1)),
+  });

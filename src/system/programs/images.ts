@@ -1,0 +1,72 @@
+/** What each program of a definition runs: a Node entry file or a Linux command, with the tools that it may start. */
+import { hash } from 'node:crypto';
+import { basename, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { compile, imageWithoutEntry, type Loading } from '../../node/realm/compile.ts';
+import type { Image } from '../../node/realm/image.ts';
+import { folderOfDefinition } from '../definition/defined.ts';
+import type { AnyProgram, Entry, SystemDefinition } from './definition.ts';
+
+export const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
+export const pathOf = (entry: Entry): string =>
+  String(entry).startsWith('file:') ? fileURLToPath(entry) : resolve(String(entry));
+
+function loadingOf({ substitutes = {}, exclude, keep, strictModules }: SystemDefinition): Loading {
+  const paths = Object.entries(substitutes).map(([key, entry]) => [key, pathOf(entry)]);
+  return { substitutes: Object.fromEntries(paths), exclude, keep, isStrict: strictModules };
+}
+
+async function withCommands(image: Image, argv: readonly string[] | undefined, program: AnyProgram): Promise<Image> {
+  const commands = (await import('../linux/commands.ts')).commandsOf(argv, program, image.project);
+  const digest = (): string =>
+    hash('sha256', JSON.stringify([argv ?? image.digest, program.cores, commands.environment()]));
+  return Object.create(image, { commands: { value: commands }, digest: { get: digest } });
+}
+
+export class Images {
+  /** Those of Node programs, by entry file and root. */
+  readonly compiled = new Map<string, Promise<Image>>();
+  private readonly definition: SystemDefinition;
+  private readonly loading: Loading;
+
+  constructor(definition: SystemDefinition) {
+    this.definition = definition;
+    this.loading = loadingOf(definition);
+  }
+
+  of(program: AnyProgram): Promise<Image> {
+    return program.command === undefined
+      ? this.ofEntry(program.entry!, program)
+      : this.ofCommand(program.command, program);
+  }
+
+  /** A single file in the place of a command keeps its arguments. */
+  async ofUpgrade(program: AnyProgram): Promise<Image | null> {
+    const { upgradeTo, command } = program;
+    if (upgradeTo === undefined) return null;
+    if (!isEntry(upgradeTo)) return this.ofCommand(upgradeTo, program);
+    if (command === undefined) return this.ofEntry(upgradeTo, program);
+    return this.ofCommand([upgradeTo instanceof URL ? pathOf(upgradeTo) : upgradeTo, ...command.slice(1)], program);
+  }
+
+  private async ofEntry(entry: Entry, program: AnyProgram): Promise<Image> {
+    const { compiled, definition, loading } = this;
+    const folder = program.root ?? definition.root;
+    const [path, root] = [pathOf(entry), folder && pathOf(folder)];
+    const key = JSON.stringify([path, root]);
+    if (!compiled.has(key)) compiled.set(key, compile(path, root, loading, definition.http ?? 'node'));
+    const image = await compiled.get(key)!;
+    return program.tools?.length ? withCommands(image, undefined, program) : image;
+  }
+
+  private async ofCommand(argv: readonly string[], program: AnyProgram): Promise<Image> {
+    const root = pathOf(program.root ?? this.definition.root ?? folderOfDefinition(this.definition));
+    return withCommands(await imageWithoutEntry(basename(argv[0]!), root, this.loading), argv, program);
+  }
+}
+
+/** What a bundle records of the Linux programs among these. */
+export function environmentOf(images: readonly (Image | null)[]): { environment?: Record<string, string> } {
+  const parts = images.flatMap((image) => (image?.commands ? [image.commands.environment()] : []));
+  return parts.length === 0 ? {} : { environment: Object.assign({}, ...parts) };
+}

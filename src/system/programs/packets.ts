@@ -1,0 +1,17 @@
+import { describePacket, type Packet, rebuff } from '../../kernel/packet.ts';
+import type { World } from '../../sim/world.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+
+/** Gives the world words for packets, and lets a host whose programs were killed still refuse connections. */
+export function watchPackets(world: World, kernels: readonly Kernel[]): void {
+  const answerForTheDead = (from: number, to: number, packet: Packet): void => {
+    const { isUp, powered, boot } = world.machines[to]!;
+    if (!powered || isUp) return;
+    const kernel = kernels[to];
+    const answer = rebuff(packet);
+    if (kernel?.boot === boot) kernel.onMessageWhileDown(from, packet);
+    else if (answer !== null) world.network.send(to, from, answer);
+  };
+  world.describe = describePacket;
+  world.network.tap = { onSend() {}, onDeliver: (from, to, packet) => answerForTheDead(from, to, packet as Packet) };
+}

@@ -1,0 +1,158 @@
+import type { Engine } from '../../engine/engine.ts';
+import type { BuildOptions, System } from '../../engine/system.ts';
+import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
+import { saveRemembered } from '../../node/loading/remembered.ts';
+import { saveScripts } from '../../node/realm/cached-scripts.ts';
+import { failSchemaOf } from '../../plan/user-error.ts';
+import { checkForm } from '../definition/form.ts';
+import { withAimedEndings } from '../linux/aimed.ts';
+import type { Baseline } from '../run/draw.ts';
+import { withEpisodes } from '../run/episodes.ts';
+import type { Replication } from '../run/replication.ts';
+import { partsOf } from '../run/subject.ts';
+import { systemFrom } from '../run/system.ts';
+import { prepareServers, withGeneralFaults, withServers } from '../servers/prepare.ts';
+import { type Compile, databasesOf } from '../sqlite/prepare.ts';
+import { withCallFaults } from './call-faults.ts';
+import { withColdReplays } from './cold-replays.ts';
+import type { AnyProgram, SystemDefinition } from './definition.ts';
+import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
+import { PROGRAM_FAULTS } from './faults.ts';
+import { givenFiles } from './files.ts';
+import { programsForm, programsOf } from './form.ts';
+import { environmentOf, Images } from './images.ts';
+import { inOneProcess } from './one-process.ts';
+import { episodesFor } from './repeating.ts';
+import { watchdog } from './runaway.ts';
+import { declareSecretsOf } from './secrets.ts';
+import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
+import { withSources } from './sources.ts';
+import { type Compiled, ProgramsSubject } from './subject.ts';
+
+const identityOf = ({ image, upgrade, env, args, localhost }: Compiled): string =>
+  JSON.stringify([image.digest, upgrade?.digest, env, args, ...(localhost ? [localhost] : [])]);
+
+const FORM = programsForm({});
+
+export type Parts = Awaited<ReturnType<typeof partsFor>>;
+export type Builder<Run = ProgramsSubject> = (engine: Engine, options: BuildOptions, baseline: Baseline | null) => Run;
+
+export function builderFor({ definition, hosts, servers, outside }: Parts): Builder {
+  return (engine, options, baseline) =>
+    new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside);
+}
+
+const builderOf: Compile = async (definition) => builderFor(await partsFor('migration', definition));
+
+/** What other layers change about the preparation of a system. */
+interface Additions {
+  /** Throws if the definition is malformed. */
+  check(definition: SystemDefinition): void;
+  /** What a host runs, given the programs that the definition names for it. */
+  place(host: string, programs: Compiled[]): Compiled[];
+}
+
+const NO_ADDITIONS: Additions = {
+  check: (definition) => checkForm('defineSystem', FORM, definition),
+  place: (_, programs) => programs,
+};
+
+/** Checks a definition, compiles its programs and starts its servers. */
+export async function partsFor(name: string, whole: SystemDefinition, additions: Additions = NO_ADDITIONS) {
+  const outside =
+    whole?.outside === undefined ? undefined : new (await import('../servers/outside.ts')).OutsideHosts(whole);
+  const definition = outside?.definition ?? whole;
+  const general = withGeneralFaults(definition);
+  additions.check(general);
+  const { online } = watchdog();
+  const images = new Images(definition);
+  const compiled = async (program: AnyProgram): Promise<Compiled> => {
+    const own = { given: givenFiles(program), image: await images.of(program) };
+    const upgrade = await images.ofUpgrade(program);
+    const databases = await databasesOf(program, own, definition, builderOf).catch((error) =>
+      failSchemaOf('sqlite', error),
+    );
+    return { ...program, ...own, upgrade, databases };
+  };
+  const programs = await Promise.all(
+    partsOf(definition).map(async ([host, part]) => {
+      const own = await Promise.all(programsOf(part).map(compiled));
+      return additions.place(host, own);
+    }),
+  );
+  const hosts: readonly (readonly Compiled[])[] = outside?.served(programs) ?? programs;
+  const servers = await prepareServers(definition);
+  await online;
+  return { name, definition, general, outside, images, compiled, programs, hosts, servers };
+}
+
+/** The system with its faults. Making it takes a run without faults, which `checkFirst` may reject. */
+export async function systemOf<Run extends ProgramsSubject>(
+  parts: Parts,
+  build: Builder<Run>,
+  replication?: Replication,
+  checkFirst?: (run: Run) => void,
+): Promise<System> {
+  const { name, definition, general, outside, hosts, servers } = parts;
+  const code = () => hosts.flat().map(identityOf);
+  let first: Run | undefined;
+  const keepingFirst: Builder = (engine, options, baseline) => {
+    const subject = build(engine, options, baseline);
+    first ??= subject;
+    return subject;
+  };
+  const system = await systemFrom(name, general, code, keepingFirst, replication);
+  saveScripts();
+  saveRemembered();
+  checkFirst?.(first!);
+  const passages = [...first!.realServers.faults.passages.values()];
+  const scripts = () =>
+    hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
+  const shown = { baseline: first!.baseline, passages };
+  const faulty = withServers(
+    withBootSettings({
+      ...withSources(system, hosts, replication),
+      ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
+      scripts,
+      faults: [...PROGRAM_FAULTS, ...system.faults!],
+      settings: NOTHING_WITHHELD,
+    }),
+    definition,
+    servers,
+    shown,
+    outside?.hosts,
+  );
+  const ofLinux = hosts.flatMap((programs, host) => (programs.some(({ image }) => image.commands) ? [host] : []));
+  const aimed = (each: System) => withAimedEndings(each, definition, ofLinux, shown.baseline);
+  const inCalls = (each: System) =>
+    withCallFaults(aimed(each), definition, first!.faults.calls.times, shown.baseline.fromUs);
+  // Trying the episodes may load more files, and does not happen in every process.
+  const isShared = sharesBoots(definition, hosts);
+  const episodes = await episodesFor(faulty, definition, hosts);
+  if (!isShared) return inCalls(withEpisodes(faulty, episodes));
+  const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
+  // The hosts of outside APIs are listed among the auditors.
+  const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
+  const isAsync = first!.judging !== undefined;
+  return inCalls(withSharedBoots(faulty, general, ground, episodes, isAsync || hasAuditors));
+}
+
+/** Says in which processes the system's runs may happen, and which of them need freshly loaded modules. */
+export async function withProcessRules(system: System, { definition, images }: Parts): Promise<System> {
+  const placed = inOneProcess(system, () => mayChangeOuterState(definition.atEnd));
+  return withColdReplays(placed, definition.keep ?? [], await Promise.all(images.compiled.values()));
+}
+
+/** Prepares a system, and does so again without a partly simulated feature if that keeps it from working. */
+export function prepareWith(
+  name: string,
+  given: SystemDefinition,
+  prepare: (definition: SystemDefinition) => Promise<System>,
+): Promise<System> {
+  declareSecretsOf(name, given);
+  return orFallingBack(
+    () => prepare(given),
+    (reason) => prepare(definitionWithout(given, reason)),
+    ({ firstRun }) => firstRun?.noWork === '' && !firstRun.hasFailed,
+  );
+}

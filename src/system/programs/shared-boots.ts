@@ -1,0 +1,86 @@
+/** Which seeds of a large system share a boot, and how their faults are generated. */
+import { OWN_BOOT } from '../../engine/shared-boot.ts';
+import type { System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Passage } from '../../servers/faults.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import type { Definition } from '../definition/definition.ts';
+import { Aimed } from '../run/aimed.ts';
+import type { Reached } from '../run/draw.ts';
+import { HEAD_START_US, withEpisodes } from '../run/episodes.ts';
+import type { Ground } from '../servers/choices.ts';
+import { serverFaultGenerator } from '../servers/draw.ts';
+import type { SystemDefinition } from './definition.ts';
+import type { Compiled } from './subject.ts';
+
+/** Services that load fewer files than this boot so fast that every seed keeps its own boot and its last restart. */
+const FILES_MIN = 400;
+/** One seed in so many has a boot of its own, in which faults may hit, and always ends with a restart. */
+const OWN_BOOT_EVERY = 8;
+/** Consecutive seeds share the same boot. A long search takes the boots in turn. */
+const SEEDS_OF_BOOT = 128;
+const BOOTS = 4;
+/** Under another seed a service may listen a little earlier, and the users of a journey must not begin within the boot. */
+const MARGIN_US = 300 * MS;
+
+/** `hosts` are the programs of each host, after the first run. */
+export function sharesBoots(definition: SystemDefinition, hosts: readonly (readonly Compiled[])[]): boolean {
+  const { shareBoots, services, strikes = [], keep = [] } = definition;
+  const programs = hosts.slice(0, Object.keys(services).length).flat();
+  // Strikes and upgrades have their times from the start of the run, and `keep` replays runs from there.
+  if (strikes.length > 0 || keep.length > 0 || programs.some(({ upgrade }) => upgrade !== null)) return false;
+  return shareBoots ?? programs.reduce((sum, { image }) => sum + image.code.loadedCount, 0) >= FILES_MIN;
+}
+
+/** The system with the settings that a plan with a shared boot has, so that its bundles replay whatever the definition says. */
+export function withBootSettings(system: System): System {
+  return { ...system, settings: { ...system.settings, ...OWN_BOOT, lastRestart: 'always' } };
+}
+
+/**
+ * The system in which most seeds share a boot. `general` is the definition without the servers' faults. With
+ * `mustRestart`, something looks at the services after the last restart, so no seed leaves it out.
+ */
+export function withSharedBoots(
+  system: System,
+  general: Definition<unknown>,
+  first: Ground,
+  episodes: number,
+  mustRestart: boolean,
+): System {
+  const bootUs = Math.max(HEAD_START_US - 1, first.baseline.fromUs - MARGIN_US);
+  const baseline = { ...first.baseline, marks: first.baseline.marks.flatMap((each) => after(bootUs, each)) };
+  const passages = first.passages.flatMap((each) => after(bootUs, each).map((left) => withItsExpiries(left, each)));
+  const aimed = new Aimed(general, baseline, 'tcp');
+  const addFaults = first.hosts.length > 0 ? serverFaultGenerator({ ...first, baseline, passages }) : undefined;
+  const drawLate = (seed: number): RunPlan => {
+    const { plan } = aimed.draw({ ...system.draw(seed), faults: [], faultPhaseUs: 0, rarities: false });
+    return addFaults?.(plan) ?? plan;
+  };
+  const [own, late] = [withEpisodes(system, episodes), withEpisodes({ ...system, draw: drawLate }, episodes)];
+  return {
+    ...own,
+    draw(seed) {
+      // Seed 0 is that of the run without faults.
+      if (seed === 0 || seed % OWN_BOOT_EVERY === 1) return own.draw(seed);
+      const plan = late.draw(seed);
+      const boot = 1 + (Math.floor(seed / SEEDS_OF_BOOT) % BOOTS);
+      return {
+        ...plan,
+        settings: { ...plan.settings, boot, bootUs, ...(!mustRestart && { lastRestart: 'if-needed' }) },
+      };
+    },
+  };
+}
+
+/** What is left of a mark or a passage when counting begins at `fromUs`. */
+function after<Counted extends Reached | Passage>(fromUs: Us, counted: Counted): Counted[] {
+  const timesUs = counted.timesUs.filter((atUs) => atUs > fromUs);
+  const count = counted.count - (counted.timesUs.length - timesUs.length);
+  return count > 0 ? [{ ...counted, count, timesUs }] : [];
+}
+
+function withItsExpiries(left: Passage, whole: Passage): Passage {
+  const expiries = whole.expiries.map((each) => ({ ...each, nth: each.nth - (whole.count - left.count) }));
+  return { ...left, expiries: expiries.filter(({ nth }) => nth > 0) };
+}

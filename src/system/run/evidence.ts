@@ -1,0 +1,203 @@
+import type { Engine } from '../../engine/engine.ts';
+import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
+import { maskedNumber } from '../../plan/secrets/masking.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { keyValueModel } from '../check.ts';
+import type { NodeState } from '../definition/cluster.ts';
+import type { Definition, Fail, Outcome, World } from '../definition/definition.ts';
+import { Exposure } from './exposure.ts';
+import { noteAnomaly } from './notes.ts';
+
+/** Real time for an async `atEnd`. It is below the time after which a campaign takes a worker for hung. */
+const AT_END_MS = 15_000;
+
+/** What a run leaves for the user's checks, and the way from those to findings. */
+export class Evidence {
+  readonly history: Operation<unknown, unknown>[] = [];
+  /** The same with all that is known of each operation, and with those that were not done. */
+  readonly attempts: Attempt<unknown>[] = [];
+  readonly nodes = new Map<string, NodeState>();
+  readonly exposure = new Exposure();
+  isUndecided = false;
+  /** Why the run cannot go on, and has no verdict. */
+  mistake: UserError | null = null;
+  private readonly engine: Engine;
+  private readonly lines: string[][] = [];
+  private readonly shown = new Map<Attempt<unknown>, Operation<unknown, unknown>>();
+  private sequence = 0;
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+  }
+
+  print(host: number, line: string): void {
+    (this.lines[host] ??= []).push(line);
+  }
+
+  logs(host: number): string[] {
+    return [...(this.lines[host] ?? [])];
+  }
+
+  invoke(host: number, input: unknown): (output: unknown) => void {
+    const attempt = this.attempt(host, input);
+    return (output) => this.settle(attempt, 'ok', output);
+  }
+
+  /** Records the start of an operation. Its outcome is unknown until it is settled. */
+  attempt<Input>(client: number, input: Input, node?: string): Attempt<Input> {
+    const callUs = this.engine.world.nowUs;
+    const operation = { input, output: undefined, callSeq: this.sequence++, returnSeq: NEVER_RETURNED };
+    const attempt: Attempt<Input> = {
+      ...operation,
+      client,
+      ...(node && { node }),
+      callUs,
+      returnUs: null,
+      outcome: 'unknown',
+    };
+    this.history.push(operation);
+    this.attempts.push(attempt);
+    this.shown.set(attempt, operation);
+    this.exposure.note(operation, { startUs: callUs, endUs: null });
+    return attempt;
+  }
+
+  settle(attempt: Attempt<unknown>, outcome: 'ok' | 'not-done', output: unknown = null): void {
+    const operation = this.shown.get(attempt)!;
+    const answer = { output, returnSeq: this.sequence++ };
+    Object.assign(operation, answer);
+    Object.assign(attempt, answer, { outcome, returnUs: this.engine.world.nowUs });
+    this.exposure.note(operation, { startUs: attempt.callUs, endUs: attempt.returnUs });
+    if (outcome === 'ok') this.engine.returns(attempt.client);
+    else this.history.splice(this.history.lastIndexOf(operation), 1);
+  }
+
+  abandon(mistake: UserError): void {
+    this.mistake ??= mistake;
+    this.engine.failed = true;
+  }
+
+  failing(property: string): Fail {
+    const text = (value: unknown) => (typeof value === 'string' ? value : String(JSON.stringify(value)));
+    const plain = (value: unknown) => (Number.isFinite(value) ? maskedNumber(value as number) : text(value));
+    return (name, details = {}) => {
+      const entries = typeof details === 'object' ? Object.entries(details ?? {}) : [['detail', details]];
+      this.engine.report(
+        property,
+        String(name),
+        Object.fromEntries(entries.map(([key, value]) => [key, plain(value)])),
+      );
+    };
+  }
+
+  machine(name: string): Machine {
+    const { world } = this.engine;
+    const machine = world.machine(name);
+    if (machine === null)
+      throw new UserError(
+        `the system has no host ${name}`,
+        `name one of ${world.machines.map((each) => each.name).join(', ')}`,
+      );
+    return machine;
+  }
+
+  /** Runs a check of the user's: what it throws is a failure. */
+  judge(name: string, fail: Fail, check: () => unknown): void {
+    try {
+      const result = check();
+      if (!(result instanceof Promise)) return;
+      result.catch(() => {});
+      throw new UserError(
+        `${name} returns a promise, and a run cannot wait`,
+        'make it synchronous; put code that queries a service under `auditors`',
+      );
+    } catch (error) {
+      thrown(name, fail, error);
+    }
+  }
+
+  view(nameOnDisk: (file: string) => string): World {
+    const { engine } = this;
+    const durableBytes: World['durableBytes'] = (host, file) => {
+      const { disk } = this.machine(host);
+      const size = disk.durableSizeBytes(nameOnDisk(file));
+      return size < 0 ? null : disk.peekDurable(nameOnDisk(file), 0, size);
+    };
+    return {
+      get nowUs() {
+        return engine.world.nowUs;
+      },
+      history: this.history,
+      nodes: this.nodes,
+      logs: (host) => this.logs(this.machine(host).id),
+      durableBytes,
+      durable: (host, file) => Buffer.from(durableBytes(host, file) ?? []).toString(),
+    };
+  }
+
+  /** Whether `atEnd` is content with the present state. What it finds is not reported. */
+  passesAtEnd(definition: Definition<unknown>, world: World): boolean {
+    let passes = true;
+    const judging = this.atEnd(definition, world, () => void (passes = false));
+    judging?.catch(() => {});
+    return passes && judging === undefined;
+  }
+
+  /** Returns a promise only where `atEnd` does. */
+  atEnd(definition: Definition<unknown>, world: World, fail = this.failing('INV-AT-END')): Promise<void> | undefined {
+    const outcome: Outcome = {
+      ...world,
+      fail,
+      touched: (subject: string | object, host?: string) => {
+        const [request, name] = typeof subject === 'string' ? [undefined, subject] : [subject ?? {}, host];
+        return this.exposure.touched(request, name === undefined ? undefined : this.machine(name).id);
+      },
+      check: (history, model) => {
+        if (this.history.length === 0)
+          throw new UserError(
+            'the history is empty, so checking it proves nothing',
+            "record the clients' requests with operation()",
+          );
+        const found = contradictionIn(
+          (model ?? keyValueModel()) as SequentialModel<unknown, unknown, unknown>,
+          history,
+        );
+        this.isUndecided ||= found === 'too-large';
+        if (found === null || found === 'too-large') return;
+        const calls = [found.change, found.witness, found.blocked].map((index) => history[index ?? -1]?.callSeq);
+        noteAnomaly(
+          this.engine.world,
+          this.attempts.filter(({ callSeq }) => calls.includes(callSeq)),
+        );
+        const { input, output } = history[found.blocked]!;
+        fail('not linearizable', { input, output });
+      },
+    };
+    let returned: unknown;
+    this.judge('atEnd', fail, () => void (returned = definition.atEnd?.(outcome)));
+    if (typeof Object(returned).then !== 'function') return undefined;
+    return inTime(returned).catch((error) => thrown('atEnd', fail, error));
+  }
+}
+
+function thrown(name: string, fail: Fail, error: unknown): void {
+  if (isUserError(error)) throw error;
+  fail(`${name} throws`, { error: String(error).replace(/\s+/g, ' ') });
+}
+
+async function inTime(promise: unknown): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise((_, reject) => {
+    const remedy = 'simulated time stands still in atEnd: put code that queries a service under `auditors`';
+    const giveUp = () => reject(new UserError(`atEnd has not ended after ${AT_END_MS / 1_000} s`, remedy));
+    if (!isDebugged()) timer = setTimeout(giveUp, AT_END_MS);
+  });
+  await Promise.race([promise, late]).finally(() => clearTimeout(timer));
+}
+
+export function isDebugged(): boolean {
+  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
+}

@@ -1,0 +1,68 @@
+/** The places at which the checks of a replicated system join a run. src/replicated implements them. */
+import type { Engine } from '../../engine/engine.ts';
+import type { Look } from '../../engine/look.ts';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import type { System } from '../../engine/system.ts';
+import type { FaultKind } from '../../faults/kind.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import type { Definition, Property } from '../definition/definition.ts';
+import type { Baseline, Generated } from './draw.ts';
+import type { Evidence } from './evidence.ts';
+import type { ProgramLine } from './story.ts';
+
+/** What a cluster needs of the run around it. */
+export interface ClusterRun {
+  readonly engine: Engine;
+  readonly evidence: Evidence;
+  readonly definition: Definition<unknown>;
+  waitFor(isOver: () => boolean, untilUs: Us): void;
+  evaluate(property: Property<unknown>): boolean;
+}
+
+/** What a run needs of its cluster. */
+export interface ClusterPhases {
+  readonly nodes: readonly Machine[];
+  /** The clients of a ready workload. */
+  readonly clients:
+    | {
+        readonly writes: readonly { readonly callUs: Us }[];
+        on(host: number): { readonly open?: { readonly callSeq: number } | undefined } | undefined;
+      }
+    | undefined;
+  /** What the nodes report about themselves. */
+  readonly states:
+    | {
+        readonly heads: System['heads'];
+        look(node: Machine): Look | null;
+        lose(node: Machine, reason: string): void;
+      }
+    | undefined;
+  readonly mayBeUnavailable: boolean;
+  isExcused(host: number): boolean;
+  onMark(mark: string, host: number): void;
+  work(): void;
+  checkQuorum(): void;
+  /** Checks the cluster after the faults, and returns whether the run goes on. */
+  recovers(): boolean;
+  /** The same after the last restart. */
+  survives(): boolean;
+}
+
+/** Answers what a program asks through `firedrill/probes`. */
+export interface Answering {
+  answer(host: number, question: string): unknown;
+}
+
+export interface Replication {
+  cluster(run: ClusterRun): ClusterPhases;
+  /** Connects the programs of a run to its cluster. */
+  connect(engine: Engine, kernels: readonly (Kernel | undefined)[], definition: Definition<unknown>): Answering;
+  faults(definition: Definition<unknown>): FaultKind[];
+  /** Aims a generated plan at the cluster. */
+  plan(generated: Generated, definition: Definition<unknown>, baseline: Baseline): RunPlan;
+  /** The steps of the programs that explain a failed check of the cluster, and undefined for any other failure. */
+  moments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined;
+}

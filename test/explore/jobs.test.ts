@@ -1,0 +1,54 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { readConfig } from '../../src/campaign/config.ts';
+import { Jobs } from '../../src/explore/jobs.ts';
+import { resultOfSeed, systemOf } from '../../src/explore/seeds.ts';
+import { explore } from '../../src/library/node.ts';
+import { folder } from '../node/programs.ts';
+
+const at = (path: string) => join(import.meta.dirname, '../..', path);
+const CONFIG = at('test/fixtures/jobs/firedrill.config.mjs');
+
+function node(args: string[], env: Record<string, string>, cwd = folder()) {
+  const { stdout, stderr } = spawnSync(process.execPath, args, {
+    cwd,
+    env: { ...process.env, ...env },
+    encoding: 'utf8',
+  });
+  expect(stdout, stderr).toMatch(/^\{/);
+  return JSON.parse(stdout);
+}
+
+it('explore, shrinking and why say the same with any number of jobs', () => {
+  const outputs = ['1', '2'].map((jobs) => {
+    const cwd = folder();
+    const firedrill = (...args: string[]) =>
+      node([at('src/cli/main.ts'), ...args, '--config', CONFIG, '--json'], { CASE: 'forgets' }, cwd);
+    const [explored] = firedrill('explore', '--jobs', jobs, '--shrink-for', '1h').systems;
+    const { explanation } = firedrill('why', explored.failures[0].bundle, '--runs', '30', '--for', '1h');
+    return { explored, explanation };
+  });
+  expect(outputs[0].explored).toMatchObject({ verdict: 'failed', failure: 'a number comes twice' });
+  expect(outputs[1]).toEqual(outputs[0]);
+});
+
+describe('jobs', () => {
+  it('hand out the results of all processes in the order of the seeds', async () => {
+    process.env['CASE'] = 'plain';
+    const system = await systemOf((await readConfig(CONFIG))[0]);
+    const jobs = new Jobs(system, CONFIG, { firstSeed: 62, seeds: 14, timeMs: Infinity, isReplay: false });
+    try {
+      await jobs.start(2);
+      for (let seed = 62; seed < 76; seed++) expect(await jobs.next()).toEqual(await resultOfSeed(system, seed));
+      expect(jobs.fromOthers).toBeGreaterThan(0);
+    } finally {
+      jobs.stop();
+      delete process.env['CASE'];
+    }
+  });
+
+  it('need a config', async () => {
+    await expect(explore({ name: 'none' }, { jobs: 2 })).rejects.toThrow(/does not come from a config/);
+  });
+});

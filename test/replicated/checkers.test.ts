@@ -1,0 +1,155 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { NEVER_RETURNED } from '../../src/engine/histories/sequential-model.ts';
+import type { Attempt, ListStep } from '../../src/engine/histories/workloads/attempt.ts';
+import { checkKeyValue } from '../../src/engine/histories/workloads/linearizable.ts';
+import { checkSet } from '../../src/engine/histories/workloads/set.ts';
+import { checkTransactions } from '../../src/engine/histories/workloads/transactions.ts';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { type DefinedSystem, explore, type Isolation, type WorkloadKind } from '../../src/library/firedrill.ts';
+import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';
+import { runOn } from '../../src/system/run/system.ts';
+import { folder } from '../node/programs.ts';
+import { firedrill } from '../support/firedrill.ts';
+import { sweep } from '../support/sweep.ts';
+import { endings } from './runs.ts';
+import { LEASE_MS, storeSystem } from './stores.ts';
+
+const [KV, LOG, SET] = [{ kind: 'key-value' }, { kind: 'log' }, { kind: 'set' }] as const;
+const LOCK = { kind: 'lock', leaseMs: LEASE_MS } as const;
+const under = (isolation: Isolation): WorkloadKind => ({ kind: 'transactions', isolation });
+
+it.each<[WorkloadKind, string]>([
+  [KV, ''],
+  [{ kind: 'register' }, ''],
+  [LOG, ''],
+  [SET, ''],
+  [LOCK, ''],
+  [{ kind: 'lock' }, 'no lease'],
+  [under('strict-serializable'), ''],
+  [under('serializable'), 'stale'],
+  [under('snapshot-isolation'), 'snapshot'],
+  [under('read-committed'), 'read committed'],
+])('%j accepts a store that keeps its promise', async (kind, mode) => {
+  expect(await endings(storeSystem(kind, mode), sweep(3, 500))).toEqual(['passed']);
+});
+
+it.each<[WorkloadKind, string, string]>([
+  [KV, 'stale', 'not linearizable'],
+  [KV, 'drops', 'not linearizable'],
+  [{ kind: 'register' }, 'blind cas', 'not linearizable'],
+  [KV, 'garbage', 'invented'],
+  [KV, 'denies', 'rejected write'],
+  [LOG, 'drops', 'lost'],
+  [LOG, 'truncates', 'lost'],
+  [LOG, 'skips', 'lost'],
+  [LOG, 'repeats', 'duplicated'],
+  [LOG, 'holds back', 'reordered'],
+  [LOG, 'garbage', 'invented'],
+  [LOG, 'swaps', 'diverged'],
+  [SET, 'evicts', 'lost'],
+  [SET, 'garbage', 'invented'],
+  [LOCK, 'expires early', 'two holders'],
+  [LOCK, 'anybody releases', 'two holders'],
+  [LOCK, 'forgets tokens', 'stale token'],
+  [{ kind: 'lock' }, 'never frees', 'no-progress'],
+  [under('read-committed'), 'dirty writes', 'G0'],
+  [under('read-committed'), 'denies', 'G1a'],
+  [under('read-committed'), 'dirty', 'G1b'],
+  [under('read-committed'), 'dirty reads', 'G1c'],
+  [under('read-committed'), 'blind', 'internal'],
+  [under('read-committed'), 'drops', 'lost'],
+  [under('snapshot-isolation'), 'read committed', 'G-single'],
+  [under('serializable'), 'snapshot', 'G2'],
+  [under('strict-serializable'), 'stale', 'G-single-realtime'],
+])('%j rejects the store "%s" with %s', async (kind, bug, anomaly) => {
+  expect(await endings(storeSystem(kind, bug), 30, anomaly)).toContain(anomaly);
+});
+
+const overlapping = (input: Attempt['input'], output: unknown): Attempt => ({
+  ...{ input, output, outcome: 'ok', client: 0 },
+  ...{ callSeq: 0, returnSeq: 1, callUs: 0, returnUs: 1 },
+});
+const transaction = (steps: ListStep[], ...lists: string[][]): Attempt => overlapping({ op: 'transact', steps }, lists);
+const append = (key: string, value: string): ListStep => ({ op: 'append', key, value });
+const BOTH: ListStep[] = ['x', 'y'].map((key) => ({ op: 'read', key }));
+
+it.each<[string, Attempt[]]>([
+  ['G-nonadjacent', [transaction(BOTH, ['1'], []), transaction(BOTH, [], ['2', '3'])]],
+  ['duplicated', [transaction(BOTH, ['1', '1'], [])]],
+  ['reordered', [transaction(BOTH, [], ['3'])]],
+  ['G-single', ['4', '5'].map((value) => transaction([...BOTH, append('x', value)], ['1'], []))],
+  ['diverged', [transaction([append('x', '4')]), transaction(BOTH, ['1'], []), transaction(BOTH, ['4'], [])]],
+])('snapshot isolation forbids %s', (name, readers) => {
+  const writers = [transaction([append('x', '1')]), transaction([append('y', '2'), append('y', '3')])];
+  expect(checkTransactions([...writers, ...readers], 'snapshot-isolation')).toMatchObject({ name });
+});
+
+it('a write without an answer counts as done once it was read', () => {
+  const unanswered = (write: Attempt): Attempt => ({ ...write, outcome: 'unknown', returnSeq: NEVER_RETURNED });
+  const final = (read: Attempt): Attempt => ({ ...read, callSeq: 2, returnSeq: 3, isFinal: true });
+  const add = unanswered(overlapping({ op: 'add', value: '1' }, null));
+  const [full, empty] = [overlapping({ op: 'list' }, ['1']), overlapping({ op: 'list' }, [])];
+  expect(checkSet([add, empty, final(empty)])).toBeNull();
+  expect(checkSet([add, full, final(empty)])).toMatchObject({ name: 'lost' });
+  const both = unanswered(transaction([append('x', '1'), append('y', '2')]));
+  const half = transaction(BOTH, ['1'], []);
+  expect(checkTransactions([both, half], 'read-committed')).toBeNull();
+  expect(checkTransactions([both, half], 'serializable')).toMatchObject({ name: 'G-single' });
+  expect(checkTransactions([both, half, final(half)], 'read-committed')).toMatchObject({ name: 'lost' });
+});
+
+it('a put that took effect twice is shown with the read that saw it first', () => {
+  const put = (value: string) => overlapping({ op: 'put', key: 'k', value }, null);
+  const get = overlapping({ op: 'get', key: 'k' }, 'a');
+  const history = [put('a'), get, put('b'), get].map((each, at) => ({
+    ...each,
+    callSeq: 2 * at,
+    returnSeq: 2 * at + 1,
+  }));
+  Object.assign(history[0], { outcome: 'unknown', returnSeq: NEVER_RETURNED });
+  expect(checkKeyValue(history)).toMatchObject({
+    attempts: history,
+    text: expect.stringContaining('although put k = b'),
+  });
+});
+
+it('a history beyond the budget of the search has no verdict', () => {
+  const puts = ['a', 'b', 'c'].map((value) => overlapping({ op: 'put', key: 'k', value }, null));
+  expect([checkKeyValue(puts), checkKeyValue(puts, 1)]).toEqual([null, 'too-large']);
+});
+
+it('a failure shows the operations that contradict each other', async () => {
+  await expect(explore(storeSystem({ ...KV, cas: false }, 'stale'), { shrinkRuns: 0 })).rejects.toThrow(
+    /although (put k\d = v\d+) had been acknowledged before.*#\d \1 on store is acknowledged.*#\d get k\d on store returns/s,
+  );
+});
+
+async function exported(defined: DefinedSystem, name: string): Promise<string> {
+  const [system, file] = [await systemOf(defined), join(folder(), name)];
+  const { plan } = (await runSeed(system, 1, false)).result;
+  await runAndWriteHistory(file, plan, (same, options) => runOn(system, same, options), { recording: false });
+  return file;
+}
+
+it.each<[WorkloadKind, string, string]>([
+  [KV, 'blind cas', 'h.ndjson'],
+  [KV, 'blind cas', 'h.edn'],
+  [LOG, 'drops', 'h.ndjson'],
+  [SET, 'evicts', 'h.ndjson'],
+  [LOCK, 'forgets tokens', 'h.ndjson'],
+  [under('serializable'), 'dirty', 'h.ndjson'],
+])('check-history agrees with the run on %j with "%s" in %s', async (kind, bug, name) => {
+  expect(await firedrill('check-history', await exported(storeSystem(kind), name))).toMatchObject({ code: 0 });
+  expect(await firedrill('check-history', await exported(storeSystem(kind, bug), name))).toMatchObject({ code: 1 });
+});
+
+it('a malformed history is bad input with its line', async () => {
+  const file = await exported(storeSystem(LOG), 'h.ndjson');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"call":1,', '"call":"one",').replace('"call":0,', ''));
+  expect(await firedrill('check-history', file)).toMatchObject({
+    code: 64,
+    err: expect.stringMatching(/h.ndjson:2:.*call/),
+  });
+});

@@ -1,0 +1,104 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { onRelease, upgradePlans } from '../../src/campaign/gate/upgrade-plans.ts';
+import { attestationText, readAttestation } from '../../src/cli/gate/attestation.ts';
+import { INCIDENTS } from '../../src/cluster/registry/incidents.ts';
+import { register, systemOf } from '../../src/cluster/registry/registry.ts';
+import { prepared } from '../../src/engine/systems/defined.ts';
+import type { RunPlan } from '../../src/plan/plan.ts';
+import { withoutFaults } from '../../src/plan/without.ts';
+import { proceduresOf } from '../../src/report/class-sums.ts';
+import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
+import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
+import { readShelf } from '../../src/scenarios/selection/shelf.ts';
+import log from '../fixtures/incidents/config.ts';
+import { firedrill } from '../support/firedrill.ts';
+import { resultOf } from '../support/on-call.ts';
+
+const timeout = 600_000;
+let source: ScenarioSource;
+
+beforeAll(async () => {
+  register((await prepared(log))!);
+  source = ownScenarios(readShelf({ named: [...INCIDENTS.keys()], only: true }, () => {}));
+}, timeout);
+
+describe('the standard incidents', { timeout }, () => {
+  it.each([...INCIDENTS.keys()])('%s passes on a correct log, and not without its faults', async (id) => {
+    const plan = source.plan(id, 'safe', 1);
+    const { verdict, findings, course } = await resultOf(plan);
+    expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
+    expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
+    const result = await resultOf(withoutFaults(plan));
+    expect(result.reason).toBe('vacuous');
+    expect(proceduresOf([{ result, expected: false }])).toEqual([]);
+  });
+
+  it.each([
+    ['quorum-loss', 'answers-alone', /INV-WRITE-NEEDS-QUORUM/],
+    ['clock-skew', 'wall-clock-lease', /INV-WORKLOAD/],
+    ['torn-writes', 'rewrites-in-place', /INV-WORKLOAD|INV-ALWAYS/],
+    ['disk-full', 'ignores-enospc', /INV-WORKLOAD|INV-ALWAYS/],
+    ['one-way-partition', 'no-quorum-check', /INV-QUORUM-SERVES/],
+  ])('%s finds the bug %s within ten seeds', async (id, bug, expected) => {
+    let property = '';
+    for (let seed = 1; seed <= 10 && property === ''; seed++)
+      ({ property } = await resultOf(onRelease(source.plan(id, 'safe', seed), bug)));
+    expect(property).toMatch(expected);
+  });
+});
+
+describe('upgrades', { timeout }, () => {
+  const planOf = (id: string, to: string): RunPlan =>
+    upgradePlans({ system: systemOf('log'), from: 'v1', to, rollback: true, seeds: 1 }, 1).find(
+      ({ scenario }) => scenario === id,
+    )!;
+
+  it('only a mixed cluster shows a new wire format', async () => {
+    const alone = onRelease(source.plan('leader-loss', 'safe', 1), 'new-wire-format');
+    expect((await resultOf(alone)).verdict).toBe('passed');
+    expect((await resultOf(planOf('rolling-upgrade', 'new-wire-format'))).property).toBe('INV-RECOVERS');
+  });
+
+  it('only a rollback shows a new file format', async () => {
+    expect((await resultOf(planOf('rolling-upgrade', 'new-file-format'))).verdict).toBe('passed');
+    expect((await resultOf(planOf('rolling-back', 'new-file-format'))).property).toBe('INV-NO-EXCEPTION');
+    expect((await resultOf(planOf('rolling-back', 'none'))).verdict).toBe('passed');
+  });
+});
+
+describe('the gate', { timeout }, () => {
+  const out = mkdtempSync(join(tmpdir(), 'firedrill-upgrade-'));
+  const [policy, attestation] = [join(out, 'policy.yaml'), join(out, 'attestation.json')];
+  const config = ['--config', join(import.meta.dirname, '../fixtures/incidents/config.ts')];
+  const verify = () => firedrill('gate', ...config, '--verify', attestation);
+  afterAll(() => rmSync(out, { recursive: true }));
+
+  function gate(rules: string) {
+    writeFileSync(policy, `version: 1\nname: test\n${rules}`);
+    return firedrill('gate', ...config, '--policy', policy, '--out', out, '--commit', 'a', '--jobs', '1');
+  }
+
+  it('rejects a release that the config does not have', async () => {
+    const { code, err } = await gate('upgrade: {from: v0}');
+    expect([code, err]).toEqual([64, expect.stringMatching(/policy.yaml:3:.*log has no release v0/)]);
+  });
+
+  it('names what only the candidate fails, and attests one build', async () => {
+    const ended = await gate(
+      'rehearsals: {scenarios: [quorum-loss]}\nupgrade: {from: v1, to: answers-alone, seeds: 1}',
+    );
+    const line = 'only answers-alone failed quorum-loss: INV-WRITE-NEEDS-QUORUM';
+    expect(ended).toMatchObject({ code: 1, out: expect.stringContaining(line) });
+    expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain(line);
+    expect(await verify()).toMatchObject({ code: 1, out: expect.stringContaining('its gate did not pass') });
+
+    const passed = { ...readAttestation(attestation), verdict: 'passed' as const };
+    writeFileSync(attestation, attestationText(passed));
+    expect(await verify()).toMatchObject({ code: 0 });
+    writeFileSync(attestation, attestationText({ ...passed, builds: [{ ...passed.builds![0]!, release: 'v1' }] }));
+    expect(await verify()).toMatchObject({ code: 1, out: expect.stringContaining('files of n1: changed') });
+  });
+});
