@@ -51,8 +51,8 @@ function listen(fleet: Fleet, scrapes: Scrapes): void {
     for (const phase of ['started', 'completed']) world.machines[host]!.log('info', () => `HTTP request ${phase}`);
   };
   const { onMark } = world;
-  world.onMark = (mark, host, count) => {
-    onMark?.(mark, host, count);
+  world.onMark = (mark, host, count, event) => {
+    onMark?.(mark, host, count, event);
     if (mark === 'cluster-founded') fleet.tell({ kind: 'founded', host });
     else if (mark === 'store-snapshot-begun') chargeMemory(fleet, host, 2);
     else if (mark === 'store-opened') chargeMemory(fleet, host, 1);
