@@ -2,6 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { getSystemErrorName } from 'node:util';
+import { maySplitSecret } from '../plan/secrets/masking.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, systemCall } from './calls/table.ts';
 import { AT_FDCWD } from './files/paths.ts';
@@ -28,7 +29,9 @@ export function quoted(bytes: Buffer): string {
 const untilNul = (bytes: Buffer): Buffer => (bytes.includes(0) ? bytes.subarray(0, bytes.indexOf(0)) : bytes);
 
 function dataText({ tracee }: Thread, at: number, length: number): string {
-  return length < 0 || length > DATA_BYTES_MAX ? hex(at) : quoted(tracee.memory.peek(at, length));
+  if (length < 0 || length > DATA_BYTES_MAX) return hex(at);
+  const data = tracee.memory.peek(at, length);
+  return maySplitSecret(data.toString()) ? hex(at) : quoted(data);
 }
 
 function pointerText(thread: Thread, kind: string, at: number, next: number): string {

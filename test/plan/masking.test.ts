@@ -1,6 +1,13 @@
 import fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
-import { declareSecret, forgetSecrets, masked, maskedDocument, throwMasked } from '../../src/plan/secrets/masking.ts';
+import {
+  declareSecret,
+  forgetSecrets,
+  masked,
+  maskedDocument,
+  maySplitSecret,
+  throwMasked,
+} from '../../src/plan/secrets/masking.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { declareSecretsOf } from '../../src/system/programs/secrets.ts';
 
@@ -76,10 +83,38 @@ it.each([
   { command: ['a', '--user', 'root:madeUp01'] },
   { command: ['sh', '-c', 'exec a --token madeUp01'] },
   { upgradeTo: ['a', '--token=madeUp01'] },
+  { env: { ETCDCTL_USER: 'root:madeUp01' } },
+  { command: ['sh', '-c', 'ETCDCTL_USER=root:madeUp01 a'] },
+  { env: { SEED_NODE_PASSWORD: 'madeUp01' } },
+  { env: { WALLET_SEED: 'madeUp01' } },
+  { env: { PRIVATE_KEY: 'madeUp01' } },
   { env: { API_KEYS: 'madeUp00,madeUp01' } },
   { files: { 'a.conf': 'port 1\nrequirepass madeUp01' } },
   { files: { 'a.yaml': 'db:\n  password: madeUp01' } },
 ])('finds the secret of the Linux program %j', (program) => {
   declareSecretsOf('shop', { services: { db: { command: ['a'], ...program } } });
   expect(masked('madeUp01')).toMatch(/^<secret:/);
+});
+
+it.each([
+  ['SEED_NODES', 'alpha,bravo'],
+  ['PRIVATE_IP', '10.0.0.11'],
+  ['CASSANDRA_SEEDS', 'node1,node2'],
+  ['seed', 'n1:7000'],
+  ['discovery.seed_hosts', 'alpha,bravo'],
+  ['initial-cluster-token', 'etcd-cluster-1'],
+  ['HASH_SLOTS', '16384'],
+  ['tls-key', '/certs/n1.pem'],
+  ['RUN_AS_USER', '1000:1000'],
+])('leaves the setting %s alone', (name, value) => {
+  const db = { command: ['a', `--${name}`, value], env: { [name]: value }, files: { 'a.yaml': `${name}: ${value}` } };
+  declareSecretsOf('log', { services: { db } });
+  expect(masked(`${name}=${value}`)).toBe(`${name}=${value}`);
+});
+
+it.each([1, 2, 4, 7])('recognises a secret that is read %i letters at a time', (size) => {
+  declareSecret('KEY', 'MADEUP4TEST91');
+  const pieces = 'the key is MADEUP4TEST91 for now'.match(new RegExp(`.{1,${size}}`, 'g'))!;
+  expect(pieces.filter((piece) => !maySplitSecret(piece)).join(' ')).not.toMatch(/([A-Z\d].*){3}/);
+  expect(maySplitSecret('other data')).toBe(false);
 });

@@ -3,7 +3,7 @@
  * its hash does not change. Its findings and its trace are masked as they leave it, before any format packs or escapes them.
  */
 import { decodingsOf, endOf, type Form, formsOf, LENGTH_MIN, startOf } from './forms.ts';
-import { isSecretName, secretsWithin } from './names.ts';
+import { isSecretSetting, secretsWithin } from './names.ts';
 
 interface Known {
   /** By value. A public name has no forms. */
@@ -42,7 +42,8 @@ export function declareSecret(name: string, whole: string): void {
 /** Declares the value if the name is that of a secret, and otherwise only the passwords and keys inside it. */
 export function declareVariable(name: string, value: string): void {
   const isAddress = /^\w+:\/\/[\w.:-]+\/?$/.test(value) || /^(OLD)?PWD$/.test(name);
-  for (const secret of isSecretName(name) && !isAddress ? [value] : secretsWithin(value, true))
+  const text = /(user(name|info)?|login)$/i.test(name) ? `user=${value}` : value;
+  for (const secret of isSecretSetting(name, value) && !isAddress ? [value] : secretsWithin(text, true))
     declareSecret(name, secret);
 }
 
@@ -79,6 +80,20 @@ export function masked(text: string): string {
     from = end;
   }
   return result + text.slice(from);
+}
+
+/** Whether a piece of a stream may hold a part of a secret. A shell reads letter by letter, and `masked` sees nothing in that. */
+export function maySplitSecret(piece: string): boolean {
+  if (!hasSecrets() || piece === '') return false;
+  // Showing the other short pieces would tell which letters the secrets have.
+  if (piece.length < LENGTH_MIN) return true;
+  return [...known.forms].some(([secret, forms]) => forms.length > 0 && piece !== secret && overlaps(piece, secret));
+}
+
+function overlaps(piece: string, secret: string): boolean {
+  for (let length = 2; length < Math.min(piece.length, secret.length); length++)
+    if (piece.endsWith(secret.slice(0, length)) || piece.startsWith(secret.slice(-length))) return true;
+  return secret.includes(piece);
 }
 
 function longestAt(text: string, from: number): { name: string; end: number } {

@@ -5,12 +5,22 @@ const SECRET_NAME =
 /** These endings describe a secret, and hold none. */
 const ABOUT_A_SECRET =
   /(^|_)(expir\w*|ttl|in|at|on|time|timeout|age|lifetime|duration|seconds|minutes|hours|days|ms|length|size|limit|rounds|factor|type|kind|mode|method|name|path|file|dir|url|uri|host|port|domain|prefix|header|issuer|audience|alg|algorithm|provider|strategy|enabled|required|secure|status|store|driver|version|count|policy|site|source|mechanism)$|(^|_)(idempotency|sort|foreign|primary|public)_key|^(max|total|prompt|completion|input|output)_tokens$/;
+/** Settings of clusters, in which a word such as seed, private or token has another meaning. */
+const CLUSTER_TERMS = [
+  /(?<![a-z])(seeds?|private|auth)_(node|host|hostname|peer|member|broker|endpoint|ip|ipv[46]|addr|address|addresse|dns|net|network|subnet|cidr|interface|iface|zone)s?(?![a-z])/g,
+  /seed_(servers?|list)|(random|rng)_seed|hash_(slot|ring|tag|function|bucket|partition)s?/g,
+  /(initial|initial_cluster|num)_tokens?|token_(ring|range)s?|(partition|routing|shard)_key|key_(space|(de)?serializer|converter)/g,
+];
+/** An IP address, a host with a port or a domain, or a short numbered name such as `node-2`. */
+const ADDRESS = /^(\w+:\/\/)?([\w.-]+:\d{2,5}|[a-z\d-]+(\.[a-z\d-]+)+(\/\d+)?|[a-z-]{1,12}\d{1,2})$/;
+const KEY_FILE = /^[\w./-]+\.(pem|key|crt|p12|jks)$/;
 
 /** The password of a URL or of `--user`, a long key in the place of a URL's user, the logins of Go's and Oracle's drivers, and a bearer token. */
 const LOGINS = [
   /:\/\/[^\s:/]*:([^\s/]+)@/dg,
   /:\/\/[\w.-]*:(?!\d+\/)([\w+=-]*\/[\w+=/-]*)@/dg,
   /(?<!\S)(?:-u|--user)[ =]["']?[\w.@-]+:([^\s"']+)/dg,
+  /(?:user(?:name|info)?|login)=["']?(?!\d+:\d+\b)[\w.@-]+:(?!\/\/)([^\s"']+)/dgi,
   /(?:https?|wss?|nats|rediss?):\/\/([^\s:/@]{12,})(?::[^\s/]*)?@/dg,
   /^\w+:(\S+)@(?:tcp|unix)\(/dg,
   /\bjdbc:oracle:\w+:\w+\/(\S+)@/dg,
@@ -38,7 +48,17 @@ export function isSecretName(key: string): boolean {
   const [outer = '', ...inner] = key.split('>');
   const own = /\.(id|value|code)$/.test(outer) ? outer : outer.replace(/^.*\./, '');
   const names = [own, ...inner].map(snake);
-  return !ABOUT_A_SECRET.test(names.at(-1)!) && names.some((name) => SECRET_NAME.test(name));
+  return !ABOUT_A_SECRET.test(names.at(-1)!) && names.some((name) => SECRET_NAME.test(withoutClusterTerms(name)));
+}
+
+const withoutClusterTerms = (name: string): string =>
+  CLUSTER_TERMS.reduce((rest, term) => rest.replace(term, ''), name);
+
+/** The path of a key is not the key. A setting such as `SEEDS` is no secret either if it holds addresses. */
+export function isSecretSetting(name: string, value: string): boolean {
+  if (!isSecretName(name) || KEY_FILE.test(value)) return false;
+  const items = value.split(/[\s,;"'[\]]+/).filter(Boolean);
+  return isSecretName(name.replace(/seed|private/gi, '')) || !items.every((item) => ADDRESS.test(item));
 }
 
 export type Span = readonly [from: number, to: number];
@@ -51,7 +71,7 @@ export function secretSpans(text: string): Span[] {
     if (!isSecretName(name)) continue;
     VALUE.lastIndex = VALUE_IN_LIST.lastIndex = index + setting.length;
     const value = (isList && VALUE_IN_LIST.exec(text)) || VALUE.exec(text);
-    if (value !== null && value[0].length >= 4) matches.push(value);
+    if (value !== null && value[0].length >= 4 && isSecretSetting(name, value[0])) matches.push(value);
   }
   const found = matches.map(({ indices }): Span => indices!.findLast(Boolean)!);
   const spans: Span[] = [];
