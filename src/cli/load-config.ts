@@ -1,8 +1,10 @@
 /** Decides which systems of the user's config a command gets. */
+
 import { existsSync } from 'node:fs';
 import { type ActiveConfig, setActiveConfig } from '../campaign/active-config.ts';
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
+import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { register, systemIds } from '../cluster/registry/registry.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
@@ -14,6 +16,8 @@ const NEEDING: readonly string[] = ['run', 'fuzz', 'explore'];
 export async function loadConfig(command: string, places: ScenarioPlaces, tell: (text: string) => void): Promise<void> {
   register();
   setActiveConfig(undefined);
+  // Each commit loads its own config, after its programs have been built.
+  if (command === 'bisect') return;
   const isFound = places.config === undefined;
   if (places.noConfig === true || (isFound && namesOnlyBuiltIn(places))) return;
   const file = places.config ?? findConfig();
@@ -30,7 +34,7 @@ export async function loadConfig(command: string, places: ScenarioPlaces, tell: 
     if (!isFound || !isUserError(error)) throw error;
     const culprit = /^(.+?\.(?:http|rest|sql|env\.json)):\d/.exec(error.message)?.[1];
     const hint = culprit ? `${culprit} has an error` : `${file} cannot be used; --no-config leaves it out`;
-    if (NEEDING.includes(command)) {
+    if (NEEDING.includes(command) || places.named?.some((name) => INCIDENTS.has(name))) {
       if (culprit === undefined) tell(hint);
       throw error;
     }

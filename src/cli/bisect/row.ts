@@ -10,13 +10,21 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
   options: [
     value('good', 'a revision where the plan passes (must be given)'),
     value('bad', 'a later one where it fails (default: HEAD)'),
+    value(
+      'build',
+      'shell command that builds your programs at each commit (default: firedrill.build.sh, if there is one)',
+    ),
+    value('config', 'module that exports your own systems (default: firedrill.config.* of the project)'),
+    value('copy', 'files and folders of your checkout that each commit gets before its build, with commas between'),
+    value('runs', 'the most runs of your own system at each commit (default: 30)'),
     JSON_FLAG,
   ],
-  examples: [['$0 bisect reports/runs/b.json --good v0.1.0', 'prints the first bad commit']],
+  examples: [['$0 bisect reports/runs/b.json --good v0.1.0 --build make', 'prints the first bad commit']],
   notes: [
-    'The search uses a temporary worktree of the current repository, and does not touch your checkout. It installs',
-    'and builds each commit, and runs the plan there. A commit is skipped if it does not build, cannot read the plan',
-    'or fails in another way. The exit code is 2 if only skipped commits are left.',
+    'The search uses a temporary worktree of the current repository, and does not touch your checkout. A seed is another',
+    'run on another binary, so each commit of your own system also runs similar plans. A commit without a config gets',
+    'that of your checkout. A commit is skipped if it does not build, cannot read the plan or fails in another way.',
+    'The exit code is 2 if only skipped commits are left, or if the failure is too rare to be sure.',
   ].join(' '),
   read: (values) => {
     const good = text(values, 'good');
@@ -24,6 +32,19 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
       throw new UserError('--good is missing', 'name a revision where the plan passes: --good REV');
     }
     const bad = text(values, 'bad') ?? 'HEAD';
-    return { name: 'bisect', options: { bundle: text(values, 'bundle')!, good, bad, json: isSet(values, 'json') } };
+    const runs = text(values, 'runs');
+    if (runs !== undefined && !/^[1-9]\d{0,4}$/.test(runs))
+      throw new UserError(`--runs ${runs} is not a number from 1 to 99999`, 'write such as --runs 100');
+    const options = {
+      bundle: text(values, 'bundle')!,
+      good,
+      bad,
+      build: text(values, 'build'),
+      config: text(values, 'config'),
+      copy: text(values, 'copy')?.split(','),
+      runs: runs === undefined ? undefined : Number(runs),
+      json: isSet(values, 'json'),
+    };
+    return { name: 'bisect', options };
   },
 };

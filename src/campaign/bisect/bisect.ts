@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { UserError } from '../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 
 /** What the replay command says of a commit, as `git bisect run` reads it. */
 export const STEP = { passes: 0, fails: 1, skip: 125 } as const;
@@ -60,7 +60,7 @@ export function repositoryAround(folder: string): string {
   try {
     return git(folder, 'rev-parse', '--show-toplevel');
   } catch {
-    throw new UserError(`${folder} is not in a git repository`, 'run it in a clone of firedrill with its history');
+    throw new UserError(`${folder} is not in a git repository`, 'run it in the repository of the code that fails');
   }
 }
 
@@ -160,9 +160,15 @@ function commitOf(repository: string, revision: string): string {
   }
 }
 
-function git(folder: string, ...rest: readonly string[]): string {
+export function git(folder: string, ...rest: readonly string[]): string {
   const stdio: ['ignore', 'pipe', 'pipe'] = ['ignore', 'pipe', 'pipe'];
-  return execFileSync('git', rest, { cwd: folder, env: cleanEnvironment(), encoding: 'utf8', stdio }).trim();
+  return execFileSync('git', rest, {
+    cwd: folder,
+    env: cleanEnvironment(),
+    encoding: 'utf8',
+    stdio,
+    maxBuffer: 1 << 28,
+  }).trim();
 }
 
 /** Without what git tells its hooks: a bisection from within one would work on the wrong repository. */
