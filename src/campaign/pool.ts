@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import type { FilesRead } from '../engine/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import { masked } from '../plan/secrets/masking.ts';
@@ -11,6 +12,7 @@ import type { RunAnswer, RunRequest } from './worker-protocol.ts';
 export interface PoolRun {
   readonly result: RunResult;
   readonly wallMs: number;
+  readonly files?: FilesRead;
 }
 
 export interface PoolOptions {
@@ -25,6 +27,8 @@ export interface PoolOptions {
   readonly workerArguments?: readonly string[];
   /** Whether results carry coverage features (R25). */
   readonly coverage?: boolean;
+  /** The release of a user's system of which a run reports the files that have been read. */
+  readonly filesOf?: (plan: RunPlan) => string | undefined;
   /** The property at whose failure a plan's run ends although its findings are only recorded. */
   readonly stopAt?: (plan: RunPlan) => string | undefined;
   /** Heard after each run, in the order in which they end. */
@@ -79,6 +83,7 @@ export class Pool {
       index,
       planJson: JSON.stringify(plan),
       coverage,
+      filesOf: this.options.filesOf?.(plan),
       stopAt: this.options.stopAt?.(plan),
     }));
     const order = orderOf(plans);
@@ -275,7 +280,10 @@ export class Worker {
 
 function judge(answer: RunAnswer, plan: RunPlan): Try {
   if (answer.kind === 'done')
-    return { kind: 'done', run: { result: { ...answer.result, plan }, wallMs: answer.wallMs } };
+    return {
+      kind: 'done',
+      run: { result: { ...answer.result, plan }, wallMs: answer.wallMs, ...(answer.files && { files: answer.files }) },
+    };
   return answer.user ? { kind: 'refused', text: answer.text } : { kind: 'lost', reason: 'crashed', text: answer.text };
 }
 

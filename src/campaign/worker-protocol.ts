@@ -1,4 +1,6 @@
 import { performance } from 'node:perf_hooks';
+import type { FilesRead } from '../engine/system.ts';
+import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
@@ -18,6 +20,8 @@ export interface RunRequest {
   readonly stopAt?: string | undefined;
   /** Leaves out what a campaign does not store: commands, and the checkpoints of a run that passed. */
   readonly slim?: boolean;
+  /** Asks for the files of this release that the worker's runs have read so far. */
+  readonly filesOf?: string | undefined;
 }
 
 /** A result without its plan, which the parent has. */
@@ -25,7 +29,13 @@ export type PlanlessResult = Omit<RunResult, 'plan'>;
 
 /** From a worker: one answer for each request, in order. */
 export type RunAnswer =
-  | { readonly kind: 'done'; readonly index: number; readonly result: PlanlessResult; readonly wallMs: number }
+  | {
+      readonly kind: 'done';
+      readonly index: number;
+      readonly result: PlanlessResult;
+      readonly wallMs: number;
+      readonly files?: FilesRead;
+    }
   /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
   | { readonly kind: 'threw'; readonly index: number; readonly user: boolean; readonly text: string };
 
@@ -46,7 +56,7 @@ export function serveRuns(load: () => Promise<RunPlanFunction>): void {
 }
 
 async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
-  const { index, planJson, coverage, slim, stopAt } = request;
+  const { index, planJson, coverage, slim, stopAt, filesOf } = request;
   const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };
   try {
     const runPlan = await loaded;
@@ -54,7 +64,8 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
     const startedMs = performance.now();
     const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false, ...until });
     const wallMs = Math.round(performance.now() - startedMs);
-    return { kind: 'done', index, result: slim === true ? slimmed(result) : planless(result), wallMs };
+    const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
+    return { kind: 'done', index, result: slim === true ? slimmed(result) : planless(result), wallMs, ...read };
   } catch (error) {
     const user = isUserError(error);
     const text = error instanceof Error ? (user ? error.message : (error.stack ?? error.message)) : String(error);

@@ -1,3 +1,4 @@
+import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 
 /** What the run without faults of a user's system has shown. Its marks count the work that it did. */
@@ -8,6 +9,8 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
   /** It did no work and has no failure that is worth showing, so no seed needs to run. */
   readonly isFutile: boolean;
   readonly hasFailed: boolean;
+  /** The plans that show its failures again. Every search runs them, because no seed need have the same failure. */
+  readonly failedPlans: readonly RunPlan[];
   /** Its failed requests, rejected statements and printed errors, a line each. */
   readonly errors: readonly string[];
 }

@@ -40,6 +40,8 @@ export interface System {
   /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly firstRun?: FirstRun;
+  /** Whether a user's definition has one of the ready workloads. */
+  readonly hasWorkload?: boolean;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
   scripts?(): readonly CompiledScript[];
   /** Of a user's system of programs: what its config says in the place of its scenarios. */
@@ -110,7 +112,12 @@ interface OwnScenarios {
   readonly values: Readonly<Record<string, string>>;
   /** The digests of what its services are made of in a release; '' stands for the one that runs at first. */
   digests(release: string): Record<string, string>;
-  /** Of a system with a workload and `state`, on which the standard incidents run. */
+  /** What the runs of this process have read in a release. The files in `also` are added with their present digests. */
+  filesRead(release: string, also?: FilesRead): FilesRead;
+  /** The tags of the releases that any of its services has. */
+  readonly releases: readonly string[];
+  readonly startWallMs: number;
+  /** Of a system with a workload, on which the standard incidents run. */
   readonly replicated?: {
     /** The numbers of the hosts that make up the cluster. */
     readonly nodes: readonly number[];
@@ -121,6 +128,9 @@ interface OwnScenarios {
     readonly releases: readonly string[];
   };
 }
+
+/** The digests of real files, by host and by the path that its programs use. */
+export type FilesRead = Record<string, Record<string, string>>;
 
 /** A file as V8 has compiled it, for `fuzz --coverage`. */
 export interface CompiledScript {

@@ -84,6 +84,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
       new Jobs(system, config, budget),
       options.jobs ?? (caller.usesAllCores && !needsOneProcess(system) ? { prepareMs } : 1),
     );
+  if (!isStepped) await exploration.runWithoutFaults();
   return exploration.end();
 }
 
@@ -154,6 +155,14 @@ class Exploration {
     if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
     if (result?.verdict === 'inconclusive')
       this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
+  }
+
+  /** This comes last, because a seed that has the same failure is easier to run again. */
+  async runWithoutFaults(): Promise<void> {
+    for (const plan of this.mustStop ? [] : (this.system.firstRun?.failedPlans ?? [])) {
+      const { result } = await runOn(this.system, plan, { recording: false });
+      if (result.verdict === 'failed') await this.findings.add(result, { isFirstRun: true }, this.all);
+    }
   }
 
   /** It lists all its distinct findings, each as soon as a fresh run has confirmed it. */

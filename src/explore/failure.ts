@@ -43,6 +43,7 @@ export interface Source {
   readonly seed?: number;
   /** The file of the corpus that has its plan. */
   readonly kept?: string;
+  readonly isFirstRun?: boolean;
   /** False for a plan that is minimal already. */
   readonly shrink?: boolean;
   /** The run with its trace, where it has been recorded already. */
@@ -62,7 +63,8 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const { origin, watcher } = options;
   // A branch has another seed than its plan.
   const seed = source.seed ?? result.plan.seed;
-  const who = source.seed === undefined && source.kept === undefined ? 'a run' : `seed ${seed}`;
+  const unnamed = source.isFirstRun ? 'the run without faults' : 'a run';
+  const who = source.seed === undefined && source.kept === undefined ? unnamed : `seed ${seed}`;
   const found = { seed, failure: failure.finding.site, signature: keyText(failure.key), runs: 1 };
   const first = `${who} fails: ${headline(failure.finding)}`;
   if (options.isStepped) return { ...found, message: first, bundle: null };

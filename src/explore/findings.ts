@@ -1,6 +1,6 @@
 /** The failures that one exploration has met. Each part of the search hands its failed runs to `add`. */
 import type { Accepted } from '../campaign/accepted.ts';
-import { failuresOf, keyText } from '../campaign/waivers.ts';
+import { failuresOf, type KeyedFailure, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { FoundFailure } from '../system/results.ts';
@@ -32,7 +32,12 @@ export class Findings {
    * that is done for each new failure of the run, and each explanation is printed when it is ready.
    */
   async add(result: RunResult, source: Source, all: boolean): Promise<void> {
-    const open = this.accepted.sift(failuresOf(this.system, result));
+    const failures = failuresOf(this.system, result);
+    // The run without faults is none of the runs that are counted, so it only adds what is new.
+    const isKnown = (each: KeyedFailure): boolean =>
+      this.found.has(keyText(each.key)) || !!this.accepted.waiverOf(each);
+    if (source.isFirstRun && failures.every(isKnown)) return;
+    const open = this.accepted.sift(failures);
     if (open.length === 0) this.acceptedRuns++;
     for (const failure of all ? open : open.slice(0, 1)) {
       const name = keyText(failure.key);

@@ -36,8 +36,6 @@ export interface Ending {
   readonly code: number;
   /** The name of the signal that has killed the program, or ''. */
   readonly signal: string;
-  /** The latest error of the disk that the program was given, or ''. */
-  readonly diskError: string;
   /** The signal that has killed a descendant, if the exit code passes it on as a shell does. Otherwise ''. */
   readonly signalOfChild: string;
   /** Whether descendants were still running. */
@@ -58,6 +56,10 @@ export interface Launch {
   note(text: string, event?: ProgramEvent): void;
   /** `isProbe` says that programs usually try this and do without it. */
   onUnsupported(what: string, isProbe: boolean): void;
+  /** A call has got EIO or ENOSPC. */
+  onDiskError?(errno: string): void;
+  /** A signal has killed a process other than the first. */
+  onChildKilled?(signal: string): void;
   onEnd(ending: Ending): void;
 }
 
@@ -85,4 +87,6 @@ export interface Commands {
   environment(): Record<string, string>;
   /** The digests of all real files that have been loaded or opened so far. */
   files(): Record<string, string>;
+  /** The present digest of the real file that programs see at this path, or `missing`. */
+  digestAt(path: string): string;
 }

@@ -11,6 +11,7 @@ export type Counted =
   | 'calls'
   | 'store'
   | 'met'
+  | 'excused'
   | 'total';
 
 export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;

@@ -3,6 +3,7 @@ import type { Engine } from '../engine/engine.ts';
 import { type Attempt, isOk, type WorkloadInput } from '../engine/histories/workloads/attempt.ts';
 import { checkWorkload, expectedOutput, hasOutput, operationsOf } from '../engine/histories/workloads/check.ts';
 import { attemptText, inputText } from '../engine/histories/workloads/words.ts';
+import { readableLine } from '../plan/log-line.ts';
 import { UserError } from '../plan/user-error.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
@@ -16,6 +17,7 @@ import { MOMENTS } from '../system/definition/roles.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
 import type { Order, Result } from './messages.ts';
+import type { Reply } from './roll-call.ts';
 import { type Script, type Steps, scriptOf } from './scripts.ts';
 
 const IDLE_MS = 50;
@@ -40,6 +42,7 @@ export class WorkloadClients {
   readonly history: Attempt[] = [];
   /** The acknowledged operations that show that the system accepts writes, in the order of their answers. */
   readonly writes: Attempt[] = [];
+  readonly replies = new Map<Machine, Reply>();
   /** The latest error of each kind of operation, the newest last. */
   private readonly errors = new Map<string, string>();
   private readonly removals: Attempt[] = [];
@@ -131,6 +134,16 @@ export class WorkloadClients {
     return true;
   }
 
+  /** Lets a client send one node a read, or else whatever the workload has. */
+  ask(node: Machine): void {
+    const [client, script] = [this.clients[0]!, this.script];
+    function* steps(): Steps {
+      client.node = node;
+      yield* script.readAll?.() ?? script.turn(client.draw);
+    }
+    client.tasks.push(steps());
+  }
+
   /** Begins the final reads. They are over when the clients are idle. A node that lags behind has time until `untilUs`. */
   readAll(untilUs: Us, mayLag: (node: Machine) => boolean): void {
     const reader = this.clients[0]!;
@@ -159,7 +172,7 @@ export class WorkloadClients {
   private complaint(): string {
     const lines = this.evidence.logs(0);
     const line = lines.find((each) => /\b(error|fatal|invalid|unknown|not defined)\b/i.test(each)) ?? lines.at(-1);
-    return line === undefined ? '' : `\n${this.engine.world.machines[0]!.name} printed: ${line}`;
+    return line === undefined ? '' : `\n${this.engine.world.machines[0]!.name} printed: ${readableLine(line)}`;
   }
 
   /** Ends the run without a verdict, because the adapter is wrong. */
@@ -177,6 +190,7 @@ export class WorkloadClients {
     const { world } = this.engine;
     const { machine, node, draw } = client;
     const { input } = attempt;
+    this.replies.set(node, { callUs: attempt.callUs, error: 'error' in result ? result.error || 'it failed' : '' });
     if (result.outcome === 'ok') {
       const output = hasOutput(input) ? result.output : null;
       const expected = expectedOutput(input, output);

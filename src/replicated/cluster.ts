@@ -7,12 +7,14 @@ import { READY } from '../system/definition/cluster.ts';
 import { clientNames, nodeHostsOf } from '../system/definition/hosts.ts';
 import { dueMark, MOMENTS } from '../system/definition/roles.ts';
 import type { Evidence } from '../system/run/evidence.ts';
+import { lastErrorIn } from '../system/run/last-error.ts';
 import { noteLosses } from '../system/run/notes.ts';
 import type { ClusterPhases, ClusterRun } from '../system/run/replication.ts';
 import { Claims } from './claims.ts';
 import { WorkloadClients } from './clients.ts';
 import { DamageBudget, limitsDamage } from './damage.ts';
 import { healQuorum, isLasting } from './healed-quorum.ts';
+import { RollCall } from './roll-call.ts';
 import { NodeStates } from './states.ts';
 
 /** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
@@ -123,17 +125,20 @@ export class Cluster implements ClusterPhases {
   /** After the faults the system must accept writes, agree, and still have its data. Returns whether the run goes on. */
   recovers(): boolean {
     const { engine, claims } = this;
+    const healedUs = engine.world.nowUs;
     this.demandWrite('no-progress');
     this.rest();
     if (engine.running && engine.plan.faults.length === 0) this.states?.requireSeen();
     this.converge();
     if (!this.wait(() => claims.awaited() === undefined)) this.stall(claims.awaited()!, { holds: 'never' });
     this.readBack();
+    this.callRoll(healedUs);
     return engine.running;
   }
 
   /** The same after the last restart. */
   survives(): boolean {
+    const restartedUs = this.engine.world.nowUs;
     const { kind } = this.run.definition.workload ?? {};
     // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
     const onlyGrows = kind === 'log' || kind === 'set';
@@ -141,6 +146,7 @@ export class Cluster implements ClusterPhases {
     this.demandWrite('no-progress');
     this.rest();
     if (onlyGrows) this.readBack();
+    this.callRoll(restartedUs);
     return this.engine.running;
   }
 
@@ -188,6 +194,18 @@ export class Cluster implements ClusterPhases {
     clients.readAll(engine.world.nowUs + restUsMax, ({ id }) => this.isExcused(id));
     if (!this.wait(() => clients.isIdle, 2 * restUsMax)) this.stall('no-final-read', { last: clients.lastError });
     else if (engine.running) clients.check();
+  }
+
+  private callRoll(sinceUs: Us): void {
+    const { clients, engine, evidence } = this;
+    if (clients === undefined || this.mayBeUnavailable) return;
+    const nodes = this.nodes.filter(({ id }) => !this.isExcused(id) && !engine.subject.isSpare?.(id));
+    const checked = clients.history.length;
+    const missing = new RollCall(this.run, clients, this.states).missing(nodes, sinceUs);
+    if (missing !== undefined) {
+      const printed = lastErrorIn(evidence.logs(evidence.machine(missing['on']!).id));
+      this.stall('node-does-not-answer', { ...missing, ...(printed && { printed }) });
+    } else if (engine.running && clients.history.length > checked) clients.check();
   }
 
   /** Wrong data is the graver finding, so it is looked for first. */

@@ -52,6 +52,8 @@ export interface Exercised {
   readonly fileWrites: number;
   readonly servers: readonly ExercisedServer[];
   readonly faults: readonly ExercisedFault[];
+  /** The crashes that did not fail their runs, by reason. Absent if there was none. */
+  readonly excusedCrashes?: Readonly<Record<string, number>>;
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -90,7 +92,9 @@ export class ExerciseSum {
         statements: count,
         commits: this.count(commits, name),
       }));
+    const excused = this.after(workMark('excused', ''));
     const counts = {
+      ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused) }),
       runs: this.runs,
       isCounted: total('runs') > 0,
       routes: this.routeList(),
@@ -157,7 +161,7 @@ function serverText({ name, kind, statements, commits }: ExercisedServer): strin
     : `${name} got ${countText(statements, 'statement')} and made ${countText(commits, 'commit')}`;
 }
 
-/** Three lines: the work, the data and the faults. Each list names at most `most` items. A built-in model has no data. */
+/** The work, the data, the faults and excused crashes. Each list names at most `most` items. A built-in model has no data. */
 export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number): string[] {
   const { routes, operations, messages, fileWrites, servers, faults } = exercised;
   if (exercised.runs === 0) return [];
@@ -187,7 +191,13 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
       : [`Work: ${work.join('; ') || 'no request, operation or message was seen'}`]),
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
+    ...excusedLines(exercised),
   ];
+}
+
+export function excusedLines({ excusedCrashes = {} }: Pick<Exercised, 'excusedCrashes'>): string[] {
+  const counts = Object.entries(excusedCrashes).map(([reason, count]) => `${count} ${reason}`);
+  return counts.length === 0 ? [] : [`Excused crashes: ${counts.join(', ')}`];
 }
 
 function faultsText(faults: Exercised['faults'], some: (items: readonly string[]) => string): string {

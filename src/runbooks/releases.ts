@@ -1,10 +1,12 @@
 /** The releases of a user's services, and the digests by which a gate tells one build from another. */
+
 import { hash } from 'node:crypto';
+import type { Subject } from '../engine/subject.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { AnyProgram, Release, SystemDefinition } from '../system/programs/definition.ts';
 import { isEntry, pathOf } from '../system/programs/images.ts';
-import type { Compiled } from '../system/programs/subject.ts';
+import type { Compiled, ProgramsSubject } from '../system/programs/subject.ts';
 import { firstReleaseOf, type Layout, type Prepared } from './layout.ts';
 
 /** A single file in the place of a command keeps the arguments. */
@@ -46,6 +48,20 @@ export function withFirstRelease(layout: Layout, { settings, system }: RunPlan):
     throw new UserError(`${system} has no release ${release}`, 'add it to operations.releases');
   const services = layout.setup.services.map((each) => (each.releases.includes(release) ? { ...each, release } : each));
   return { ...layout, setup: { ...layout.setup, services } };
+}
+
+/** The same for the run of a generated plan, before it starts. */
+export function onItsRelease(subject: Subject, { releases }: Prepared, { settings, system }: RunPlan): Subject {
+  const tag = String(settings?.['release'] ?? '');
+  if (tag === '') return subject;
+  const hosts = [...releases].filter(([, byTag]) => byTag.has(tag));
+  if (hosts.length === 0) throw new UserError(`${system} has no release ${tag}`, 'add it to operations.releases');
+  const { world, installations } = subject as ProgramsSubject;
+  for (const [host, byTag] of hosts) {
+    const { image, args = [], env = {} } = byTag.get(tag)!;
+    Object.assign(installations[world.machine(host)!.id]!.units[0]!, { image, args, env });
+  }
+  return subject;
 }
 
 function partsOf(name: string, { image, command, args, env, given }: Compiled): [string, string][] {

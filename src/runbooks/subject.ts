@@ -3,6 +3,7 @@ import type { Engine } from '../engine/engine.ts';
 import { heal } from '../engine/liveness.ts';
 import type { IncidentLog, Operations } from '../engine/operations.ts';
 import type { BuildOptions } from '../engine/system.ts';
+import { ACCIDENT } from '../linux/last-words.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { markOf } from '../servers/faults.ts';
 import type { ServerKernel } from '../servers/host.ts';
@@ -13,6 +14,7 @@ import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { Kernel } from '../supervisor/kernel.ts';
 import type { Unit } from '../supervisor/unit.ts';
 import { workloadHostsOf } from '../system/definition/hosts.ts';
+import { IN_RUNBOOK } from '../system/programs/crashes.ts';
 import type { SystemDefinition } from '../system/programs/definition.ts';
 import { besideEntry } from '../system/programs/files.ts';
 import { type Compiled, ProgramsSubject } from '../system/programs/subject.ts';
@@ -171,7 +173,10 @@ export class ScenarioSubject extends ProgramsSubject {
 
   override crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     this.log(host, site === '' ? error : `${error} (${site})`);
-    if (this.mayCrash(host)) return;
+    if (this.mayCrash(host) && code !== ACCIDENT) {
+      this.crashes.count(IN_RUNBOOK);
+      return;
+    }
     const isRepeated = this.clients.includes(host) && unit.lives > 1;
     const hint = '; in a scenario clients start again and again, unless operations.load takes their place';
     super.crashed(host, unit, isRepeated ? error + hint : error, code, site);

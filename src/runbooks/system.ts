@@ -11,14 +11,16 @@ import { readText } from '../plan/input/text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
+import { startMsOf } from '../system/definition/form.ts';
 import type { AnyProgram, Entry, SystemDefinition } from '../system/programs/definition.ts';
 import type { Compiled } from '../system/programs/subject.ts';
 import type { Replication } from '../system/run/replication.ts';
 import { storyLines } from '../system/run/story.ts';
 import type { PlacedServer } from '../system/servers/run.ts';
+import { fileReaderOf } from './files-read.ts';
 import { checkOperations, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from './oncall/fault-kinds.ts';
-import { digestsOf, releasesOf, withFirstRelease } from './releases.ts';
+import { digestsOf, onItsRelease, releasesOf, withFirstRelease } from './releases.ts';
 import type { ScenarioSubject } from './subject.ts';
 
 /** `require` loads an ES module at once, and a system is built without a promise. */
@@ -108,6 +110,9 @@ export async function withScenarios(system: System, definition: SystemDefinition
       rules,
       values: valuesOf(definition),
       digests: (tag) => digestsOf(prepared, tag),
+      filesRead: fileReaderOf(prepared),
+      releases: [...new Set([...prepared.releases.values()].flatMap((byTag) => [...byTag.keys()]))],
+      startWallMs: startMsOf(definition),
       ...incidents?.describe(prepared),
     },
     ...(incidents && { invariants: () => incidents.invariants(definition) }),
@@ -119,7 +124,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
     story: (plan, records) => storyLines(whole, plan, records),
     build(engine, options) {
       const { cluster } = engine.plan;
-      if (cluster.operated === undefined) return system.build(engine, options);
+      if (cluster.operated === undefined) return onItsRelease(system.build(engine, options), prepared, engine.plan);
       const { replicaCount, clientCount } = operated();
       if (cluster.replicaCount !== replicaCount || cluster.clientCount !== clientCount) {
         throw new UserError(

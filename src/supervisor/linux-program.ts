@@ -1,21 +1,19 @@
 import { posix } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { Closable } from '../kernel/calls.ts';
-import { complaintIn, crashIn, refusalIn } from '../linux/last-words.ts';
+import { CrashWatch } from '../linux/crash-watch.ts';
+import { type Crash, exitIn, refusalIn } from '../linux/last-words.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
+import { readableLine } from '../plan/log-line.ts';
 import { digestBytes } from '../sim/disk/digest.ts';
 import type { ProgramEvent } from '../sim/events.ts';
-import { SECOND, type Us } from '../sim/time.ts';
+import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
 import type { Facilities } from './facilities.ts';
 import type { Unit } from './unit.ts';
 
-/** What a program has printed, or has been refused, so shortly before its end may be the cause. */
-const RECENT_US = SECOND;
-/** Go prints the stacks of all goroutines after some panics. */
-const RECENT_LINES_MAX = 20_000;
 const DO_WITHOUT = 'turn that feature off in its settings; docs/reference/linux-programs.md says what is simulated';
 
 /** One life of a Linux program, as its host's supervisor or its parent in Node sees it. src/linux runs it. */
@@ -28,11 +26,8 @@ export class LinuxProgram implements Running {
   private readonly name: string;
   /** Standard output and error, each with its unfinished line. */
   private readonly streams = [1, 2].map(() => ({ decoder: new StringDecoder(), rest: '' }));
-  private readonly recent: { readonly atUs: Us; readonly line: string }[] = [];
-  /** When each thing that is not simulated was last asked for. */
-  private readonly refusedUs = new Map<string, Us>();
-  /** The latest of those that programs do not usually do without. */
-  private lacked = '';
+  private readonly watch: CrashWatch;
+  private readonly startedUs: Us;
   private started: Started | undefined;
   private hasEnded = false;
   private wasSignalled = false;
@@ -44,6 +39,9 @@ export class LinuxProgram implements Running {
     this.pid = unit.birth ? index : 100 * unit.lives + index;
     this.argv = unit.birth?.argv ?? [...unit.image.commands!.argv!, ...unit.args];
     this.name = posix.basename(this.argv[0]!);
+    this.startedUs = host.world.nowUs;
+    // A client may print the panic of a server, and a child is for its parent to handle.
+    this.watch = new CrashWatch(host, unit.isService && !unit.birth ? (crash) => this.report(crash) : undefined);
   }
 
   get isAlive(): boolean {
@@ -67,6 +65,8 @@ export class LinuxProgram implements Running {
       onOutput: (fd, bytes) => this.output(fd, bytes),
       note: (text, event) => this.note(text, '', event),
       onUnsupported: (what, isProbe) => this.refuse(what, isProbe),
+      onDiskError: (errno) => this.watch.onDiskError(errno),
+      onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onEnd: (ending) => this.end(ending),
     });
     this.started = started;
@@ -82,6 +82,7 @@ export class LinuxProgram implements Running {
 
   signal(name: string): void {
     this.wasSignalled = true;
+    this.host.around.crashes.disturb();
     this.note(`gets ${name}`, '');
     if (this.isAlive) this.started?.signal(name);
   }
@@ -90,6 +91,9 @@ export class LinuxProgram implements Running {
   noteWaits(): void {}
 
   vanish(): void {
+    const crash = this.watch.crashAt();
+    if (crash !== undefined) this.report(crash);
+    this.watch.forget();
     this.hasEnded = true;
     this.started?.vanish();
   }
@@ -118,20 +122,19 @@ export class LinuxProgram implements Running {
   }
 
   private print(line: string): void {
-    const { around, machine, world } = this.host;
-    if (this.recent.push({ atUs: world.nowUs, line }) > 2 * RECENT_LINES_MAX) this.recent.splice(0, RECENT_LINES_MAX);
+    const { around, machine } = this.host;
+    const readable = readableLine(line);
+    this.watch.print(readable);
     around.print(machine.id, line);
-    this.note(`prints ${line}`, '');
+    this.note(`prints ${readable}`, '');
   }
 
   private refuse(what: string, isProbe: boolean): void {
     const { world, around } = this.host;
-    if (!isProbe && !this.refusedUs.has(what)) {
+    if (this.watch.refuse(what, isProbe) && !isProbe) {
       world.mark(around.unsupported(what, this.name), -1);
       this.note(`is denied ${what}`, '');
     }
-    this.refusedUs.set(what, world.nowUs);
-    if (!isProbe) this.lacked = what;
   }
 
   private end(ending: Ending): void {
@@ -139,7 +142,8 @@ export class LinuxProgram implements Running {
     const { code, signal } = ending;
     for (const { rest } of this.streams) if (rest !== '') this.print(rest);
     // The death of a child is for its parent to handle.
-    if (code !== 0 && unit.birth === undefined) this.explain(ending);
+    if (unit.birth === undefined) this.explain(ending);
+    this.watch.forget();
     if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed)
       host.around.diedOf(
         host.machine.id,
@@ -161,39 +165,40 @@ export class LinuxProgram implements Running {
     return birth === undefined && lives === 1 && !this.wasSignalled && !around.hadFault(-1, 0, world.nowUs);
   }
 
-  /** A program that has died of something that is not simulated has shown no bug. */
+  /** A program that has died of something that is not simulated has shown no bug. Returns whether that is so. */
+  private blamesRefusal(crash?: Crash): boolean {
+    const { what, complaint } = this.watch.blamed(crash) ?? {};
+    if (what === undefined) return false;
+    const problem = `${this.name}: ${what} is not simulated, and the program ended after printing: ${complaint}`;
+    this.host.around.diedOf(this.host.machine.id, problem, DO_WITHOUT);
+    return true;
+  }
+
+  private report(crash: Crash): void {
+    const { around, machine } = this.host;
+    const { error, code, frames } = crash;
+    if (!around.crashes.isHarmless(error) && this.blamesRefusal(crash)) return;
+    this.note(`crashes: ${error}`, frames[0] ?? '');
+    if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
+    around.crashed(machine.id, this.unit, error, around.crashes.credible(code, this.startedUs), frames[0] ?? '');
+  }
+
   private explain(ending: Ending): void {
-    const { around, machine, world } = this.host;
-    const fromUs = world.nowUs - RECENT_US;
-    const lines = this.recent.flatMap(({ atUs, line }) => (atUs >= fromUs ? [line] : []));
-    const [refused, refusedUs = -Infinity] = [...this.refusedUs].sort(([, one], [, other]) => one - other).at(-1) ?? [];
-    const isOwnEnd = ending.signal === '' || ending.signal === 'SIGABRT';
-    const complaint = isOwnEnd && refusedUs >= fromUs && ending.diskError === '' ? complaintIn(lines) : undefined;
-    const crash = crashIn(lines, ending);
-    const refusal = this.isUndisturbed ? refusalIn(lines, ending, this.unit.isService === true) : undefined;
-    if (complaint !== undefined)
-      around.diedOf(
-        machine.id,
-        `${this.name}: ${refused} is not simulated, and the program ended after printing: ${complaint}`,
-        DO_WITHOUT,
-      );
-    else if (crash !== undefined && this.isUndisturbed && (this.refusedUs.get(this.lacked) ?? -Infinity) >= fromUs)
-      around.diedOf(
-        machine.id,
-        `${this.name}: ${this.lacked} is not simulated, and the program then crashed with ${crash.error}`,
-        DO_WITHOUT,
-      );
-    else if (crash !== undefined) {
-      const { error, code, frames } = crash;
-      this.note(`crashes: ${error}`, frames[0] ?? '');
-      if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
-      around.crashed(machine.id, this.unit, error, code, frames[0] ?? '');
-    } else if (refusal !== undefined)
+    const { watch, unit } = this;
+    const { around, machine } = this.host;
+    const crash = watch.crashAt(ending);
+    if (crash !== undefined) this.report(crash);
+    if (crash !== undefined || ending.code === 0 || (ending.signal === '' && this.blamesRefusal())) return;
+    const refusal = this.isUndisturbed ? refusalIn(watch.recentLines, ending, unit.isService === true) : undefined;
+    const exit = exitIn(watch.recentLines, watch.momentOf(ending));
+    if (refusal !== undefined)
       around.diedOf(
         machine.id,
         `${this.name} exits with ${ending.code} before any fault, after printing: ${refusal}`,
         'check `command`; name further executables under `tools`, and folders with libraries under `mounts`',
       );
+    // Many programs pass SIGTERM on in their exit code.
+    else if (unit.isService && !this.wasSignalled) around.crashes.exited(machine.id, unit, exit, this.startedUs);
   }
 
   private fold(kind: number, value: number): void {

@@ -1,4 +1,5 @@
 import type { Owner } from '../kernel/owner.ts';
+import type { Exit } from '../linux/last-words.ts';
 import type { Birth } from '../node/processes.ts';
 import type { Image } from '../node/realm/image.ts';
 import type { ProcessWatcher } from '../node/sqlite/process.ts';
@@ -25,9 +26,21 @@ export interface Unit {
   exitCode: number | null;
 }
 
+/** Decides which ends of Linux programs a fault explains. */
+export interface CrashJudge {
+  isHarmless(line: string): boolean;
+  /** Something other than a fault has stopped a program, such as an upgrade or the last restart. */
+  disturb(): void;
+  /** The errno that a program gives as the reason for its end, or '' if nothing in the run can have caused that. */
+  credible(code: string, startedUs: Us): string;
+  /** A service has exited with an error code, without a crash and without being told to. */
+  exited(host: number, unit: Unit, exit: Exit, startedUs: Us): void;
+}
+
 /** What a host needs of the run around it, and tells it. */
 export interface RunContext {
   readonly startUnixMs: number;
+  readonly crashes: CrashJudge;
   /** Whether the run is a scenario, with an operator. */
   readonly isOperated?: boolean;
   /** Follows a process that begins to use SQLite. */

@@ -166,7 +166,9 @@ describe('when things go wrong', () => {
 
   it('a program that dies of a refused call has no verdict', async () => {
     await expect(asClient(inC('needs_inotify'))).rejects.toThrow(/inotify_init1 is not simulated.*cannot watch/);
-    await expect(asClient(inC('needs_inotify', 'silently'))).rejects.toThrow(/inotify_init1 is not simulated.*SIGABRT/);
+    // Without its word for it, the crash counts, and the call is a side note.
+    const silent = await asClient(inC('needs_inotify', 'silently'));
+    expect([silent.verdict, silent.unsupported.length]).toEqual(['failed', 1]);
   });
 
   it.each([

@@ -50,6 +50,18 @@ export interface GatedSystem {
   readonly noWork: string;
 }
 
+/** A known bug that the gate had to find. */
+export interface Canary {
+  readonly id: string;
+  /** The system that had the bug, or `firedrill` for one in the simulator. Absent in attestations of earlier releases. */
+  readonly system?: string;
+  /** `release` for a release of the user's system. All others are mutants. */
+  readonly part?: string;
+  readonly killed: boolean;
+  readonly status: string;
+  readonly replay?: string;
+}
+
 /** Everything that a gate decides on. */
 export interface GateEvidence {
   /** `YYYY-MM-DD` in UTC. */
@@ -62,7 +74,7 @@ export interface GateEvidence {
   readonly features: number;
   /** Marks with the number of runs that reached them. */
   readonly marks: ReadonlyMap<string, number>;
-  readonly canaries: readonly { readonly id: string; readonly killed: boolean; readonly status: string }[];
+  readonly canaries: readonly Canary[];
   /** The waivers of `firedrill.accepted.yaml`. They count like those of the policy, except that one may go unused. */
   readonly acceptedFailures?: readonly Waiver[];
   /** Null: no accepted run was named. */

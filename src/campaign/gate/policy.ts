@@ -58,7 +58,7 @@ const drawn = z
   });
 
 const upgrade = z.strictObject({
-  system: WORDS.toLowerCase().optional().describe("default: the config's first system with a workload and state"),
+  system: WORDS.toLowerCase().optional().describe("default: the config's first system with a workload"),
   from: WORDS.describe('the tag of the last release'),
   to: WORDS.optional().describe('the tag of the candidate; by default the programs under services'),
   rollback: z.boolean().default(false).describe('whether the last release must run again after the candidate'),
@@ -92,8 +92,12 @@ export const policySchema = z.strictObject({
     .optional(),
   canaries: z
     .strictObject({
-      mutants: z.array(WORDS).min(1),
+      releases: z.array(WORDS).min(1).optional().describe('tags of operations.releases that the gate must fail'),
+      mutants: z.array(WORDS).min(1).optional(),
       seeds_max: z.int().min(1).max(100_000).default(200),
+    })
+    .refine(({ releases, mutants }) => releases !== undefined || mutants !== undefined, {
+      error: 'names no canary: give releases or mutants',
     })
     .optional(),
   bounds: z

@@ -1,4 +1,5 @@
 import { profilesOf } from '../../cluster/registry/profiles.ts';
+import { addedSystems } from '../../engine/systems/known.ts';
 import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { readForm } from '../../plan/input/yaml.ts';
@@ -56,7 +57,9 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   }
   mistakes.push(...emptyRehearsals(policy, names), ...missingProfiles(policy, names), ...upgradeMistakes(policy));
   if (policy.coverage?.marks !== undefined) among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
-  if (policy.canaries !== undefined) among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
+  if (policy.canaries?.mutants !== undefined)
+    among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
+  mistakes.push(...canaryMistakes(policy));
   for (const [index, { scenario }] of policy.waivers.entries()) {
     if (names.scenarios.includes(scenario) || (policy.upgrade && UPGRADE_SCENARIOS.includes(scenario))) continue;
     mistakes.push(
@@ -88,6 +91,17 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   return mistakes;
 }
 
+function canaryMistakes({ canaries }: GatePolicy): Mistake[] {
+  const tags = addedSystems().flatMap(({ own }) => own?.releases ?? []);
+  return (canaries?.releases ?? []).flatMap((tag, index) => {
+    if (tags.includes(tag)) return [];
+    const cause = activeConfig()?.problem;
+    if (cause !== undefined) throw cause;
+    const remedy = `add it to the config, as in operations: { releases: { '${tag}': { args: ['--no-sync'] } } }`;
+    return [mistake(['canaries', 'releases', index], `no system has a release ${tag}`, remedy)];
+  });
+}
+
 function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
   if (upgrade === undefined) return [];
   const system = replicatedSystem(upgrade.system);
@@ -95,8 +109,8 @@ function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
     // The policy is not to blame if the config could not be loaded, as when a release is missing.
     const cause = activeConfig()?.problem;
     if (cause !== undefined) throw cause;
-    const problem = `the config has no system ${upgrade.system ? `${upgrade.system} ` : ''}with a workload and state`;
-    return [mistake(['upgrade'], problem, 'add both to the system (docs/reference/workloads.md)')];
+    const problem = `the config has no system ${upgrade.system ? `${upgrade.system} ` : ''}with a workload`;
+    return [mistake(['upgrade'], problem, 'add one to the system (docs/reference/workloads.md)')];
   }
   const { release, releases } = system.own!.replicated!;
   const { from, to = release } = upgrade;

@@ -135,8 +135,14 @@ function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason
 function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
   return canaries
     .filter(({ killed }) => !killed)
-    .map(({ id, status }) =>
-      reason('canary-survived', `the mutant ${id} was not found (${status})`, `npx firedrill mutants ${id} --starts 1`),
+    .map(({ id, part, status }) =>
+      part === 'release'
+        ? reason('canary-survived', `the release ${id} was not found to be faulty: ${status}`)
+        : reason(
+            'canary-survived',
+            `the mutant ${id} was not found (${status})`,
+            `npx firedrill mutants ${id} --starts 1`,
+          ),
     );
 }
 

@@ -20,6 +20,7 @@ import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { RACES_SHARE, reportLines } from '../../races/summary.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -211,22 +212,27 @@ interface Session {
   readonly accepted: Accepted;
 }
 
-/** Each finding is stored as a run that comes before those of the seeds. A campaign whose seeds have begun is past this. */
+/** A failed run without faults and each race are stored as runs before those of the seeds. A campaign whose seeds have begun is past this. */
 async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceSearch | undefined> {
   const { options, out, store, interrupt, bundles, endsMs } = session;
   const { id } = campaign.record;
   const system = drawnSystemOf(campaign);
-  if (system === undefined || options.only === 'seeds' || store.storedIndexes(id).size > 0) return undefined;
+  if (system === undefined || store.storedIndexes(id).size > 0) return undefined;
   const untilMs = options.only === 'races' ? endsMs : endsMs - (options.forMs ?? 0) * (1 - RACES_SHARE);
   const isOver = (): boolean => interrupt.signal.aborted || performance.now() >= untilMs;
   let index = FIRST_INDEX;
-  const onFinding: Parameters<typeof searchFirst>[3] = (result) => {
+  const keep = (result: RunResult, strategy: string): void => {
     const found = { result, wallMs: 0 };
-    const row = rowOf({ ...result.plan, index: index++ }, 'races', found, null);
+    const row = rowOf({ ...result.plan, index: index++ }, strategy, found, null);
     store.putRuns(id, [row]);
     bundles.heard(row, found);
   };
-  return searchFirst(system, out, isOver, onFinding, untilMs);
+  for (const plan of system.firstRun?.isFutile === false ? system.firstRun.failedPlans : []) {
+    const { runPlan } = await import('../../scenarios/run.ts');
+    keep((await runPlan(plan, { recording: false })).result, 'without-faults');
+  }
+  if (options.only === 'seeds') return undefined;
+  return searchFirst(system, out, isOver, (result) => keep(result, 'races'), untilMs);
 }
 
 /** Throughput points in the database; progress is shown more often. */

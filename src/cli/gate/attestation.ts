@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Versions } from '../../campaign/bundles/versions.ts';
-import type { GateBaseline } from '../../campaign/gate/evidence.ts';
+import type { Canary, GateBaseline } from '../../campaign/gate/evidence.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
+import type { FilesRead } from '../../engine/system.ts';
 import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
@@ -12,14 +13,17 @@ import type { Comparison } from './comparison.ts';
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;
 
-/** One release of a user's system. `sha256` covers `parts`, which has the digest of each real file and of each host's settings. */
+/** One release of a user's system. `sha256` covers `parts` and `files`. */
 export interface Build {
   readonly system: string;
   readonly role: 'candidate' | 'last';
   /** '' where the policy names none. */
   readonly release: string;
   readonly sha256: string;
+  /** The digests of each host's settings, and of the code and files that the run without faults has read. */
   readonly parts: Readonly<Record<string, string>>;
+  /** What any run has read, host by host. Absent in attestations of earlier releases. */
+  readonly files?: FilesRead;
 }
 
 /** What a gate tried and found, for a deploy to cite. Its `sha256` covers everything else: a hash, not a signature. */
@@ -53,10 +57,15 @@ export interface Attestation {
     readonly rehearsals: number;
     readonly drawn: number;
     readonly strategies: readonly string[];
+    /** Plans that were left out, because an equal one had run already. */
+    readonly repeated?: number;
   };
   /** First 32 hexadecimal digits of the SHA-256 of each plan that ran, in their order, and the SHA-256 of that list. */
   readonly plans: { readonly sha256: string; readonly hashes: readonly string[] };
   readonly totals: ReportTotals;
+  readonly runsBySystem?: Readonly<Record<string, number>>;
+  /** What the scenarios that passed have assumed, or could not check. */
+  readonly restsOn?: readonly string[];
   /** The work of all runs, and the errors of the runs without faults. Absent in attestations of 0.2.0 and earlier. */
   readonly exercised?: Exercised;
   readonly firstRunErrors?: readonly string[];
@@ -64,12 +73,7 @@ export interface Attestation {
   readonly races?: readonly (RaceSearch & { readonly system: string })[];
   /** Faults that the budget did not let strike: how many, and in how many runs. */
   readonly suppressed: { readonly faults: number; readonly runs: number };
-  readonly canaries: readonly {
-    readonly id: string;
-    readonly killed: boolean;
-    readonly status: string;
-    readonly seed: number;
-  }[];
+  readonly canaries: readonly (Canary & { readonly seed: number })[];
   readonly waived: readonly {
     readonly scenario: string;
     readonly signature: string;

@@ -1,8 +1,9 @@
 /** Ties an attestation to the binaries, code and settings that ran. */
+import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { releasePlan, type Upgrade } from '../../campaign/gate/upgrade-plans.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
-import type { System } from '../../engine/system.ts';
+import type { FilesRead, System } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { Engine } from '../engine.ts';
@@ -14,44 +15,98 @@ import { type Build, readAttestation, sha256 } from './attestation.ts';
 async function buildOf({ id, own }: System, role: Build['role'], release: string, engine: Engine): Promise<Build> {
   if (release !== '' && release !== own!.replicated?.release)
     await (await engine.runPlan())(releasePlan(id, release, 'start', [], 0), { recording: false });
-  const parts = own!.digests(release);
-  return { system: id, role, release, sha256: sha256(JSON.stringify(parts)), parts };
+  return hashed({ system: id, role, release, parts: own!.digests(release), files: own!.filesRead(release) });
+}
+
+/** Workers meet the files in any order, and equal builds must have equal hashes. */
+function hashed(build: Omit<Build, 'sha256'>): Build {
+  const sorted = Object.entries(build.files!).map(([host, own]) => [
+    host,
+    Object.fromEntries(Object.entries(own).sort()),
+  ]);
+  const files: FilesRead = Object.fromEntries(sorted);
+  return { ...build, files, sha256: sha256(JSON.stringify([build.parts, files])) };
+}
+
+/** The builds of a gate. Each candidate gains the files that its runs read, such as a tool that only a recovery starts. */
+export class Builds {
+  private readonly builds: readonly Build[];
+
+  constructor(builds: readonly Build[]) {
+    this.builds = builds;
+  }
+
+  candidateOf(id: string): Build | undefined {
+    return this.builds.find(({ system, role }) => system === id && role === 'candidate');
+  }
+
+  add(id: string, read: FilesRead = {}): void {
+    for (const [host, digests] of Object.entries(read)) {
+      const known = (this.candidateOf(id)!.files![host] ??= {});
+      // No build matches a file of which the runs have seen two versions.
+      for (const [path, digest] of Object.entries(digests))
+        known[path] = (known[path] ?? digest) === digest ? digest : 'changed while the gate ran';
+    }
+  }
+
+  of(systems: ReadonlySet<string>): Build[] {
+    // The search for races has run in this process.
+    for (const { id, own } of addedSystems()) this.add(id, own?.filesRead(this.candidateOf(id)!.release));
+    return this.builds.filter(({ system }) => systems.has(system)).map(hashed);
+  }
 }
 
 /** To be called before other runs in this process, which may load further files. */
-export async function buildsOf(upgrade: Upgrade | null, engine: Engine): Promise<Build[]> {
+export async function buildsOf(upgrade: Upgrade | null, engine: Engine): Promise<Builds> {
   const builds: Build[] = [];
   for (const system of addedSystems().filter(({ own }) => own !== undefined))
     builds.push(await buildOf(system, 'candidate', system === upgrade?.system ? upgrade.to : '', engine));
-  if (upgrade === null) return builds;
+  if (upgrade === null) return new Builds(builds);
   const { system, from, to } = upgrade;
   const last = await buildOf(system, 'last', from, engine);
-  if (builds.some((each) => each.system === system.id && each.sha256 === last.sha256))
+  if (builds.some((each) => each.system === system.id && isDeepStrictEqual(each.parts, last.parts)))
     throw new UserError(`the releases ${from} and ${to} are the same build`, 'correct operations.releases');
-  return [...builds, last];
+  return new Builds([...builds, last]);
 }
 
-async function differencesFrom({ system: id, release, parts }: Build, engine: Engine): Promise<string[]> {
+async function differencesFrom({ system: id, release, parts, files }: Build, engine: Engine): Promise<string[]> {
   const system = addedSystems().find((each) => each.id === id && each.own !== undefined);
   if (system === undefined)
     throw activeConfig()?.problem ?? new UserError(`there is no system ${id}`, 'name its config with --config');
-  const { parts: now } = await buildOf(system, 'candidate', release, engine);
-  return Object.keys({ ...parts, ...now })
-    .filter((name) => parts[name] !== now[name])
-    .map((name) => `${id}: ${name}: ${name in parts ? (name in now ? 'changed' : 'no longer used') : 'new'}`);
+  const now = await buildOf(system, 'candidate', release, engine);
+  const ofFiles = Object.entries(system.own!.filesRead(release, files)).flatMap(([host, digests]) =>
+    Object.entries(digests).flatMap(([path, digest]) => {
+      // An earlier release recorded one digest for each path, and only for Linux services.
+      const was = files === undefined ? (parts[path] ?? digest) : files[host]?.[path];
+      const change = was === undefined ? 'new' : digest === 'missing' ? digest : 'changed';
+      return was === digest ? [] : [{ path, text: `${path} on ${host}: ${change}` }];
+    }),
+  );
+  const ofParts = Object.keys({ ...parts, ...now.parts })
+    .filter((name) => parts[name] !== now.parts[name] && !ofFiles.some(({ path }) => path === name))
+    .map((name) => `${name}: ${name in parts ? (name in now.parts ? 'changed' : 'no longer used') : 'new'}`);
+  return [...ofFiles.map(({ text }) => text), ...ofParts].map((text) => `${id}: ${text}`);
 }
 
 /** `gate --verify`: whether an attestation is that of a gate that passed on the build which the config names now. */
 export async function verify(file: string, json: boolean, out: CommandOutput, engine: Engine): Promise<number> {
-  const { verdict, builds = [] } = readAttestation(file);
+  const { verdict, builds = [], code = [] } = readAttestation(file);
   if (builds.length === 0)
     throw new UserError(`${file} records no build`, 'run the gate again, on a system of Node or Linux programs');
   const problems = verdict === 'passed' ? [] : ['its gate did not pass'];
   for (const build of builds) if (build.role === 'candidate') problems.push(...(await differencesFrom(build, engine)));
   const holds = problems.length === 0;
-  const lines = [`${file} ${holds ? 'holds' : 'does NOT hold'} for this build`, ...problems].map((line) =>
-    plainText(line),
+  const covered = [...new Set(builds.map(({ system }) => system))];
+  const notCovered = addedSystems().flatMap(({ id }) => (covered.includes(id) ? [] : [id]));
+  const why = (id: string): string =>
+    code.some(({ system }) => system === id) ? 'whose build it does not record' : 'which its gate never tested';
+  const lines = [
+    `${file} ${holds ? 'holds' : 'does NOT hold'} for this build of ${covered.join(', ')}`,
+    ...problems,
+    ...notCovered.map((id) => `it says nothing about ${id}, ${why(id)}`),
+  ].map((line) => plainText(line));
+  out.stdout(
+    `${json ? JSON.stringify({ version: 1, holds, problems, covered, notCovered }, null, 2) : lines.join('\n  ')}\n`,
   );
-  out.stdout(`${json ? JSON.stringify({ version: 1, holds, problems }, null, 2) : lines.join('\n  ')}\n`);
   return holds ? EXIT.expected : EXIT.unexpected;
 }

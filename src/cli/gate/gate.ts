@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { absenceText } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
@@ -6,7 +5,6 @@ import { ownBuild } from '../../campaign/bullmq/build.ts';
 import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate/rules.ts';
 import { withdrawAttestation } from '../../campaign/gate/withdraw.ts';
-import { Pool } from '../../campaign/pool.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -19,25 +17,17 @@ import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import { searchFirst } from '../fuzz/races.ts';
 import { reportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { type Progress, progressOn } from '../terminal/progress.ts';
+import { progressOn } from '../terminal/progress.ts';
 import { type Attestation, attestationText, readAccepted } from './attestation.ts';
 import { buildsOf, verify } from './builds.ts';
-import { huntCanaries } from './canaries.ts';
-import { type Comparison, compare } from './comparison.ts';
+import { canaryLines, withPlace } from './canaries.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
+import type { CanaryRow } from './own-canaries.ts';
 import { type OwnCode, ownCode } from './own-code.ts';
 import { gateModel, writeGateReports } from './report.ts';
-import {
-  drawnSystems,
-  gateSeed,
-  rehearsalPlans,
-  requiredGroups,
-  runDrawn,
-  runGated,
-  upgradeGroups,
-  withUpgrade,
-} from './runs.ts';
+import { drawnSystems, gateSeed, requiredGroups, upgradeGroups } from './runs.ts';
+import { tryAll } from './try-all.ts';
 
 export interface GateOptions {
   /** File of the policy; '' only with `configSchema` or `verify`. */
@@ -105,7 +95,11 @@ async function judge(
   const ledger = new GateLedger(context, inputs);
   const { races, plans } = await searchRaces(inputs, out);
   const progress = await progressOn(out, options.json);
-  const ran = await tryAll(inputs, gateSeed(commit, SEEDS_ROOM), ledger, { ...options, plans }, engine, progress);
+  const ran = await tryAll(
+    { inputs, context, builds, ledger, progress, jobs: options.jobs },
+    gateSeed(commit, SEEDS_ROOM),
+    plans,
+  );
   const evidence = {
     ...ledger.evidence(),
     today: surroundings.today,
@@ -125,7 +119,7 @@ async function judge(
     verdict,
     reasons,
     exitCode,
-    ...(own.code.length > 0 && { code: own.code, builds: builds.filter(({ system }) => ledger.judged.has(system)) }),
+    ...(own.code.length > 0 && { code: own.code, builds: builds.of(ledger.judged) }),
     ...(ran.upgrade && { upgrade: ran.upgrade }),
     ...(isUsers(options, own) ? { commit, dirty: surroundings.commit.dirty } : ownCommit()),
     versions: { ...engine.versions, build: ownBuild(engine.versions.firedrill).build },
@@ -138,12 +132,12 @@ async function judge(
     totals,
     ...ledger.restsOn(),
     ...(races.length > 0 && { races }),
-    canaries: ran.canaries.map(({ id, killed, status, killingSeed }) => ({ id, killed, status, seed: killingSeed })),
+    canaries: ran.canaries.map(attestedCanary),
     ...ledger.waived(),
     startedAt: surroundings.startedAt,
     wallSeconds: Math.round((performance.now() - startedMs) / 100) / 10,
   };
-  const model = await gateModel({ inputs, ledger, canaries: ran.canaries, verdict, reasons }, context);
+  const model = await gateModel({ inputs, ledger, canaries: ran.canaries.map(withPlace), verdict, reasons }, context);
   const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
   const searches = races.length > 0 && { races: races.flatMap(reportLines) };
   const compared = ran.upgrade && { upgrade: ran.upgrade.lines };
@@ -209,76 +203,15 @@ async function searchRaces({ policy }: GateInputs, out: CommandOutput) {
   return { races, plans };
 }
 
-function poolOf(jobs: number | null, engine: Engine, progress: Progress, total: number): Pool {
-  let done = 0;
-  return new Pool({
-    jobs: jobs ?? availableParallelism(),
-    worker: engine.worker,
-    watchdogMs: engine.watchdogMs,
-    coverage: true,
-    onRun: ({ result: { plan, verdict } }) => {
-      done++;
-      if (done > total) return;
-      progress.show({
-        label: 'gate: runs',
-        total,
-        done,
-        latest: `${plan.scenario} ${plan.variant} seed ${plan.seed} ${verdict}`,
-      });
-    },
-  });
-}
-
-interface Tried {
-  readonly canaries: Awaited<ReturnType<typeof huntCanaries>>;
-  readonly seeds: Attestation['seeds'];
-  readonly upgrade: Comparison | null;
-}
-
-async function tryAll(
-  inputs: GateInputs,
-  from: number,
-  ledger: GateLedger,
-  { jobs, plans: found }: GateOptions & { readonly plans: readonly RunPlan[] },
-  engine: Engine,
-  progress: Progress,
-): Promise<Tried> {
-  const { policy, source, upgrade } = inputs;
-  const rehearsed = rehearsalPlans(requiredGroups(policy, source), from, policy.rehearsals?.seeds ?? 0, source);
-  const { judged, twins } = withUpgrade(rehearsed, upgrade, from);
-  const plans = [...found, ...judged];
-  // Second runs and canaries come on top, so the count goes past the total, silently.
-  const total =
-    plans.length + (policy.drawn?.seeds ?? 0) * (policy.drawn?.strategies.length ?? 0) * drawnSystems(policy).length;
-  const pool = poolOf(jobs, engine, progress, total + twins.length);
-  try {
-    const gated = await runGated(pool, plans, 0);
-    for (const each of gated) ledger.add(each);
-    const results = gated.map(({ result }) => result);
-    const ofLast = (await pool.run(twins)).map(({ result }) => result);
-    const { drawn } = policy;
-    const planOf = inputs.config?.planOf ?? null;
-    let seeds = 0;
-    const systems = drawn === undefined ? [] : drawnSystems(policy).filter((each) => !each.firstRun?.isFutile);
-    if (drawn !== undefined && systems.length > 0) {
-      let offset = plans.length;
-      seeds = await runDrawn({ drawn, systems, from, planOf }, async (part) => {
-        for (const each of await runGated(pool, part, offset)) ledger.add(each);
-        offset += part.length;
-      });
-    }
-    for (const probe of inputs.config?.probes(from) ?? []) ledger.add(await probe(await engine.runPlan()));
-    const canaries = await huntCanaries(policy, pool, source);
-    const rehearsals = policy.rehearsals?.seeds ?? 0;
-    return {
-      canaries,
-      upgrade: upgrade && compare(upgrade, results, ofLast),
-      seeds: { from, rehearsals, drawn: seeds, strategies: planOf === null ? (drawn?.strategies ?? []) : ['swarm'] },
-    };
-  } finally {
-    pool.close();
-    progress.end();
-  }
+function attestedCanary({
+  id,
+  system,
+  killed,
+  status,
+  killingSeed,
+  replay,
+}: CanaryRow): Attestation['canaries'][number] {
+  return { id, system: system!, killed, status, seed: killingSeed, ...(replay !== undefined && { replay }) };
 }
 
 const CODES: Partial<Record<GateRule, number>> = {
@@ -296,7 +229,7 @@ function exitOf(reasons: readonly GateReason[]): number {
 
 function gateText(attestation: Attested, written: readonly string[]): string {
   const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
-  const killed = canaries.filter((canary) => canary.killed).length;
+  const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
   return [
     subject,
     `gate ${verdict === 'passed' ? 'PASSED' : 'FAILED'}: ${policy.name} (${policy.file})`,
@@ -312,10 +245,17 @@ function gateText(attestation: Attested, written: readonly string[]): string {
             : `configuration ${config.file}: the product itself would reject it (switched off here): ${config.refusals.join('; ')}`,
         ]),
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
-      (canaries.length === 0 ? '' : `${killed} of ${canaries.length} canaries found; `) +
       `seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
+    ...(seeds.repeated
+      ? [
+          `${seeds.repeated} more plans equal one of these, and were neither run nor counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
+        ]
+      : []),
+    ...canaryLines(canaries),
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
     ...attestation.exercised!.lines,
+    ...(attestation.restsOn ?? []),
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),

@@ -5,6 +5,7 @@ import { planHash } from '../../campaign/expand.ts';
 import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import { appliesTo, baselineOf, isWaived } from '../../campaign/gate/rules.ts';
 import { SystemSums } from '../../campaign/gate/system-sums.ts';
+import { UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { failuresOf, keyText, type Waiver, waives } from '../../campaign/waivers.ts';
@@ -12,6 +13,7 @@ import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -45,12 +47,17 @@ export class GateLedger {
   readonly judged = new Set<string>();
   /** By signature: why its failures are accepted. */
   readonly notes = new Map<string, string>();
+  /** The first plans of each scenario that have passed, on which the user's canaries are tried. */
+  readonly passed: RunPlan[] = [];
+  private readonly passesKept: number;
+  private readonly passes = new Map<string, number>();
+  private readonly assumed = new Set<string>();
   private readonly systems = new SystemSums();
   private readonly exercised = new ExerciseSum();
   private readonly drawn: readonly System[];
   private readonly context: ReportContext;
   /** All waivers, and those among them that come from the file of accepted failures. */
-  private readonly waivers: readonly Waiver[];
+  readonly waivers: readonly Waiver[];
   private readonly accepted: readonly Waiver[];
   private readonly runs: GateRun[];
   private readonly plans: Map<string, RunPlan>;
@@ -66,6 +73,7 @@ export class GateLedger {
     this.waivers = [...policy.waivers, ...acceptedFailures.waivers];
     this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
     this.accepted = acceptedFailures.waivers;
+    this.passesKept = policy.canaries?.releases === undefined ? 0 : policy.canaries.seeds_max;
     this.context = context;
     this.assembly = new ReportAssembly(context);
     for (const { id, firstRun } of this.drawn) if (firstRun?.isFutile) this.assembly.concerns(id, 'intended');
@@ -87,6 +95,7 @@ export class GateLedger {
     this.tried.add(plan.system);
     if (result.verdict !== 'inconclusive') this.judged.add(plan.system);
     this.hashes.push(planHash(JSON.stringify(plan)));
+    if (result.verdict === 'passed') this.notePass(result);
     this.systems.add(result);
     this.exercised.add(result);
     for (const [mark] of result.reached) if (!isWorkMark(mark)) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
@@ -110,6 +119,14 @@ export class GateLedger {
     if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
     this.assembly.add(row);
+  }
+
+  private notePass({ plan, restsOn = [] }: RunResult): void {
+    for (const sentence of restsOn) this.assumed.add(`${plan.system}: ${sentence}`);
+    const count = (this.passes.get(plan.scenario) ?? 0) + 1;
+    this.passes.set(plan.scenario, count);
+    // An upgrade names its releases itself.
+    if (count <= this.passesKept && !UPGRADE_SCENARIOS.includes(plan.scenario)) this.passed.push(plan);
   }
 
   private withFailures(gated: GatedRun): GatedRun {
@@ -175,10 +192,12 @@ export class GateLedger {
     return { exercised: this.exercised.result(), firstRunErrors: ids.flatMap(errorsOf) };
   }
 
-  attested(): Pick<Attestation, 'plans' | 'suppressed' | 'baseline'> {
+  attested(): Pick<Attestation, 'plans' | 'suppressed' | 'baseline' | 'runsBySystem' | 'restsOn'> {
     const all = createHash('sha256').update(this.hashes.join('\n')).digest('hex');
     return {
       plans: { sha256: all, hashes: this.hashes },
+      runsBySystem: Object.fromEntries(this.systems.list([], systemOf).map(({ id, runs }) => [id, runs])),
+      ...(this.assumed.size > 0 && { restsOn: [...this.assumed] }),
       suppressed: this.suppressed,
       baseline: baselineOf({ runs: this.runs, features: this.featureCount() }),
     };

@@ -121,7 +121,7 @@ const CONFIGURED = ['swarm'] as const;
 /** Runs drawn plans, a part at a time; gives them to `onRuns` and returns how many seeds of each strategy ran. */
 export async function runDrawn(
   { drawn, systems, from, planOf }: DrawnOptions,
-  execute: (plans: readonly RunPlan[]) => Promise<void>,
+  execute: (plans: readonly RunPlan[]) => Promise<unknown>,
 ): Promise<number> {
   const { seeds, time, strategies } = drawn;
   const endsMs = performance.now() + (time ?? 0) / 1_000;

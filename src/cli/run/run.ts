@@ -2,12 +2,14 @@ import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
+import { ExerciseSum, excusedLines } from '../../report/exercised.ts';
 import { painter } from '../../report/paint.ts';
 import { restsOnLines } from '../../report/rests-on.ts';
 import { runCourse } from '../../report/run-course.ts';
@@ -83,7 +85,8 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
   const course = await courseText(runs, options, engine, columnsOf(out));
   // The name of an incident does not say which system ran, and neither does the table.
-  if (course === null && !options.json && options.scenarios.some((name) => INCIDENTS.has(name))) {
+  const isUnclear = addedSystems().length > 0 || options.scenarios.some((name) => INCIDENTS.has(name));
+  if (course === null && !options.json && isUnclear) {
     out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
   }
   report(judged, divergences, { json: options.json, isBrief, course }, out);
@@ -256,6 +259,8 @@ function report(
   const layout = isBrief ? runSummary : runTable;
   out.stdout((course === null ? layout : runVerdicts)(judged, painter(out.colour), columnsOf(out)), 'painted');
   for (const line of serviceLines(judged.map(({ result }) => result))) out.stdout(`${line}\n`);
+  const exercised = judged.reduce((sum, { result }) => sum.add(result), new ExerciseSum()).result();
+  for (const line of excusedLines(exercised)) out.stdout(`${line}\n`);
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   for (const { bundle, expected } of judged) {
     if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);

@@ -4,7 +4,7 @@ import type { Files } from '../../kernel/files.ts';
 import type { Owner } from '../../kernel/owner.ts';
 import { checked, LimitReached } from '../abi.ts';
 import type { Steps } from '../steps.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { Launch, Surroundings } from '../surroundings.ts';
 import { type Outcome, WaitQueue } from '../waiting.ts';
 import type { MappedFiles } from './mapped-files.ts';
 
@@ -18,9 +18,7 @@ export class Storage {
   readonly mapped: MappedFiles;
   /** Notified when a lock of the host may have become free. */
   readonly unlocked: WaitQueue;
-  /** The latest error that only a fault causes. */
-  diskError = '';
-  private readonly owner: Owner & { readonly steps: Steps | undefined };
+  private readonly owner: Owner & { readonly steps: Steps | undefined; readonly launch: Launch };
 
   constructor(host: Surroundings, owner: Storage['owner'], mapped: MappedFiles, unlocked: WaitQueue) {
     this.host = host;
@@ -73,7 +71,7 @@ export class Storage {
   /** Fails the system call if the result is an error. */
   checked([name, file]: FileCall, result: unknown): unknown {
     if (result === 'EIO' || result === 'ENOSPC') {
-      this.diskError = result;
+      this.owner.launch.onDiskError?.(result);
       this.owner.steps?.fails(name, typeof file === 'string' ? file : this.pathOf(file), result);
     }
     return checked(result);

@@ -67,11 +67,11 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
       code,
       signal: signal === 0 ? '' : signalName(signal),
       signalOfChild: job.fatalSignals.has(code - 128) ? signalName(code - 128) : '',
-      diskError: job.storage.diskError,
       leavesOthers,
     });
     return;
   }
+  if (signal !== 0) job.launch.onChildKilled?.(signalName(signal));
   stopRunning(host, process);
   process.descriptors.closeAll();
   for (const child of childrenOf(host, process)) {

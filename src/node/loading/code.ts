@@ -62,6 +62,10 @@ export class Code {
     return made;
   }
 
+  get loadedFiles(): string[] {
+    return [...this.loaded.keys()];
+  }
+
   get loadedCount(): number {
     return this.loaded.size;
   }

@@ -17,6 +17,8 @@ const FOLDER_BYTES = 4_096;
  */
 export class Project {
   readonly mounts: Mounts;
+  /** The files that Node programs have read as data. */
+  readonly read = new Set<string>();
   private readonly exclude: readonly string[];
 
   constructor(root: string, exclude: readonly string[]) {
@@ -43,7 +45,12 @@ export class Project {
     return names.filter((name) => this.at(`${folder}/${name}`) !== null).sort();
   });
 
-  readonly bytes = memo((file): Uint8Array | null => attempt(() => readFileSync(this.at(file)!.path), null));
+  bytes(file: string): Uint8Array | null {
+    this.read.add(file);
+    return this.contents(file);
+  }
+
+  readonly contents = memo((file): Uint8Array | null => attempt(() => readFileSync(this.at(file)!.path), null));
 
   readonly text = memo((file): string | undefined =>
     attempt(() => readFileSync(this.at(file)!.path, 'utf8'), undefined),

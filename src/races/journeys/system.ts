@@ -102,6 +102,9 @@ function firstRunOf(systems: ReadonlyMap<Journey, System>): FirstRun {
     remedy,
     isFutile,
     hasFailed: runs.some((run) => run.hasFailed),
+    failedPlans: [...systems].flatMap(([{ name }, { firstRun }]) =>
+      firstRun!.failedPlans.map((plan) => ({ ...plan, settings: { ...plan.settings, journey: name } })),
+    ),
     errors: runs.flatMap(({ file, errors }) => errors.map((line) => (runs.length > 1 ? `${file}: ${line}` : line))),
     reached: [...reached],
     acknowledged: runs.reduce((sum, run) => sum + run.acknowledged, 0),

@@ -15,8 +15,7 @@ export const CLUSTER_INCIDENTS: Incidents = {
 };
 
 function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<System['own']>, 'replicated'> {
-  const { state, services, nodes = Object.keys(services) } = definition;
-  if (state === undefined) return {};
+  const { services, nodes = Object.keys(services) } = definition;
   const tags = [...(releases.get(nodes[0]!)?.keys() ?? [])];
   return {
     replicated: {

@@ -20,6 +20,11 @@ const WATCH_US = 2 * SECOND;
 /** A node with a torn write counts as refusing to start when it has ended so often in a row without telling its state. */
 const REFUSALS = 3;
 
+const WITHOUT_STATE = [
+  'Without `state` the leader is not known. Faults were aimed as if the node that had last acknowledged a write led.',
+  'Without `state`, terms, commit numbers and the agreement of the nodes were not checked.',
+];
+
 /** A run of a scenario on a system with a workload. The workload and the nodes' states say when it has recovered. */
 export class ClusterSubject extends ScenarioSubject {
   declare cluster: Cluster;
@@ -41,7 +46,7 @@ export class ClusterSubject extends ScenarioSubject {
       properties: [...asked, 'INV-WORKLOAD'].map((id) => ({ id })),
       isUp: () => this.health.isHealthy,
       marks: () => [...operations.marks!(), ...CLUSTER_MARKS],
-      restsOn: () => [...operations.restsOn!(), ...this.refusalNotes()],
+      restsOn: () => [...operations.restsOn!(), ...(this.cluster.states ? [] : WITHOUT_STATE), ...this.refusalNotes()],
       serviceTimes: () => ({ ...this.health.times, ...(!this.isUnattended && { recoveryUs: -1 }) }),
       ...(this.isUnattended && { runUnattended: () => this.runUnattended() }),
     };
@@ -50,6 +55,10 @@ export class ClusterSubject extends ScenarioSubject {
   override start(): void {
     const { engine } = this;
     super.start();
+    if (this.cluster.states === undefined) {
+      const lastWriter = (): string => this.cluster.clients!.writes.at(-1)?.node ?? '';
+      Object.assign(this.surface, { primaryHost: () => this.world.machine(lastWriter())?.id ?? -1 });
+    }
     this.health = new Health(engine, this.cluster);
     this.quorum = new QuorumChecks(engine, this.cluster, tolerancesOf(this.prepared.definition).outageMs * MS);
     this.writeFaults = new WriteFaults(engine, this.kernels);

@@ -51,7 +51,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     scenario: scenario.id,
     variant,
     seed,
-    startWallMs: START_WALL_MS,
+    startWallMs: addedSystems().find(({ id }) => id === scenario.system)?.own?.startWallMs ?? START_WALL_MS,
     profile: scenario.profile ?? 'intended',
     cluster,
     ...((chosen.settings ?? scenario.settings) && {

@@ -30,7 +30,7 @@ export function fillOwnDefaults(scenario: unknown): void {
   if (isRecord(fails)) fill(fails, { adversary: mappingsIn(inject).map(({ label }) => label), seeds: 'every' });
 }
 
-/** The system of that name, or else the config's first, if it has a workload and `state`. */
+/** The system of that name, or else the config's first, if it has a workload. */
 export function replicatedSystem(name?: string): System | undefined {
   return addedSystems().find(({ id, own }) => own?.replicated !== undefined && id === (name ?? id));
 }
@@ -50,7 +50,7 @@ function fillReplicated(scenario: Mapping, tolerates: Readonly<Record<string, nu
   }
 }
 
-/** In a system without `state`, `primary` can only be the name of a host. */
+/** `primary` may also be the name of a host. In a system without a workload it can be nothing else. */
 function isRole(target: string, system: string): boolean {
   if (/^(any-replica|all-replicas|reacher)$/.test(target)) return true;
   return /^(primary|backup|majority|in-line)$/.test(target) && replicatedSystem(system) !== undefined;

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { INCIDENTS, scenarioNamed } from '../../cluster/registry/incidents.ts';
-import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
+import { addedSystems, findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
@@ -79,9 +79,21 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
     const file = join(SCENARIO_ROOT, STANDARD, `${id}.yaml`);
     if (!found.has(id)) found.set(id, { scenario: reader.read(file, system).scenario });
   }
+  refuseStandIn(places, found);
   const load = shippedLoader();
   for (const file of shippedFiles(places, found)) take(file, () => ({ scenario: load(file) }));
   return { scenarios: [...found].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, each]) => each), broken };
+}
+
+/** A pass of an incident on the built-in log would look like a pass of the user's own. */
+function refuseStandIn({ named = [], system }: ScenarioPlaces, found: ReadonlyMap<string, Shelved>): void {
+  const incident = named.find((name) => INCIDENTS.has(name) && !found.has(name));
+  const meant = addedSystems().find(({ id, hasWorkload }) => (system === undefined ? hasWorkload : id === system));
+  if (incident === undefined || meant === undefined) return;
+  throw new UserError(
+    `${incident} cannot run on ${meant.id}, because incidents need a defineSystem with a workload`,
+    `test ${meant.id} with firedrill explore, or pass --no-config to run the incident on the built-in log`,
+  );
 }
 
 /** Those of our files that a command needs: reading all of them takes longer than most runs. */

@@ -45,6 +45,7 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
     state,
     properties: z.record(z.string(), orLiteral(false, property)),
     nodes: z.array(z.string()).min(1),
+    passive: z.array(z.string()),
     damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp) }).partial(),
     healQuorum: z.boolean(),
     finalRestart: z.boolean(),
@@ -62,6 +63,8 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
   const { services, clients = {}, workload, state, nodes = [], strikes = [], properties = {}, healQuorum } = definition;
   const ready: readonly string[] = Object.values(READY);
   for (const name of nodes) if (!Object.hasOwn(services, name)) yield `nodes: ${name} is not a service`;
+  for (const name of definition.passive ?? [])
+    if (!Object.hasOwn(services, name)) yield `passive: ${name} is not a service`;
   for (const [name, property] of Object.entries(properties)) {
     if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
     if (isOfPrograms && state === undefined) yield `properties: ${name} needs \`state\``;

@@ -142,6 +142,8 @@ export interface Definition<Part> {
   readonly properties?: Readonly<Record<string, Property<unknown> | false>>;
   /** The services that the workload asks, and that have a state. By default all do. */
   readonly nodes?: readonly string[];
+  /** Nodes that need not answer clients after the faults, such as a witness or a standby. */
+  readonly passive?: readonly string[];
   readonly damage?: Damage;
   /** Before all faults end, a minority stays faulty for a time, and the others must accept the workload's writes. */
   readonly healQuorum?: boolean;

@@ -114,6 +114,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
           .filter(([path]) => path !== LOADER_CACHE)
           .map(([path, real]) => [path, digestOf(real)]),
       ),
+    digestAt: (path) => digestOf(tree.loaded.get(path) ?? tree.entry(path)?.real ?? ''),
     environment: () => ({
       processor: processorOf(addon),
       kernel: release(),

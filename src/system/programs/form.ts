@@ -65,6 +65,9 @@ export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodT
     checks: CHECKS,
     outside: z.undefined(),
     failOnCrash: z.enum(['any', 'unexpected', 'none']),
+    logLines: z
+      .strictObject({ fatal: z.array(z.instanceof(RegExp)), harmless: z.array(z.instanceof(RegExp)) })
+      .partial(),
     substitutes: z.record(z.string(), ENTRY),
     unsupported: z.enum(['catchable', 'error']),
     strictModules: z.boolean(),

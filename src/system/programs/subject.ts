@@ -26,7 +26,7 @@ import type { OutsideHosts } from '../servers/outside.ts';
 import { type PlacedServer, RunningServers } from '../servers/run.ts';
 import { SqliteRun } from '../sqlite/run.ts';
 import type { ProgramHosts } from '../work/meter.ts';
-import { Crashes } from './crashes.ts';
+import { Crashes, ON_EXCUSED_NODE } from './crashes.ts';
 import type { AnyProgram, SystemDefinition } from './definition.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { ProgramFaults } from './faults.ts';
@@ -35,9 +35,6 @@ import { watchPackets } from './packets.ts';
 import { runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
 import { UnsupportedUses } from './unsupported-uses.ts';
 import { type Upgrade, upgradeInTurn } from './upgrades.ts';
-
-/** A service that has failed counts as back when it has stayed up for so long. */
-const STEADY_US = 500 * MS;
 
 export interface Compiled extends AnyProgram {
   readonly image: Image;
@@ -52,7 +49,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   readonly startUnixMs: number;
   readonly realServers: RunningServers;
   protected readonly outside: ReadonlyMap<number, OutsideRun>;
-  private readonly crashes: Crashes;
+  readonly crashes: Crashes;
   private readonly isFirstRun: boolean;
   readonly faults: ProgramFaults;
   readonly sqlite: SqliteRun;
@@ -61,7 +58,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private readonly isStrict: boolean;
   private readonly placed: readonly PlacedServer[];
   protected readonly uses = new UnsupportedUses();
-  protected readonly installations: readonly Installation[];
+  readonly installations: readonly Installation[];
   protected readonly kernels: Kernel[] = [];
   protected readonly upgrades: Upgrade[] = [];
   private readonly steadyFromUs = new Map<Unit, number>();
@@ -173,7 +170,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   protected override restart(leftOff?: readonly number[]): boolean {
-    const isUp = super.restart(leftOff);
+    const isUp = super.restart(leftOff) && this.crashes.reportExits((host) => !!this.cluster?.isExcused(host));
     // A service that stays down because its database is damaged has failed by then, and its log says why.
     return isUp && (this.checks?.afterRestart(() => this.sqlite.damaged()) ?? true);
   }
@@ -221,6 +218,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
+    if (cause === 'power-loss') this.crashes.disturb();
     this.kernels[machine.id]?.halt(cause !== 'power-loss');
     // What Linux programs have stored through mappings reaches the page cache only now.
     if (this.keepsUnsynced) machine.disk.syncAll();
@@ -237,6 +235,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   print(host: number, line: string): void {
     this.evidence.print(host, line);
+    if (host < this.servers.length && this.deaths === undefined) this.crashes.printed(host, line);
   }
 
   invoke(host: number, input: unknown): (output: unknown) => void {
@@ -255,7 +254,9 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
-    const isBorne = this.crashes.isBorne(code, error);
+    const excuse = this.cluster?.isExcused(host) ? ON_EXCUSED_NODE : this.crashes.excuseOf(code, error);
+    const isBorne = excuse !== '';
+    if (isBorne) this.crashes.count(excuse);
     if (!isBorne) this.deaths?.push(error);
     if (this.deaths !== undefined || this.cluster?.isExcused(host)) return;
     if ((isBorne || this.isProbing) && unit.restart !== 'no') return;
@@ -267,7 +268,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   failed(host: number, unit: Unit, code: number): void {
-    this.steadyFromUs.set(unit, this.world.nowUs + this.kernels[host]!.restartUs(unit) + STEADY_US);
+    this.steadyFromUs.set(unit, this.world.nowUs + this.kernels[host]!.restartUs(unit) + this.crashes.steadyUs(unit));
     if (unit.restart !== 'no' || !this.engine.running || this.deaths !== undefined) return;
     if (this.cluster?.isExcused(host)) return;
     this.engine.report('INV-RECOVERS', `${unit.image.name} exits with ${code}`, { on: this.machine(host).name });

@@ -1,3 +1,4 @@
+import { readableLine } from '../../plan/log-line.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { cut } from '../../report/explain/words.ts';
 
@@ -8,6 +9,6 @@ const LENGTH_MAX = 240;
 
 /** The line of its log that most likely says why a service does not stay up. */
 export function lastErrorIn(log: readonly string[]): string | undefined {
-  const lines = log.slice(-RECENT_LINES).map((line) => cut(masked(line), LENGTH_MAX));
+  const lines = log.slice(-RECENT_LINES).map((line) => cut(masked(readableLine(line)), LENGTH_MAX));
   return lines.findLast((line) => ERROR_LINE.test(line)) ?? lines.findLast((line) => /^\S/.test(line));
 }

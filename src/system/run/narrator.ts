@@ -27,6 +27,9 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-RECOVERS no-final-read': 'no node answered the final reads',
   'INV-RECOVERS nodes converge': 'the nodes did not converge after all faults had ended: {pending}',
   'INV-ALWAYS': 'the assertion "{site}" failed',
+  'INV-RECOVERS node-does-not-answer': '{pending}; all faults have ended, and it is not listed under `passive`',
+  'INV-NO-EXCEPTION fatal-line': '{on} printed a line that logLines calls fatal: {line}',
+  'INV-NO-EXCEPTION fatal-exit': '{on} exited with {code} at {exitedUs}, which no fault explains',
   'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
 

@@ -69,6 +69,7 @@ export async function systemFrom(
     },
     branch: (plan, point, draw) => aimed.branch(plan, point, draw),
     faults: replication?.faults(definition) ?? [],
+    hasWorkload: definition.workload !== undefined,
     zones: [DATA_ZONE],
     history: () => historyOf(definition.workload),
     guards: [],

@@ -1,5 +1,7 @@
 /** What the run without faults has shown. Faults are aimed at the work of that run, so its errors concern every later one. */
+
 import type { FirstRun } from '../../engine/first-run.ts';
+import { readableLine } from '../../plan/log-line.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { cut } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
@@ -30,7 +32,7 @@ export function errorsIn(meter: Meter, logs: readonly (readonly string[])[]): st
   const printed = world.machines.flatMap(({ id, name }) => {
     const lines = logs[id]!.filter((line) => PRINTED_ERROR.test(line));
     const alike = Map.groupBy(lines, (line) => line.replace(/\d+/g, ''));
-    return [...alike.values()].map((same) => `${name} printed${times(same.length)}: ${same[0]!.trim()}`);
+    return [...alike.values()].map((same) => `${name} printed${times(same.length)}: ${readableLine(same[0]!).trim()}`);
   });
   const hasWorked = answers.requests.succeeded > 0;
   return [
@@ -63,6 +65,7 @@ export function judgedFirstRun(
     remedy: lack === undefined ? '' : `${lack.remedy}. If this is meant, set \`requireWork: false\``,
     isFutile: lack !== undefined && (result.verdict !== 'failed' || (lack.isSetUp && !isOfService)),
     hasFailed: result.verdict === 'failed',
+    failedPlans: result.verdict === 'failed' ? [result.plan] : [],
     errors: [...errors, ...ending],
     reached: result.reached,
     acknowledged: result.acknowledged,

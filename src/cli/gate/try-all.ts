@@ -1,0 +1,128 @@
+/** Runs everything that a policy asks for. */
+import { availableParallelism } from 'node:os';
+import { planHash } from '../../campaign/expand.ts';
+import { Pool } from '../../campaign/pool.ts';
+import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { planText } from '../../plan/read.ts';
+import type { RunResult } from '../../plan/result.ts';
+import type { ReportContext } from '../report/context.ts';
+import type { Progress } from '../terminal/progress.ts';
+import type { Attestation } from './attestation.ts';
+import type { Builds } from './builds.ts';
+import { huntCanaries } from './canaries.ts';
+import { type Comparison, compare } from './comparison.ts';
+import type { GateInputs } from './inputs.ts';
+import type { GateLedger } from './ledger.ts';
+import type { CanaryRow } from './own-canaries.ts';
+import { drawnSystems, rehearsalPlans, requiredGroups, runDrawn, runGated, withUpgrade } from './runs.ts';
+
+interface Setting {
+  readonly inputs: GateInputs;
+  readonly context: ReportContext;
+  readonly builds: Builds;
+  readonly ledger: GateLedger;
+  readonly progress: Progress;
+  readonly jobs: number | null;
+}
+
+interface Tried {
+  readonly canaries: readonly CanaryRow[];
+  readonly seeds: Attestation['seeds'];
+  readonly upgrade: Comparison | null;
+}
+
+function poolOf({ context: { engine }, builds, progress }: Setting, jobs: number, total: number): Pool {
+  let done = 0;
+  return new Pool({
+    jobs,
+    worker: engine.worker,
+    watchdogMs: engine.watchdogMs,
+    coverage: true,
+    filesOf: ({ system }) => builds.candidateOf(system)?.release,
+    onRun: ({ result: { plan, verdict }, files }) => {
+      builds.add(plan.system, files);
+      // Second runs and canaries come on top, so the count goes past the total, silently.
+      if (++done > total) return;
+      const latest = `${plan.scenario} ${plan.variant} seed ${plan.seed} ${verdict}`;
+      progress.show({ label: 'gate: runs', total, done, latest });
+    },
+  });
+}
+
+/** Runs and counts each plan once, however many strategies lead to it. */
+class DistinctRuns {
+  repeated = 0;
+  private readonly seen = new Set<string>();
+  private readonly pool: Pool;
+  private readonly ledger: GateLedger;
+
+  constructor(pool: Pool, ledger: GateLedger) {
+    this.pool = pool;
+    this.ledger = ledger;
+  }
+
+  async run(plans: readonly RunPlan[]): Promise<RunResult[]> {
+    const offset = this.seen.size;
+    const fresh: RunPlan[] = [];
+    for (const plan of plans) {
+      const hash = planHash(planText(plan));
+      if (this.seen.has(hash)) this.repeated++;
+      else fresh.push(plan);
+      this.seen.add(hash);
+    }
+    const gated = await runGated(this.pool, fresh, offset);
+    for (const each of gated) this.ledger.add(each);
+    return gated.map(({ result }) => result);
+  }
+}
+
+/** A system that lacks a strategy runs the default in its place, and the attestation names what ran. */
+function strategiesOf({ policy, config }: GateInputs, systems: readonly System[]): string[] {
+  if (config !== null) return ['swarm'];
+  const exists = (name: string): boolean =>
+    DEFAULT_NAMES.includes(name) ||
+    systems.some(({ generators }) => generators?.some((each) => each.name === name) ?? name === 'swarm');
+  return [...new Set(policy.drawn?.strategies.map((name) => (exists(name) ? name : DEFAULT_STRATEGY)))];
+}
+
+/** `found` has the plans of the search for races. */
+export async function tryAll(setting: Setting, from: number, found: readonly RunPlan[]): Promise<Tried> {
+  const { inputs, context, ledger } = setting;
+  const { policy, source, upgrade, config } = inputs;
+  const { drawn } = policy;
+  const rehearsals = policy.rehearsals?.seeds ?? 0;
+  const rehearsed = rehearsalPlans(requiredGroups(policy, source), from, rehearsals, source);
+  const { judged, twins } = withUpgrade(rehearsed, upgrade, from);
+  const systems = drawn === undefined ? [] : drawnSystems(policy).filter((each) => !each.firstRun?.isFutile);
+  const withoutFaults = addedSystems()
+    .filter((each) => systems.includes(each) || judged.some(({ system }) => system === each.id))
+    // The run without faults is that of the first release, which need not be the candidate.
+    .filter((each) => each !== upgrade?.system || upgrade.to === each.own!.replicated!.release)
+    .flatMap(({ firstRun }) => firstRun?.failedPlans ?? []);
+  const plans = [...found, ...judged, ...withoutFaults];
+  const strategies = strategiesOf(inputs, systems);
+  const jobs = setting.jobs ?? availableParallelism();
+  const total = plans.length + twins.length + (drawn?.seeds ?? 0) * strategies.length * systems.length;
+  const pool = poolOf(setting, jobs, total);
+  try {
+    const distinct = new DistinctRuns(pool, ledger);
+    const results = await distinct.run(plans);
+    const ofLast = (await pool.run(twins)).map(({ result }) => result);
+    let seeds = 0;
+    if (drawn !== undefined && systems.length > 0)
+      seeds = await runDrawn({ drawn, systems, from, planOf: config?.planOf ?? null }, (part) => distinct.run(part));
+    for (const probe of config?.probes(from) ?? []) ledger.add(await probe(await context.engine.runPlan()));
+    const { repeated } = distinct;
+    return {
+      canaries: await huntCanaries(policy, { pool, jobs, context, passed: ledger.passed, waivers: ledger.waivers }),
+      upgrade: upgrade && compare(upgrade, results, ofLast),
+      seeds: { from, rehearsals, drawn: seeds, strategies, ...(repeated > 0 && { repeated }) },
+    };
+  } finally {
+    pool.close();
+    setting.progress.end();
+  }
+}

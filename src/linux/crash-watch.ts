@@ -1,0 +1,122 @@
+import { MS, SECOND, type Us } from '../sim/time.ts';
+import { CRASH_SIGNALS, type Crash, complaintIn, crashIn, type LastMoment, REPORT } from './last-words.ts';
+import type { Ending, Surroundings } from './surroundings.ts';
+
+/** What a program has printed, or has been refused, so shortly before its end may be the cause. */
+const RECENT_US = SECOND;
+/** Go prints the stacks of all goroutines after some panics. */
+const RECENT_LINES_MAX = 20_000;
+/** A thread gets so long to print its message and its stack. */
+const REPORT_US = 100 * MS;
+/** A server that stops in order after a disk error needs some seconds for that. */
+const STOP_US = 5 * SECOND;
+/** A program that aborts because of what it has printed does so at once. */
+const ABORT_US = 10 * MS;
+
+/** Follows one life of a program, and notices its crashes, also those of a thread or a child that it survives. */
+export class CrashWatch {
+  private readonly host: Pick<Surroundings, 'world' | 'agenda'>;
+  /** Absent for a program of which only the end counts. */
+  private readonly onCrash: ((crash: Crash) => void) | undefined;
+  private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
+  private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
+  private diskError = { errno: '', atUs: -Infinity };
+  /** A crash whose report may not be complete. */
+  private open: { readonly atUs: Us; signal: string } | undefined;
+
+  constructor(host: CrashWatch['host'], onCrash: CrashWatch['onCrash']) {
+    this.host = host;
+    this.onCrash = onCrash;
+  }
+
+  get recentLines(): string[] {
+    return this.linesSince(this.crashedUs - RECENT_US);
+  }
+
+  print(line: string): void {
+    if (this.printed.push({ atUs: this.nowUs, line }) > 2 * RECENT_LINES_MAX) this.printed.splice(0, RECENT_LINES_MAX);
+    if (REPORT.test(line)) this.begin('');
+  }
+
+  onChildKilled(signal: string): void {
+    if (CRASH_SIGNALS.test(signal)) this.begin(signal);
+  }
+
+  onDiskError(errno: string): void {
+    this.diskError = { errno, atUs: this.nowUs };
+  }
+
+  /** Returns whether this is refused for the first time. */
+  refuse(what: string, isProbe: boolean): boolean {
+    const isNew = !this.refusals.delete(what);
+    this.refusals.set(what, { atUs: this.nowUs, isProbe });
+    return isNew;
+  }
+
+  momentOf(ending: Pick<Ending, 'code' | 'signal'>): LastMoment {
+    return { ...ending, diskError: this.diskError.errno, followsDiskError: this.followsDiskError };
+  }
+
+  /** The crash with which the program ends. Without an ending, it is being killed. */
+  crashAt(ending?: Ending): Crash | undefined {
+    const isOwn = ending !== undefined && (this.open === undefined || CRASH_SIGNALS.test(ending.signal));
+    return isOwn ? crashIn(this.recentLines, this.momentOf(ending)) : this.openCrash(true);
+  }
+
+  /** The refused call that the program itself gives as the reason for this crash or exit. */
+  blamed(crash: Crash | undefined): { readonly what: string; readonly complaint: string } | undefined {
+    if (this.followsDiskError) return undefined;
+    const isBare = crash !== undefined && CRASH_SIGNALS.test(crash.error);
+    const recent = [...this.refusals].filter(([, { atUs }]) => atUs >= this.crashedUs - RECENT_US);
+    const likely = recent.filter(([, { isProbe }]) => !isProbe);
+    const lines = isBare ? this.linesSince(this.crashedUs - ABORT_US) : this.recentLines;
+    for (const [what] of (likely.length > 0 ? likely : recent).reverse()) {
+      const complaint = complaintIn(lines, crash, what);
+      if (complaint !== undefined) return { what, complaint };
+    }
+    return undefined;
+  }
+
+  /** What has been printed so far is dealt with. */
+  forget(): void {
+    this.open = undefined;
+    this.printed.length = 0;
+  }
+
+  private get nowUs(): Us {
+    return this.host.world.nowUs;
+  }
+
+  private get crashedUs(): Us {
+    return this.open?.atUs ?? this.nowUs;
+  }
+
+  private get followsDiskError(): boolean {
+    return this.crashedUs - this.diskError.atUs <= STOP_US;
+  }
+
+  private linesSince(fromUs: Us): string[] {
+    return this.printed.flatMap(({ atUs, line }) => (atUs >= fromUs ? [line] : []));
+  }
+
+  /** A process that goes on without one of its threads has not stopped on purpose, so only its message can excuse that. */
+  private openCrash(hasStopped: boolean): Crash | undefined {
+    if (this.open === undefined) return undefined;
+    const moment = this.momentOf({ code: 1, signal: this.open.signal });
+    return crashIn(this.recentLines, hasStopped ? moment : { ...moment, followsDiskError: false });
+  }
+
+  private begin(signal: string): void {
+    if (this.onCrash === undefined) return;
+    if (this.open !== undefined) {
+      this.open.signal ||= signal;
+      return;
+    }
+    this.open = { atUs: this.nowUs, signal };
+    this.host.agenda.after(this.followsDiskError ? STOP_US : REPORT_US, () => {
+      const crash = this.openCrash(this.open?.signal !== '');
+      if (crash !== undefined) this.onCrash!(crash);
+      this.forget();
+    });
+  }
+}

@@ -1,0 +1,53 @@
+/** The real files that the programs of each host have read, for a gate's attestation. */
+import { hash } from 'node:crypto';
+import type { FilesRead } from '../engine/system.ts';
+import type { Image } from '../node/realm/image.ts';
+import type { Prepared } from './layout.ts';
+
+const MISSING = 'missing';
+
+/** A project remembers the contents of its files, so each is hashed once. */
+const digests = new WeakMap<Uint8Array, string>();
+
+function digestIn({ project, commands }: Image, path: string): string {
+  const ofLinux = commands?.digestAt(path) ?? MISSING;
+  const bytes = ofLinux === MISSING ? project.contents(path) : null;
+  if (bytes === null) return ofLinux;
+  if (!digests.has(bytes)) digests.set(bytes, `sha256:${hash('sha256', bytes)}`);
+  return digests.get(bytes)!;
+}
+
+/** By the name of a host, or of a further program on it. */
+function imagesOf({ programs, releases }: Prepared, tag: string): [name: string, image: Image][] {
+  return [...programs].flatMap(([host, own]) =>
+    own.flatMap((program, at): [string, Image][] => {
+      const { image, upgrade } = (at === 0 && releases.get(host)?.get(tag)) || program;
+      const name = at === 0 ? host : `${host} (program ${at + 1})`;
+      return upgrade === null
+        ? [[name, image]]
+        : [
+            [name, image],
+            [`${name} (upgraded)`, upgrade],
+          ];
+    }),
+  );
+}
+
+/** To be called after the run without faults. */
+export function fileReaderOf(prepared: Prepared): (release: string, also?: FilesRead) => FilesRead {
+  // The digest of a Node service's code covers the thousands of files of packages that it loads at every start.
+  const atStart = imagesOf(prepared, '').flatMap(([, { code }]) => code.loadedFiles);
+  const covered = new Set(atStart.filter((path) => path.includes('/node_modules/')));
+  const pathsOf = ({ commands, code, project }: Image): string[] => [
+    ...Object.keys(commands?.files() ?? {}),
+    ...(commands?.argv ? [] : [...code.loadedFiles, ...project.read].filter((path) => !covered.has(path))),
+  ];
+  return (release, also = {}) => {
+    const files: FilesRead = {};
+    for (const [name, image] of imagesOf(prepared, release)) {
+      const paths = [...pathsOf(image), ...Object.keys(also[name] ?? {})];
+      files[name] = Object.fromEntries(paths.map((path) => [path, digestIn(image, path)]));
+    }
+    return files;
+  };
+}

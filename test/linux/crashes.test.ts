@@ -1,0 +1,120 @@
+import { describe, expect, it } from 'vitest';
+import { defineSystem, explore, replay } from '../../src/library/node.ts';
+import { scratch } from '../support/scratch.ts';
+import { compiled } from './kit.ts';
+
+const root = compiled({ cases: ['cases.c'] });
+
+/** A service that runs the script in its first life only. */
+function system(script: string, more: object = {}) {
+  const db = { command: ['sh', '-c', `[ -e once ] || { : >once; ${script}; }; exec sleep 999`] };
+  return defineSystem({ root, services: { db }, faults: [], durationMs: 20_000, requireWork: false, ...more });
+}
+
+const prints = (text: string): string => `printf '%s\\n' '${text.replaceAll("'", "'\\''")}'`;
+const failedWith = (text: string) => ({ verdict: 'failed', reason: expect.stringContaining(text) });
+const PASSED = { verdict: 'passed' };
+const RUST_PANIC = prints("thread 'wal' panicked at src/wal.rs:7:9:\ngap");
+
+describe('a process that lives on', () => {
+  it.each([
+    [RUST_PANIC, 'crash at src/wal.rs:7'],
+    [prints('Exception in thread "Sync-1" Gap\n\tat Log.add(Log.java:4)'), 'crash at Log.java:4'],
+    [prints('Exception in thread T:\nTraceback (most recent call last):\n  File "a.py", line 2\nGap'), 'error: Gap'],
+    [prints('10:00:00 http: panic serving 10.0.0.2:4000: gap'), 'panic serving'],
+    [prints('\u001b[31m==7==ERROR: AddressSanitizer: heap-use-after-free'), 'heap-use-after-free'],
+    [prints('log.c:3:9: runtime error: signed integer overflow'), 'crash at log.c:3'],
+    [`sleep 15; ${prints('panic: connection reset')}`, 'connection reset'],
+    ['./cases crash', 'SIGSEGV'],
+  ])('fails the run after %j', async (script, reason) => {
+    expect(await replay(system(script), 1)).toMatchObject(failedWith(reason));
+  });
+
+  it('fails it also when a fault kills it right after its panic', async () => {
+    const strikes = [{ fault: 'host.power-loss', host: 'db', atMs: 1_050 }];
+    expect(await replay(system(`sleep 1; ${RUST_PANIC}`, { strikes }), 1)).toMatchObject(failedWith('gap'));
+  });
+
+  it('may log errors that it has handled', async () => {
+    const script = prints('FATAL: no such role\nTraceback (most recent call last):\nKeyError');
+    expect(await replay(system(script), 1)).toMatchObject(PASSED);
+  });
+});
+
+it.each([
+  [prints('hash mismatch'), { logLines: { fatal: [/mismatch/g] } }, failedWith('hash mismatch')],
+  [prints('hash mismatch'), { logLines: { fatal: [/mismatch/], harmless: [/hash/] } }, PASSED],
+  [RUST_PANIC, { logLines: { harmless: [/gap/] } }, PASSED],
+  ['echo reloading; exit 1', { logLines: { harmless: [/reloading/] } }, PASSED],
+  [RUST_PANIC, { failOnCrash: 'none' }, PASSED],
+  ['exit 1', { failOnCrash: 'none' }, PASSED],
+])('the user decides about %j with %o', async (script, settings, expected) => {
+  expect(await replay(system(script, settings), 1)).toMatchObject(expected);
+});
+
+describe('an exit with an error code, after which the service stays up', () => {
+  const paused = { strikes: [{ fault: 'process.pause', host: 'db', atMs: 200, forMs: 300 }] };
+
+  it.each([
+    ['giving up', {}, failedWith('giving up')],
+    ['n2: connection refused', {}, PASSED],
+    ['giving up', paused, PASSED],
+    ['FATAL lost the lease', paused, PASSED],
+    ['FATAL commit 9 is past the log', paused, failedWith('past the log')],
+  ])('after the line %j with %j', async (line, settings, expected) => {
+    expect(await replay(system(`sleep 1; echo ${line}; exit 1`, settings), 1)).toMatchObject(expected);
+  });
+});
+
+describe('after a disk error', () => {
+  const strikes = [{ fault: 'disk.full', host: 'db', atMs: 200, forMs: 300 }];
+  const afterError = (script: string) =>
+    system(`sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { ${script}; }`, { strikes });
+
+  it.each([
+    ['kill -ABRT $$', PASSED],
+    ['echo FATAL cannot save; exit 1', PASSED],
+    ['sleep 9; echo panic: no space left on device; exit 2', PASSED],
+    ['sleep 9; echo panic: gap; exit 2', failedWith('gap')],
+    [RUST_PANIC, failedWith('gap')],
+    ['exec ./cases crash', failedWith('SIGSEGV')],
+    ['echo panic: runtime error: invalid memory address or nil pointer dereference; exit 2', failedWith('nil')],
+  ])('%j', async (script, expected) => {
+    expect(await replay(afterError(script), 1)).toMatchObject(expected);
+  });
+
+  it('the summary counts the crashes that were excused', async () => {
+    const { exercised } = await explore(afterError('echo panic: cannot save; exit 2'), { seeds: 2 });
+    expect(exercised.lines).toContain('Excused crashes: 2 after a disk error');
+  });
+});
+
+describe('a refused system call', () => {
+  const afterCall = (script: string) => replay(system(`./cases unknown_calls; ${script}`), 1);
+
+  it.each(['echo panic: unsupported record type; exit 2', 'sleep 0.05; kill -ABRT $$'])(
+    'is not blamed for %j',
+    async (script) => expect(await afterCall(script)).toMatchObject(failedWith('crash at')),
+  );
+
+  it('is blamed if the program names its error', async () => {
+    await expect(afterCall('echo panic: function not implemented; exit 2')).rejects.toThrow(/is not simulated/);
+  });
+});
+
+it('a service whose every recovery fails after two seconds is not back', async () => {
+  const db = { command: ['sh', '-c', '[ -e once ] && sleep 2 && exit 1; : >once; exec sleep 999'] };
+  const strikes = [{ fault: 'process.crash', host: 'db', atMs: 500 }];
+  const defined = system('', { services: { db }, strikes, durationMs: 4_000, timeoutMs: 10_000 });
+  expect(await replay(defined, 1)).toMatchObject(failedWith('service-stays-down'));
+});
+
+it('a failure of the run without faults is reported with a bundle, although every seed passes', async () => {
+  const defined = system(':', {
+    strikes: [{ fault: 'process.crash', host: 'db', atMs: 500 }],
+    atEnd: ({ touched, fail }) => touched('db') || fail('only without faults'),
+  });
+  await expect(explore(defined, { seeds: 1, reports: scratch() })).rejects.toMatchObject({
+    failures: [{ failure: 'only without faults', bundle: expect.stringMatching(/\.json$/) }],
+  });
+});

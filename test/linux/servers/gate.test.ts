@@ -1,0 +1,93 @@
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { missChance } from '../../../src/campaign/bisect/nearby.ts';
+import { firedrillIn } from '../../support/firedrill.ts';
+import { userProject } from '../../support/user-project.ts';
+import { needs } from '../kit.ts';
+
+needs('git');
+
+const GATE = ['gate', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1'];
+/** Only a node that has crashed reads recover.sh, so the run without faults does not. */
+const SERVER = '[ -e once ] && . ./recover.sh; : >once; exec sleep 999\n';
+const RECOVER = '[ -n "$BUG" ] && echo panic: bad log\n';
+const SHARED = `import { defineSystem } from 'firedrill/node';
+  const shared = { faults: [], finalRestart: false, durationMs: 500, requireWork: false };
+  const strikes = [{ fault: 'process.crash', host: 'a', atMs: 200 }];`;
+
+function gatedProject(policy: string, more = ''): string {
+  return userProject({
+    'a/server.sh': SERVER,
+    'a/recover.sh': RECOVER,
+    'b/server.sh': SERVER,
+    'gate.yaml': `version: 1\nname: test\n${policy}`,
+    'firedrill.config.js': `${SHARED}
+      const from = (folder) => ({ root: new URL(folder, import.meta.url), command: ['sh', 'server.sh'] });
+      const services = { a: from('a'), b: from('b') };
+      const operations = { releases: { buggy: { env: { BUG: '1' } }, sound: { args: ['--verbose'] } } };
+      export const log = defineSystem({ ...shared, name: 'log', services, strikes, operations, ${more} });
+      export const other = defineSystem({ ...shared, name: 'other', services });`,
+  });
+}
+
+it('a gate counts each plan once, finds its own canary, and attests the files of every host and run', () => {
+  const folder = gatedProject(
+    'drawn: {system: log, seeds: 2, strategies: [portfolio, guided]}\ncanaries: {releases: [buggy]}',
+  );
+  const { code, out, err } = firedrillIn(folder, ...GATE);
+  expect(code, out + err).toBe(0);
+  expect(out).toMatch(
+    /\n2 runs: 2 passed.*\n2 more plans equal.*\n1 of 1 canaries found in log\n {2}buggy: .*crash at/,
+  );
+  const verify = () => firedrillIn(folder, 'gate', '--verify', 'reports/gate/attestation.json', '--json');
+  expect(JSON.parse(verify().out)).toMatchObject({ holds: true, covered: ['log'], notCovered: ['other'] });
+  for (const file of ['a/recover.sh', 'b/server.sh']) appendFileSync(join(folder, file), '# changed\n');
+  const changed = verify();
+  expect([changed.code, ...JSON.parse(changed.out).problems]).toEqual([
+    1,
+    'log: /app/recover.sh on a: changed',
+    'log: /app/server.sh on b: changed',
+  ]);
+});
+
+it("a gate fails with a surviving canary or a failed run without faults, and sets a model's canary apart", () => {
+  const folder = gatedProject(
+    'drawn: {system: log, seeds: 1}\ncanaries: {releases: [sound], mutants: [ack-before-sync], seeds_max: 1}',
+    "atEnd: ({ touched, fail }) => touched('a') || fail('only without faults')",
+  );
+  const { code, out } = firedrillIn(folder, ...GATE);
+  expect(out).toContain('canary-survived: the release sound was not found');
+  expect(out).toContain('found in the built-in model kimberlite, which says nothing about your system');
+  expect(out).toMatch(/unexpected-failure: .*only without faults.*\n +npx firedrill replay/);
+  const campaign = firedrillIn(folder, 'fuzz', '--system', 'log', '--seeds', '1..1', '--jobs', '1');
+  expect([code, campaign.code]).toEqual([1, 1]);
+});
+
+it("bisect builds the commits of a user's repository, which are older than its config", () => {
+  const folder = userProject({
+    'server.sh': SERVER,
+    'recover.sh': 'echo panic: bad log\n',
+    'firedrill.config.js': `${SHARED}
+      export default defineSystem({ ...shared, services: { a: { command: ['sh', 'server.sh'] } }, strikes });`,
+  });
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.invalid', '-c', 'commit.gpgsign=false'];
+  const git = (...words: string[]) => execFileSync('git', [...identity, ...words], { cwd: folder, stdio: 'pipe' });
+  git('init');
+  for (const [at, text] of [':', 'true', 'echo panic: bad log', 'echo panic: bad log # again'].entries()) {
+    writeFileSync(join(folder, 'source'), text);
+    git('add', 'source');
+    git('commit', '-m', `commit ${at}`);
+  }
+  const found = firedrillIn(folder, 'explore', '--seed', '1', '--json', '--reports', 'reports');
+  const [{ bundle }] = JSON.parse(found.out).systems[0].failures;
+  const options = ['--good', 'HEAD~3', '--build', 'cp source recover.sh', '--config', 'firedrill.config.js'];
+  const { code, out, err } = firedrillIn(folder, 'bisect', bundle, ...options, '--runs', '6');
+  expect(out, err).toMatch(/^first bad commit: \w+ commit 2\nAt the bad revision 6 of 6 runs.*\n.*below 1 %/);
+  expect([code, readFileSync(join(folder, 'recover.sh'), 'utf8')]).toEqual([0, 'echo panic: bad log\n']);
+});
+
+it("bisect is not sure of a failure that only the bundle's own plan has", () => {
+  expect(missChance({ runs: 30, passed: 29, failing: [0] }, 30)).toBeCloseTo(0.5);
+});
