@@ -21,33 +21,40 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 /** Each of these takes about ten seconds or more. `npm test` leaves them to `npm run test:long`, and `.ci/run` runs both. */
 const LONG = [
   'test/campaign/{bullmq,corpus,fuzz,own-system}.test.ts',
-  'test/cli/{config,examples-ci,init}.test.ts',
+  'test/cli/{config,examples-ci}.test.ts',
   'test/cli/users-bundles.test.ts',
   'test/examples/*.test.ts',
   'test/linux/servers/*.test.ts',
-  'test/system/correct-services.test.ts',
-  'test/node/{children,fallbacks,like-node,prisma}.test.ts',
+  'test/node/{children,fallbacks,like-node}.test.ts',
   'test/node/loading/loose-forms.test.ts',
   'test/system/{false-alarms,shared-boots}.test.ts',
   'test/system/{no-work,checks,examples}.test.ts',
   'test/explore/{accept,explore-loop}.test.ts',
-  'test/runbooks/{clients,containers,scenarios,servers,strictness}.test.ts',
-  'test/races/{search,commands,inside,isolate,kinds}.test.ts',
+  'test/runbooks/{containers,scenarios,strictness}.test.ts',
   'test/report/page/{campaign,kinds,steps}.test.ts',
   'test/scenarios/{controls,drill}.test.ts',
-  'test/servers/{postgres,redis}.test.ts',
-  'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential,redis-edges}.test.ts',
   'test/explore/jobs.test.ts',
-  'test/setup/record/{hook,record}.test.ts',
-  'test/setup/init/follow-ups.test.ts',
-  'test/setup/init/journey.test.ts',
-  'test/system/sqlite/*.test.ts',
   'test/replicated/{incidents,programs}.test.ts',
   'test/system/no-secret-leaves.test.ts',
   'test/tutorial.test.ts',
 ];
 
-/** Long tests too. MongoDB and MySQL use the processor even when idle, so each file gets a process with which they end. */
+/** Long tests of Node web services and their stores. `.ci/run` runs only the cases with the tag `end-to-end`. */
+const SERVICES = [
+  'test/cli/init.test.ts',
+  'test/node/prisma.test.ts',
+  'test/runbooks/{clients,servers}.test.ts',
+  'test/system/correct-services.test.ts',
+  'test/races/{search,commands,inside,isolate,kinds}.test.ts',
+  'test/servers/{postgres,redis}.test.ts',
+  'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential,redis-edges}.test.ts',
+  'test/setup/record/{hook,record}.test.ts',
+  'test/setup/init/follow-ups.test.ts',
+  'test/setup/init/journey.test.ts',
+  'test/system/sqlite/*.test.ts',
+];
+
+/** More of those. MongoDB and MySQL use the processor even when idle, so each file gets a process with which they end. */
 const STORES = ['test/servers/{mongodb,mysql}{,-differential}.test.ts', 'test/servers/cached-migrations.test.ts'];
 
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
@@ -73,12 +80,14 @@ export default defineConfig({
         test: {
           name: 'sources',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: [...LONG, ...STORES, ...STARTERS, ...TIDY],
+          exclude: [...LONG, ...SERVICES, ...STORES, ...STARTERS, ...TIDY],
         },
       },
       { extends: true, test: { name: 'long', include: LONG } },
+      { extends: true, test: { name: 'services', include: SERVICES } },
       { extends: true, test: { name: 'stores', include: STORES, isolate: true } },
     ],
+    tags: [{ name: 'end-to-end' }],
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
     testTimeout: 180_000,
     hookTimeout: 180_000,

@@ -4,6 +4,7 @@
 //
 // The guides are the pages in docs/guides. A command must exit with 0, or with the code that its comment gives
 // ("# exits with 1"). A block after the words "Save this as `FILE`:" is written to that file.
+
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -19,6 +20,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import MarkdownIt from 'markdown-it';
+import { sweep } from '../../test/support/sweep.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (path) => readFileSync(join(root, path), 'utf8');
@@ -30,6 +32,11 @@ const TESTED_ELSEWHERE = [
   'docs/guides/your-services.md',
   'docs/guides/rehearse-your-system.md',
 ];
+
+/** Each of these has an end-to-end case among the tests, so their commands run only in `npm run test:all`. */
+const OF_STORES = ['databases', 'mongodb', 'mysql', 'outside-apis', 'races', 'redis', 'sqlite'].map(
+  (name) => `docs/guides/${name}.md`,
+);
 
 export function guides() {
   return readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
@@ -97,6 +104,7 @@ function passes(path) {
 
 if (import.meta.main) {
   const named = process.argv.slice(2);
-  const pages = named.length > 0 ? named : guides().filter((path) => !TESTED_ELSEWHERE.includes(path));
+  const leftOut = [...TESTED_ELSEWHERE, ...sweep(OF_STORES, [])];
+  const pages = named.length > 0 ? named : guides().filter((path) => !leftOut.includes(path));
   process.exitCode = pages.map(passes).every(Boolean) ? 0 : 1;
 }

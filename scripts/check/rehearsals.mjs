@@ -1,6 +1,6 @@
 // Rehearses the runbook of examples/orders as its team would, and follows docs/guides/rehearse-your-system.md word for word.
 //
-//   node scripts/check/rehearsals.mjs FOLDER TARBALL [verdicts|drill|gate|guide ...]
+//   node scripts/check/rehearsals.mjs FOLDER TARBALL [one|verdicts|drill|gate|guide ...]
 //
 // FOLDER is a copy of examples/orders in which the packed TARBALL and the example's dependencies are installed.
 import { match, strictEqual } from 'node:assert/strict';
@@ -41,6 +41,9 @@ const lineOf = (file, part) => readFileSync(join(folder, file), 'utf8').split(pa
 const SCENARIOS = ['bad-release', 'pool-exhausted', 'redis-out-of-memory'];
 
 const CHECKS = {
+  one() {
+    match(firedrill('run pool-exhausted --variant safe --seed 1 --jobs 1'), /: 1 passed, 0 failed, 0 inconclusive/);
+  },
   verdicts() {
     const run = (ids, more) => firedrill(`run ${ids.join(' ')} --seed 1 --jobs 1 ${more}`);
     const all = run(SCENARIOS, '--check-determinism');
@@ -86,5 +89,5 @@ const CHECKS = {
   },
 };
 
-for (const name of named.length > 0 ? named : Object.keys(CHECKS)) CHECKS[name]();
+for (const name of named.length > 0 ? named : sweep(['one'], ['verdicts', 'drill', 'gate', 'guide'])) CHECKS[name]();
 console.log('The rehearsals end as expected.');

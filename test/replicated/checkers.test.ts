@@ -32,7 +32,7 @@ it.each<[WorkloadKind, string]>([
   [under('snapshot-isolation'), 'snapshot'],
   [under('read-committed'), 'read committed'],
 ])('%j accepts a store that keeps its promise', async (kind, mode) => {
-  expect(await endings(storeSystem(kind, mode), sweep(3, 500))).toEqual(['passed']);
+  expect(await endings(storeSystem(kind, mode), sweep(10, 500))).toEqual(['passed']);
 });
 
 it.each<[WorkloadKind, string, string]>([

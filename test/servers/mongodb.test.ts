@@ -175,7 +175,7 @@ describe('the options of mongodb()', () => {
 describe('a mongoose service with a journey', { timeout: 900_000 }, () => {
   const options = { reports: false, corpus: false } as const;
 
-  it('shows its lost update and its half-done request', async () => {
+  it('shows its lost update and its half-done request', { tags: ['end-to-end'] }, async () => {
     const found = await explore(shop(true), { ...options, only: 'races' }).catch((thrown) => thrown);
     expect(found).toBeInstanceOf(RunFailure);
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([

@@ -230,7 +230,7 @@ describe('the options of mysql()', { timeout: 300_000 }, () => {
 describe('a knex service with a journey', { timeout: 900_000 }, () => {
   const options = { reports: false, corpus: false } as const;
 
-  it('shows its lost update and its half-done request', async () => {
+  it('shows its lost update and its half-done request', { tags: ['end-to-end'] }, async () => {
     const found = await explore(buggy(), { ...options, only: 'races' }).catch((thrown) => thrown);
     expect(found).toBeInstanceOf(RunFailure);
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([

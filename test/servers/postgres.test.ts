@@ -147,7 +147,7 @@ describe("PostgreSQL's faults", () => {
     expect((await logsOf(steps, strike('postgres.crash', 1_000))).slice(-2)).toEqual(['[[1]]', '[]']);
   });
 
-  it('shrinks a double charge to the lost answer of a commit', async () => {
+  it('shrinks a double charge to the lost answer of a commit', { tags: ['end-to-end'] }, async () => {
     await expect(explore(bank('charge'), { shrinkRuns: 30 })).rejects.toThrow(/charged twice.*COMMIT/s);
   });
 });

@@ -143,7 +143,7 @@ describe('the faults of Redis', () => {
     await counted({}, { ...withReplica, ...at('redis.failover', 1_550, 500), settleMs: 2_000, atEnd });
   });
 
-  it('generates its faults, and shrinks a failure to one of them', async () => {
+  it('generates its faults, and shrinks a failure to one of them', { tags: ['end-to-end'] }, async () => {
     const atEnd: SystemDefinition['atEnd'] = ({ command, logs, fail }) => {
       if (logs('client').filter((line) => /^\d/.test(line)).length < command('cache', 'INCRBY', 'n', 0))
         fail('counted unseen');

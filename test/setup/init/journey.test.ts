@@ -7,7 +7,9 @@ import { skipWithout } from '../../support/servers.ts';
 
 skipWithout(POSTGRES);
 
-it('registers, logs in and passes ids on, from nothing but the router and the answers', () => {
+it('registers, logs in and passes ids on, from nothing but the router and the answers', {
+  tags: ['end-to-end'],
+}, () => {
   const { init, read } = project(`const api = express.Router();
 const lists = express.Router();
 api.post('/signup', async ({ body: { user } }, res) => {

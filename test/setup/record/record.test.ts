@@ -80,7 +80,9 @@ export default defineSystem({
 });
 `;
 
-it("turns a project's tests into verified journeys without secrets, and keeps the user's edits", () => {
+it("turns a project's tests into verified journeys without secrets, and keeps the user's edits", {
+  tags: ['end-to-end'],
+}, () => {
   const folder = project({ 'firedrill.config.ts': EDITED });
   const { status, stdout, stderr } = firedrill(folder, 'record', '--json', '--', 'node', '--test', 'club.spec.js');
   expect(status, stderr + stdout).toBe(0);

@@ -10,7 +10,9 @@ function wallet(env: Record<string, string>, more: Partial<SystemDefinition> = {
 }
 
 describe.each(['better-sqlite3', 'node:sqlite', 'sqlite3', 'libsql'])('a wallet on %s', (DRIVER) => {
-  it('has a lost update and a half-done request, which the journey alone finds', async () => {
+  const tags = DRIVER === 'better-sqlite3' ? ['end-to-end'] : [];
+
+  it('has a lost update and a half-done request, which the journey alone finds', { tags }, async () => {
     const failure = await explore(wallet({ DRIVER }, { faults: [] }), {
       only: 'races',
       all: true,
