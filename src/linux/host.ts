@@ -7,7 +7,7 @@ import type { UnixSocket, UnixTable } from './net/unix.ts';
 import { roundUp } from './struct.ts';
 import type { Surroundings } from './surroundings.ts';
 import { Futexes } from './tasks/futexes.ts';
-import type { Process, Thread } from './tasks/tasks.ts';
+import type { CodeMapping, Process, Thread } from './tasks/tasks.ts';
 import type { Addon } from './tracing/addon.ts';
 import { WaitQueue } from './waiting.ts';
 
@@ -43,6 +43,8 @@ export class LinuxHost implements TcpTable, UnixTable {
   /** By inode number. */
   readonly namedPipes = new Map<number, Pipe>();
   readonly segments = new Map<number, Segment>();
+  /** Told of each executable and library before its code runs, so that they can set breakpoints in it. */
+  readonly onCode: ((thread: Thread, code: CodeMapping) => void)[] = [];
   /** Puts a thread into the scheduler's queue. */
   readonly enqueue: (thread: Thread) => void;
   /** The thread that runs, or that ran last. */

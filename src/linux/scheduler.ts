@@ -6,6 +6,7 @@ import { argumentOf, PROBED, systemCall } from './calls/table.ts';
 import { DiskFile } from './files/disk-file.ts';
 import { LinuxHost } from './host.ts';
 import type { Surroundings } from './surroundings.ts';
+import { resume } from './tasks/code.ts';
 import { deliverFault, deliverSignals, restartsCall } from './tasks/delivery.ts';
 import { nextSignal } from './tasks/signals.ts';
 import type { Thread } from './tasks/tasks.ts';
@@ -76,7 +77,7 @@ export class Scheduler {
         if (this.tryToFinish(thread, thread.wait)) continue;
         return;
       }
-      deliverSignals(host, thread);
+      if (!thread.isAtBreakpoint) deliverSignals(host, thread);
       if (!canRun(thread)) return;
       this.runToNextStop(thread);
       if (thread.wait !== null) {
@@ -98,17 +99,28 @@ export class Scheduler {
     page[0] = clock.nowNs;
     page[1] = clock.wallOffsetUs;
     page[2] = READINGS;
-    const stop = tracee.resume();
+    const stop = resume(thread);
     const costNs = ++this.busyCalls > BUSY_CALLS || page[2] < 0 ? SLOW_CALL_NS : CALL_NS;
     clock.nowNs = page[0] + costNs;
     thread.process.usedNs += costNs;
+    if (stop === STOP.stepped) return;
     if (stop === STOP.atCall) this.beginCall(thread);
+    else if (stop === STOP.held) this.hold(thread);
     else if (stop === STOP.spins) throw new LimitReached(`spins without a system call, at ${placeOf(tracee)}`);
     else if (stop === STOP.tooLarge) throw new LimitReached('uses more than 4 GiB of memory');
     else if (stop === STOP.vanished)
       throw new LimitReached('was killed from outside the simulation, perhaps for want of real memory');
     else if (stop === SIGNAL.SIGSYS) throw new LimitReached('makes a 32-bit system call, which is not simulated');
     else if (stop !== SIGNAL.SIGSEGV || !emulateInstruction(tracee, clock.nowNs)) deliverFault(this.host, thread, stop);
+  }
+
+  /** Keeps a thread at its breakpoint, while the others go on. */
+  private hold(thread: Thread): void {
+    const { holdNs, tid } = thread;
+    if (!canRun(thread)) return;
+    if (this.surroundings.world.onSystemCall !== null)
+      this.lines.set(thread, () => `[${tid}] --- held at a breakpoint for ${holdNs} ns ---`);
+    this.settle(thread, { deadlineNs: this.host.clock.nowNs + holdNs, onTimeout: () => NO_RESULT, signals: 'wait' });
   }
 
   private beginCall(thread: Thread): void {
@@ -194,6 +206,8 @@ function resultOf({ process }: Thread, error: unknown): number {
 function interrupt(thread: Thread, wait: Wait): number | undefined {
   const { tracee } = thread;
   const signal = nextSignal(thread);
+  // A thread at a breakpoint is in no call that could be made again.
+  if (thread.isAtBreakpoint) return signal?.number === SIGNAL.SIGKILL ? NO_RESULT : undefined;
   if (signal === undefined || (wait.signals === 'wait' && signal.number !== SIGNAL.SIGKILL)) return undefined;
   const partial = wait.onSignal?.();
   if (partial !== undefined || !restartsCall(thread, signal, wait.signals === 'restart'))

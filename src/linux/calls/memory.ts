@@ -7,6 +7,7 @@ import { FLAG } from '../files/open-file.ts';
 import { ReadOnlyFile } from '../files/plain-files.ts';
 import { MEMORY_BYTES } from '../host.ts';
 import { int, long, struct } from '../struct.ts';
+import { addCode } from '../tasks/code.ts';
 import { replaceRandomDevice } from '../tracing/random-device.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -48,6 +49,7 @@ function mmap(
     if (address < 0 || !(rights & PROT.EXEC)) return address;
     process.job.tree.loaded.set(file.name, file.entry.real);
     replaceRandomDevice(thread.tracee, file.entry.real, { address, length, offset, rights });
+    addCode(host, thread, { path: file.name, real: file.entry.real, address, length, offset });
     return address;
   }
   if (!(file instanceof DiskFile) || file.inode.kind !== 'file') fail('ENODEV');

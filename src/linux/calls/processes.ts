@@ -33,6 +33,7 @@ function clone(caller: Caller, flags: number, stack = 0, parentTidAt = 0, childT
   const owner = isThread ? process : addProcess(host, process.job, process);
   const child = addThread(host, owner, tracee);
   owner.mappings = flags & CLONE.VM ? process.mappings : new Map(process.mappings);
+  owner.breakpoints = flags & CLONE.VM ? process.breakpoints : process.breakpoints.copy();
   child.name = thread.name;
   child.blocked = thread.blocked;
   child.signalStack = isThread ? null : thread.signalStack;

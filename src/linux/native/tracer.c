@@ -160,7 +160,7 @@ static void forget(struct tracer *tracer, struct tracee *tracee) {
 }
 
 // Runs a thread from `registers` to its next stop. The system call at which it was stopped is always skipped.
-static int run(struct tracer *tracer, struct tracee *tracee, struct user_regs_struct *registers) {
+static int run(struct tracer *tracer, struct tracee *tracee, struct user_regs_struct *registers, int request) {
   int pid = tracee->pid;
   if (pid <= 0) return VANISHED;
   share_core(tracer, tracee);
@@ -168,7 +168,7 @@ static int run(struct tracer *tracer, struct tracee *tracee, struct user_regs_st
   ptrace(PTRACE_SETREGS, pid, 0, registers);
   for (;;) {
     tracer->running = pid;
-    ptrace(PTRACE_CONT, pid, 0, 0);
+    ptrace(request, pid, 0, 0);
     int status = status_of(pid);
     tracer->running = 0;
     if (!WIFSTOPPED(status)) {
@@ -192,13 +192,15 @@ static long perform_at(struct tracer *tracer, struct tracee *tracee, unsigned lo
                                   &registers.r10, &registers.r8,  &registers.r9};
   for (int index = 0; index < 7; index++) *places[index] = (long)words[index];
   registers.rip = gate;
-  return run(tracer, tracee, &registers) == SIGTRAP ? (long)registers.rax : -ESRCH;
+  return run(tracer, tracee, &registers, PTRACE_CONT) == SIGTRAP ? (long)registers.rax : -ESRCH;
 }
 
+// Arguments: the tracee, and whether to run only one instruction.
 static Value resume(Env env, void *info) {
   struct call call = call_of(env, info);
   struct tracee *tracee = bytes(&call, 0).iov_base;
-  return answer(env, run(call.tracer, tracee, &tracee->registers));
+  int request = integer(&call, 1) ? PTRACE_SINGLESTEP : PTRACE_CONT;
+  return answer(env, run(call.tracer, tracee, &tracee->registers, request));
 }
 
 static Value perform(Env env, void *info) {

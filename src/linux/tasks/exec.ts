@@ -4,7 +4,9 @@ import { checked, fail } from '../abi.ts';
 import { type Found, findExisting, isExecutable } from '../files/paths.ts';
 import { readReal } from '../files/plain-files.ts';
 import type { LinuxHost } from '../host.ts';
+import { Breakpoints } from '../tracing/breakpoints.ts';
 import { Tracee } from '../tracing/tracee.ts';
+import { addFirstCode } from './code.ts';
 import { addThread, endThread } from './lifetime.ts';
 import { IGNORE_HANDLER } from './signals.ts';
 import { ALARM_TIMER, type Process, type Thread } from './tasks.ts';
@@ -70,10 +72,13 @@ export function execute(
   process.argv = argv;
   process.env = env;
   process.mappings = new Map();
+  process.breakpoints = new Breakpoints();
+  process.code = [];
   process.aioContexts.clear();
   process.hasExecuted = true;
   process.parent?.childChanges.notify();
   const thread = addThread(host, process, tracee);
   thread.name = posix.basename(asked).slice(0, NAME_MAX);
+  addFirstCode(host, thread, real);
   return thread;
 }

@@ -1,8 +1,10 @@
 /** The state of processes and threads. All of it is simulated, and real Linux knows only their memory and registers. */
+
 import type { Closable } from '../../kernel/calls.ts';
 import type { IntervalTimer } from '../clock.ts';
 import { Descriptors } from '../files/descriptors.ts';
 import type { OpenFile } from '../files/open-file.ts';
+import { Breakpoints } from '../tracing/breakpoints.ts';
 import type { Tracee } from '../tracing/tracee.ts';
 import { type Listener, type Wait, WaitQueue } from '../waiting.ts';
 import type { Job } from './job.ts';
@@ -26,6 +28,22 @@ export interface Mapping {
   readonly segment: number;
 }
 
+/** Code from a file. The byte at `offset` in the file is at `address` in memory. */
+export interface CodeMapping {
+  /** As the program sees it, and on the real machine. */
+  readonly path: string;
+  readonly real: string;
+  readonly address: number;
+  readonly length: number;
+  readonly offset: number;
+}
+
+/**
+ * Called before a thread runs the instruction at a breakpoint, with the index of its address among those that were set.
+ * The thread passes, or passes and removes the breakpoint, or is held for so many nanoseconds while other threads run.
+ */
+export type OnHit = (thread: Thread, index: number) => 'pass' | 'remove' | number;
+
 /** What `io_setup` makes. */
 export interface AioContext {
   /** An `io_event` for each finished request that the program has not fetched yet. */
@@ -46,6 +64,8 @@ export class Process {
   readonly descriptors = new Descriptors();
   /** By address. Processes that share their memory share this object. */
   mappings = new Map<number, Mapping>();
+  breakpoints = new Breakpoints<OnHit>();
+  code: readonly CodeMapping[];
   readonly aioContexts = new Map<number, AioContext>();
   folder: string;
   umask: number;
@@ -83,6 +103,7 @@ export class Process {
     this.umask = parent?.umask ?? 0o022;
     this.niceness = parent?.niceness ?? 0;
     this.executable = parent?.executable ?? '';
+    this.code = parent?.code ?? [];
     this.argv = parent?.argv ?? [];
     this.env = parent?.env ?? [];
     this.limits = new Map(parent?.limits);
@@ -108,6 +129,9 @@ export class Thread implements Listener {
   hasTimedOut = false;
   /** How often in a row it has made that call before. */
   repeats = 0;
+  /** It has hit a breakpoint, and has not run the instruction there yet. */
+  isAtBreakpoint = false;
+  holdNs = 0;
   isQueued = false;
   hasEnded = false;
   blocked = 0n;

@@ -17,7 +17,7 @@ export interface Addon {
   spawn(tracee: Buffer, path: Buffer, argv: Buffer, env: Buffer): number;
   duplicate(tracee: Buffer, child: Buffer, sharesMemory: number): number;
   end(tracee: Buffer): void;
-  resume(tracee: Buffer): number;
+  resume(tracee: Buffer, isOneStep: number): number;
   perform(tracee: Buffer, words: Float64Array): number;
   copy(pid: number, address: number, bytes: Uint8Array, length: number, writes: number): number;
   vectors(pid: number, bytes: Uint8Array, writes: number): number;

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { closeSync, openSync, writeSync } from 'node:fs';
 import { fail, ints, PAGE_BYTES, TIMESPEC_NS, unsupported } from '../abi.ts';
 import { type CType, readLong } from '../struct.ts';
 import type { Addon } from './addon.ts';
@@ -18,6 +19,7 @@ export class Memory {
   private readonly addon: Addon;
   private readonly pid: number;
   private readonly word = Buffer.alloc(16);
+  private fd: number | undefined;
 
   constructor(addon: Addon, pid: number) {
     this.addon = addon;
@@ -41,6 +43,17 @@ export class Memory {
 
   tryWrite(address: number, bytes: Uint8Array): boolean {
     return bytes.length === 0 || this.addon.copy(this.pid, address, bytes, bytes.length, 1) === bytes.length;
+  }
+
+  /** Writes to code, which the thread itself may only read. The page becomes a private copy, so no file changes. */
+  patch(address: number, bytes: Uint8Array): void {
+    this.fd ??= openSync(`/proc/${this.pid}/mem`, 'r+');
+    writeSync(this.fd, bytes, 0, bytes.length, address);
+  }
+
+  close(): void {
+    if (this.fd !== undefined) closeSync(this.fd);
+    this.fd = undefined;
   }
 
   /** As many of the bytes as can be read. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';
 import { UserError } from '../../plan/user-error.ts';
-import { type ErrorName, fail, LimitReached, longBytes, USER_ID } from '../abi.ts';
+import { type ErrorName, fail, LimitReached, longBytes, SIGNAL, USER_ID } from '../abi.ts';
 import { pointer, struct, u16 } from '../struct.ts';
 import { type Addon, ARGUMENTS_OFFSET, GATE_OFFSET, SHARED_AT } from './addon.ts';
 import { CALL_NUMBERS } from './call-names.ts';
@@ -17,10 +17,12 @@ export const REGISTER = {
 } as const;
 
 /** Why a thread has stopped. A positive number is a signal that its own instruction has caused. */
-export const STOP = { atCall: 0, vanished: -1, spins: -2, tooLarge: -3 } as const;
+export const STOP = { atCall: 0, vanished: -1, spins: -2, tooLarge: -3, stepped: -4, held: -5 } as const;
 
 /** Of `struct tracee` in the addon. */
 const [PID_OFFSET, SIGNAL_OFFSET, STATE_BYTES] = [216, 224, 352];
+/** The `si_code` of the SIGTRAP that `int3` causes. */
+const [SI_CODE_OFFSET, SI_KERNEL] = [SIGNAL_OFFSET + 8, 0x80];
 const VECTOR_BYTES_MAX = 16_384;
 const [AT_UID, AT_EGID, AT_RANDOM, AT_SYSINFO_EHDR] = [11, 14, 25, 33];
 const [SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, ARCH_SET_CPUID] = [1, 4, 0x1012];
@@ -88,7 +90,13 @@ export class Tracee {
 
   /** Returns one of {@link STOP}, or a signal. */
   resume(): number {
-    return this.addon.resume(this.state);
+    return this.addon.resume(this.state, 0);
+  }
+
+  /** Runs one instruction. After a stop at a system call, the first step only leaves that call. */
+  step(): number {
+    const stop = this.addon.resume(this.state, 1);
+    return stop === SIGNAL.SIGTRAP && this.state.readInt32LE(SI_CODE_OFFSET) !== SI_KERNEL ? STOP.stepped : stop;
   }
 
   duplicate(sharesMemory: boolean): Tracee {
@@ -99,6 +107,7 @@ export class Tracee {
   }
 
   end(): void {
+    this.memory.close();
     this.addon.end(this.state);
   }
 
