@@ -81,6 +81,7 @@ export class Connection implements StreamEnd {
   private lateAt = -1;
   private hasPeerEnded = false;
   private isReading = true;
+  private onAnswer: (() => void) | null = null;
   private owesAck = false;
   private retry: Closable | null = null;
   private retries = 0;
@@ -197,6 +198,17 @@ export class Connection implements StreamEnd {
     if (idleUs > 0 && this.state === 'open') this.idle = this.wire.agenda.after(idleUs, () => this.probe(0));
   }
 
+  /** Calls `action` when the peer has answered, as it does with the third packet of a handshake, or has failed to. */
+  afterHandshake(action: () => void): void {
+    const timeout = this.wire.agenda.after(RETRY_US_MIN, () => this.onAnswer?.());
+    this.onAnswer = () => {
+      this.onAnswer = null;
+      timeout.close();
+      action();
+    };
+    this.send('probe');
+  }
+
   receive(packet: Packet): void {
     const { kind } = packet;
     if (kind === 'reset') {
@@ -207,6 +219,7 @@ export class Connection implements StreamEnd {
     }
     this.unanswered = 0;
     if (kind === 'syn') this.send('accept');
+    else this.onAnswer?.();
     if (this.state === 'connecting') {
       this.state = 'open';
       this.calm();

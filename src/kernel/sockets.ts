@@ -103,12 +103,16 @@ export class Sockets implements Wire {
     });
   }
 
-  bind(owner: Owner, at: Address, receive: (from: Address, bytes: Uint8Array) => void): DatagramPort | string {
+  bind(
+    owner: Owner,
+    at: Address,
+    receive: (from: Address, bytes: Uint8Array, to: string) => void,
+  ): DatagramPort | string {
     const { host } = this;
     let refused: (() => void) | undefined;
     const bound = this.take(this.bound, owner, at, (from, { kind, address, fromPort, bytes }) => {
       if (kind === 'unreachable') owner.enter(() => refused?.());
-      else owner.enter(() => receive({ address: sourceOf(from, address), port: fromPort }, bytes));
+      else owner.enter(() => receive({ address: sourceOf(from, address), port: fromPort }, bytes, address));
     });
     if (typeof bound === 'string') return bound;
     const counts: number[] = [];

@@ -2,7 +2,7 @@ import type { Closable } from '../kernel/calls.ts';
 import { TIMESPEC } from './abi.ts';
 import type { Surroundings } from './surroundings.ts';
 
-/** Programs take a monotonic time near 0 for "never", so a host has been up for a while when a run begins. */
+/** Programs take a monotonic time near 0 for "never", so the clock begins at this at each boot. */
 const UPTIME_US = 1_000_000_000;
 /**
  * Real hosts never boot in the same instant. Programs that did so here would seed their randomness with the same time, as
@@ -40,8 +40,8 @@ export class FineClock {
 
   /** To be called at the start of an event. */
   update(): void {
-    const { clock, around } = this.host;
-    const hostUs = clock.monotonicUs() + UPTIME_US;
+    const { clock, around, machine } = this.host;
+    const hostUs = clock.monotonicUs() - machine.boot.atUs + UPTIME_US;
     this.hostNs = hostUs * 1_000;
     this.nowNs = Math.max(this.nowNs, this.hostNs);
     this.wallOffsetUs = around.startUnixMs * 1_000 + clock.wallUs() - hostUs;

@@ -1,5 +1,6 @@
 import { DOMAIN, mix3, scale } from '../sim/mix.ts';
 import { FineClock } from './clock.ts';
+import { Watches } from './files/inotify.ts';
 import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
 import type { Pipe } from './files/pipe.ts';
 import type { TcpSocket, TcpTable } from './net/tcp.ts';
@@ -34,6 +35,7 @@ export class LinuxHost implements TcpTable, UnixTable {
   readonly clock: FineClock;
   readonly mapped: MappedFiles;
   readonly unlocked = new WaitQueue();
+  readonly watches = new Watches();
   readonly futexes = new Futexes();
   /** With those that have ended and wait for their parents. */
   readonly processes = new Map<number, Process>();

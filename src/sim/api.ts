@@ -105,6 +105,8 @@ export interface Process {
   onDisk(op: DiskOp): void;
   /** A process that runs many timers on one timer of the host lists them here, so that faults can aim at them. */
   timersDueInUs?(): readonly Us[];
+  /** The host is about to be paused. If `stopsOnlyPrograms` says so, its kernel may go on answering packets meanwhile. */
+  beforePause?(stopsOnlyPrograms: () => boolean): void;
 }
 
 /** What a host's kernel does for connections, whether its process runs or not. */

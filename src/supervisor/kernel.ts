@@ -115,11 +115,29 @@ export class Kernel implements Process, Facilities {
     this.finishEvent();
   }
 
-  /** A packet for a host that has power, and whose programs were killed. */
+  /** A packet for a host that has power, and whose programs were killed or stopped. */
   onMessageWhileDown(from: number, packet: Packet): void {
     this.sockets.receive(from, packet);
     this.sockets.deliver();
     this.sockets.flush();
+  }
+
+  /** Under SIGSTOP, Linux still accepts connections and acknowledges data. A Node program would run when it is given data. */
+  beforePause(stopsOnlyPrograms: () => boolean): void {
+    const { machine } = this;
+    if (![...this.running.values()].every((each) => each instanceof LinuxProgram)) return;
+    if (this.running.size === 0 || !stopsOnlyPrograms()) return;
+    const takes = (from: number, packet: Message): boolean => {
+      if (!machine.paused || machine.process !== this) return false;
+      machine.act(() => this.onMessageWhileDown(from, packet as Packet));
+      return true;
+    };
+    machine.stack = { takes, closeAll() {} };
+    // This is due when the pause ends, and that event also runs the threads which the packets have woken.
+    this.agenda.after(0, () => {
+      machine.stack = null;
+    });
+    this.agenda.arm();
   }
 
   unixMs(): number {

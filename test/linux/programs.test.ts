@@ -165,9 +165,9 @@ describe('when things go wrong', () => {
   });
 
   it('a program that dies of a refused call has no verdict', async () => {
-    await expect(asClient(inC('needs_inotify'))).rejects.toThrow(/inotify_init1 is not simulated.*cannot watch/);
+    await expect(asClient(inC('needs_fanotify'))).rejects.toThrow(/fanotify_init is not simulated.*cannot watch/);
     // Without its word for it, the crash counts, and the call is a side note.
-    const silent = await asClient(inC('needs_inotify', 'silently'));
+    const silent = await asClient(inC('needs_fanotify', 'silently'));
     expect([silent.verdict, silent.unsupported.length]).toEqual(['failed', 1]);
   });
 

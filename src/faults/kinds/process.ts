@@ -68,7 +68,10 @@ export const PROCESS_PAUSE = defineKind({
     if (running.length === 0) return later('no process runs there');
     const jump = strike.number('jump') === 1;
     const paused = running.map((host) => ({ host, incarnation: strike.machine(host).incarnation }));
-    for (const host of running) strike.machine(host).pause();
+    for (const host of running) {
+      strike.machine(host).process?.beforePause?.(() => jump && strike.draw(0, host) % 2 === 0);
+      strike.machine(host).pause();
+    }
     return fired(() => {
       for (const { host, incarnation } of paused) {
         if (strike.machine(host).incarnation === incarnation) strike.machine(host).resume(jump);

@@ -1,6 +1,7 @@
 /** Linux's own asynchronous I/O on files, which libaio wraps. */
 
 import { CallFailure, fail, longBytes, PAGE_BYTES, unsupported } from '../abi.ts';
+import { constantName } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
 import { type OpenFile, SeekableFile } from '../files/open-file.ts';
 import { int, long, pointer, struct, u16, u64, type ValueOf } from '../struct.ts';
@@ -42,7 +43,8 @@ function io_destroy({ process, thread }: Caller, id: number): Outcome {
 /** Checks a request as `io_submit` does, and returns the function that starts it. */
 function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: OpenFile): () => Outcome {
   const operation = iocb.aio_lio_opcode;
-  if (!Object.values(IOCB_CMD).includes(operation)) unsupported(`the AIO operation ${operation}`, 'EINVAL');
+  if (!Object.values(IOCB_CMD).includes(operation))
+    unsupported(`the AIO operation ${constantName('IOCB_CMD_', operation)}`, 'EINVAL');
   if (!(file instanceof SeekableFile)) unsupported('AIO on a pipe or a socket', 'EINVAL');
   if (operation === IOCB_CMD.FSYNC || operation === IOCB_CMD.FDSYNC) return () => fsync(caller, fd);
 

@@ -1,6 +1,7 @@
 /** Making, copying, closing and setting up descriptors. */
 
 import { fail, ints, PAGE_BYTES, SIGNAL, unsupported } from '../abi.ts';
+import { constantName, flagNames } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
 import { FLAG, type OpenFile } from '../files/open-file.ts';
 import { Pipe, PipeEnd } from '../files/pipe.ts';
@@ -84,7 +85,7 @@ function fcntl(caller: Caller, fd: number, command: number, argument: number): O
     default:
       return LOCK_COMMANDS.includes(command)
         ? fcntlLock(caller, file, command, argument)
-        : unsupported(`fcntl with the command ${command}`, 'EINVAL');
+        : unsupported(`fcntl with ${constantName('F_', command)}`, 'EINVAL');
   }
 }
 
@@ -99,11 +100,11 @@ function ioctl(caller: Caller, fd: number, request: number, at: number): number 
   if (request === FICLONE) fail('EOPNOTSUPP');
   if (((request >> 8) & 0xff) === TERMINAL_REQUESTS && request !== SIOCOUTQ) fail('ENOTTY');
   const answer = file instanceof Socket ? askInterfaces(host.surroundings.machine.id, memory, request, at) : undefined;
-  return answer ?? unsupported(`ioctl with the request 0x${(request >>> 0).toString(16)}`, 'ENOTTY');
+  return answer ?? unsupported(`ioctl with ${constantName('', request)}`, 'ENOTTY');
 }
 
 function pipe2({ host, descriptors, memory }: Caller, at: number, flags: number): number {
-  if (flags & ~(FLAG.O_CLOEXEC | FLAG.O_NONBLOCK)) unsupported(`pipe2 with the flags ${flags}`, 'EINVAL');
+  if (flags & ~(FLAG.O_CLOEXEC | FLAG.O_NONBLOCK)) unsupported(`pipe2 with ${flagNames('O_', flags)}`, 'EINVAL');
   const pipe = new Pipe(host.nextId());
   const ends = [FLAG.O_RDONLY, FLAG.O_WRONLY].map((mode) => descriptors.add(new PipeEnd(pipe, mode), flags));
   return memory.write(at, ints(...ends));

@@ -1,6 +1,7 @@
 /** What a program learns about its user, its limits and its machine. None of it comes from the real ones. */
 
 import { fail, ints, longBytes, padded, USER_ID, unsupported } from '../abi.ts';
+import { constantName } from '../constant-names.ts';
 import { DESCRIPTORS_MAX } from '../files/descriptors.ts';
 import { ENDLESS_READ_BYTES } from '../files/plain-files.ts';
 import { RESIDENT_BYTES, TICK_NS } from '../files/process-folder.ts';
@@ -76,7 +77,7 @@ function prctl({ thread, process, memory }: Caller, operation: number, argument:
       .split('\0')[0]!;
   else if (operation === PR_GET_NAME) memory.write(argument, padded(TASK_COMM_LEN, Buffer.from(thread.name)));
   else if (operation === PR_SET_PDEATHSIG) process.parentDeathSignal = checkedSignal(argument);
-  else return FIXED_ANSWERS.get(operation) ?? unsupported(`prctl with the operation ${operation}`, 'EINVAL');
+  else return FIXED_ANSWERS.get(operation) ?? unsupported(`prctl with ${constantName('PR_', operation)}`, 'EINVAL');
   return 0;
 }
 

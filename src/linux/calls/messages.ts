@@ -1,10 +1,11 @@
 /** Sending and receiving on sockets, with addresses, flags and passed descriptors. */
 
 import { NO_BYTES } from '../../kernel/packet.ts';
-import { fail, ints, longBytes, padded, unsupported } from '../abi.ts';
-import { FLAG, type OpenFile, WOULD_BLOCK } from '../files/open-file.ts';
+import { fail, ints, longBytes, unsupported } from '../abi.ts';
+import { FLAG, WOULD_BLOCK } from '../files/open-file.ts';
+import { descriptorsIn, packetInfo, passedDescriptors, rightsMessage } from '../net/control-messages.ts';
 import { type Message, SOCK } from '../net/socket.ts';
-import { int, long, pointer, roundUp, struct } from '../struct.ts';
+import { int, long, pointer, struct } from '../struct.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -22,8 +23,6 @@ const MSGHDR = struct({
   msg_flags: int,
 });
 const MMSGHDR = struct({ msg_hdr: MSGHDR, msg_len: int });
-const CMSGHDR = struct({ cmsg_len: long, cmsg_level: int, cmsg_type: int });
-const [SOL_SOCKET, SCM_RIGHTS] = [1, 1];
 const UIO_MAXIOV = 1_024;
 
 function sendto(
@@ -46,25 +45,12 @@ function sendto(
   );
 }
 
-function passedFiles({ descriptors }: Caller, control: Buffer): OpenFile[] {
-  const files: OpenFile[] = [];
-  for (let at = 0; at + CMSGHDR.size <= control.length; ) {
-    const { cmsg_len: length, cmsg_level, cmsg_type } = CMSGHDR.read(control, at);
-    if (length < CMSGHDR.size || at + length > control.length) fail('EINVAL');
-    if (cmsg_level !== SOL_SOCKET || cmsg_type !== SCM_RIGHTS)
-      unsupported('a control message other than SCM_RIGHTS', 'EINVAL');
-    for (let offset = CMSGHDR.size; offset + int.size <= length; offset += int.size)
-      files.push(descriptors.get(control.readInt32LE(at + offset)));
-    at += roundUp(length, CMSGHDR.alignment);
-  }
-  return files;
-}
-
 function sendmsg(caller: Caller, fd: number, at: number, flags: number): Outcome {
   const { memory } = caller;
   const header = memory.get(MSGHDR, at);
   const bytes = memory.gather(memory.ranges(header.msg_iov, header.msg_iovlen));
-  const files = passedFiles(caller, memory.read(header.msg_control, header.msg_controllen));
+  const control = memory.read(header.msg_control, header.msg_controllen);
+  const files = passedDescriptors(control).map((each) => caller.descriptors.get(each));
   return sendto(caller, fd, { bytes, files }, flags, [header.msg_name, header.msg_namelen]);
 }
 
@@ -102,17 +88,15 @@ function recvmsg(caller: Caller, fd: number, at: number, flags: number): Outcome
   const { memory, descriptors } = caller;
   const header = memory.get(MSGHDR, at);
   const ranges = memory.ranges(header.msg_iov, header.msg_iovlen);
+  const socket = socketOf(caller, fd);
   const room = header.msg_controllen;
-  return recvfrom(caller, fd, ranges, flags, ({ bytes, files = [] }, sender) => {
-    const fitting = files.slice(0, Math.max(0, Math.floor((room - CMSGHDR.size) / int.size)));
+  return recvfrom(caller, fd, ranges, flags, ({ bytes, to, files = [] }, sender) => {
+    const fitting = files.slice(0, descriptorsIn(room));
     const fds = fitting.map((file) => descriptors.add(file, flags & MSG.CMSG_CLOEXEC ? FLAG.O_CLOEXEC : 0));
-    const length = CMSGHDR.size + int.size * fds.length;
-    const cmsg = { cmsg_len: length, cmsg_level: SOL_SOCKET, cmsg_type: SCM_RIGHTS };
-    const control =
-      fds.length === 0
-        ? NO_BYTES
-        : padded(Math.min(room, roundUp(length, CMSGHDR.alignment)), CMSGHDR.encode(cmsg), ints(...fds));
-    const cuts = (bytes.length > lengthOf(ranges) ? MSG.TRUNC : 0) | (fds.length < files.length ? MSG.CTRUNC : 0);
+    const info = to === undefined ? NO_BYTES : packetInfo(socket, to);
+    const control = (fds.length > 0 ? rightsMessage(fds) : info).subarray(0, room);
+    const isControlCut = fds.length < files.length || info.length > room;
+    const cuts = (bytes.length > lengthOf(ranges) ? MSG.TRUNC : 0) | (isControlCut ? MSG.CTRUNC : 0);
     memory.writeSized(header.msg_name, at + MSGHDR.offsetOf.msg_namelen, sender);
     memory.write(header.msg_control, control);
     memory.write(at + MSGHDR.offsetOf.msg_controllen, longBytes(control.length));

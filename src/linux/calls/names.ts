@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { fail, padded, unsupported } from '../abi.ts';
+import { flagNames } from '../constant-names.ts';
 import { FLAG, type SeekableFile } from '../files/open-file.ts';
 import { changeAt, makeSpecialFile, openAt } from '../files/opening.ts';
 import { AT_FDCWD, entryAt, type Found, find, findExisting, namesIn } from '../files/paths.ts';
@@ -67,7 +68,7 @@ function renameat2(
   toAt: number,
   flags: number,
 ): Outcome {
-  if (flags & ~RENAME_NOREPLACE) unsupported(`renameat2 with the flags ${flags}`, 'EINVAL');
+  if (flags & ~RENAME_NOREPLACE) unsupported(`renameat2 with ${flagNames('RENAME_', flags)}`, 'EINVAL');
   const from = find(caller, caller.memory.text(pathAt), false, dirfd);
   const to = find(caller, caller.memory.text(toAt), false, newdirfd);
   if (from.entry === null) fail('ENOENT');

@@ -1,6 +1,7 @@
 /** Starting, ending and waiting for threads and processes. */
 
 import { fail, ints, SIGNAL, TIMEVAL_NS, unsupported } from '../abi.ts';
+import { flagNames } from '../constant-names.ts';
 import { findExisting } from '../files/paths.ts';
 import { long, pointer, struct } from '../struct.ts';
 import { execute } from '../tasks/exec.ts';
@@ -28,7 +29,7 @@ function clone(caller: Caller, flags: number, stack = 0, parentTidAt = 0, childT
   const { host, thread, process } = caller;
   const isThread = (flags & OF_THREAD) === OF_THREAD;
   if (flags & ~KNOWN_FLAGS || (!isThread && flags & OF_THREAD))
-    unsupported(`clone with the flags 0x${(flags >>> 0).toString(16)}`, 'EINVAL');
+    unsupported(`clone with ${flagNames('CLONE_', flags & ~KNOWN_FLAGS || flags & OF_THREAD)}`, 'EINVAL');
   const tracee = thread.tracee.duplicate((flags & CLONE.VM) !== 0);
   const owner = isThread ? process : addProcess(host, process.job, process);
   const child = addThread(host, owner, tracee);

@@ -2,6 +2,7 @@
 
 import type { Address } from '../../kernel/calls.ts';
 import { fail, ints, unsupported } from '../abi.ts';
+import { constantName } from '../constant-names.ts';
 import { makeSpecialFile } from '../files/opening.ts';
 import { find, findExisting } from '../files/paths.ts';
 import { AF, ANYWHERE } from '../net/addresses.ts';
@@ -39,13 +40,17 @@ function newSocket({ host, process }: Caller, family: number, typeAndFlags: numb
   if (family === AF.UNIX && (type === SOCK.STREAM || type === SOCK.DGRAM || type === SOCK.SEQPACKET))
     return new UnixSocket(host, type, process.pid);
   if (family === AF.NETLINK && protocol === 0) return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
-  if (family !== AF.INET && family !== AF.INET6) unsupported(`a socket of the family ${family}`, 'EAFNOSUPPORT');
+  if (family === AF.NETLINK) unsupported(`a socket for ${constantName('NETLINK_', protocol)}`, 'EPROTONOSUPPORT');
+  if (family !== AF.INET && family !== AF.INET6)
+    unsupported(`a socket of the family ${constantName('AF_', family)}`, 'EAFNOSUPPORT');
   if (type === SOCK.STREAM && (protocol === 0 || protocol === IPPROTO_TCP))
     return new TcpSocket(process.job, host, family);
   if (type === SOCK.DGRAM && (protocol === 0 || protocol === IPPROTO_UDP))
     return new UdpSocket(process.job, host.nextId(), family);
   return unsupported(
-    protocol === IPPROTO_MPTCP ? 'Multipath TCP' : `a socket of the type ${type} and the protocol ${protocol}`,
+    protocol === IPPROTO_MPTCP
+      ? 'Multipath TCP'
+      : `a socket of the type ${constantName('SOCK_', type)} and the protocol ${constantName('IPPROTO_', protocol)}`,
     'EPROTONOSUPPORT',
   );
 }
@@ -75,7 +80,7 @@ function connect(caller: Caller, fd: number, at: number, length: number): Outcom
   const socket = socketOf(caller, fd);
   const disconnects = socket instanceof UdpSocket && caller.memory.get(SOCKADDR, at).sa_family === AF.UNSPEC;
   if (!disconnects) return socket.connect(destination(caller, socket, at, length));
-  socket.remote = null;
+  socket.disconnect();
   return 0;
 }
 

@@ -1,4 +1,5 @@
 /** Every system call is simulated, harmless or refused. docs/reference/system-calls.md is generated from this table. */
+
 import { unsupported } from '../abi.ts';
 import { CALL_NUMBERS } from '../tracing/call-names.ts';
 import { HARMLESS_CALLS } from '../tracing/filter.ts';
@@ -9,6 +10,7 @@ import type { Calls, Handler } from './call.ts';
 import { DESCRIPTOR_CALLS } from './descriptors.ts';
 import { DURABILITY_CALLS } from './durability.ts';
 import { IDENTITY_CALLS } from './identity.ts';
+import { INOTIFY_CALLS } from './inotify.ts';
 import { MEMORY_CALLS } from './memory.ts';
 import { MESSAGE_CALLS } from './messages.ts';
 import { NAME_CALLS } from './names.ts';
@@ -16,12 +18,15 @@ import { PROCESS_CALLS } from './processes.ts';
 import { READINESS_CALLS } from './readiness.ts';
 import { SIGNAL_CALLS } from './signals.ts';
 import { SOCKET_CALLS } from './sockets.ts';
+import { SPLICE_CALLS } from './splice.ts';
 import { THREAD_CALLS } from './threads.ts';
 import { TIME_CALLS } from './time.ts';
 import { TRANSFER_CALLS } from './transfer.ts';
 
 const SIMULATED: Calls = {
   ...TRANSFER_CALLS,
+  ...SPLICE_CALLS,
+  ...INOTIFY_CALLS,
   ...DESCRIPTOR_CALLS,
   ...NAME_CALLS,
   ...ATTRIBUTE_CALLS,
@@ -45,6 +50,7 @@ const SIMULATED: Calls = {
 export const PROBED: readonly string[] = [
   ...['clone3', 'rseq', 'pidfd_open', 'get_mempolicy', 'pkey_alloc'].map((name) => `the system call ${name}`),
   'Multipath TCP',
+  'a socket for NETLINK_SOCK_DIAG',
   'O_TMPFILE',
 ];
 

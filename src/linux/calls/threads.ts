@@ -1,6 +1,8 @@
 /** How threads wait for each other. */
+
 import { ERRNO, fail, ints, unsupported } from '../abi.ts';
 import { CLOCK } from '../clock.ts';
+import { constantName } from '../constant-names.ts';
 import { FUTEX_BITSET_MATCH_ANY } from '../tasks/futexes.ts';
 import type { Outcome } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
@@ -68,7 +70,7 @@ function futex(
       );
     }
     default:
-      return unsupported(`the futex operation ${operation}`);
+      return unsupported(`the futex operation ${constantName('FUTEX_', operation)}`);
   }
 }
 

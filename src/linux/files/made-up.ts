@@ -4,6 +4,7 @@ import { addressOf } from '../../kernel/packet.ts';
 import { USER_ID } from '../abi.ts';
 import { KERNEL_RELEASE, type LinuxHost, MEMORY_BYTES } from '../host.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
+import { SOCKET_TABLES } from '../net/tables.ts';
 import type { Process } from '../tasks/tasks.ts';
 import type { Entry, OpenFile } from './open-file.ts';
 import { DEVICES, Device } from './plain-files.ts';
@@ -55,6 +56,7 @@ const TEXTS = new Map<string, string | ((viewer: Viewer) => string)>([
       `cpu ${NO_TICKS}\n${perCore(viewer, (core) => `cpu${core}${NO_TICKS}`)}\nbtime ${Math.floor(viewer.host.clock.wallOffsetUs / 1e6)}`,
   ],
   ['/proc/uptime', ({ host }) => `${(host.clock.nowNs / 1e9).toFixed(2)} 0.00`],
+  ...SOCKET_TABLES,
   ['/proc/loadavg', '0.00 0.00 0.00 1/1 1'],
   ['/proc/version', `Linux version ${KERNEL_RELEASE}`],
   ['/proc/filesystems', 'nodev\tproc\n\text4'],

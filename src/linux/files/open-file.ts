@@ -15,7 +15,7 @@ export const FLAG = {
   O_TMPFILE: 0o20000000,
 } as const;
 
-/** The bits of poll(2) and epoll. `in` and `out` include POLLRDNORM and POLLWRNORM. */
+/** The bits of poll(2) and epoll. `IN` and `OUT` include POLLRDNORM and POLLWRNORM. */
 export const POLL = {
   IN: 0x41,
   PRI: 2,
@@ -38,6 +38,7 @@ export abstract class OpenFile {
   readTimeoutNs = Infinity;
   writeTimeoutNs = Infinity;
   isClosed = false;
+  beforeClose: (() => void) | undefined;
   private holders = 0;
 
   /** The same for all open files that share their locks. */
@@ -64,6 +65,7 @@ export abstract class OpenFile {
 
   release(): void {
     if (--this.holders > 0) return;
+    this.beforeClose?.();
     this.isClosed = true;
     this.close();
     this.changes.notify(0);

@@ -29,7 +29,11 @@ export function changeAt(
   if (isKernelPath(path) || before?.text !== undefined || (hasSecondPath && isKernelPath(call[2]))) fail('EACCES');
   const answer = overlay.answer(call);
   if (answer !== PASSED) checked(answer);
-  return storage.change(call, finish, instead);
+  const reportAndFinish = (result: number): Outcome => {
+    viewer.host.watches.changedName(call, before);
+    return finish?.(result) ?? 0;
+  };
+  return storage.change(call, reportAndFinish, instead);
 }
 
 /** Makes the file of a Unix socket or of a named pipe, and gives `finish` its inode number. */
@@ -69,6 +73,8 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   const { descriptors, job, umask } = viewer.process;
   const add = (file: OpenFile): number => {
     file.flags = (flags & ~OPENING_FLAGS) | FLAG.O_LARGEFILE;
+    const isTruncated = entry !== null && (flags & FLAG.O_TRUNC) !== 0;
+    if (!(flags & FLAG.O_PATH)) viewer.host.watches.opened(file, entry?.status.kind === 'folder', isTruncated);
     return descriptors.add(file, flags);
   };
   const addHandle = (handle: number): number => {

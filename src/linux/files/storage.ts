@@ -6,6 +6,7 @@ import { checked, LimitReached } from '../abi.ts';
 import type { Steps } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
 import { type Outcome, WaitQueue } from '../waiting.ts';
+import type { Watches } from './inotify.ts';
 import type { MappedFiles } from './mapped-files.ts';
 
 /** The contents of a simulated disk are kept in real memory. */
@@ -18,14 +19,16 @@ export class Storage {
   readonly mapped: MappedFiles;
   /** Notified when a lock of the host may have become free. */
   readonly unlocked: WaitQueue;
+  private readonly watches: Watches;
   private readonly owner: Owner & { readonly steps: Steps | undefined; readonly launch: Launch };
 
-  constructor(host: Surroundings, owner: Storage['owner'], mapped: MappedFiles, unlocked: WaitQueue) {
+  constructor(host: Surroundings, owner: Storage['owner'], mapped: MappedFiles, unlocked: WaitQueue, watches: Watches) {
     this.host = host;
     this.files = host.files.files;
     this.owner = owner;
     this.mapped = mapped;
     this.unlocked = unlocked;
+    this.watches = watches;
   }
 
   /** The path of an open file, which follows renames. */
@@ -35,6 +38,7 @@ export class Storage {
 
   /** A call that the page cache answers at once. */
   now(call: FileCall): unknown {
+    if (call[0] === 'read' && this.watches.all.size > 0) this.watches.used(call, this.pathOf(call[1]));
     return this.checked(call, this.host.files.synchronously(this.owner, call));
   }
 
@@ -56,6 +60,7 @@ export class Storage {
       answer = { result };
       if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path);
       if (call[0] === 'rename' && result === undefined) owner.steps?.renames(path, call[2]);
+      if (typeof result !== 'string') this.watches.used(call, path);
       done.notify();
     };
     // Once a process is seen to be dead, none of its calls may take effect any more.

@@ -14,12 +14,13 @@ const IPV6 = new Map([
 const MAPPED = Buffer.alloc(12).fill(0xff, 10);
 
 export const ipBytes = (address: string): Buffer => Buffer.from(address.split('.').map(Number));
+export const ip6Bytes = (address: string): Buffer => IPV6.get(address) ?? Buffer.concat([MAPPED, ipBytes(address)]);
 
 /** A `sockaddr_in` or a `sockaddr_in6`. */
 export function inetBytes({ address, port }: Address, family: number = AF.INET): Buffer {
   const head = Buffer.of(family, 0, port >> 8, port & 0xff);
   if (family === AF.INET) return padded(16, head, ipBytes(address));
-  return padded(28, padded(8, head), IPV6.get(address) ?? Buffer.concat([MAPPED, ipBytes(address)]));
+  return padded(28, padded(8, head), ip6Bytes(address));
 }
 
 export function readInet(bytes: Buffer, family: number): Address {

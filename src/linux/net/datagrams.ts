@@ -38,9 +38,9 @@ export abstract class DatagramSocket extends Socket {
     return this.queue[0]?.bytes.length ?? 0;
   }
 
-  protected arrives(peer: Address, bytes: Uint8Array): void {
+  protected arrives(peer: Address, bytes: Uint8Array, to?: string): void {
     if (this.queue.length >= QUEUE_MAX || (this.remote !== null && !isSame(peer, this.remote))) return;
-    this.queue.push({ peer, bytes });
+    this.queue.push({ peer, bytes, to });
     this.changes.notify(POLL.IN);
   }
 }
@@ -48,6 +48,8 @@ export abstract class DatagramSocket extends Socket {
 export class UdpSocket extends DatagramSocket {
   private readonly owner: SocketOwner;
   private port: DatagramPort | null = null;
+  /** The local address that it has while it is not connected. */
+  private boundTo = this.local.address;
 
   constructor(owner: SocketOwner, id: number, family: number) {
     super(id, family, SOCK.DGRAM);
@@ -58,8 +60,9 @@ export class UdpSocket extends DatagramSocket {
     const { owner } = this;
     if (this.port !== null) fail('EINVAL');
     this.port = checked(
-      owner.surroundings.sockets.bind(owner, this.claim(at), (from, bytes) => this.arrives(from, bytes)),
+      owner.surroundings.sockets.bind(owner, this.claim(at), (from, bytes, to) => this.arrives(from, bytes, to)),
     );
+    this.boundTo = at.address;
     this.local = { address: at.address, port: this.port.port };
   }
 
@@ -67,8 +70,13 @@ export class UdpSocket extends DatagramSocket {
     if (this.port === null) this.bind(this.local);
     this.remote = { address: destinationOf(to.address), port: to.port };
     const source = sourceOf(this.owner.surroundings.machine.id, this.remote.address);
-    if (isWildcard(this.local.address)) this.local = { address: source, port: this.local.port };
+    if (isWildcard(this.boundTo)) this.local = { address: source, port: this.local.port };
     return 0;
+  }
+
+  disconnect(): void {
+    this.remote = null;
+    this.local = { address: this.boundTo, port: this.local.port };
   }
 
   send({ bytes, peer }: Message): number {

@@ -3,6 +3,7 @@
 import { type Address, LOOPBACK } from '../../kernel/calls.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import { fail, ints, padded, unsupported } from '../abi.ts';
+import { constantName } from '../constant-names.ts';
 import { roundUp } from '../struct.ts';
 import type { Memory } from '../tracing/memory.ts';
 import { AF, ANYWHERE, inetBytes, ipBytes } from './addresses.ts';
@@ -49,7 +50,7 @@ function describe(
     const header = Buffer.of(AF.INET, prefix, 0x80, name === 'lo' ? 254 : 0, index, 0, 0, 0);
     return [header, attribute(ADDRESS.peer, ip), attribute(ADDRESS.local, ip), attribute(ADDRESS.label, label)];
   }
-  if (request !== GET_ROUTES) unsupported(`the netlink request ${request}`, 'EOPNOTSUPP');
+  if (request !== GET_ROUTES) unsupported(`the netlink request ${constantName('RTM_GET', request)}`, 'EOPNOTSUPP');
   const defaultRoute = padded(12, Buffer.of(AF.INET, 0, 0, 0, 254, 3, 0, 1));
   return name === 'lo' ? [] : [defaultRoute, attribute(ROUTE.interface, ints(index)), attribute(ROUTE.source, ip)];
 }

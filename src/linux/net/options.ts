@@ -1,4 +1,5 @@
 import { fail, ints, padded, TIMEVAL_NS, USER_ID, unsupported } from '../abi.ts';
+import { constantName, type Prefix } from '../constant-names.ts';
 import { AF } from './addresses.ts';
 import { SOCK, type Socket } from './socket.ts';
 import { UnixSocket } from './unix.ts';
@@ -8,7 +9,7 @@ const [TCP_ESTABLISHED, TCP_CLOSE, TCP_LISTEN] = [1, 7, 10];
 const TCP_INFO_BYTES = 232;
 
 /**
- * The options that can be set. Reuse, keep-alive, lingering, timeouts and IPV6_V6ONLY take effect. The others only tune performance, or
+ * The options that can be set. Reuse, keep-alive, lingering, timeouts, PKTINFO and IPV6_V6ONLY take effect. The others only tune performance, or
  * ask for reports of things that never happen here, so they are merely remembered.
  */
 // biome-ignore format: a table
@@ -25,11 +26,13 @@ const SETTABLE: readonly (readonly [level: number, number: number, name: string,
   [IP, 1, 'IP_TOS'], [IP, 2, 'IP_TTL', ints(64)], [IP, 10, 'IP_MTU_DISCOVER', ints(1)], [IP, 11, 'IP_RECVERR'],
   [IPV6, 26, 'IPV6_V6ONLY'], [IPV6, 16, 'IPV6_UNICAST_HOPS', ints(64)], [IPV6, 67, 'IPV6_TCLASS'],
   [IP, 24, 'IP_BIND_ADDRESS_NO_PORT'], [IP, 49, 'IP_MULTICAST_ALL', ints(1)],
+  [IP, 8, 'IP_PKTINFO'], [IPV6, 49, 'IPV6_RECVPKTINFO'], [IPV6, 23, 'IPV6_MTU_DISCOVER', ints(1)], [IPV6, 25, 'IPV6_RECVERR'],
 ];
 
 const protocolOf = ({ family, type }: Socket): number =>
   family !== AF.INET && family !== AF.INET6 ? 0 : type === SOCK.STREAM ? TCP : UDP;
-const stateOf = ({ backlog, remote }: Socket): number => (backlog ? TCP_LISTEN : remote ? TCP_ESTABLISHED : TCP_CLOSE);
+export const stateOf = ({ backlog, remote }: Socket): number =>
+  backlog ? TCP_LISTEN : remote ? TCP_ESTABLISHED : TCP_CLOSE;
 
 const READ_ONLY: readonly (readonly [level: number, number: number, name: string, read: (socket: Socket) => Buffer])[] =
   [
@@ -48,10 +51,22 @@ const READ_ONLY: readonly (readonly [level: number, number: number, name: string
     [TCP, 11, 'TCP_INFO', (socket) => padded(TCP_INFO_BYTES, Buffer.of(stateOf(socket)))],
   ];
 
+const PREFIXES: Readonly<Record<number, Prefix>> = {
+  [IP]: 'IP_',
+  [SOCKET]: 'SO_',
+  [TCP]: 'TCP_',
+  [UDP]: 'UDP_',
+  [IPV6]: 'IPV6_',
+};
+
+export const optionName = (level: number, number: number): string =>
+  level in PREFIXES ? constantName(PREFIXES[level]!, number) : `${number} of level ${constantName('IPPROTO_', level)}`;
+
 function settable(socket: Socket, level: number, number: number): { name: string; usual: Buffer } {
   if (level !== SOCKET && socket.family === AF.UNIX) fail('EOPNOTSUPP');
+  if (level === IPV6 && socket.family === AF.INET) fail('ENOPROTOOPT');
   const row = SETTABLE.find((each) => each[0] === level && each[1] === number);
-  if (row === undefined) unsupported(`the socket option ${number} of level ${level}`, 'ENOPROTOOPT');
+  if (row === undefined) unsupported(`the socket option ${optionName(level, number)}`, 'ENOPROTOOPT');
   return { name: row[2], usual: row[3] ?? ints(0) };
 }
 

@@ -22,11 +22,14 @@ export interface Message {
   readonly bytes: Uint8Array;
   /** The receiver of a message that is sent, or the sender of one that is received. */
   readonly peer?: Address | undefined;
+  /** The address to which a received datagram was sent. */
+  readonly to?: string | undefined;
   /** The descriptors that go with it over a Unix socket. */
   readonly files?: readonly OpenFile[] | undefined;
 }
 
 export abstract class Socket extends OpenFile {
+  readonly id: number;
   readonly name: string;
   readonly family: number;
   readonly type: number;
@@ -40,6 +43,7 @@ export abstract class Socket extends OpenFile {
 
   constructor(id: number, family: number, type: number) {
     super();
+    this.id = id;
     this.name = `socket:[${id}]`;
     this.family = family;
     this.type = type;

@@ -2,6 +2,7 @@ import type { Address, Bound, StreamEvents } from '../../kernel/calls.ts';
 import type { Connection } from '../../kernel/connection.ts';
 import { hostAt, isLoopback, NO_BYTES } from '../../kernel/packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard } from '../../kernel/ports.ts';
+import { DOMAIN, mix2, scale } from '../../sim/mix.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { checked, ERRNO, type ErrorName, fail } from '../abi.ts';
 import { ByteQueue } from '../files/byte-queue.ts';
@@ -216,11 +217,24 @@ export class TcpSocket extends Socket implements StreamEvents {
       socket.local = end.local;
       socket.wasAccepted = true;
       for (const [name, value] of chosen.options) socket.options.set(name, value);
-      chosen.backlog!.push(socket);
-      chosen.changes.notify(POLL.IN);
+      // Linux offers a connection after the handshake, when the first request may be there too. Half of them wait for that.
+      const { peer, flow } = socket.connection;
+      const { world, machine } = owner.surroundings;
+      const waits =
+        peer !== machine.id && scale(mix2(world.seed, DOMAIN.linuxThreads, peer, flow.connection), 0, 1) === 0;
+      if (waits) socket.connection.afterHandshake(() => chosen.offer(socket));
+      else chosen.offer(socket);
       return socket;
     });
     this.listener = checked(bound);
+  }
+
+  private offer(socket: TcpSocket): void {
+    if (this.backlog === null) socket.connection!.abort();
+    else {
+      this.backlog.push(socket);
+      this.changes.notify(POLL.IN);
+    }
   }
 
   private stopListening(): void {

@@ -1,5 +1,6 @@
 import type { Closable } from '../../kernel/calls.ts';
 import { Overlay } from '../../kernel/overlay.ts';
+import type { Watches } from '../files/inotify.ts';
 import type { MappedFiles } from '../files/mapped-files.ts';
 import type { RealTree } from '../files/real-tree.ts';
 import { Storage } from '../files/storage.ts';
@@ -13,6 +14,7 @@ interface Shared {
   readonly surroundings: Surroundings;
   readonly mapped: MappedFiles;
   readonly unlocked: WaitQueue;
+  readonly watches: Watches;
 }
 
 /** One start of a program, with all the processes that descend from it. As in a container, they end with the first. */
@@ -32,7 +34,7 @@ export class Job implements SocketOwner {
   isAlive = true;
   firstPid = 0;
 
-  constructor({ surroundings, mapped, unlocked }: Shared, launch: Launch, tree: RealTree, cores: number) {
+  constructor({ surroundings, mapped, unlocked, watches }: Shared, launch: Launch, tree: RealTree, cores: number) {
     this.surroundings = surroundings;
     this.launch = launch;
     this.tree = tree;
@@ -41,7 +43,7 @@ export class Job implements SocketOwner {
     this.steps = surroundings.world.trace.recording
       ? new Steps((event) => launch.note(sentenceOf(event), event))
       : undefined;
-    this.storage = new Storage(surroundings, this, mapped, unlocked);
+    this.storage = new Storage(surroundings, this, mapped, unlocked, watches);
   }
 
   /** The shared kernel's callbacks only fill buffers and wake threads. No code of the program runs in them. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 
 /** The numbers of src/linux/native/layout.h. */
-export const SHARED_AT = 0x6fff_0000_0000;
+export const SHARED_AT = 0x7fff_f900_0000;
 export const GATE_OFFSET = 0x1ff0;
 const CLOCK_OFFSET = 0x2000;
 /** The rest of the shared memory holds the arguments of the real calls that firedrill has a thread make. */
