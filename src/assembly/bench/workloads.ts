@@ -2,6 +2,7 @@ import { extname } from 'node:path';
 import { lend } from '../../engine/systems/known.ts';
 import type { Workload } from '../../engine/workload.ts';
 import type { LinuxProgram, SystemDefinition } from '../../system/programs/definition.ts';
+import { runOn } from '../../system/run/system.ts';
 import { isServerPart } from '../../system/servers/definition.ts';
 import { postgres } from '../../system/servers/postgres.ts';
 import { redis } from '../../system/servers/redis.ts';
@@ -30,6 +31,7 @@ const etcd = (name: string): LinuxProgram => ({
     `--initial-cluster=${MEMBERS.map((each) => `${each}=http://${each}:2380`).join()}`,
   ],
 });
+const CLUSTER = Object.fromEntries(MEMBERS.map((name) => [name, etcd(name)]));
 
 const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
   ['node-tcp', 1, asking('tcp', '10000')],
@@ -59,7 +61,7 @@ const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemD
     'linux-etcd',
     2,
     {
-      services: Object.fromEntries(MEMBERS.map((name) => [name, etcd(name)])),
+      services: CLUSTER,
       clients: { counter: { entry: beside('counter'), args: MEMBERS } },
       faults: ['process.crash', 'process.pause'],
       faultMsMax: 2_000,
@@ -80,3 +82,20 @@ export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
     return { name, measures: 'runs', plans: () => Array.from({ length: seeds }, (_, index) => draw(index + 1)) };
   },
 }));
+
+/** Returns a function that boots three nodes of etcd without faults, and makes so many puts. */
+export async function simulatedPuts(count: number): Promise<(seed: number) => Promise<void>> {
+  const args = [`${count}`, ...MEMBERS.map((name) => `http://${name}:2379`)];
+  const clients = { writers: { entry: beside('writers'), args } };
+  const system = await preparePrograms(`puts-${count}`, {
+    services: CLUSTER,
+    clients,
+    faults: [],
+    finalRestart: false,
+  });
+  return async (seed) => {
+    const { result } = await runOn(system, system.draw(seed), { recording: false });
+    if (result.verdict !== 'passed')
+      throw new Error(`the puts did not pass at seed ${seed}: ${result.property || result.pending}`);
+  };
+}

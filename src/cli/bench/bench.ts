@@ -7,6 +7,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
+import { AGAINST_REAL, type Comparison, compareWithReal } from './against-real.ts';
 import { campaignCost } from './campaign.ts';
 import { type BenchResult, runWorkload } from './workloads.ts';
 
@@ -20,22 +21,30 @@ export interface BenchOptions {
 export async function bench({ json, workloads }: BenchOptions, out: CommandOutput): Promise<number> {
   const report = (line: string): void => out.stderr(`${line}\n`);
   const offered = [...allSystems().flatMap((system) => system.workloads ?? []), ...NODE_WORKLOADS];
-  const known = [...offered.map(({ name }) => name), 'campaign'];
+  const known = [...offered.map(({ name }) => name), 'campaign', AGAINST_REAL];
   const unknown = workloads.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new UserError(`there is no workload ${unknown}`, `name some of ${known.join(', ')}`);
   // A machine need not have the real servers, so their workloads run only when they are named.
-  const onRequest = NODE_WORKLOADS.filter(({ needsServer }) => needsServer).map(({ name }) => name);
+  const onRequest = [...NODE_WORKLOADS.filter(({ needsServer }) => needsServer).map(({ name }) => name), AGAINST_REAL];
   const names = workloads.length === 0 ? known.filter((name) => !onRequest.includes(name)) : workloads;
   const results: BenchResult[] = [];
+  const isFresh = names.length === 1 && missingFlags().length === 0;
   for (const workload of offered.filter(({ name }) => names.includes(name))) {
-    if (names.length > 1 || missingFlags().length > 0) results.push(await inFreshProcess(workload.name, report));
+    if (!isFresh) results.push(...(await inFreshProcess(workload.name, report)).results);
     else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
   }
+  const compared: Comparison[] = [];
+  if (names.includes(AGAINST_REAL))
+    compared.push(isFresh ? await compareWithReal(report) : (await inFreshProcess(AGAINST_REAL, report)).againstReal);
   const withCampaign = names.includes('campaign');
   if (withCampaign) report('campaign: a fresh fuzz ...');
   const costs = withCampaign ? [await campaignCost([process.execPath, ...ownWords()])] : [];
-  const tables = [results, costs].filter((rows) => rows.length > 0).map((rows) => benchTable(rows, columnsOf(out)));
-  out.stdout(`${json ? JSON.stringify({ results, campaign: costs[0] }, null, 2) : tables.join('\n')}\n`);
+  const tables = [results, costs, compared]
+    .filter((rows) => rows.length > 0)
+    .map((rows) => benchTable(rows, columnsOf(out)));
+  out.stdout(
+    `${json ? JSON.stringify({ results, campaign: costs[0], againstReal: compared[0] }, null, 2) : tables.join('\n')}\n`,
+  );
   return EXIT.expected;
 }
 
@@ -50,10 +59,12 @@ function missingFlags(): string[] {
 }
 
 /** What one workload has compiled and learnt would show in the figures of the next. */
-async function inFreshProcess(name: string, report: (line: string) => void): Promise<BenchResult> {
+async function inFreshProcess(
+  name: string,
+  report: (line: string) => void,
+): Promise<{ results: BenchResult[]; againstReal: Comparison }> {
   const words = [...missingFlags(), ...ownWords(), 'bench', name, '--json'];
   const running = promisify(execFile)(process.execPath, words);
   running.child.stderr?.on('data', (text: string) => report(text.trimEnd()));
-  const { results } = JSON.parse((await running).stdout) as { results: readonly [BenchResult] };
-  return results[0];
+  return JSON.parse((await running).stdout);
 }

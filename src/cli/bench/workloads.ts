@@ -92,7 +92,7 @@ function childrensSeconds(): number {
 }
 
 /** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads and of Linux programs. */
-function watch(): () => Pick<Sample, 'seconds' | 'cpuSeconds'> {
+export function watch(): () => Pick<Sample, 'seconds' | 'cpuSeconds'> {
   const start = performance.now();
   const cpu = cpuUsage();
   const ofChildren = childrensSeconds();
