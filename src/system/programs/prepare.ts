@@ -115,7 +115,7 @@ export async function systemOf<Run extends ProgramsSubject>(
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       scripts,
       faults: [...PROGRAM_FAULTS, ...system.faults!],
-      settings: NOTHING_WITHHELD,
+      settings: { ...system.settings, ...NOTHING_WITHHELD },
     }),
     definition,
     servers,

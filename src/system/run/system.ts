@@ -10,6 +10,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
+import { usualSettings } from '../definition/settings.ts';
 import { judgedFirstRun } from '../work/first-run.ts';
 import { Aimed, type Traffic } from './aimed.ts';
 import { type Baseline, withStrikes } from './draw.ts';
@@ -70,6 +71,7 @@ export async function systemFrom(
     branch: (plan, point, draw) => aimed.branch(plan, point, draw),
     faults: replication?.faults(definition) ?? [],
     hasWorkload: definition.workload !== undefined,
+    settings: usualSettings(definition),
     zones: [DATA_ZONE],
     history: () => historyOf(definition.workload),
     guards: [],
