@@ -44,6 +44,10 @@ export default defineSystem({
     tools: ['etcdctl'],
     env: { ENDPOINTS: names.map((name) => `http://${name}:2379`).join(), LOST: 'n3' },
     release: 'candidate',
-    releases: process.env.LAST_ETCD ? { last: process.env.LAST_ETCD } : {},
+    releases: {
+      ...(process.env.LAST_ETCD && { last: process.env.LAST_ETCD }),
+      // The gate's canary. Tests that pass this release could not find a lost write.
+      'no-fsync': { args: ['--unsafe-no-fsync'] },
+    },
   },
 });

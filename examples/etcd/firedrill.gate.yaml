@@ -5,3 +5,4 @@ rehearsals:
   scenarios: [quorum-loss, clock-skew, torn-writes, disk-full]
   seeds: 3
 upgrade: {from: last, to: candidate, rollback: true, seeds: 3}
+canaries: {releases: [no-fsync]}
