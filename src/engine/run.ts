@@ -40,6 +40,8 @@ export interface RunOutcome {
   readonly decisions?: readonly TakenDecision[];
   /** Operations that clients began. */
   readonly invoked?: number;
+  /** The run had to begin again, so an observer has heard its beginning twice. The next run of the plan will not. */
+  readonly wasRepeated?: boolean;
 }
 
 /** Takes a built system through its run. Plans with alerts need the one of `src/scenarios`. */
@@ -58,8 +60,12 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
   const engine = begin(system, limited, options, decisions);
   if (options.pauses !== undefined) pause(engine, options.pauses);
-  if (options.onSystemCall !== undefined) listenToCalls(engine, options.onSystemCall);
+  const hearFurther = options.onSystemCall && listenToCalls(engine, options.onSystemCall);
   const ending = drive(engine);
+  if (engine.mustRepeat) {
+    const again = runSystem(system, plan, hearFurther ? { ...options, onSystemCall: hearFurther } : options, drive);
+    return { ...again, outcome: () => ({ ...again.outcome(), wasRepeated: true }) };
+  }
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
     result: result(plan, engine, ending, options.coverage ?? false),
@@ -78,9 +84,16 @@ function withoutSecrets(outcome: RunOutcome): RunOutcome {
   return { ...outcome, result: { plan, ...maskedData(said) } };
 }
 
-function listenToCalls({ world }: Engine, hear: NonNullable<RunOptions['onSystemCall']>): void {
-  world.onSystemCall = (host, line) =>
+/** Returns a listener for a repetition of the run, which leaves out the calls that have been heard. */
+function listenToCalls({ world }: Engine, hear: NonNullable<RunOptions['onSystemCall']>): typeof hear {
+  let heard = 0;
+  world.onSystemCall = (host, line) => {
+    heard++;
     hear(`${(world.nowUs / 1e6).toFixed(6)} ${world.machines[host]!.name} ${masked(line)}`, world.nowUs, host);
+  };
+  return (...call) => {
+    if (--heard < 0) hear(...call);
+  };
 }
 
 /** This stands in front of the world's step. An appointment in the queue would not be the same run. */

@@ -9,10 +9,10 @@ import type { Surroundings } from './surroundings.ts';
 import { resume } from './tasks/code.ts';
 import { deliverFault, deliverSignals, restartsCall } from './tasks/delivery.ts';
 import { nextSignal } from './tasks/signals.ts';
+import { Spinning } from './tasks/spinning.ts';
 import type { Thread } from './tasks/tasks.ts';
 import type { Addon } from './tracing/addon.ts';
 import { emulateInstruction } from './tracing/instructions.ts';
-import { placeOf } from './tracing/place.ts';
 import { REGISTER, STOP } from './tracing/tracee.ts';
 import type { Outcome, Wait } from './waiting.ts';
 
@@ -32,6 +32,7 @@ const SYSCALL_BYTES = 2;
 export class Scheduler {
   readonly host: LinuxHost;
   private readonly surroundings: Surroundings;
+  private readonly spinning: Spinning;
   private readonly queue: Thread[] = [];
   /** The unfinished lines of the calls that are under way, while somebody listens. */
   private readonly lines = new WeakMap<Thread, (result: number) => string>();
@@ -45,6 +46,7 @@ export class Scheduler {
       if (!this.isDue) surroundings.afterIo.push(this.run);
       this.isDue = true;
     });
+    this.spinning = new Spinning(this.host);
   }
 
   private readonly run = (): void => {
@@ -99,14 +101,13 @@ export class Scheduler {
     page[0] = clock.nowNs;
     page[1] = clock.wallOffsetUs;
     page[2] = READINGS;
-    const stop = resume(thread);
+    const stop = resume(thread, this.spinning);
     const costNs = ++this.busyCalls > BUSY_CALLS || page[2] < 0 ? SLOW_CALL_NS : CALL_NS;
     clock.nowNs = page[0] + costNs;
     thread.process.usedNs += costNs;
     if (stop === STOP.stepped) return;
     if (stop === STOP.atCall) this.beginCall(thread);
     else if (stop === STOP.held) this.hold(thread);
-    else if (stop === STOP.spins) throw new LimitReached(`spins without a system call, at ${placeOf(tracee)}`);
     else if (stop === STOP.tooLarge) throw new LimitReached('uses more than 4 GiB of memory');
     else if (stop === STOP.vanished)
       throw new LimitReached('was killed from outside the simulation, perhaps for want of real memory');
@@ -114,12 +115,12 @@ export class Scheduler {
     else if (stop !== SIGNAL.SIGSEGV || !emulateInstruction(tracee, clock.nowNs)) deliverFault(this.host, thread, stop);
   }
 
-  /** Keeps a thread at its breakpoint, while the others go on. */
+  /** Keeps a thread at its breakpoint or in its loop, while the others go on. */
   private hold(thread: Thread): void {
     const { holdNs, tid } = thread;
     if (!canRun(thread)) return;
     if (this.surroundings.world.onSystemCall !== null)
-      this.lines.set(thread, () => `[${tid}] --- held at a breakpoint for ${holdNs} ns ---`);
+      this.lines.set(thread, () => `[${tid}] --- held for ${holdNs} ns ---`);
     this.settle(thread, { deadlineNs: this.host.clock.nowNs + holdNs, onTimeout: () => NO_RESULT, signals: 'wait' });
   }
 

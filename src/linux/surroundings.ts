@@ -25,6 +25,8 @@ export interface Surroundings {
     threadDelayUs(host: number, isOnDisk: boolean): Us;
     /** Ends the run as inconclusive. */
     giveUp(reason: string): void;
+    /** Has the run that is about to be given up made again, because it will then get further. */
+    askForRepetition(): void;
   };
   readonly around: {
     readonly startUnixMs: number;

@@ -20,6 +20,8 @@ export interface Conditions {
   threadDelayUs(host: number, isOnDisk: boolean): Us;
   /** Ends the run as inconclusive. */
   giveUp(reason: string): void;
+  /** Has the run that is about to be given up made again, because it will then get further. */
+  askForRepetition(): void;
 }
 
 /** What the programs of a host share. */

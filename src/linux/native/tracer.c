@@ -38,7 +38,8 @@ int napi_set_named_property(Env, Value, const char *, Value);
 
 // Why a thread has stopped. A positive number is a signal that its own instruction has caused.
 enum { AT_CALL = 0, VANISHED = -1, SPINS = -2, TOO_LARGE = -3 };
-enum { PROGRAM_FD = 3, SHARED_FD = 4, STACK_BYTES = 8 << 20, WATCH_US = 100000, RESUMES_PER_CORE = 8192 };
+enum { PROGRAM_FD = 3, SHARED_FD = 4, STACK_BYTES = 8 << 20, RESUMES_PER_CORE = 8192 };
+enum { WATCH_US = 20000, IDLE_WATCH_US = 100000, WATCHES_PER_WEIGHING = 5, RESIDENT_GIB_MAX = 4 };
 
 // JavaScript owns this memory.
 struct tracee {
@@ -49,10 +50,10 @@ struct tracee {
 
 // One for each thread of Node that loads the addon, because only the thread that started a tracee may resume it.
 struct tracer {
-  int shared_fd, tracees, core;
+  int shared_fd, core;
   cpu_set_t allowed;
-  atomic_long resumes, spin_ms_max, bytes_max;
-  atomic_int running, verdict;
+  atomic_long resumes, look_ms;
+  atomic_int tracees, running, verdict;
 };
 
 struct call {
@@ -105,18 +106,18 @@ static long resident_bytes(int pid) {
   return pages * 4096;
 }
 
-// A second thread interrupts a tracee that has passed a limit. It counts processor time, so load does not matter.
+// A second thread interrupts a tracee that is too large, or has used `look_ms` of processor time since it was resumed.
 static void *watch(void *argument) {
   struct tracer *tracer = argument;
-  for (long seen = -1, since_ms = 0;; usleep(WATCH_US)) {
+  for (long seen = -1, since_ms = 0, count = 0;; usleep(tracer->tracees > 0 ? WATCH_US : IDLE_WATCH_US)) {
     long resumes = tracer->resumes;
     int pid = tracer->running;
     if (pid == 0) continue;
     long used_ms = processor_ms(pid);
     if (resumes != seen) since_ms = used_ms;
     seen = resumes;
-    int spins = used_ms - since_ms > tracer->spin_ms_max && resumes == tracer->resumes;
-    if (!spins && resident_bytes(pid) <= tracer->bytes_max) continue;
+    int spins = used_ms - since_ms > tracer->look_ms && resumes == tracer->resumes;
+    if (!spins && (++count % WATCHES_PER_WEIGHING != 0 || resident_bytes(pid) >> 30 < RESIDENT_GIB_MAX)) continue;
     tracer->verdict = spins ? SPINS : TOO_LARGE;
     kill(pid, SIGSTOP);
   }
@@ -178,7 +179,8 @@ static int run(struct tracer *tracer, struct tracee *tracee, struct user_regs_st
     ptrace(PTRACE_GETREGS, pid, 0, registers);
     if (status >> 16 == PTRACE_EVENT_SECCOMP) return AT_CALL;
     int verdict = WSTOPSIG(status) == SIGSTOP ? atomic_exchange(&tracer->verdict, 0) : 0;
-    if (verdict != 0) return verdict;
+    // The signal may come late, during a single step or a call that the thread makes for firedrill.
+    if (verdict != 0 && request == PTRACE_CONT && registers == &tracee->registers) return verdict;
     // Signals from real processes are dropped.
     ptrace(PTRACE_GETSIGINFO, pid, 0, &tracee->signal);
     if (tracee->signal.si_code > 0) return WSTOPSIG(status);
@@ -359,10 +361,9 @@ static Value next_data(Env env, void *info) {
   return answer(env, lseek(integer(&call, 0), integer(&call, 1), SEEK_DATA));
 }
 
-static Value limit(Env env, void *info) {
+static Value look_after(Env env, void *info) {
   struct call call = call_of(env, info);
-  call.tracer->spin_ms_max = integer(&call, 0);
-  call.tracer->bytes_max = integer(&call, 1);
+  call.tracer->look_ms = integer(&call, 0);
   return NULL;
 }
 
@@ -373,7 +374,7 @@ Value napi_register_module_v1(Env env, Value exports) {
   } functions[] = {
       {"spawn", spawn},       {"duplicate", duplicate},    {"end", end},
       {"resume", resume},     {"perform", perform},        {"copy", copy},
-      {"vectors", vectors},   {"identify", identify},      {"limit", limit},
+      {"vectors", vectors},   {"identify", identify},      {"lookAfter", look_after},
       {"nextData", next_data}, {"memoryFile", memory_file},
   };
   struct tracer *tracer = calloc(1, sizeof *tracer);

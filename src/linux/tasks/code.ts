@@ -1,8 +1,10 @@
 /** The code that a process has mapped, and how its threads run through breakpoints. */
+
 import { SIGNAL } from '../abi.ts';
 import type { LinuxHost } from '../host.ts';
 import { REGISTER, STOP } from '../tracing/tracee.ts';
 import { nextSignal } from './signals.ts';
+import type { Spinning } from './spinning.ts';
 import type { CodeMapping, Thread } from './tasks.ts';
 
 /** To be called when a thread has mapped code from a file, before any of that code runs. */
@@ -50,15 +52,16 @@ function hit(thread: Thread, address: number): number {
 }
 
 /** Resumes a thread until a stop that the scheduler must see. A breakpoint that does not hold it leaves no trace in the run. */
-export function resume(thread: Thread): number {
+export function resume(thread: Thread, spinning: Spinning): number {
   const { tracee, process } = thread;
   // A handler would return to the breakpoint and hit it a second time, so signals wait for this one instruction.
   if (thread.isAtBreakpoint && nextSignal(thread) !== undefined) return stepOver(thread);
+  spinning.beginTurn(thread);
   for (;;) {
     let stop = thread.isAtBreakpoint ? stepOver(thread) : STOP.stepped;
     if (stop !== STOP.stepped) return stop;
     process.breakpoints.lower(tracee.memory);
-    stop = tracee.resume();
+    stop = spinning.resume(thread);
     if (stop !== SIGNAL.SIGTRAP || !process.breakpoints.has(tracee.get(REGISTER.rip) - 1)) return stop;
     thread.holdNs = hit(thread, tracee.get(REGISTER.rip) - 1);
     if (thread.holdNs >= 0) return STOP.held;

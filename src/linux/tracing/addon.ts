@@ -14,6 +14,8 @@ export interface Addon {
   readonly shared: Buffer;
   /** The `struct clock_page` in the shared memory. */
   readonly clock: Float64Array;
+  /** The limit on the processor time between two system calls. */
+  turnMsMax: number;
   spawn(tracee: Buffer, path: Buffer, argv: Buffer, env: Buffer): number;
   duplicate(tracee: Buffer, child: Buffer, sharesMemory: number): number;
   end(tracee: Buffer): void;
@@ -22,7 +24,7 @@ export interface Addon {
   copy(pid: number, address: number, bytes: Uint8Array, length: number, writes: number): number;
   vectors(pid: number, bytes: Uint8Array, writes: number): number;
   identify(registers: Uint32Array): void;
-  limit(spinMsMax: number, residentBytesMax: number): void;
+  lookAfter(processorMs: number): void;
   memoryFile(): number;
   nextData(fd: number, offset: number): number;
 }

@@ -19,13 +19,11 @@ export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
 }
 
 /** Runs a plan and records what the screen shows of it. The run's hash is the one that it has unwatched. */
-export async function recordRun(
-  plan: RunPlan,
-  runPlan: RunPlanFunction,
-  { expectedHash, title, bundle = null, ...options }: RecordOptions,
-): Promise<Recording> {
+export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: RecordOptions): Promise<Recording> {
+  const { expectedHash, title, bundle = null, ...options } = given;
   const recorder = new Recorder(options);
   const recorded = await runPlan(plan, { recording: true, watcher: recorder });
+  if (recorded.wasRepeated) return recordRun(plan, runPlan, given);
   const { result } = recorded;
   const explained = await explainChecked(systemOf(plan.system), recorded, runPlan, savedOdds(bundle, result.traceHash));
   recorder.end();

@@ -29,6 +29,7 @@ export interface TracedRun {
 export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
   const recorder = new Recorder({ whole: true, bytesMax: Infinity });
   const recorded = await runPlan(plan, { recording: true, watcher: recorder });
+  if (recorded.wasRepeated) return traceRun(plan, runPlan);
   const { result } = recorded;
   const records = withCommands(result, recorded.records);
   // A `runPlan` that shows its run to no watcher still has a result and records to report.

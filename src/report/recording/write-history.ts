@@ -21,6 +21,7 @@ export async function runAndWriteHistory(
   const history = systemOf(plan.system).history?.();
   if (history === undefined) throw new UserError(`system ${plan.system} keeps no history`, 'leave out --history');
   const outcome = await runPlan(plan, { ...options, observer: history.observer });
+  if (outcome.wasRepeated) return runAndWriteHistory(path, plan, runPlan, options);
   const text = path.endsWith('.edn')
     ? historyEdn(history.operations())
     : historyText(history, plan, outcome.result.traceHash);

@@ -7,7 +7,6 @@ import { compileLibrary } from '../../servers/compile.ts';
 import { turnSeconds } from '../programs/runaway.ts';
 import { collectGarbageEarly } from '../run/garbage.ts';
 
-const RESIDENT_BYTES_MAX = 4 * 2 ** 30;
 const VDSO_FLAGS = [
   '-nostdlib',
   '-fno-stack-protector',
@@ -52,6 +51,6 @@ export function tracer(): Addon {
   requireLinux();
   loaded ??= load();
   collectGarbageEarly();
-  loaded.limit(turnSeconds() * 1_000, RESIDENT_BYTES_MAX);
+  loaded.turnMsMax = turnSeconds() * 1_000;
   return loaded;
 }

@@ -43,6 +43,10 @@ export class ProgramFaults implements Conditions, ProgramHosts {
     return this.delays.delayUs(host, isOnDisk);
   }
 
+  askForRepetition(): void {
+    this.engine.mustRepeat = true;
+  }
+
   giveUp(reason: string): void {
     this.engine.giveUp(reason);
   }
