@@ -1,6 +1,5 @@
 /** Puts a user's system together from its programs, its workload, its journeys and its scenarios. */
 
-import { extname } from 'node:path';
 import { z } from 'zod';
 import type { System } from '../engine/system.ts';
 import { secondsOf, withInstances } from '../races/instances.ts';
@@ -9,6 +8,9 @@ import type { Journey } from '../races/journeys/journey.ts';
 import { journeyBuilder } from '../races/journeys/subject.ts';
 import { joined, readJourneys, userHostsOf, withUserHosts } from '../races/journeys/system.ts';
 import { RACES, withTrials } from '../races/system.ts';
+import { requireLoadableAdapter } from '../replicated/adapters/load-check.ts';
+import { programOfAdapter, withDriver } from '../replicated/adapters/placement.ts';
+import { onFittingRuntime } from '../replicated/adapters/runtime.ts';
 import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../replicated/replication.ts';
 import { operationsForm } from '../runbooks/form.ts';
@@ -18,7 +20,6 @@ import { checkForm } from '../system/definition/form.ts';
 import { withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
 import type { SystemDefinition } from '../system/programs/definition.ts';
 import { ENTRY, PROGRAM, programsForm } from '../system/programs/form.ts';
-import { hosted } from '../system/programs/hosted.ts';
 import { pathOf } from '../system/programs/images.ts';
 import {
   builderFor,
@@ -34,12 +35,10 @@ import { withGeneralFaults } from '../system/servers/prepare.ts';
 const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
 const FORM = programsForm({ ...OF_JOURNEYS, races: RACES, operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)) });
 
-const DRIVER = new URL(`../replicated/driver${extname(import.meta.url)}`, import.meta.url);
-
 function withWorkload(given: SystemDefinition): SystemDefinition {
   if (given?.workload === undefined) return given;
   checkForm('defineSystem', FORM, { ...withGeneralFaults(given), outside: undefined });
-  return { ...withWorkloadHosts(given), episodes: 1, shareBoots: false };
+  return { ...withWorkloadHosts(given, programOfAdapter(given)), episodes: 1, shareBoots: false };
 }
 
 /** The parts of a definition with the hosts of its workload, or with `hasUsers` those of a journey's users. */
@@ -52,18 +51,19 @@ export function wholeParts(name: string, given: SystemDefinition, hasUsers: bool
       checkForm('defineSystem', FORM, users ? { ...general, clients: { ...general.clients, ...users } } : general);
       checkForm('defineSystem', clusterRules(true), given);
     },
-    place: (host, own) => (workloadHostsOf(whole).includes(host) ? [hosted(own[0]!, 'workload', DRIVER)] : own),
+    place: (host, own) => (workloadHostsOf(whole).includes(host) ? [withDriver(own[0]!, host, given)] : own),
   });
 }
 
 export function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
-  return prepareWith(name, given, (definition) => prepare(name, definition));
+  return onFittingRuntime(given, (fitting) => prepareWith(name, fitting, (definition) => prepare(name, definition)));
 }
 
 async function prepare(name: string, given: SystemDefinition): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await wholeParts(name, given, journeys.length > 0);
+  await requireLoadableAdapter(parts);
   const { definition, programs, servers, compiled } = parts;
   const systems = new Map<Journey, System>();
   for (const journey of journeys)

@@ -42,7 +42,9 @@ export {
 } from '../system/definition/definition.ts';
 export { dotenvOf, secretsIn } from '../system/definition/dotenv.ts';
 export type {
+  CommandAdapter,
   Entry,
+  FileAdapter,
   LinuxProgram,
   MetricsEndpoint,
   OperatedService,

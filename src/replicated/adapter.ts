@@ -1,5 +1,6 @@
 /** The functions through which a ready workload reaches a user's system. docs/reference/workloads.md describes them. */
 import type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
+import type { NodeState } from '../system/definition/cluster.ts';
 
 /** The argument of an adapter's function: the host name of the node to ask, and a signal that aborts at the timeout. */
 export type Request<Fields = unknown> = Fields & { readonly node: string; readonly signal: AbortSignal };
@@ -9,6 +10,8 @@ export interface Adapter {
   /** Whether an error means that the operation certainly had no effect, and never will. */
   // biome-ignore lint/suspicious/noExplicitAny: each client library has errors of its own
   notDone?(error: any): boolean;
+  /** With `state: 'adapter'`, returns what this very node says about itself, or null while it cannot say. */
+  state?(request: Request): Promise<NodeState | null>;
   /** Operations such as a snapshot or a membership change. The fault `action.NAME` runs one. */
   readonly actions?: Readonly<Record<string, (request: Request) => Promise<unknown>>>;
 }

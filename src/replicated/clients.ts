@@ -12,7 +12,7 @@ import { type Stream, stream } from '../sim/random.ts';
 import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { Workload } from '../system/definition/cluster.ts';
-import { ADMIN, clientNames, REMOVE } from '../system/definition/hosts.ts';
+import { ADMIN, adapterName, clientNames, REMOVE } from '../system/definition/hosts.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
@@ -23,7 +23,7 @@ import { type Script, type Steps, scriptOf } from './scripts.ts';
 const IDLE_MS = 50;
 const RETRY_MS = 500;
 const ACTION_MS = 20_000;
-const REMEDY = 'docs/reference/workloads.md says what the functions of an adapter take and return';
+const REMEDY = 'docs/reference/adapters.md and workloads.md say what an adapter takes and returns';
 
 interface Client {
   readonly machine: Machine;
@@ -177,12 +177,13 @@ export class WorkloadClients {
 
   /** Ends the run without a verdict, because the adapter is wrong. */
   reject(problem: string, remedy = REMEDY): void {
-    const { adapter } = this.workload;
     const { seed } = this.engine.plan;
-    const file = typeof adapter === 'function' ? '' : ` ${String(adapter).split('/').at(-1)}`;
     const instead = problem.endsWith('function cas') ? 'add it, or set `cas: false` in the workload' : remedy;
     this.evidence.abandon(
-      new UserError(`workload: the adapter${file} ${problem}${seed === 0 ? '' : ` (seed ${seed})`}`, instead),
+      new UserError(
+        `workload: ${adapterName(this.workload)} ${problem}${seed === 0 ? '' : ` (seed ${seed})`}`,
+        instead,
+      ),
     );
   }
 

@@ -5,6 +5,24 @@ export type Order =
   | { readonly pauseMs: number }
   | { readonly id: number; readonly node: string; readonly input: WorkloadInput; readonly timeoutMs: number };
 
+/** What an adapter is asked to do. */
+export interface Operation {
+  readonly node: string;
+  readonly input: WorkloadInput | { readonly op: 'state' };
+  readonly timeoutMs: number;
+}
+
+/** It ends by the operation's timeout, and never throws. */
+export type Perform = (operation: Operation) => Promise<Result>;
+
+export interface DriverSettings {
+  /** The program to start. Without one the driver loads the adapter itself. */
+  readonly command: readonly string[] | undefined;
+  readonly isRealNode: boolean;
+  /** Set for the client that reads the nodes' states. */
+  readonly stateEveryMs: number | undefined;
+}
+
 /** How the last order ended. `malformed` says that the adapter itself is wrong. */
 export type Result =
   | { readonly outcome: 'ok'; readonly output: unknown }

@@ -7,17 +7,22 @@ import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { Kernel } from '../supervisor/kernel.ts';
 import type { StatusRequest } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
+import { ADMIN } from '../system/definition/hosts.ts';
+import type { Answering } from '../system/run/replication.ts';
+import { watchDenials } from './adapters/runtime.ts';
 import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
+import type { Result } from './messages.ts';
 import { askForStatus } from './status-requests.ts';
 
 const PATIENCE_US = 2 * SECOND;
 
 export class ClusterPrograms {
+  readonly onDenied: Answering['onDenied'];
   private readonly engine: Engine;
   private readonly cluster: Cluster;
   private readonly kernels: readonly (Kernel | undefined)[];
-  private readonly state: StatusRequest | 'exposed' | undefined;
+  private readonly state: StatusRequest | 'exposed' | 'adapter' | undefined;
   private services: MaelstromServices | undefined;
 
   constructor(engine: Engine, cluster: Cluster, kernels: ClusterPrograms['kernels'], definition: Definition<unknown>) {
@@ -26,13 +31,15 @@ export class ClusterPrograms {
     this.cluster = cluster;
     this.kernels = kernels;
     this.state = state;
+    this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.workload!);
     if (state === undefined) return;
     const { afterEvent, machines } = engine.world;
     engine.world.afterEvent = (host) => {
       cluster.states!.expire(machines[host]!, this.lifeOf(machines[host]!));
       afterEvent?.(host);
     };
-    if (state !== 'exposed') for (const node of cluster.nodes) this.poll(node, state);
+    if (state === 'adapter') engine.world.network.observer = engine.world.machine(ADMIN)?.id ?? -1;
+    else if (state !== 'exposed') for (const node of cluster.nodes) this.poll(node, state);
   }
 
   /** Answers the driver of an adapter, `exposeState`, or the bridge of a Maelstrom node. */
@@ -43,6 +50,9 @@ export class ClusterPrograms {
     if ('rejected' in asked) return this.rejectNode(host, asked.rejected);
     if ('service' in asked)
       return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
+    if ('nodes' in asked) return nodes.map(({ name }) => name);
+    if ('lifeOf' in asked) return this.lifeOf(this.engine.world.machine(asked.lifeOf)!);
+    if ('stateOf' in asked) return this.takeResult(this.engine.world.machine(asked.stateOf)!, asked.life, asked.result);
     if (!('exposed' in asked)) return clients?.on(host) && clients.next(host, asked.result);
     const node = nodes.find(({ id }) => id === host);
     if (this.state !== 'exposed' || node === undefined) return undefined;
@@ -58,6 +68,14 @@ export class ClusterPrograms {
     const remedy =
       'check `command`; a node prints one { src, dest, body } of JSON a line on stdout, and everything else on stderr';
     evidence.abandon(new UserError(lines.join('\n  '), remedy));
+  }
+
+  /** `life` is that of the node when the adapter was asked for its state. */
+  private takeResult(node: Machine, life: number, result: Result): void {
+    if (result.outcome === 'malformed') this.cluster.clients!.reject(result.error);
+    if (life !== this.lifeOf(node) || !node.isUp) return;
+    if (result.outcome === 'ok') this.take(node, () => result.output);
+    else if (!node.paused) this.cluster.states!.lose(node, result.error);
   }
 
   private take(node: Machine, read: () => unknown): void {

@@ -337,7 +337,7 @@ export class Program implements Syscalls, Owner {
     const message = `${what} is not simulated`;
     this.denials.add({ message, site: site || this.name, diagnosis }, this.host.world.nowUs);
     // A site is more exact in a recorded run. The mark has no host, so that no fault is aimed at it.
-    this.host.world.mark(this.host.around.unsupported(what, site || this.name), -1);
+    this.host.world.mark(this.host.around.unsupported(what, site || this.name, this.host.machine.id), -1);
     this.note(`is denied ${what}`, site);
   }
 

@@ -62,7 +62,7 @@ export interface RunContext {
   failed(host: number, unit: Unit, code: number): void;
   refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;
   /** A program was given an error for something that is not simulated. Returns the mark to set. */
-  unsupported(what: string, site: string): string;
+  unsupported(what: string, site: string, nodeHost?: number): string;
   /** Hears of the errors that firedrill gives a program, including those that it catches. */
   onDenial?: (diagnosis: Diagnosis) => void;
   /** A program has died of an error that firedrill gave it. */

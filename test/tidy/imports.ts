@@ -81,7 +81,7 @@ export function importsOf(source: Source): Import[] {
         [
           'src/campaign/config.ts',
           'src/servers/outside/serve.ts',
-          'src/replicated/driver.ts',
+          'src/replicated/adapters/functions.ts',
           'src/setup/init/observer.ts',
         ].includes(source.path)
       )

@@ -14,6 +14,9 @@ const EMPTY_FOLDERS =
 const HIDDEN = /^\/etc\/(localtime|ld\.so\.preload|g?shadow-?|ssh|ssl\/private|gai\.conf|host\.conf)(\/|$)/;
 
 const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
+/** Node packages may also lie above the project, or be linked into it. */
+const isInProject = (path: string): boolean => [HOME, '/node_modules', '/linked'].some((top) => isWithin(path, top));
+const PACKAGE = /\/node_modules\/(@[^/]+\/)?[^/]+$/;
 const folderAt = (path: string): Entry => ({ status: madeUpStatus('folder', path, 0o755, PAGE_BYTES) });
 
 /** What cannot be read counts as absent. */
@@ -65,7 +68,7 @@ export class RealTree implements Project {
 
   names(folder: string): readonly string[] {
     if (this.entry(folder)?.status.kind !== 'folder') return [];
-    if (isWithin(folder, HOME)) return this.project.names(folder);
+    if (isInProject(folder)) return this.project.names(folder);
     if (!this.listings.has(folder)) {
       const prefix = posix.join(folder, '/');
       const real = this.isMounted(folder) ? (attempt(() => readdirSync(folder)) ?? []) : [];
@@ -97,13 +100,17 @@ export class RealTree implements Project {
   }
 
   private lookUp(path: string): Entry | null {
-    const isOfProject = isWithin(path, HOME);
+    const isOfProject = isInProject(path);
     if (!isOfProject && !this.isMounted(path))
       return path === '/' || this.ends.some((end) => isWithin(end, path)) ? folderAt(path) : null;
-    const real = isOfProject ? this.project.at(path)?.path : path;
+    const { path: real, target = path } = isOfProject ? (this.project.at(path) ?? {}) : { path };
     if (real === undefined) return this.linkToInstalled(path);
-    const found = real ? attempt(() => lstatSync(real, { throwIfNoEntry: false })) : null;
-    if (!real || !found) return null;
+    if (real === '') return folderAt(path);
+    // Node looks for a package's dependencies from where its link leads, which pnpm relies on.
+    if (target !== path && PACKAGE.test(path))
+      return { status: madeUpStatus('link', path, 0o777, target.length), target };
+    const found = attempt(() => lstatSync(real, { throwIfNoEntry: false }));
+    if (!found) return null;
     if (found.isDirectory()) return folderAt(path);
     if (found.isSymbolicLink())
       return { status: madeUpStatus('link', path, 0o777, found.size), target: readlinkSync(real) };

@@ -67,6 +67,8 @@ export class Network {
   /** Readable text of a message for recorded traces; its `kind` when null. */
   describe: ((message: Message) => string) | null;
   tape: Tape | null = null;
+  /** A host that watches the others. Its messages travel as on loopback, so that no fault hides what it watches. */
+  observer = -1;
   readonly hostCount: number;
   protected readonly core: WorldCore;
   private readonly decisions: Decisions | null;
@@ -111,7 +113,7 @@ export class Network {
     if (trace.recording) this.record(RECORD.send, link, message, message.id0, message.digest, '');
     if (this.tap !== null) this.tap.onSend(from, to, message);
     link.sent++;
-    if (from === to) {
+    if (this.isDirect(from, to)) {
       link.inFlight++;
       core.schedule(core.nowUs + LOOPBACK_US, EVENT.message, to, from, 0, message);
       return;
@@ -154,7 +156,7 @@ export class Network {
       this.drop(link, message, DROP.cutInFlight, 'cut in flight');
       return false;
     }
-    if (link.clogUntilUs > this.core.nowUs) {
+    if (link.clogUntilUs > this.core.nowUs && from !== this.observer && to !== this.observer) {
       this.core.schedule(link.clogUntilUs, EVENT.message, to, from, 0, message);
       return false;
     }
@@ -221,7 +223,7 @@ export class Network {
     this.cuts.set(label, held);
     for (const { from, to } of links) {
       const index = this.indexOf(from, to);
-      if (held.has(index) || from === to) continue;
+      if (held.has(index) || this.isDirect(from, to)) continue;
       held.add(index);
       this.link(from, to).cutCount++;
     }
@@ -271,6 +273,10 @@ export class Network {
     link.duplicated++;
     link.inFlight++;
     this.core.schedule(this.core.nowUs + delayUs, EVENT.message, to, from, 0, message);
+  }
+
+  private isDirect(from: number, to: number): boolean {
+    return from === to || from === this.observer || to === this.observer;
   }
 
   /** The part of `send` behind rules, cuts and queue bound: bandwidth, draws, scheduling. */

@@ -19,11 +19,11 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
 }
 
 /** Unlike a union, this reports what is wrong inside the object. */
-const orLiteral = (literal: unknown, form: z.ZodType): z.ZodType =>
-  z.preprocess((value) => (value === literal ? undefined : value), form.optional());
+const orLiteral = (literals: readonly unknown[], form: z.ZodType): z.ZodType =>
+  z.preprocess((value) => (literals.includes(value) ? undefined : value), form.optional());
 
 export const STATE_OF_PROGRAMS = orLiteral(
-  'exposed',
+  ['exposed', 'adapter'],
   z
     .strictObject(
       {
@@ -33,7 +33,10 @@ export const STATE_OF_PROGRAMS = orLiteral(
         everyMs: span,
         read: callable,
       },
-      { error: ({ code }) => (code === 'invalid_type' ? "expected { port, path, read } or 'exposed'" : undefined) },
+      {
+        error: ({ code }) =>
+          code === 'invalid_type' ? "expected { port, path, read }, 'adapter' or 'exposed'" : undefined,
+      },
     )
     .refine(({ path, body }) => path !== undefined || body !== undefined, 'expected a `path`, or a `body` to send'),
 );
@@ -43,7 +46,7 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
   return {
     workload: workloadForm(adapter),
     state,
-    properties: z.record(z.string(), orLiteral(false, property)),
+    properties: z.record(z.string(), orLiteral([false], property)),
     nodes: z.array(z.string()).min(1),
     passive: z.array(z.string()),
     damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp) }).partial(),
@@ -77,6 +80,7 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
   }
   if (healQuorum && nodeHostsOf(definition).length < 3) yield 'healQuorum needs at least three nodes';
   if (workload === undefined) {
+    if (state === 'adapter') yield "state: 'adapter' needs a `workload`";
     for (const name of [...actionFaultsOf(definition), ...(healQuorum ? ['healQuorum'] : [])])
       yield `${name} needs a \`workload\``;
     return;

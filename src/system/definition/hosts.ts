@@ -1,7 +1,7 @@
 import type { Workload } from './cluster.ts';
 import type { Definition } from './definition.ts';
 
-/** The client that runs the adapter's actions. */
+/** The client that runs the adapter's actions, and reads the states through it. */
 export const ADMIN = 'workload-admin';
 /** What the name of a fault begins with that runs an action. */
 export const ACTION = 'action.';
@@ -10,6 +10,15 @@ export const REMOVE = 'remove';
 
 export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
   return Array.from({ length: clients }, (_, at) => `workload-${at + 1}`);
+}
+
+/** For messages: the adapter with its file or executable. */
+export function adapterName({ adapter }: Workload<unknown>): string {
+  if (typeof adapter === 'function') return 'the adapter';
+  const { entry = adapter, command } = Object(adapter);
+  return `the adapter ${String(command?.[0] ?? entry)
+    .split('/')
+    .at(-1)}`;
 }
 
 /** The faults of a definition that run actions. */
@@ -24,13 +33,19 @@ export function nodeHostsOf({ services, nodes }: Definition<unknown>): number[] 
 
 export function workloadHostsOf(definition: Definition<unknown>): string[] {
   if (definition.workload === undefined) return [];
-  return [...clientNames(definition.workload), ...(actionFaultsOf(definition).length > 0 ? [ADMIN] : [])];
+  return [
+    ...clientNames(definition.workload),
+    ...(actionFaultsOf(definition).length > 0 || definition.state === 'adapter' ? [ADMIN] : []),
+  ];
 }
 
 /** The definition with a host for each client of its workload, which runs the adapter. */
-export function withWorkloadHosts<Given extends Definition<unknown>>(definition: Given): Given {
+export function withWorkloadHosts<Given extends Definition<unknown>>(
+  definition: Given,
+  adapter: unknown = definition.workload?.adapter,
+): Given {
   const { workload, clients } = definition;
   if (workload === undefined) return definition;
-  const added = workloadHostsOf(definition).map((name) => [name, workload.adapter]);
+  const added = workloadHostsOf(definition).map((name) => [name, adapter]);
   return { ...definition, clients: { ...clients, ...Object.fromEntries(added) } };
 }

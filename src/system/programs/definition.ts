@@ -56,6 +56,16 @@ export interface LinuxProgram extends Omit<Program, 'entry' | 'upgradeTo' | 'sql
   readonly upgradeTo?: Entry | readonly string[];
 }
 
+/** An adapter in any language, which reads and writes lines of JSON (docs/reference/adapters.md). */
+export type CommandAdapter = Pick<LinuxProgram, 'command' | 'env' | 'root' | 'files' | 'tools' | 'mounts' | 'cores'>;
+
+/** A JavaScript adapter with options. */
+export interface FileAdapter extends Omit<CommandAdapter, 'command'> {
+  readonly entry: Entry;
+  /** The `real` node has gRPC, TLS and addons. By default it is used if the adapter has `tools`, or cannot work without it. */
+  readonly runtime?: 'simulated' | 'real';
+}
+
 /** A program whose form has been checked: it has either `entry` or `command`. */
 export type AnyProgram = Partial<LinuxProgram & Pick<Program, 'entry' | 'sqlite'>>;
 
@@ -78,10 +88,10 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
 export interface SystemDefinition
   extends Definition<Entry | Program | LinuxProgram | readonly (Entry | Program | LinuxProgram)[] | ServerPart> {
   atEnd?(outcome: SystemOutcome): unknown;
-  /** The adapter is a file that runs as a Node program, whatever the language of the services is. */
-  readonly workload?: Workload<Entry>;
-  /** A request for a node's status, or `exposed` for Node programs that call `exposeState`. */
-  readonly state?: StatusRequest | 'exposed';
+  /** The adapter is a JavaScript file or any Linux program, whatever the language of the services is. */
+  readonly workload?: Workload<Entry | FileAdapter | CommandAdapter>;
+  /** A request for a node's status, `adapter` for the adapter's operation `state`, or `exposed` for Node programs that call `exposeState`. */
+  readonly state?: StatusRequest | 'adapter' | 'exposed';
   readonly properties?: Readonly<Record<string, Property<NodeState> | false>>;
   /** `.http` files with requests that work. Several users play one of them in each run (docs/reference/journeys.md). */
   readonly journeys?: readonly Entry[];

@@ -39,14 +39,42 @@ const PROGRAM_KEYS = z.strictObject({
   upgradeTo: z.union([ENTRY, COMMAND], 'expected the URL or path of a file, or a command').optional(),
   instances: z.int().min(1).optional(),
 });
-export const PROGRAM = PROGRAM_KEYS.superRefine(({ entry, command }, context) => {
+
+function requireOneStart({ entry, command }: { entry?: unknown; command?: unknown }, context: z.RefinementCtx): void {
   if ((entry === undefined) !== (command === undefined)) return;
   const message =
     entry === undefined
       ? 'expected the URL or path of a file, or else a `command`'
       : 'a program has either an entry or a `command`';
   context.addIssue({ code: 'custom', path: ['entry'], message });
-});
+}
+
+export const PROGRAM = PROGRAM_KEYS.superRefine(requireOneStart);
+const ADAPTER = z.preprocess(
+  (adapter) => (isEntry(adapter) ? { entry: adapter } : adapter),
+  z
+    .strictObject(
+      {
+        ...PROGRAM_KEYS.pick({
+          entry: true,
+          command: true,
+          tools: true,
+          mounts: true,
+          cores: true,
+          env: true,
+          root: true,
+          files: true,
+        }).shape,
+        runtime: z.enum(['simulated', 'real']).optional(),
+      },
+      {
+        error: ({ code }) =>
+          code === 'invalid_type' ? 'expected the URL or path of a file, { entry } or { command }' : undefined,
+      },
+    )
+    .superRefine(requireOneStart)
+    .refine(({ command, runtime }) => !(command && runtime), '`runtime` is only for an adapter with an `entry`'),
+);
 /** A server checks its own options. */
 const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }] : programsOf(part));
 
@@ -54,7 +82,7 @@ const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }
 export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodType =>
   formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
     ...added,
-    ...clusterKeys(ENTRY, STATE_OF_PROGRAMS),
+    ...clusterKeys(ADAPTER, STATE_OF_PROGRAMS),
     startTime: START_TIME,
     http: z.enum(['portable', 'node']),
     clientFaults: z.array(z.enum(CLIENT_FAULTS)),

@@ -278,7 +278,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.diedOf(host, `${site}: ${what} is not simulated`, remedy, diagnosis);
   }
 
-  unsupported(what: string, site: string): string {
+  unsupported(what: string, site: string, nodeHost?: number): string {
+    if (nodeHost !== undefined) this.clusterPrograms?.onDenied?.(nodeHost, what);
     return this.uses.add(what, site);
   }
 

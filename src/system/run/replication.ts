@@ -54,6 +54,8 @@ export interface ClusterPhases {
 /** Answers what a program asks through `firedrill/probes`. */
 export interface Answering {
   answer(host: number, question: string): unknown;
+  /** A Node program has asked for something that is not simulated. */
+  readonly onDenied: ((host: number, what: string) => void) | undefined;
 }
 
 export interface Replication {

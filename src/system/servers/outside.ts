@@ -1,6 +1,5 @@
 import { extname } from 'node:path';
 import { z } from 'zod';
-import type { Image } from '../../node/realm/image.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerFaults } from '../../servers/faults.ts';
 import { OUTSIDE_FAULTS } from '../../servers/outside/faults.ts';
@@ -54,12 +53,12 @@ export class OutsideHosts {
   }
 
   /** The programs of all hosts. An outside host runs firedrill's server, which imports the user's file. */
-  served<Compiled extends { readonly image: Image }>(programs: readonly Compiled[][]): Compiled[][] {
+  served<Compiled extends Parameters<typeof hosted>[0]>(programs: readonly Compiled[][]): Compiled[][] {
     return programs.map((own, host) => {
       const api = this.apis.get(this.hosts.find((each) => each.host === host)?.name ?? '');
       if (api === undefined) return own;
       const ports = [...new Set(api.ports)].filter((port) => port !== 80 && port !== 443);
-      return [hosted(own[0]!, 'outside', SERVE, ports.map(String))];
+      return [hosted(own[0]!, SERVE, ports.map(String))];
     });
   }
 

@@ -1,0 +1,37 @@
+import { isUserError, UserError } from '../../plan/user-error.ts';
+import { adapterName, clientNames } from '../../system/definition/hosts.ts';
+import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { Builder, Parts } from '../../system/programs/prepare.ts';
+import { ProgramsSubject } from '../../system/programs/subject.ts';
+import { UnsupportedUses } from '../../system/programs/unsupported-uses.ts';
+import { partsOf } from '../../system/run/subject.ts';
+import { systemFrom } from '../../system/run/system.ts';
+import { adapterOf, runtimeOf } from './placement.ts';
+
+/** Any other error may come from the absence of the cluster. */
+const CERTAIN = /^cannot be loaded: (SyntaxError|.*Cannot find (package|module))/;
+
+/** A cluster of Linux programs may need a minute to boot. So a JavaScript adapter is first loaded on a host of its own. */
+export async function requireLoadableAdapter({ definition, programs }: Parts): Promise<void> {
+  const { workload } = definition;
+  if (workload === undefined || runtimeOf(adapterOf(definition)) === 'none') return;
+  if (!programs.flat().some(({ command }) => command !== undefined)) return;
+  const host = clientNames(workload)[0]!;
+  const client = programs[partsOf(definition).findIndex(([name]) => name === host)]![0]!;
+  const hosts = [[{ ...client, restart: 'no' as const, args: [...client.args!, 'only-load'] }]];
+  const alone: SystemDefinition = { services: { [host]: [] }, faults: [], finalRestart: false, durationMs: 1_000 };
+  let run: ProgramsSubject | undefined;
+  const build: Builder = (engine, options) =>
+    (run = new ProgramsSubject(engine, options, alone, hosts, null, [], undefined));
+  const system = await systemFrom('adapter-alone', alone, () => [], build).catch((error) => {
+    if (!isUserError(error)) throw error;
+  });
+  // What is missing after a denial, such as a stand-in for an addon, may not be needed on the real node.
+  if (!system || new UnsupportedUses().addMarked(system.firstRun!.reached).list.length > 0) return;
+  const problem = run!.evidence.logs(0).find((line) => CERTAIN.test(line));
+  if (problem === undefined) return;
+  throw new UserError(
+    `workload: ${adapterName(workload)} ${problem}`,
+    'correct the file, or install its packages in the root or in a folder above it',
+  );
+}

@@ -1,0 +1,18 @@
+// Makes a JavaScript adapter, whose file is its argument, a program for the bridge. It runs in the real `node`.
+import { closeSync, openSync, writeSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import type { Result } from '../messages.ts';
+import { loadFunctions } from './functions.ts';
+
+// The answers get a descriptor of their own, so that the adapter and its tools may print to stdout.
+const answers = openSync('/dev/stdout', 'a');
+closeSync(1);
+openSync('/dev/stderr', 'a');
+
+const answer = (id: number, result: Result): void => void writeSync(answers, `${JSON.stringify({ id, result })}\n`);
+const perform = await loadFunctions(process.argv[2]!, (error) => answer(0, { outcome: 'malformed', error }));
+
+createInterface({ input: process.stdin }).on('line', async (line) => {
+  const { id, node, timeoutMs, ...input } = JSON.parse(line);
+  answer(id, await perform({ node, input, timeoutMs }));
+});

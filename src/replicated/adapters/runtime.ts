@@ -1,0 +1,66 @@
+/**
+ * Chooses where a JavaScript adapter runs. The simulated Node starts faster and shows the adapter's lines in traces, so it
+ * is tried first. The real `node` takes over if the run without faults shows that the adapter needs it.
+ */
+import type { Packet } from '../../kernel/packet.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
+import type { World } from '../../sim/world.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { WorkloadClients } from '../clients.ts';
+import { adapterOf, runtimeOf } from './placement.ts';
+
+/** How the imitated handshake of src/node/guest/bindings/net/tls.ts begins. */
+const IMITATED_TLS = Buffer.from('FIREDRILL-TLS hello');
+const REMEDY = "run it on the real node, with `adapter: { entry, runtime: 'real' }`";
+
+/** By workload: the last thing that the simulated Node has denied its adapter. */
+const denied = new WeakMap<object, string>();
+
+/** Watches the clients of one run. Returns the function that is told of each denial. */
+export function watchDenials(
+  world: World,
+  kernels: readonly (Kernel | undefined)[],
+  clients: WorkloadClients,
+  workload: object,
+): (host: number, what: string) => void {
+  function deny(what: string, isEssential: boolean): void {
+    denied.set(workload, what);
+    if (isEssential) clients.reject(`uses ${what}, which the simulated Node does not support`, REMEDY);
+  }
+  const isLinux = (host: number): boolean => {
+    const units = kernels[host]?.units ?? [];
+    return units.length > 0 && units.every(({ image }) => image.commands?.argv !== undefined);
+  };
+  world.network.rules.push((from, to, message) => {
+    const { bytes } = message as Packet;
+    const isHello = bytes[0] === IMITATED_TLS[0] && IMITATED_TLS.equals(bytes.subarray(0, IMITATED_TLS.length));
+    if (isHello && clients.on(from) && isLinux(to)) deny('TLS to a Linux program', true);
+    return 'pass';
+  });
+  return (host, what) => {
+    // Libraries often try an addon or a child process, and then do without it.
+    if (clients.on(host)) deny(what, what === 'http2.connect');
+  };
+}
+
+/** Makes the first run of a definition, and makes it again on the real node if the adapter could not work without. */
+export async function onFittingRuntime<Result>(
+  definition: SystemDefinition,
+  firstRun: (definition: SystemDefinition) => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await firstRun(definition);
+  } catch (error) {
+    const what = definition?.workload && denied.get(definition.workload);
+    if (!what || !isUserError(error)) throw error;
+    const adapter = adapterOf(definition);
+    if (adapter.runtime !== undefined || runtimeOf(adapter) !== 'simulated') throw error;
+    const real = { ...adapter, entry: adapter.entry!, runtime: 'real' } as const;
+    return firstRun({ ...definition, workload: { ...definition.workload!, adapter: real } }).catch((second) => {
+      if (!(second instanceof UserError)) throw second;
+      const note = `The adapter was moved to the real node, because it uses ${what}.`;
+      throw new UserError(`${second.problem}\n${note}`, second.remedy);
+    });
+  }
+}
