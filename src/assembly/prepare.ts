@@ -15,6 +15,8 @@ import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../replicated/replication.ts';
 import { operationsForm } from '../runbooks/form.ts';
 import { withScenarios } from '../runbooks/system.ts';
+import { blamingCertificates } from '../system/boot/certificates.ts';
+import { STARTUP_KEYS, withStartup } from '../system/boot/form.ts';
 import { clusterRules } from '../system/definition/cluster-form.ts';
 import { checkForm } from '../system/definition/form.ts';
 import { withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
@@ -33,7 +35,12 @@ import { partsOf } from '../system/run/subject.ts';
 import { withGeneralFaults } from '../system/servers/prepare.ts';
 
 const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
-const FORM = programsForm({ ...OF_JOURNEYS, races: RACES, operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)) });
+const FORM = programsForm({
+  ...OF_JOURNEYS,
+  ...STARTUP_KEYS,
+  races: RACES,
+  operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)),
+});
 
 function withWorkload(given: SystemDefinition): SystemDefinition {
   if (given?.workload === undefined) return given;
@@ -56,7 +63,9 @@ export function wholeParts(name: string, given: SystemDefinition, hasUsers: bool
 }
 
 export function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
-  return onFittingRuntime(given, (fitting) => prepareWith(name, fitting, (definition) => prepare(name, definition)));
+  return onFittingRuntime(withStartup(given), (fitting) =>
+    prepareWith(name, fitting, (definition) => prepare(name, definition)),
+  );
 }
 
 async function prepare(name: string, given: SystemDefinition): Promise<System> {
@@ -68,7 +77,12 @@ async function prepare(name: string, given: SystemDefinition): Promise<System> {
   const systems = new Map<Journey, System>();
   for (const journey of journeys)
     systems.set(journey, await systemOf(parts, journeyBuilder(parts, journey, true), REPLICATION, checkFirstPlay));
-  const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts, builderFor(parts), REPLICATION);
+  const whole =
+    journeys.length > 0
+      ? joined(systems, given)
+      : await blamingCertificates(parts.hosts.flat(), builderFor(parts), (build) =>
+          systemOf(parts, build, REPLICATION),
+        );
   const kept = await withProcessRules(whole, parts);
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
   const { ignore = [], isolate = false } = given.races ?? {};

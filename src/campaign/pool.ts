@@ -5,6 +5,7 @@ import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
+import { hearRunProgress } from './run-progress.ts';
 import { workerFlags } from './worker-flags.ts';
 import type { RunAnswer, RunRequest } from './worker-protocol.ts';
 
@@ -208,6 +209,7 @@ export class Worker {
   private readonly options: WorkerOptions;
   private readonly open: Set<Worker>;
   private child: ChildProcess | null;
+  private watchdog: NodeJS.Timeout | undefined;
   private said: string;
 
   constructor(options: WorkerOptions, open: Set<Worker>) {
@@ -227,6 +229,7 @@ export class Worker {
     this.said = '';
     const tried = await new Promise<Try>((settle) => {
       const timer = setTimeout(() => end({ kind: 'lost', reason: 'hung', text: timeText(limitMs) }), limitMs);
+      this.watchdog = timer;
       const onAnswer = (answer: RunAnswer): void => end(judge(answer, plan));
       const onExit = (code: number | null, signal: string | null): void =>
         end({ kind: 'lost', reason: 'crashed', text: deathText(code, signal, this.said) });
@@ -236,6 +239,7 @@ export class Worker {
       const unwatch = child.pid === undefined ? () => {} : watchMemory(child.pid, bytesMax, onOver);
       const end = (outcome: Try): void => {
         clearTimeout(timer);
+        this.watchdog = undefined;
         unwatch();
         child.off('message', onAnswer).off('close', onExit).off('error', onError);
         settle(outcome);
@@ -270,7 +274,9 @@ export class Worker {
       if (this.child === child) this.child = null;
     });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.said = (this.said + text).slice(-STDERR_CHARACTERS_MAX);
+      // A run that still advances is not hung, and the limits of its plan will end it.
+      if (hearRunProgress(text)) this.watchdog?.refresh();
+      else this.said = (this.said + text).slice(-STDERR_CHARACTERS_MAX);
     });
     // Without a listener an error between two runs would end the parent.
     child.on('error', () => {});

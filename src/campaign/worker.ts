@@ -2,8 +2,10 @@
 import { flushCompileCache } from 'node:module';
 import './quick-load.ts';
 import { systemOf } from '../engine/systems/known.ts';
+import { sendRunProgress } from './run-progress.ts';
 import { serveRuns } from './worker-protocol.ts';
 
+sendRunProgress();
 serveRuns(async () => {
   const { needSystem } = await import('./config.ts');
   const { runPlan } = await import('../scenarios/run.ts');

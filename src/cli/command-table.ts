@@ -11,6 +11,8 @@ import { readInteger, readJobs, readNode, readSeeds, readTimeUs } from './argume
 import type { BenchOptions } from './bench/bench.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
 import { BISECT } from './bisect/row.ts';
+import type { BootOptions } from './boot/boot.ts';
+import { BOOT } from './boot/row.ts';
 import type { CheckHistoryOptions } from './check-history/check-history.ts';
 import { CHECK_HISTORY } from './check-history/row.ts';
 import type { CorpusOptions } from './corpus/corpus.ts';
@@ -62,6 +64,7 @@ const COMPARE_EVENTS_MAX = 25_000_000;
 export type Command =
   | { readonly name: 'init'; readonly options: InitOptions }
   | { readonly name: 'record'; readonly options: RecordOptions }
+  | { readonly name: 'boot'; readonly options: BootOptions }
   | { readonly name: 'explore'; readonly options: ExploreCommandOptions }
   | { readonly name: 'accept'; readonly options: AcceptOptions }
   | { readonly name: 'list'; readonly options: ListOptions }
@@ -333,7 +336,7 @@ export const COMMAND_GROUPS: readonly (readonly [job: string, rows: readonly Com
   ['Run incidents', [RUN, LIST, EXPLAIN]],
   ['Understand a failure', [REPLAY, TUI, SHRINK, WHY, REPORT, BISECT]],
   ['Fuzz at night, and gate a deploy', [FUZZ, WORKER, GATE, CORPUS, ACCEPT]],
-  ['Test your own system', [INIT, RECORD, EXPLORE, CHECK_HISTORY]],
+  ['Test your own system', [INIT, RECORD, BOOT, EXPLORE, CHECK_HISTORY]],
   ['Write runbooks and scenarios', [RUNBOOK, DRILL, SHELL, LINT, REFERENCE]],
   ['Measure firedrill itself', [MUTANTS, BENCH]],
 ];

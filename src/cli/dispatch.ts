@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Versions } from '../campaign/bundles/versions.ts';
+import { showRunProgress } from '../campaign/run-progress.ts';
 import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
@@ -22,6 +23,7 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
       case 'command': {
         const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
         const { command } = line;
+        showRunProgress(tell);
         await (await import('./load-config.ts')).loadConfig(command.name, line.places, tell).catch(async (error) => {
           const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
           if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
@@ -61,6 +63,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       return (await import('./init/init.ts')).init(command.options, out);
     case 'record':
       return (await import('./record/record.ts')).record(command.options, out);
+    case 'boot':
+      return (await import('./boot/boot.ts')).boot(command.options, out);
     case 'explore':
       return (await import('./explore/explore.ts')).explore(command.options, out);
     case 'accept':

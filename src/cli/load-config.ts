@@ -10,7 +10,7 @@ import { isUserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
-const NEEDING: readonly string[] = ['run', 'fuzz', 'explore'];
+const NEEDING: readonly string[] = ['run', 'fuzz', 'explore', 'boot'];
 
 /** Loads the config that is named or found. `tell` hears which one was found. */
 export async function loadConfig(command: string, places: ScenarioPlaces, tell: (text: string) => void): Promise<void> {
@@ -28,7 +28,9 @@ export async function loadConfig(command: string, places: ScenarioPlaces, tell: 
     const names = systems.map(({ name }) => name);
     if (isFound) tell(`using ${file} (${names.join(', ')}); --no-config turns this off`);
     const named = systems.filter(({ name }) => name === places.system || places.named?.includes(drawnId(name)));
-    await addSystems(named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems);
+    // `boot` is for systems that cannot be prepared yet.
+    if (command !== 'boot')
+      await addSystems(named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems);
     setActiveConfig(config);
   } catch (error) {
     if (!isFound || !isUserError(error)) throw error;

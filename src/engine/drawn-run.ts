@@ -29,7 +29,7 @@ export interface Ending {
 export function runDrawn(engine: Engine): Ending {
   const { plan, subject } = engine;
   subject.start();
-  engine.nemesis.start();
+  if (!subject.isBooting) engine.nemesis.start();
   const ended = (pending: string, excused: readonly Certificate[] = []): Ending => ({
     pending,
     excused,

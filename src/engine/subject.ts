@@ -77,6 +77,9 @@ export interface Subject {
   undecided?(): boolean;
   /** Coverage points before this time trigger no fault. */
   readonly bootUs?: Us;
+  /** Runs a boot that no fault may hit, and then starts the nemesis. A subject with `drive` calls this itself. */
+  comeUp?(): void;
+  readonly isBooting?: boolean;
   /** Abstract states that the run went through, as distinct numbers in ascending order (R25). */
   features?(): readonly number[];
 

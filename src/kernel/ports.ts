@@ -36,6 +36,11 @@ export class Ports {
     return [...this.taken.keys()];
   }
 
+  /** Each as an address and a port, where `*` stands for every address. */
+  addressesOf(port: number): string[] {
+    return this.taken.get(port)!.map(({ name }) => `${name === '' || name === ANY_IPV4 ? '*' : name}:${port}`);
+  }
+
   has(port: number): boolean {
     return this.taken.has(port);
   }

@@ -53,6 +53,10 @@ export class Sockets implements Wire {
     return this.listening.numbers.filter((port) => port !== UNIX_PORT);
   }
 
+  get listeningAddresses(): string[] {
+    return this.ports.flatMap((port) => this.listening.addressesOf(port));
+  }
+
   /** With `refusal`, the attempt fails with that errno. With `to.host`, the address is one of that host, be it its loopback. */
   connect(owner: Owner, to: Address & { host?: number }, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
     const { path } = to;

@@ -94,6 +94,10 @@ export class WorkloadClients {
     return operationsOf(this.workload).find((op) => this.errors.has(op) && !works(op));
   }
 
+  errorOf(op: string): string {
+    return this.errors.get(op) ?? this.lastError;
+  }
+
   mayHaveRemoved({ name }: Machine): boolean {
     return this.removals.some(({ node, outcome }) => node === name && outcome !== 'not-done');
   }
@@ -163,8 +167,9 @@ export class WorkloadClients {
   requireSuccess(): void {
     const { broken } = this;
     if (broken === undefined && this.writes.length > 0) return;
-    const why = this.errors.get(broken ?? '') ?? this.lastError;
-    const remedy = 'check the port and the requests in the adapter, and that the nodes find each other';
+    const why = this.errorOf(broken ?? '');
+    const remedy =
+      'check the port and the requests in the adapter, and that the nodes find each other; `firedrill boot` shows both';
     this.reject(`had no successful ${broken ?? 'write'} in the run without faults: ${why}${this.complaint()}`, remedy);
   }
 

@@ -84,7 +84,7 @@ export class Cluster implements ClusterPhases {
     if (mark !== MOMENTS.election && mark !== MOMENTS.acknowledgement) return;
     const { world, nemesis } = this.engine;
     for (const [index, { after, atMs }] of (this.run.definition.strikes ?? []).entries())
-      if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= atMs * MS)
+      if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= nemesis.originUs + atMs * MS)
         nemesis.onMark(dueMark(index), host);
   }
 
@@ -99,7 +99,8 @@ export class Cluster implements ClusterPhases {
   work(): void {
     const { engine, clients } = this;
     if (clients === undefined) return;
-    if (this.wait(() => clients.writes.length > 0))
+    const bootLeftUs = Math.max(0, (engine.subject.bootUs ?? 0) - engine.world.nowUs);
+    if (this.wait(() => clients.writes.length > 0, bootLeftUs + engine.subject.restUsMax))
       engine.advance(engine.world.nowUs + (this.run.definition.durationMs ?? 10_000) * MS);
     if (engine.running) clients.check();
     if (engine.plan.faults.length > 0) return;

@@ -80,6 +80,12 @@ export class ClusterSubject extends ScenarioSubject {
     });
   }
 
+  /** Faults wait for the cluster to become healthy, and have not heard of that during the boot. */
+  override comeUp(): void {
+    super.comeUp();
+    this.health.disturb();
+  }
+
   override onMark(mark: string, host: number, event?: IoEvent): void {
     super.onMark(mark, host, event);
     if (this.isFinishing) return;
@@ -155,7 +161,8 @@ export class ClusterSubject extends ScenarioSubject {
     const limitUs = (): Us => (nemesis.firstFiredUs < 0 ? this.bootUs + this.restUsMax : plan.mttrUs || this.restUsMax);
     const isStuck = (): boolean => hasRefused() || world.nowUs - health.calmFromUs > limitUs();
     const isOver = (): boolean => health.isHealthy && nemesis.due.every((label) => nemesis.fired.includes(label));
-    const latestUs = Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
+    const latestUs =
+      nemesis.originUs + Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
     if (!engine.advanceUntil(() => isOver() || isStuck(), LOOK_US, latestUs + plan.faultPhaseUs) && engine.running) {
       heal(engine);
       engine.advanceUntil(() => health.isHealthy || isStuck(), LOOK_US, Infinity);

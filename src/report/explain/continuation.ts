@@ -17,7 +17,8 @@ export interface Continuation {
 /**
  * A run that equals the failing one up to and including `atUs`, and then goes another way. Latencies, losses, timers and
  * the fate of unsynced data are drawn from another seed. Faults that are in effect run their course. Each fault that
- * came later in the failing run comes with a chance of one in two, at a new random time.
+ * came later in the failing run comes with a chance of one in two, at a new random time. The times of the plan count
+ * from `originUs`.
  */
 export function continuation(
   plan: RunPlan,
@@ -25,16 +26,18 @@ export function continuation(
   atUs: number,
   variant: number,
   onFork: (traceHash: string) => void,
+  originUs = 0,
 ): Continuation {
   const later = fired.filter((each) => each.atUs > atUs);
   const fromUs = Math.max(atUs + 1, Math.floor((fired[0]?.atUs ?? 0) / 2));
   const lastUs = later.at(-1)?.atUs ?? 0;
   // A scenario has no phase of faults to spread them over, so they come about when they did.
-  const untilUs = plan.alerts === null ? Math.max(plan.faultPhaseUs, lastUs) : lastUs + Math.floor(lastUs / 4);
+  const untilUs =
+    plan.alerts === null ? Math.max(originUs + plan.faultPhaseUs, lastUs) : lastUs + Math.floor(lastUs / 4);
   const added = later.flatMap(({ fault }): FaultPlan[] => {
     const draw = stream(variant, `why/${fault.label}`);
     if (draw.int(0, 1) === 0) return [];
-    const trigger = { kind: 'at', atUs: draw.int(Math.min(fromUs, untilUs), untilUs) } as const;
+    const trigger = { kind: 'at', atUs: Math.max(0, draw.int(Math.min(fromUs, untilUs), untilUs) - originUs) } as const;
     const isByMark = fault.target.kind === 'role' && fault.target.role === 'reacher';
     const target = isByMark ? ({ kind: 'role', role: 'any-replica', index: 0 } as const) : fault.target;
     return [{ ...fault, label: `${fault.label}~again`, trigger, target }];

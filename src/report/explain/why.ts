@@ -47,7 +47,11 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
   const plan = { ...run.plan, limits: { ...run.plan.limits, virtualUsMax: untilUs } };
   const stopAt = { property: finding.property, site: finding.site };
   const hashes = new Map<number, string>();
-  const act: NonNullable<RunOptions['pauses']>['act'] = ({ world }, atUs) => void hashes.set(atUs, world.trace.hash());
+  let originUs = 0;
+  const act: NonNullable<RunOptions['pauses']>['act'] = ({ world, nemesis }, atUs) => {
+    hashes.set(atUs, world.trace.hash());
+    originUs = nemesis.originUs;
+  };
   await tools.run(plan, { recording: false, stopAt, pauses: { atUs: times, act } });
   let discarded = 0;
   const sample: Sample = async (atUs, first, count, hasResult) => {
@@ -55,7 +59,7 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
     for (let variant = first; variant < first + count; variant++) {
       if (!(await tools.mayGoOn(hasResult))) return null;
       let hash: string | undefined;
-      const next = continuation(plan, fired, atUs, variant, (atFork) => (hash = atFork));
+      const next = continuation(plan, fired, atUs, variant, (atFork) => (hash = atFork), originUs);
       const { result } = await tools.run(next.plan, { recording: false, stopAt, pauses: next.pauses });
       if (hash !== hashes.get(atUs)) discarded++;
       else [runs, failures] = [runs + 1, failures + Number(tools.failsAlike(result))];

@@ -67,7 +67,7 @@ export function prepare({ engine, operator, operations: { isUp } }: Stage): void
     if (isUp !== undefined && steps.length > 0) {
       // The steps keep at least half of the time before the first fault.
       const halves = engine.plan.faults.flatMap(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs / 2 : []));
-      const latestUs = Math.floor(Math.min(BOOT_US_MAX, ...halves));
+      const latestUs = engine.nemesis.originUs + Math.floor(Math.min(BOOT_US_MAX, ...halves));
       if (engine.advance(Math.min(SECOND, latestUs))) engine.advanceUntil(isUp, sliceOf(engine), latestUs);
     }
     operator.work(steps);
@@ -84,7 +84,7 @@ function stepsOf({ plan }: Engine, phase: OperatorStep['phase']): readonly Opera
 function workThrough({ engine, monitor, operator, paging }: Stage): void {
   const { plan } = engine;
   if (operator === null || plan.operator === null) {
-    engine.advance(plan.faultPhaseUs);
+    engine.advance(engine.nemesis.originUs + plan.faultPhaseUs);
     // A user's system that still looks well must not count as recovered before its incident has shown.
     const startUs = Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
     if (plan.cluster.operated) awaitPage(engine, monitor, { startUs, onAlerts: paging, reactionUs: 0, steps: [] });
@@ -105,7 +105,7 @@ export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts,
     plan.alerts?.mustFire.filter(({ id }) => onAlerts.includes(id)).map(({ withinUs }) => withinUs) ?? [];
   const dueUs = (): Us => (nemesis.firstFiredUs < 0 ? 0 : nemesis.firstFiredUs + Math.max(0, ...allowedUs));
   return (
-    engine.advance(startUs) &&
+    engine.advance(nemesis.originUs + startUs) &&
     (engine.advanceUntil(paged, sliceOf(engine), world.nowUs + UNALERTED_US) ||
       engine.advanceUntil(paged, sliceOf(engine), dueUs())) &&
     engine.advance(world.nowUs + reactionUs)

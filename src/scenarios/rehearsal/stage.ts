@@ -82,7 +82,8 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   );
   subject.start();
   operations.start?.();
-  engine.nemesis.start();
+  if (subject.isBooting) subject.comeUp!();
+  else engine.nemesis.start();
   return { engine, operations, monitor, operator, paging };
 }
 

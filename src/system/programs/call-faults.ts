@@ -67,7 +67,8 @@ export class CallFaults implements CallWatcher {
     const { engine } = this;
     if (when === 'before' && engine.plan.faults.length === 0 && !engine.nemesis.hasStopped) {
       const times = this.times.get(`${host} ${call}`) ?? [];
-      if (times.length < TIMES_MAX) times.push(engine.world.nowUs);
+      if (times.length < TIMES_MAX && !engine.subject.isBooting)
+        times.push(engine.world.nowUs - engine.nemesis.originUs);
       this.times.set(`${host} ${call}`, times);
     }
     if (when === 'after' && call === 'fsync') this.afterSync?.(host);

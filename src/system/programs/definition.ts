@@ -1,3 +1,4 @@
+import type { Startup } from '../boot/definition.ts';
 import type { Checks, ClientRequest } from '../checks/definition.ts';
 import type { NodeState, StatusRequest, Workload } from '../definition/cluster.ts';
 import type { ContainerSettings } from '../definition/containers.ts';
@@ -86,7 +87,8 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
 
 /** Hosts that each run one or several Node or Linux programs, or a real server. */
 export interface SystemDefinition
-  extends Definition<Entry | Program | LinuxProgram | readonly (Entry | Program | LinuxProgram)[] | ServerPart> {
+  extends Definition<Entry | Program | LinuxProgram | readonly (Entry | Program | LinuxProgram)[] | ServerPart>,
+    Startup<Entry | Program | LinuxProgram> {
   atEnd?(outcome: SystemOutcome): unknown;
   /** The adapter is a JavaScript file or any Linux program, whatever the language of the services is. */
   readonly workload?: Workload<Entry | FileAdapter | CommandAdapter>;

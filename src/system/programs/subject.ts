@@ -15,6 +15,8 @@ import { DOMAIN, mix1, scale } from '../../sim/mix.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Installation, Kernel } from '../../supervisor/kernel.ts';
 import type { RunContext, Unit } from '../../supervisor/unit.ts';
+import { hasStartup } from '../boot/definition.ts';
+import { StartupRun } from '../boot/startup.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
 import { needsCodePoints } from '../run/branches.ts';
@@ -108,6 +110,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     }));
     const { installations, realServers } = this;
     this.faults.installations = installations;
+    if (hasStartup(definition)) this.startup = new StartupRun(engine, definition, installations, this.view);
     this.sqlite = new SqliteRun({ engine, world, definition, installations, servers: realServers }, key);
     Object.assign(this.view, { sql: this.sqlite.sql });
     if (baseline === null) this.upgrades.length = 0;
@@ -184,8 +187,12 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.clusterPrograms = this.replication?.connect(this.engine, this.kernels, this.definition);
     this.crashes.watch();
     for (const host of this.outside.keys()) this.machine(host).scheduleStart(0);
-    if (this.upgrades.length > 0)
-      this.engine.appoint(this.upgradeUs, () => upgradeInTurn(this.engine, this.upgrades, this.kernels));
+    const { engine, upgrades, kernels, upgradeUs, startup } = this;
+    const planUpgrades = () =>
+      engine.appoint(this.world.nowUs + upgradeUs, () => upgradeInTurn(engine, upgrades, kernels));
+    if (upgrades.length === 0) return;
+    if (startup === undefined) planUpgrades();
+    else startup.onReady = planUpgrades;
   }
 
   override drive(): string {
@@ -296,8 +303,9 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   protected boot(machine: Machine): Kernel {
     const installation = this.installations[machine.id]!;
+    const around = this.startup?.contextOf(machine, this) ?? this;
     return (this.kernels[machine.id] =
-      this.realServers.boot(machine, installation, this) ?? new Kernel(this.world, machine, installation, this));
+      this.realServers.boot(machine, installation, this) ?? new Kernel(this.world, machine, installation, around));
   }
 
   protected override startAgain(host: number): void {

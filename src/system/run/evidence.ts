@@ -24,6 +24,7 @@ export class Evidence {
   isUndecided = false;
   /** Why the run cannot go on, and has no verdict. */
   mistake: UserError | null = null;
+  onPrint?: (host: number, line: string) => void;
   private readonly engine: Engine;
   private readonly lines: string[][] = [];
   private readonly shown = new Map<Attempt<unknown>, Operation<unknown, unknown>>();
@@ -35,6 +36,7 @@ export class Evidence {
 
   print(host: number, line: string): void {
     (this.lines[host] ??= []).push(line);
+    this.onPrint?.(host, line);
   }
 
   logs(host: number): string[] {

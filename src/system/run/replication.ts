@@ -29,6 +29,7 @@ export interface ClusterPhases {
   readonly clients:
     | {
         readonly writes: readonly { readonly callUs: Us }[];
+        readonly lastError: string;
         on(host: number): { readonly open?: { readonly callSeq: number } | undefined } | undefined;
       }
     | undefined;

@@ -1,3 +1,4 @@
+import { reportRunProgress } from '../../campaign/run-progress.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { heal } from '../../engine/liveness.ts';
 import type { ClientLook, Look, Screen } from '../../engine/look.ts';
@@ -13,6 +14,8 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
+import { bringUp } from '../boot/come-up.ts';
+import type { StartupRun } from '../boot/startup.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition/definition.ts';
 import { errorsIn, type Observed } from '../work/first-run.ts';
 import { Meter, type ProgramHosts } from '../work/meter.ts';
@@ -46,7 +49,9 @@ export abstract class UserSubject implements Subject, Judging {
   readonly members: readonly number[];
   readonly properties = [];
   readonly restUsMax: Us;
-  readonly bootUs: Us;
+  /** Infinite while a system with a `startup` comes up. */
+  bootUs: Us;
+  startup: StartupRun | undefined;
   readonly evidence: Evidence;
   readonly screen?: Screen;
   /** From the start of the run on. A system that firedrill defines itself, as for a migration, has none. */
@@ -120,12 +125,29 @@ export abstract class UserSubject implements Subject, Judging {
     for (const { supervisor } of this.world.machines)
       Object.assign(supervisor, { policy: 'on-failure', delayUs: 100 * MS });
     for (const host of this.servers) this.machine(host).scheduleStart(0);
-    for (const host of this.clients) this.machine(host).scheduleStart(this.clientsStartUs);
+    if (this.programHosts() !== undefined) reportRunProgress(this.engine);
+    this.startup?.start();
+    if (this.startup !== undefined) this.bootUs = Infinity;
+    else for (const host of this.clients) this.machine(host).scheduleStart(this.clientsStartUs);
+  }
+
+  get isBooting(): boolean {
+    return this.bootUs === Infinity;
+  }
+
+  comeUp(): void {
+    const { engine, evidence, startup, clients } = this;
+    if (startup === undefined) return;
+    const earliestUs = Math.max(HEAD_START_US, (this.definition.bootMs ?? 0) * MS);
+    bringUp({ engine, evidence, startup, clients, earliestUs, workload: this.cluster?.clients });
+    this.bootUs = this.workedUs = engine.nemesis.originUs = this.world.nowUs;
+    engine.nemesis.start();
   }
 
   drive(): string {
     const { engine, evidence } = this;
     engine.finishSharedBoot();
+    this.comeUp();
     const hasWorked = this.work();
     this.endWork();
     if (hasWorked && this.cluster?.recovers() !== false && this.converges()) this.end();
@@ -136,10 +158,15 @@ export abstract class UserSubject implements Subject, Judging {
       : '';
   }
 
-  /** Where this run was at work. */
+  /** Where this run was at work, in the times of a plan. */
   get baseline(): Baseline {
     const fromUs = Math.min(this.cluster?.clients?.writes[0]?.callUs ?? this.clientsStartUs, this.workedUs);
-    return { fromUs, untilUs: this.workedUs, marks: [...this.marks.values()] };
+    const { originUs } = this.engine.nemesis;
+    return {
+      fromUs: Math.max(0, fromUs - originUs),
+      untilUs: this.workedUs - originUs,
+      marks: [...this.marks.values()],
+    };
   }
 
   onMark(mark: string, host: number, event?: IoEvent): void {
@@ -149,7 +176,7 @@ export abstract class UserSubject implements Subject, Judging {
     const key = `${host} ${mark}`;
     const reached = this.marks.get(key) ?? { mark, host, ...(event && { event }), count: 0, timesUs: [] };
     this.marks.set(key, reached);
-    if (++reached.count <= TIMES_MAX) reached.timesUs.push(this.world.nowUs);
+    if (++reached.count <= TIMES_MAX) reached.timesUs.push(this.world.nowUs - this.engine.nemesis.originUs);
   }
 
   onStop(machine: Machine, _cause: StopCause): void {
@@ -264,11 +291,12 @@ export abstract class UserSubject implements Subject, Judging {
     const { durationMs = clients.length === 0 ? 10_000 : 0, strikes = [] } = this.definition;
     const firedBefore = nemesis.fired.length;
     this.cluster?.work();
-    engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map(endOf)));
+    engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map((each) => nemesis.originUs + endOf(each))));
     // Faults run their time: cut short by shrinking, one would seem to end in the story while it still holds requests.
     const { faults, faultPhaseUs } = engine.plan;
     const ends = faults.map(
-      ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : beganUs + faultPhaseUs) + durationUs,
+      ({ trigger, durationUs }) =>
+        (trigger.kind === 'at' ? nemesis.originUs + trigger.atUs : beganUs + faultPhaseUs) + durationUs,
     );
     this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
     if (engine.running) this.cluster?.checkQuorum();

@@ -1,0 +1,137 @@
+/** The run of `firedrill boot`: one start without faults, until each kind of operation has succeeded. */
+
+import type { Engine } from '../engine/engine.ts';
+import { isOk } from '../engine/histories/workloads/attempt.ts';
+import { operationsOf } from '../engine/histories/workloads/check.ts';
+import { attemptText } from '../engine/histories/workloads/words.ts';
+import { masked } from '../plan/secrets/masking.ts';
+import { UserError } from '../plan/user-error.ts';
+import { requireLoadableAdapter } from '../replicated/adapters/load-check.ts';
+import { onFittingRuntime } from '../replicated/adapters/runtime.ts';
+import { clusterOf } from '../replicated/cluster.ts';
+import { REPLICATION } from '../replicated/replication.ts';
+import { cut } from '../report/explain/words.ts';
+import { findingText } from '../report/findings.ts';
+import { MS, SECOND, type Us } from '../sim/time.ts';
+import { certificateError } from '../system/boot/certificates.ts';
+import { SEE_BOOT } from '../system/boot/come-up.ts';
+import { type HostDiagnosis, watchHosts } from '../system/boot/diagnosis.ts';
+import { withStartup } from '../system/boot/form.ts';
+import type { NodeState } from '../system/definition/cluster.ts';
+import type { SystemDefinition } from '../system/programs/definition.ts';
+import { type Builder, builderFor, type Parts } from '../system/programs/prepare.ts';
+import { declareSecretsOf } from '../system/programs/secrets.ts';
+import type { ProgramsSubject } from '../system/programs/subject.ts';
+import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
+import type { UnsupportedUse } from '../system/results.ts';
+import { systemFrom } from '../system/run/system.ts';
+import { wholeParts } from './prepare.ts';
+
+const LOOK_US = 50 * MS;
+/** A service that has been started so often will not do better the next time, and each start costs real time. */
+const STARTS_MAX = 10;
+const OPERATION_LENGTH_MAX = 160;
+
+export interface Booted {
+  /** Why the system has not come up; '' if it has. */
+  readonly problem: string;
+  readonly atUs: Us;
+  /** The first successful operation of each kind. */
+  readonly operations: readonly string[];
+  readonly states: Readonly<Record<string, NodeState>>;
+  readonly hosts: readonly HostDiagnosis[];
+  readonly unsupported: readonly UnsupportedUse[];
+}
+
+function firstSuccesses({ world }: Engine): Map<string, string> {
+  const byKind = Map.groupBy(clusterOf(world).clients?.history.filter(isOk) ?? [], ({ input }) => input.op);
+  return new Map([...byKind].map(([op, [first]]) => [op, cut(masked(attemptText(first!)), OPERATION_LENGTH_MAX)]));
+}
+
+function pendingOf(engine: Engine, subject: ProgramsSubject, definition: SystemDefinition): string {
+  const { clients, states, nodes } = clusterOf(engine.world);
+  const succeeded = firstSuccesses(engine);
+  const op = definition.workload && operationsOf(definition.workload).find((each) => !succeeded.has(each));
+  const clientHosts = subject.surface.clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
+  const ended = nodes.find(({ id }) => subject.installations[id]!.units[0]?.exitCode === 0);
+  return (
+    subject.pending(subject.servers) ||
+    (clients && ended && `${ended.name} has exited`) ||
+    (op && `no ${op} has succeeded: ${clients!.errorOf(op)}`) ||
+    states?.disagreement(nodes, -1) ||
+    subject.pending(clientHosts)
+  );
+}
+
+/** Why the run has ended early. */
+function failureOf({ findings: [finding], world, limitReached, exhausted }: Engine, subject: ProgramsSubject): string {
+  const { mistake } = subject.evidence;
+  if (mistake !== null) return mistake.remedy === SEE_BOOT ? mistake.problem : mistake.message;
+  return finding ? findingText(finding, (host) => world.machines[host]!.name) : limitReached || exhausted;
+}
+
+function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us): Booted {
+  const { world, plan } = engine;
+  const diagnose = watchHosts(subject);
+  const pending = (): string => pendingOf(engine, subject, parts.definition);
+  engine.repeat(LOOK_US, () => {
+    const host = subject.servers.find((id) =>
+      subject.installations[id]!.units.some(({ lives, exitCode }) => lives >= STARTS_MAX && exitCode),
+    );
+    if (host !== undefined) engine.giveUp(`${world.machines[host]!.name} fails again and again`);
+    return LOOK_US;
+  });
+  subject.comeUp();
+  // A service that fails at once needs a moment to show it.
+  engine.advance(Math.max(SECOND, subject.bootUs));
+  const isUp = engine.advanceUntil(() => pending() === '', LOOK_US, subject.bootUs + subject.restUsMax);
+  const atUs = world.nowUs;
+  if (isUp && engine.advance(atUs + forUs)) clusterOf(world).clients?.check();
+  const problem = engine.running ? (isUp ? subject.pending(subject.servers) : pending()) : failureOf(engine, subject);
+  const lines = [problem, ...world.machines.flatMap(({ id }) => subject.evidence.logs(id))];
+  const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
+  return {
+    problem: cause === undefined ? problem : `${problem}\n${cause.message}`,
+    atUs,
+    operations: [...firstSuccesses(engine).values()],
+    states: Object.fromEntries([...subject.evidence.nodes].sort()),
+    hosts: diagnose(),
+    unsupported: new UnsupportedUses().addMarked(world.marks).list,
+  };
+}
+
+type Print = (atUs: Us, host: string, line: string) => void;
+
+async function attempt(name: string, definition: SystemDefinition, forUs: Us, print: Print): Promise<Booted> {
+  const parts = await wholeParts(name, definition, false);
+  await requireLoadableAdapter(parts);
+  let booted: Booted | undefined;
+  const build: Builder = (engine, ...rest) => {
+    const subject = builderFor(parts)(engine, ...rest);
+    const { world } = subject;
+    subject.evidence.onPrint = (host, line) => print(world.nowUs, world.machines[host]!.name, line);
+    subject.drive = () => {
+      booted = subject.guarded(() => drive(engine, subject, parts, forUs));
+      return '';
+    };
+    return subject;
+  };
+  // Making a system runs it once without faults, and that run is all that is needed.
+  await systemFrom(name, parts.general, () => [], build, REPLICATION);
+  return booted!;
+}
+
+export async function bootOnce(name: string, given: SystemDefinition, forUs: Us, print: Print): Promise<Booted> {
+  declareSecretsOf(name, given);
+  let booted: Booted | undefined;
+  await onFittingRuntime(withStartup(given), async (definition) => {
+    if (booted !== undefined) print(booted.atUs, 'firedrill', 'starting again, with the adapter on the real node');
+    booted = undefined;
+    booted = await attempt(name, definition, forUs, print);
+    // Only an error leads to another attempt.
+    if (booted.problem !== '') throw new UserError(booted.problem, '');
+  }).catch((error) => {
+    if (booted === undefined) throw error;
+  });
+  return booted!;
+}

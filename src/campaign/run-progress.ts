@@ -1,0 +1,54 @@
+/** A run lets no timer through, so one that takes long says by itself how far it has come. */
+import { writeSync } from 'node:fs';
+import type { Engine } from '../engine/engine.ts';
+import { SECOND } from '../sim/time.ts';
+
+const PREFIX = 'still running ';
+/** Well below the time after which a campaign takes a worker for hung. */
+const EVERY_MS = 5_000;
+const SHOWN_EVERY_MS = 15_000;
+
+let listener: ((line: string) => void) | undefined;
+
+/** For a command. Tests that use the library stay silent. */
+export function showRunProgress(tell: (line: string) => void): void {
+  let shownMs = performance.now();
+  listener = (line) => {
+    if (performance.now() - shownMs < SHOWN_EVERY_MS) return;
+    shownMs = performance.now();
+    tell(line);
+  };
+}
+
+/** For a worker, whose standard error its parent reads. */
+export function sendRunProgress(): void {
+  listener = (line) => writeSync(2, `${line}\n`);
+}
+
+/** Passes on the progress in what a worker has printed, and returns whether there was any. */
+export function hearRunProgress(printed: string): boolean {
+  const line = printed.split('\n').findLast((each) => each.startsWith(PREFIX));
+  if (line !== undefined) listener?.(line);
+  return line !== undefined;
+}
+
+function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
+  const run = plan.faults.length === 0 ? `${plan.system} without faults` : `${plan.scenario}, seed ${plan.seed}`;
+  const faults = plan.faults.length === 0 ? '' : `, ${nemesis.fired.length} of ${plan.faults.length} faults injected`;
+  const done = subject.isBooting ? 'not ready yet' : `${acknowledged} operations acknowledged${faults}`;
+  return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}`;
+}
+
+/** Real time decides only when a line is written, and never reaches the run. */
+export function reportRunProgress(engine: Engine): void {
+  if (listener === undefined) return;
+  const { world } = engine;
+  const { afterEvent } = world;
+  let dueMs = performance.now() + EVERY_MS;
+  world.afterEvent = (host) => {
+    afterEvent?.(host);
+    if (performance.now() < dueMs) return;
+    dueMs = performance.now() + EVERY_MS;
+    listener?.(progressLine(engine));
+  };
+}

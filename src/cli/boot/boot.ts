@@ -1,0 +1,85 @@
+import { type Booted, bootOnce } from '../../assembly/boot.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
+import { readConfig } from '../../campaign/config.ts';
+import { withoutColours } from '../../plan/log-line.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { countText } from '../../report/explain/words.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { HostDiagnosis } from '../../system/boot/diagnosis.ts';
+import { definitionOf } from '../../system/definition/defined.ts';
+import type { SystemDefinition } from '../../system/programs/definition.ts';
+import { EXIT } from '../exit-codes.ts';
+import type { CommandOutput } from '../terminal/output.ts';
+
+export interface BootOptions {
+  readonly system: string | undefined;
+  readonly forUs: Us;
+  readonly timeoutUs: Us | null;
+  readonly quiet: boolean;
+  readonly json: boolean;
+}
+
+const TIMEOUT_MS = 60_000;
+
+const seconds = (us: Us): string => (us / SECOND).toFixed(3);
+
+async function chosenSystem(wanted: string | undefined): Promise<[name: string, definition: SystemDefinition]> {
+  const file = activeConfig()?.file;
+  if (file === undefined)
+    throw new UserError(
+      'there is no firedrill.config.* here',
+      'write one with firedrill init, or name it with --config',
+    );
+  const systems = await readConfig(file);
+  const system = systems.find(({ name }) => name === (wanted ?? name));
+  if (system === undefined)
+    throw new UserError(`${file} has no system ${wanted}`, `use one of ${systems.map(({ name }) => name).join(', ')}`);
+  const definition = definitionOf(system);
+  if (definition !== undefined) return [system.name, definition];
+  throw new UserError(`${system.name} does not come from defineSystem`, 'try it with firedrill explore --seeds 1');
+}
+
+function hostLines({ host, listens, starts, exitCode, lastErrors, failedConnections }: HostDiagnosis): string[] {
+  const facts = [
+    ...(starts > 1 ? [`has started ${starts} times`] : []),
+    ...(exitCode === null ? [] : [`has exited with ${exitCode}`]),
+    `listens on ${listens.join(', ') || 'no TCP port'}`,
+  ];
+  return [
+    `${host} ${facts.join(', ')}`,
+    ...Object.entries(failedConnections).map(
+      ([place, count]) => `  ${place} refused ${countText(count, 'connection')}`,
+    ),
+    ...lastErrors.map((line) => `  printed: ${line}`),
+  ];
+}
+
+function summaryLines(name: string, { problem, atUs, operations, states, hosts, unsupported }: Booted): string[] {
+  return [
+    ...(problem === '' ? [] : hosts.flatMap(hostLines)),
+    ...unsupported.map(({ site, what }) => `${site} got an error for ${what}, which is not simulated`),
+    ...Object.entries(states).map(([node, state]) => `${node} reports ${JSON.stringify(state)}`),
+    ...operations,
+    problem === ''
+      ? `${name} is up after ${seconds(atUs)} s of simulated time.`
+      : `${name} did not come up: ${problem}`,
+  ];
+}
+
+export async function boot(options: BootOptions, out: CommandOutput): Promise<number> {
+  const [name, definition] = await chosenSystem(options.system);
+  const timeoutMs =
+    options.timeoutUs === null ? (definition.timeoutMs ?? TIMEOUT_MS) : Math.ceil(options.timeoutUs / MS);
+  let width = 0;
+  const print = (atUs: Us, host: string, line: string): void => {
+    if (options.quiet) return;
+    width = Math.max(width, host.length);
+    const text = `${seconds(atUs).padStart(7)} ${host.padEnd(width)} | ${withoutColours(line)}\n`;
+    out[options.json ? 'stderr' : 'stdout'](text);
+  };
+  const booted = await bootOnce(name, { ...definition, timeoutMs }, options.forUs, print);
+  const up = booted.problem === '';
+  if (options.json) out.stdout(`${JSON.stringify({ version: 1, system: name, up, ...booted }, null, 2)}\n`);
+  else out.stdout(`${width > 0 ? '\n' : ''}${summaryLines(name, booted).join('\n')}\n`);
+  return up ? EXIT.expected : EXIT.unexpected;
+}

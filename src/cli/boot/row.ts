@@ -1,0 +1,32 @@
+import { readTimeUs } from '../argument-values.ts';
+import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import type { BootOptions } from './boot.ts';
+
+export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }> = {
+  name: 'boot',
+  usage: 'boot',
+  summary: 'start your system once without faults, show its output, and try each kind of operation',
+  positionals: [],
+  options: [
+    value('system', 'this system of the config (default: the first)'),
+    value('for', 'keep it running for this much simulated time after it is up'),
+    value('timeout', 'the simulated time to wait for it (default: timeoutMs of the definition, or 60s)'),
+    flag('quiet', 'do not show the output of the hosts'),
+    JSON_FLAG,
+  ],
+  examples: [
+    ['$0 boot', 'see whether the cluster comes up'],
+    ['$0 boot --quiet --timeout 10s', 'see only what is wrong after ten seconds'],
+  ],
+  notes: 'The exit code is 1 if the system does not come up.',
+  read: (values) => ({
+    name: 'boot',
+    options: {
+      system: text(values, 'system'),
+      forUs: readTimeUs('--for', text(values, 'for')) ?? 0,
+      timeoutUs: readTimeUs('--timeout', text(values, 'timeout')),
+      quiet: isSet(values, 'quiet'),
+      json: isSet(values, 'json'),
+    },
+  }),
+};
