@@ -5,7 +5,7 @@ import type { DefinedSystem } from '../system/definition/definition.ts';
 import type { SystemDefinition } from '../system/programs/definition.ts';
 
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
-export type { ListStep, LogEntry } from '../engine/histories/workloads/attempt.ts';
+export type { Compacted, ListStep, LogEntry, WatchEvent } from '../engine/histories/workloads/attempt.ts';
 export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 export type { Isolation } from '../engine/histories/workloads/transactions.ts';
 export { explore, replay } from '../explore/explore.ts';
@@ -17,6 +17,7 @@ export type {
   Request,
   SetAdapter,
   TransactionAdapter,
+  WatchAdapter,
 } from '../replicated/adapter.ts';
 export type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
 export type { OutsideRequest } from '../servers/outside/protocol.ts';

@@ -1,5 +1,11 @@
 /** The functions through which a ready workload reaches a user's system. docs/reference/workloads.md describes them. */
-import type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
+import type {
+  Compacted,
+  ListStep,
+  LogEntry,
+  WatchEvent,
+  WorkloadInput,
+} from '../engine/histories/workloads/attempt.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 
 /** The argument of an adapter's function: the host name of the node to ask, and a signal that aborts at the timeout. */
@@ -14,22 +20,46 @@ export interface Adapter {
   state?(request: Request): Promise<NodeState | null>;
   /** Operations such as a snapshot or a membership change. The fault `action.NAME` runs one. */
   readonly actions?: Readonly<Record<string, (request: Request) => Promise<unknown>>>;
+  /** With `dump`: the node's own copy of the data, read without asking other nodes. All nodes must come to return the same. */
+  dump?(request: Request): Promise<Readonly<Record<string, string>>>;
+  /** With `fill`: makes `count` writes as cheaply as possible, to data that the workload does not read. */
+  fill?(request: Request<{ count: number }>): Promise<unknown>;
 }
 
-/** For the workloads `key-value` and `register`. */
-export interface KeyValueAdapter extends Adapter {
+/** The functions that the option `watch` needs. Each watch has a new name, `watcher`. */
+export interface WatchAdapter<Item, Fields = unknown> extends Adapter {
+  /** Opens a watch that begins at the position `from`, and leaves it open. */
+  watch?(request: Request<Fields & { watcher: string; from: number }>): Promise<unknown>;
+  /** Returns what has arrived since the last poll, without waiting. It throws if the watch has broken. */
+  poll?(request: Request<Fields & { watcher: string; from: number }>): Promise<readonly Item[] | Compacted>;
+  /** Closes a watch, also one that failed to open. */
+  unwatch?(request: Request<{ watcher: string }>): Promise<unknown>;
+}
+
+/** For the workloads `key-value` and `register`. With `revisions`, a write returns its revision, or false if it changed nothing. */
+export interface KeyValueAdapter extends WatchAdapter<WatchEvent> {
   get(request: Request<{ key: string }>): Promise<string | null>;
   put(request: Request<{ key: string; value: string }>): Promise<unknown>;
   /** Returns whether the key held `from`, and so now holds `to`. A store without it needs `cas: false` in the workload. */
-  cas?(request: Request<{ key: string; from: string; to: string }>): Promise<boolean>;
+  cas?(request: Request<{ key: string; from: string; to: string }>): Promise<boolean | number>;
+  delete?(request: Request<{ key: string }>): Promise<unknown>;
+  /** With `leaseMs`: puts a new key that expires, but not before that time. */
+  lease?(request: Request<{ key: string; value: string }>): Promise<unknown>;
+  /** Starts the key's lease again. Returns false if it has ended. */
+  renew?(request: Request<{ key: string }>): Promise<boolean>;
 }
 
-/** For the workload `log`. */
-export interface LogAdapter extends Adapter {
+/** For the workload `log`. With `partitions`, each request has a `partition`, counted from 0. */
+export interface LogAdapter extends WatchAdapter<LogEntry, { partition?: number }> {
   /** Returns the entry's offset, if the system tells it. */
-  append(request: Request<{ value: string }>): Promise<number | undefined>;
+  append(request: Request<{ value: string; partition?: number }>): Promise<number | undefined>;
   /** Returns the next entries whose offset is at least `from`, and none only at the end of the log. */
-  read(request: Request<{ from: number }>): Promise<readonly LogEntry[]>;
+  read(request: Request<{ from: number; partition?: number }>): Promise<readonly LogEntry[] | Compacted>;
+  /** Stores the offset of the last entry that the consumers have read. */
+  commit?(request: Request<{ offset: number; partition?: number }>): Promise<unknown>;
+  committed?(request: Request<{ partition?: number }>): Promise<number | null>;
+  /** Allows the log to drop the entries whose offset is below `before`. */
+  trim?(request: Request<{ before: number; partition?: number }>): Promise<unknown>;
 }
 
 /** For the workload `set`. */
@@ -44,6 +74,8 @@ export interface LockAdapter extends Adapter {
   acquire(request: Request<{ owner: string }>): Promise<number | boolean>;
   /** Releases the lock if this owner holds it. */
   release(request: Request<{ owner: string }>): Promise<unknown>;
+  /** Starts the lease again. Returns false if this owner has lost the lock. */
+  renew?(request: Request<{ owner: string }>): Promise<boolean>;
 }
 
 /** For the workload `transactions`. */

@@ -1,7 +1,19 @@
 import { inspect } from 'node:util';
 import type { Engine } from '../engine/engine.ts';
-import { type Attempt, isOk, type WorkloadInput } from '../engine/histories/workloads/attempt.ts';
-import { checkWorkload, expectedOutput, hasOutput, operationsOf } from '../engine/histories/workloads/check.ts';
+import {
+  type Attempt,
+  isOfWatch,
+  isOk,
+  type WatchEvent,
+  type WorkloadInput,
+} from '../engine/histories/workloads/attempt.ts';
+import {
+  checkData,
+  checkWorkload,
+  expectedOutput,
+  hasOutput,
+  operationsOf,
+} from '../engine/histories/workloads/check.ts';
 import { attemptText, inputText } from '../engine/histories/workloads/words.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { UserError } from '../plan/user-error.ts';
@@ -12,17 +24,23 @@ import { type Stream, stream } from '../sim/random.ts';
 import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { Workload } from '../system/definition/cluster.ts';
-import { ADMIN, adapterName, clientNames, REMOVE } from '../system/definition/hosts.ts';
+import { ADMIN, adapterName, clientNames, REMOVE, WATCHER } from '../system/definition/hosts.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
 import type { Order, Result } from './messages.ts';
 import type { Reply } from './roll-call.ts';
-import { type Script, type Steps, scriptOf } from './scripts.ts';
+import { scriptOf, WHEN_UNVARIED } from './scripts.ts';
+import { finalReads } from './workloads/final-reads.ts';
+import { Pace } from './workloads/pace.ts';
+import type { Script, Steps } from './workloads/script.ts';
+import { Values } from './workloads/values.ts';
+import { Watchers } from './workloads/watchers.ts';
 
 const IDLE_MS = 50;
-const RETRY_MS = 500;
 const ACTION_MS = 20_000;
+/** `fill` may take so many times as long as one operation. */
+const FILL_TIMEOUTS = 4;
 const REMEDY = 'docs/reference/adapters.md and workloads.md say what an adapter takes and returns';
 
 interface Client {
@@ -43,6 +61,7 @@ export class WorkloadClients {
   /** The acknowledged operations that show that the system accepts writes, in the order of their answers. */
   readonly writes: Attempt[] = [];
   readonly replies = new Map<Machine, Reply>();
+  readonly pace: Pace;
   /** The latest error of each kind of operation, the newest last. */
   private readonly errors = new Map<string, string>();
   private readonly removals: Attempt[] = [];
@@ -52,6 +71,10 @@ export class WorkloadClients {
   private readonly nodes: readonly Machine[];
   private readonly script: Script;
   private readonly clients: readonly Client[];
+  /** Those that send the usual operations in this run. */
+  private readonly active: readonly Client[];
+  private readonly watchers: Watchers | undefined;
+  private readonly values: Values;
   /** A client turns to another node before one in so many operations, and after each that fails. */
   private readonly loyalty: number;
   private calls = 0;
@@ -63,9 +86,16 @@ export class WorkloadClients {
     this.evidence = evidence;
     this.workload = workload;
     this.nodes = nodes;
-    this.script = scriptOf(workload, shape);
+    // The first run uses every function, so that a broken one is reported before any seed.
+    const isFirst = plan.seed === 0;
+    const kind = plan.settings?.['clients'] === undefined ? Reflect.get(workload, WHEN_UNVARIED) : undefined;
+    this.script = scriptOf(
+      kind ?? workload,
+      shape,
+      (option, odds) => Boolean(option) && (isFirst || shape.chance(1, odds)),
+    );
     this.loyalty = shape.pick([2, 8, 64]);
-    this.clients = [...clientNames(workload), ADMIN]
+    this.clients = [...clientNames(workload), WATCHER, ADMIN]
       .flatMap((name) => world.machine(name) ?? [])
       .map((machine, at) => ({
         machine,
@@ -74,6 +104,18 @@ export class WorkloadClients {
         node: nodes[at % nodes.length]!,
         isIdle: true,
       }));
+    this.active = this.clients.slice(
+      0,
+      Math.min(Number(plan.settings?.['clients']) || Infinity, clientNames(workload).length),
+    );
+    this.watchers = this.watching && new Watchers(workload, this.watching, nodes);
+    this.values = new Values(plan.seed, Number(plan.settings?.['valueBytes'] ?? 0));
+    this.pace = new Pace(world);
+    if (isFirst && workload.fill) this.pace.burst(10);
+  }
+
+  private get watching(): Client | undefined {
+    return this.clients.find(({ machine }) => machine.name === WATCHER);
   }
 
   get isIdle(): boolean {
@@ -85,13 +127,17 @@ export class WorkloadClients {
   }
 
   get lastError(): string {
-    return [...this.errors.values()].at(-1) ?? 'no operation has failed';
+    const errors = [...this.errors];
+    // While clients work, an error of theirs says more than a broken watch.
+    const own = errors.filter(([op]) => !this.isWorking || !isOfWatch({ op }));
+    return own.at(-1)?.[1] ?? 'no operation has failed';
   }
 
   /** A kind of operation that has only ever failed. */
   get broken(): string | undefined {
     const works = (op: string): boolean => this.history.some((each) => each.input.op === op && isOk(each));
-    return operationsOf(this.workload).find((op) => this.errors.has(op) && !works(op));
+    const required = Reflect.get(this.workload, WHEN_UNVARIED) ?? this.workload;
+    return operationsOf(required).find((op) => this.errors.has(op) && !works(op));
   }
 
   errorOf(op: string): string {
@@ -121,9 +167,10 @@ export class WorkloadClients {
     client.open = this.evidence.attempt(host, input, node);
     if (input.op !== 'action') this.history.push(client.open);
     else if (input.name === REMOVE) this.removals.push(client.open);
-    this.engine.invokes();
-    const timeoutMs = input.op === 'action' ? ACTION_MS : (this.workload.timeoutMs ?? 2_000);
-    return { id: ++this.calls, node, input, timeoutMs };
+    if (!isOfWatch(input)) this.engine.invokes();
+    const usualMs = this.workload.timeoutMs ?? 2_000;
+    const timeoutMs = input.op === 'action' ? ACTION_MS : input.op === 'fill' ? FILL_TIMEOUTS * usualMs : usualMs;
+    return { id: ++this.calls, node, input: this.values.sent(input), timeoutMs };
   }
 
   /** Lets the administrator run an action of the adapter. Returns false while it is busy with another. */
@@ -149,14 +196,28 @@ export class WorkloadClients {
   }
 
   /** Begins the final reads. They are over when the clients are idle. A node that lags behind has time until `untilUs`. */
-  readAll(untilUs: Us, mayLag: (node: Machine) => boolean): void {
-    const reader = this.clients[0]!;
-    if (this.script.readAll !== undefined) reader.tasks.push(this.finalReads(reader, untilUs, mayLag));
+  readAll(untilUs: Us, mayLag: (node: Machine) => boolean, passive: readonly string[] = []): void {
+    const { nodes, script, workload, history, engine } = this;
+    const client = this.clients[0]!;
+    const isValid = (): boolean => checkData(workload, history) === null;
+    const isLate = (): boolean => engine.world.nowUs >= untilUs;
+    const dumped = workload.dump ? nodes.filter(({ name }) => !passive.includes(name)) : [];
+    if (script.readAll !== undefined || dumped.length > 0)
+      client.tasks.push(finalReads({ client, nodes, dumped, script, isValid, isLate, mayLag }));
   }
 
-  /** Checks the history so far, and reports what it finds. */
-  check(): void {
-    const found = checkWorkload(this.workload, this.history);
+  /** Lets leases end and watches catch up, for which they have time until `untilUs`. Returns false if there are none. */
+  conclude(untilUs: Us): boolean {
+    const isLate = (): boolean => this.engine.world.nowUs >= untilUs;
+    const ending = this.script.finish?.(isLate);
+    if (ending !== undefined) this.clients[0]!.tasks.push(ending);
+    this.watching?.tasks.push(this.watchers!.finish(this.writes, isLate));
+    return ending !== undefined || this.watchers !== undefined;
+  }
+
+  /** Checks the history so far, and reports what it finds. Watches wait for the last check, so that they hide no loss of data. */
+  check(isLast = false): void {
+    const found = (isLast ? checkWorkload : checkData)(this.workload, this.history);
     if (found === 'too-large') this.evidence.isUndecided = true;
     if (found === null || found === 'too-large') return;
     noteAnomaly(this.engine.world, found.attempts);
@@ -196,23 +257,24 @@ export class WorkloadClients {
     const { world } = this.engine;
     const { machine, node, draw } = client;
     const { input } = attempt;
-    this.replies.set(node, { callUs: attempt.callUs, error: 'error' in result ? result.error || 'it failed' : '' });
+    if (!isOfWatch(input))
+      this.replies.set(node, { callUs: attempt.callUs, error: 'error' in result ? result.error || 'it failed' : '' });
     if (result.outcome === 'ok') {
-      const output = hasOutput(input) ? result.output : null;
-      const expected = expectedOutput(input, output);
+      const output = hasOutput(this.workload, input) ? result.output : null;
+      const expected = expectedOutput(this.workload, input, output);
       const shown = (): string => cut(inspect(output, { breakLength: Infinity, compact: true }), 200);
       if (expected !== '') {
         this.reject(`returned ${shown()} for ${inputText(input)}; expected ${expected}`);
         return;
       }
-      this.evidence.settle(attempt, 'ok', structuredClone(output));
+      this.evidence.settle(attempt, 'ok', this.values.received(this.ownPart(input, output)), !isOfWatch(input));
       if (this.script.isProgress(attempt)) {
         this.writes.push(attempt);
         world.mark(MOMENTS.acknowledgement, node.id);
       }
     } else {
       if (result.outcome === 'not-done') this.evidence.settle(attempt, 'not-done');
-      else this.engine.tell({ kind: 'outcome-unknown', host: machine.id });
+      else if (!isOfWatch(input)) this.engine.tell({ kind: 'outcome-unknown', host: machine.id });
       this.errors.delete(input.op);
       this.errors.set(input.op, cut(`${inputText(input)} on ${node.name}: ${result.error}`, 300));
       if (this.nodes.length > 1) client.node = draw.pick(this.nodes.filter((each) => each !== node));
@@ -229,51 +291,33 @@ export class WorkloadClients {
       machine.traceLine('workload', attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));
   }
 
-  /** All clients begin their bursts at the same times, because operations that do not overlap show few bugs. */
+  /** A watch of a whole store also delivers keys that are not checked, such as those of `fill`. */
+  private ownPart({ op }: WorkloadInput, output: unknown): unknown {
+    if (op !== 'poll' || this.workload.kind === 'log' || !Array.isArray(output)) return output;
+    return output.filter(({ key }: WatchEvent) => /^k\d+$/.test(key));
+  }
+
+  /** All clients send at the same times, because operations that do not overlap show few bugs. */
   private *life(client: Client): Steps {
-    const { draw, tasks, machine } = client;
+    const { draw, tasks } = client;
+    const isWatcher = client === this.watching;
     const { everyMs = 250 } = this.workload;
+    // Fewer clients each do more, because faults are aimed at the writes of the run without faults.
+    const turnsInRow = Math.round((2 * clientNames(this.workload).length) / this.active.length);
     for (;;) {
       const task = tasks.shift();
-      client.isIdle = task === undefined && (!this.isWorking || machine.name === ADMIN);
+      client.isIdle = task === undefined && (!this.isWorking || !(isWatcher || this.active.includes(client)));
       if (task !== undefined) yield* task;
       else if (client.isIdle) yield IDLE_MS;
+      else if (isWatcher) yield* this.watchers!.turn();
+      else if (this.pace.isBursting) yield* this.pace.burstTurn(this.script, draw, this.workload.fill === true);
+      else if (this.pace.isIdle) yield IDLE_MS;
       else {
         if (draw.chance(1, this.loyalty)) client.node = draw.pick(this.nodes);
         yield* this.script.turn(draw);
-        if (draw.chance(1, 2)) yield everyMs - (Math.floor(this.engine.world.nowUs / MS) % everyMs) + draw.int(0, 1);
+        if (draw.chance(1, turnsInRow))
+          yield everyMs - (Math.floor(this.engine.world.nowUs / MS) % everyMs) + draw.int(0, 1);
       }
-    }
-  }
-
-  /** Reads from every node that answers, and from at least one. In many systems only the leader does. */
-  private *finalReads(client: Client, untilUs: Us, mayLag: (node: Machine) => boolean): Steps {
-    const unread = new Set(this.nodes);
-    const lagging = new Set<Machine>();
-    let hasRead = false;
-    while (unread.size > 0) {
-      let mustRepeat: boolean = !hasRead;
-      for (const node of unread) {
-        client.node = node;
-        const read = yield* this.script.readAll!();
-        // One failed request must not excuse a node that was seen to lack data.
-        mustRepeat ||= !isOk(read) && lagging.has(node) && this.engine.world.nowUs < untilUs;
-        if (!isOk(read)) continue;
-        if (checkWorkload(this.workload, this.history) !== null) return;
-        read.isFinal = true;
-        if (checkWorkload(this.workload, this.history) === null) {
-          hasRead = true;
-          unread.delete(node);
-          continue;
-        }
-        const isExcused = hasRead && mayLag(node);
-        if (!isExcused && this.engine.world.nowUs >= untilUs) return;
-        read.isFinal = false;
-        if (!mayLag(node)) lagging.add(node);
-        mustRepeat ||= !isExcused;
-      }
-      if (!mustRepeat) return;
-      if (unread.size > 0) yield RETRY_MS;
     }
   }
 }

@@ -134,6 +134,7 @@ export class Cluster implements ClusterPhases {
     if (!this.wait(() => claims.awaited() === undefined)) this.stall(claims.awaited()!, { holds: 'never' });
     this.readBack();
     this.callRoll(healedUs);
+    if (this.run.definition.finalRestart === false) this.conclude();
     return engine.running;
   }
 
@@ -148,6 +149,7 @@ export class Cluster implements ClusterPhases {
     this.rest();
     if (onlyGrows) this.readBack();
     this.callRoll(restartedUs);
+    this.conclude();
     return this.engine.running;
   }
 
@@ -164,6 +166,7 @@ export class Cluster implements ClusterPhases {
     if (clients === undefined) return;
     const sinceUs = this.engine.world.nowUs;
     clients.isWorking = true;
+    clients.pace.calm();
     if (!this.wait(() => (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
       this.stall(site, { waitedUs: this.engine.subject.restUsMax, last: clients.lastError });
   }
@@ -192,9 +195,18 @@ export class Cluster implements ClusterPhases {
     const { clients, engine } = this;
     if (clients === undefined || !engine.running) return;
     const { restUsMax } = engine.subject;
-    clients.readAll(engine.world.nowUs + restUsMax, ({ id }) => this.isExcused(id));
+    clients.readAll(engine.world.nowUs + restUsMax, ({ id }) => this.isExcused(id), this.run.definition.passive);
     if (!this.wait(() => clients.isIdle, 2 * restUsMax)) this.stall('no-final-read', { last: clients.lastError });
     else if (engine.running) clients.check();
+  }
+
+  /** Before the run ends, leases must end and watches must catch up. */
+  private conclude(): void {
+    const { clients, engine } = this;
+    const forUs = engine.subject.restUsMax + (Object(this.run.definition.workload).leaseMs ?? 0) * MS;
+    if (!engine.running || !clients?.conclude(engine.world.nowUs + forUs)) return;
+    if (!this.wait(() => clients.isIdle, 2 * forUs)) this.stall('no-final-read', { last: clients.lastError });
+    if (engine.running) clients.check(true);
   }
 
   private callRoll(sinceUs: Us): void {

@@ -1,4 +1,4 @@
-/** Reads the histories of the workloads log, set, lock and transactions. */
+/** Reads the histories of the ready workloads that the model `kv` cannot express. */
 import { z } from 'zod';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../engine/histories/formats/history-json.ts';
 import { NEVER_RETURNED } from '../engine/histories/sequential-model.ts';
@@ -8,13 +8,24 @@ import { ISOLATION_LEVELS } from '../engine/histories/workloads/transactions.ts'
 import { InputError } from '../plan/input/diagnostics.ts';
 
 const [name, count] = [z.string(), z.int().min(0)];
+const flag = z.boolean().exactOptional();
+const partition = count.exactOptional();
+const COMMON = z.object({ dump: flag, fill: flag });
 const HEADER = z.object({
   format: z.literal(HISTORY_FORMAT),
   version: z.literal(HISTORY_VERSION),
   workload: z.discriminatedUnion('kind', [
-    z.object({ kind: z.enum(['log', 'set']) }),
-    z.object({ kind: z.literal('lock'), leaseMs: count.exactOptional() }),
-    z.object({ kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
+    COMMON.extend({
+      kind: z.enum(['key-value', 'register']),
+      delete: flag,
+      revisions: flag,
+      watch: flag,
+      leaseMs: count.exactOptional(),
+    }),
+    COMMON.extend({ kind: z.literal('log'), commit: flag, trim: flag, watch: flag }),
+    COMMON.extend({ kind: z.literal('set') }),
+    COMMON.extend({ kind: z.literal('lock'), leaseMs: count.exactOptional(), renew: flag }),
+    COMMON.extend({ kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
   ]),
 });
 const STEP = z.discriminatedUnion('op', [
@@ -22,9 +33,19 @@ const STEP = z.discriminatedUnion('op', [
   z.object({ op: z.literal('read'), key: name }),
 ]);
 const INPUT = z.discriminatedUnion('op', [
-  z.object({ op: z.enum(['append', 'add']), value: name }),
-  z.object({ op: z.literal('read'), from: count }),
-  z.object({ op: z.literal('list') }),
+  z.object({ op: z.enum(['get', 'delete']), key: name }),
+  z.object({ op: z.enum(['put', 'lease']), key: name, value: name }),
+  z.object({ op: z.literal('cas'), key: name, from: name, to: name }),
+  z.object({ op: z.literal('renew'), key: name.exactOptional(), owner: name.exactOptional() }),
+  z.object({ op: z.enum(['append', 'add']), value: name, partition }),
+  z.object({ op: z.literal('read'), from: count, partition }),
+  z.object({ op: z.literal('commit'), offset: count, partition }),
+  z.object({ op: z.literal('committed'), partition }),
+  z.object({ op: z.literal('trim'), before: count, partition }),
+  z.object({ op: z.enum(['watch', 'poll']), watcher: name, from: count, partition }),
+  z.object({ op: z.literal('unwatch'), watcher: name }),
+  z.object({ op: z.literal('fill'), count }),
+  z.object({ op: z.enum(['list', 'dump']) }),
   z.object({ op: z.enum(['acquire', 'release']), owner: name }),
   z.object({ op: z.literal('transact'), steps: z.array(STEP) }),
 ]);
@@ -46,6 +67,7 @@ export const isWorkloadHeader = (line: string): boolean => /^\s*\{.*"model"\s*:\
 function uniquesOf(input: WorkloadInput): string[] {
   if (input.op === 'transact')
     return input.steps.flatMap((step) => ('value' in step ? `${step.value} in ${step.key}` : []));
+  if (input.op === 'cas') return [input.to];
   return 'value' in input ? [input.value] : input.op === 'acquire' ? [input.owner] : [];
 }
 
@@ -53,7 +75,7 @@ function attemptIn(json: unknown, workload: WorkloadKind, used: Set<string>): At
   const { call, return: returned, result, notDone, final, ...rest } = LINE.parse(json);
   const input: WorkloadInput = INPUT.parse(json);
   const outcome = notDone ? 'not-done' : returned === null ? 'unknown' : 'ok';
-  const expected = outcome === 'ok' ? expectedOutput(input, result) : '';
+  const expected = outcome === 'ok' ? expectedOutput(workload, input, result) : '';
   if (!operationsOf(workload).includes(input.op)) throw new Error(`the workload ${workload.kind} has no ${input.op}`);
   if (expected !== '') throw new Error(`result: expected ${expected}`);
   if ((returned ?? call) < call) throw new Error('the operation returns before its call');

@@ -1,5 +1,6 @@
 import type { Replication } from '../system/run/replication.ts';
 import { Cluster, clusterOf } from './cluster.ts';
+import { LOAD_KINDS, withLoad } from './load.ts';
 import { clusterMoments } from './moments.ts';
 import { actionKindsOf, forCluster } from './plans.ts';
 import { ClusterPrograms } from './programs.ts';
@@ -8,7 +9,8 @@ import { ClusterPrograms } from './programs.ts';
 export const REPLICATION: Replication = {
   cluster: (run) => new Cluster(run),
   connect: (engine, kernels, definition) => new ClusterPrograms(engine, clusterOf(engine.world), kernels, definition),
-  faults: actionKindsOf,
-  plan: forCluster,
+  faults: (definition) => [...actionKindsOf(definition), ...(definition.workload ? LOAD_KINDS : [])],
+  plan: (generated, definition, baseline) =>
+    withLoad(forCluster(generated, definition, baseline), definition, baseline),
   moments: clusterMoments,
 };

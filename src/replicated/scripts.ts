@@ -1,111 +1,38 @@
 /** What the clients of each workload do. */
-import {
-  type Attempt,
-  isOk,
-  type ListStep,
-  type LogEntry,
-  type WorkloadInput,
-} from '../engine/histories/workloads/attempt.ts';
-import { operationsOf, type WorkloadKind } from '../engine/histories/workloads/check.ts';
+import { type Attempt, isOk, type ListStep } from '../engine/histories/workloads/attempt.ts';
+import type { WorkloadKind } from '../engine/histories/workloads/check.ts';
 import type { Stream } from '../sim/random.ts';
+import { KeyValueScript } from './workloads/key-value.ts';
+import { LogScript } from './workloads/log.ts';
+import type { Script, Steps, Uses } from './workloads/script.ts';
 
-/** Yields an operation and gets its outcome, or yields a pause in milliseconds. */
-export type Steps<Result = void> = Generator<WorkloadInput | number, Result, Attempt>;
-
-export interface Script {
-  /** One client's next operation, with those that belong to it. */
-  turn(draw: Stream): Steps;
-  /** Reads all data. Returns the last read, which is the first to fail if one does. */
-  readAll?(): Steps<Attempt>;
-  /** Whether an acknowledged operation shows that the system accepts writes. */
-  isProgress(attempt: Attempt): boolean;
-}
+/** A key of workloads whose defaults have grown. It has the kind that holds in plans without a varied load, such as stored ones. */
+export const WHEN_UNVARIED = Symbol('when unvaried');
 
 /** A list is left alone after so many appends, so that reads stay short. */
 const APPENDS_MAX = 16;
 const RELEASES_MAX = 10;
+/** Stores limit the size of a transaction. */
+const FINAL_STEPS_MAX = 100;
 
 /** `shape` chooses what differs from seed to seed: the number of keys, and the mix of operations. */
-export function scriptOf(workload: WorkloadKind, shape: Stream): Script {
+export function scriptOf(workload: WorkloadKind, shape: Stream, uses: Uses): Script {
   // Three digits make a value easy to find in a trace.
   let count = 100;
   const fresh = (): string => `v${++count}`;
   switch (workload.kind) {
     case 'register':
     case 'key-value':
-      return keyValue(workload, shape, fresh);
+      return new KeyValueScript(workload, shape, fresh, uses);
     case 'log':
-      return log(shape, fresh);
+      return new LogScript(workload, shape, fresh, uses);
     case 'set':
       return set(fresh);
     case 'lock':
-      return lock(workload.leaseMs);
+      return lock(workload.leaseMs, workload.renew === true);
     case 'transactions':
       return transactions(shape, fresh);
   }
-}
-
-function keyValue(workload: WorkloadKind, shape: Stream, fresh: () => string): Script {
-  const keys = Array.from(
-    { length: workload.kind === 'register' ? 1 : shape.pick([2, 3, 8]) },
-    (_, at) => `k${at + 1}`,
-  );
-  const mix = operationsOf(workload).flatMap((op) => Array<string>(shape.int(1, 3)).fill(op));
-  const recent = new Map<string, readonly string[]>();
-  let lastWritten = keys[0]!;
-  let isInDoubt = false;
-  return {
-    *turn(draw) {
-      // After a failure the newest write is the likeliest to be lost, and another put would hide that.
-      const looksBack = isInDoubt && draw.chance(3, 4);
-      const [op, key] = looksBack ? ['get', lastWritten] : [draw.pick(mix), draw.pick(keys)];
-      if (op === 'get') {
-        const isAnswered = isOk(yield { op, key });
-        if (looksBack || !isAnswered) isInDoubt = !isAnswered;
-        return;
-      }
-      const [value, known] = [fresh(), recent.get(key) ?? []];
-      const from = op === 'cas' ? known.at(draw.chance(3, 4) ? -1 : 0) : undefined;
-      const write = yield from === undefined ? { op: 'put', key, value } : { op: 'cas', key, from, to: value };
-      if (!isOk(write)) isInDoubt = true;
-      else if (write.output !== false) {
-        recent.set(key, [...known.slice(-1), value]);
-        lastWritten = key;
-      }
-    },
-    *readAll() {
-      for (let at = 0; ; at++) {
-        const read = yield { op: 'get', key: keys[at]! };
-        if (!isOk(read) || at === keys.length - 1) return read;
-      }
-    },
-    isProgress: ({ input, output }) => input.op === 'put' || output === true,
-  };
-}
-
-function log(shape: Stream, fresh: () => string): Script {
-  const readsInSix = shape.int(1, 3);
-  const lastOffset = (read: Attempt): number => (isOk(read) ? ((read.output as LogEntry[]).at(-1)?.offset ?? -1) : -1);
-  let end = 0;
-  return {
-    *turn(draw) {
-      if (draw.chance(readsInSix, 6)) {
-        const read = yield { op: 'read', from: Math.max(0, end - draw.pick([0, 2, 10])) };
-        end = Math.max(end, lastOffset(read));
-      } else {
-        const { output } = yield { op: 'append', value: fresh() };
-        if (typeof output === 'number') end = output;
-      }
-    },
-    *readAll() {
-      for (let from = 0; ; ) {
-        const read = yield { op: 'read', from };
-        if (lastOffset(read) < from) return read;
-        from = lastOffset(read) + 1;
-      }
-    },
-    isProgress: ({ input }) => input.op === 'append',
-  };
 }
 
 function set(fresh: () => string): Script {
@@ -115,31 +42,45 @@ function set(fresh: () => string): Script {
       // Reads get rarer as the set grows, so that the history of a long run stays linear in size.
       yield draw.chance(10, 50 + turns++) ? { op: 'list' } : { op: 'add', value: fresh() };
     },
+    *write() {
+      return yield { op: 'add', value: fresh() };
+    },
     *readAll() {
-      return yield { op: 'list' };
+      return [yield { op: 'list' }];
     },
     isProgress: ({ input }) => input.op === 'add',
   };
 }
 
-function lock(leaseMs: number | undefined): Script {
+function lock(leaseMs: number | undefined, renews: boolean): Script {
   let owners = 100;
   let wasGranted = false;
   /** Without a lease, a request that got no answer may have taken or kept the lock for good. */
   let mayBeStuck = false;
+  /** `hold` returns whether to release the lock. */
+  function* withLock(hold?: (owner: string) => Steps<boolean>): Steps<Attempt> {
+    const owner = `o${++owners}`;
+    const acquire = yield { op: 'acquire', owner };
+    if (acquire.outcome === 'not-done' || acquire.output === false) return acquire;
+    if (!isOk(acquire)) mayBeStuck = true;
+    else if (hold !== undefined && !(yield* hold(owner))) return acquire;
+    for (let tries = 0; tries < RELEASES_MAX; tries++) {
+      if (isOk(yield { op: 'release', owner })) return acquire;
+      yield 100;
+    }
+    mayBeStuck = true;
+    return acquire;
+  }
   return {
     *turn(draw) {
-      const owner = `o${++owners}`;
-      const { outcome, output } = yield { op: 'acquire', owner };
-      if (outcome === 'not-done' || output === false) return;
-      if (outcome === 'ok') yield draw.int(1, draw.pick([10, 300, Math.min(2 * (leaseMs ?? 1_000), 5_000)]));
-      else mayBeStuck = true;
-      for (let tries = 0; tries < RELEASES_MAX; tries++) {
-        if (isOk(yield { op: 'release', owner })) return;
-        yield 100;
-      }
-      mayBeStuck = true;
+      yield* withLock(function* (owner) {
+        do yield draw.int(1, draw.pick([10, 300, Math.min(2 * (leaseMs ?? 1_000), 5_000)]));
+        while (renews && draw.chance(2, 3) && (yield { op: 'renew', owner }).output !== false);
+        // Some owners walk away, so that only the end of the lease frees the lock.
+        return !renews || draw.chance(3, 4);
+      });
     },
+    write: () => withLock(),
     isProgress({ input, output }) {
       if (input.op !== 'acquire') return false;
       wasGranted ||= output !== false;
@@ -153,10 +94,10 @@ function transactions(shape: Stream, fresh: () => string): Script {
   const newList = () => ({ key: `k${keys.push(`k${keys.length + 1}`)}`, appends: 0 });
   const lists = Array.from({ length: shape.int(2, 5) }, newList);
   const stepsMax = shape.int(3, 5);
-  const step = (draw: Stream): ListStep => {
+  const step = (draw: Stream, mayRead = true): ListStep => {
     const at = draw.int(0, lists.length - 1);
     const list = lists[at]!;
-    if (draw.chance(1, 2)) return { op: 'read', key: list.key };
+    if (mayRead && draw.chance(1, 2)) return { op: 'read', key: list.key };
     if (++list.appends === APPENDS_MAX) lists[at] = newList();
     return { op: 'append', key: list.key, value: fresh() };
   };
@@ -164,8 +105,16 @@ function transactions(shape: Stream, fresh: () => string): Script {
     *turn(draw) {
       yield { op: 'transact', steps: Array.from({ length: draw.int(1, stepsMax) }, () => step(draw)) };
     },
+    *write(draw) {
+      return yield { op: 'transact', steps: [step(draw, false)] };
+    },
     *readAll() {
-      return yield { op: 'transact', steps: keys.map((key) => ({ op: 'read', key })) };
+      const reads: Attempt[] = [];
+      for (let at = 0; at < keys.length && reads.every(isOk); at += FINAL_STEPS_MAX)
+        reads.push(
+          yield { op: 'transact', steps: keys.slice(at, at + FINAL_STEPS_MAX).map((key) => ({ op: 'read', key })) },
+        );
+      return reads;
     },
     isProgress: ({ input }) => input.op === 'transact' && input.steps.some(({ op }) => op === 'append'),
   };

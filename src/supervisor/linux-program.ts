@@ -37,7 +37,7 @@ export class LinuxProgram implements Running {
     this.host = host;
     this.unit = unit;
     this.pid = unit.birth ? index : 100 * unit.lives + index;
-    this.argv = unit.birth?.argv ?? [...unit.image.commands!.argv!, ...unit.args];
+    this.argv = unit.birth?.argv ?? host.around.withSettings([...unit.image.commands!.argv!, ...unit.args]);
     this.name = posix.basename(this.argv[0]!);
     this.startedUs = host.world.nowUs;
     // A client may print the panic of a server, and a child is for its parent to handle.
@@ -58,7 +58,7 @@ export class LinuxProgram implements Running {
     const input = birth?.stdio[0];
     const started = image.commands!.start(this.host, {
       argv: this.argv,
-      env,
+      env: this.host.around.withSettings(env),
       folder: birth?.folder ?? image.folder,
       localhost,
       hasInput: input instanceof End,

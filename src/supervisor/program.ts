@@ -80,9 +80,9 @@ export class Program implements Syscalls, Owner {
     this.hostname = machine.name;
     this.address = addressOf(machine.id);
     this.pid = unit.birth ? index : 100 * unit.lives + index;
-    this.env = unit.env;
+    this.env = host.around.withSettings(unit.env);
     this.folder = unit.birth?.folder ?? unit.image.folder;
-    this.argv = unit.birth?.argv ?? [unit.image.path, ...unit.args];
+    this.argv = unit.birth?.argv ?? [unit.image.path, ...host.around.withSettings(unit.args)];
     this.processes = host.children.callsOf(this, unit);
     this.isRecording = world.trace.recording;
     this.locate = unit.image.locate;

@@ -47,6 +47,8 @@ export interface RunContext {
   readonly sqlite: { watch(host: number, program: Syscalls & Owner): ProcessWatcher };
   /** Returns '' if a program may have what is simulated only in part, and otherwise the mark to set. */
   readonly fallbacks: { ask(): string };
+  /** Fills the settings that the plan has chosen into arguments or variables. */
+  withSettings<Texts extends object>(texts: Texts): Texts;
   /** Whether a real server such as PostgreSQL runs on a host. */
   isServer(host: number): boolean;
   /** Whether the run wants to hear of the coverage points in the code of a host's programs. */

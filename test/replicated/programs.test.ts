@@ -105,6 +105,11 @@ describe('Maelstrom', () => {
     },
   );
 
+  it('kafka checks the committed offsets', async () => {
+    const forgetful = cluster('kafka', 'maelstrom-node.mjs', 'lin-kv', 'forgets');
+    expect(await endings(forgetful, 10, 'lost commit')).toContain('lost commit');
+  });
+
   it.each([
     ['hello', 'not a message: hello'],
     ['{"src":"n0","dest":"c1","body":{"type":"send_ok","in_reply_to":1}}', 'lacks an integer offset'],

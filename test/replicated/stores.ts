@@ -110,7 +110,7 @@ function transactions(bug: string): Store {
 
 const STORES = { 'key-value': keyValue, register: keyValue, log, set, lock, transactions };
 
-function serverOf(host: Host, store: Store) {
+export function serverOf(host: Host, store: Store) {
   const seen = new Set<number>();
   const running = new Set<() => void>();
   return {

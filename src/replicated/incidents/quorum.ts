@@ -6,7 +6,7 @@ import type { Us } from '../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
 import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
 
-const READS = ['get', 'read', 'list'];
+const READS = ['get', 'read', 'list', 'committed', 'dump', 'watch', 'poll', 'unwatch'];
 
 /** Checks the two promises about a quorum. The simulation's own hosts and links say whether there is one. */
 export class QuorumChecks {

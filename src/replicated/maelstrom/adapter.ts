@@ -6,7 +6,6 @@ import { type Body, type Envelope, openWire } from './wire.ts';
 const [NO_KEY, OTHER_VALUE] = [20, 22];
 /** The errors that Maelstrom's protocol calls definite. */
 const DEFINITE = [1, 10, 11, 12, 14, NO_KEY, 21, OTHER_VALUE, 30];
-const TOPIC = '1';
 
 const waiting = new Map<number, (body: Body) => void>();
 const send = openWire((line) => {
@@ -30,6 +29,8 @@ async function call({ node }: Request, body: Body, ...expected: number[]): Promi
 const numberOf = (name: string): number => Number(name.slice(1));
 const nameOf = (value: unknown): string => `v${JSON.stringify(value)}`;
 
+const topicOf = ({ partition = 0 }: { partition?: number }): string => `${partition + 1}`;
+
 export const notDone = ({ code }: { code: number }): boolean => DEFINITE.includes(code);
 
 export const get: KeyValueAdapter['get'] = async (request) => {
@@ -46,13 +47,24 @@ export const cas: KeyValueAdapter['cas'] = async (request) => {
 };
 
 export const append: LogAdapter['append'] = async (request) =>
-  (await call(request, { type: 'send', key: TOPIC, msg: numberOf(request.value) }))!['offset'];
+  (await call(request, { type: 'send', key: topicOf(request), msg: numberOf(request.value) }))!['offset'];
 
 export const read: LogAdapter['read'] = async (request) => {
-  const answer = await call(request, { type: 'poll', offsets: { [TOPIC]: request.from } });
-  const pairs: [number, unknown][] = answer!['msgs'][TOPIC] ?? [];
+  const answer = await call(request, { type: 'poll', offsets: { [topicOf(request)]: request.from } });
+  const pairs: [number, unknown][] = answer!['msgs'][topicOf(request)] ?? [];
   return pairs.map(([offset, value]) => ({ offset, value: nameOf(value) }));
 };
+
+export const commit: LogAdapter['commit'] = (request) =>
+  call(request, { type: 'commit_offsets', offsets: { [topicOf(request)]: request.offset } });
+
+export const committed: LogAdapter['committed'] = async (request) => {
+  const answer = await call(request, { type: 'list_committed_offsets', keys: [topicOf(request)] });
+  return answer!['offsets']?.[topicOf(request)] ?? null;
+};
+
+export const trim: LogAdapter['trim'] = (request) =>
+  call(request, { type: 'trim', key: topicOf(request), before: request.before });
 
 export const transact: TransactionAdapter['transact'] = async (request) => {
   const txn = request.steps.map((step) =>

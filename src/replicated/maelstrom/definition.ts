@@ -15,6 +15,12 @@ export interface MaelstromDefinition
   readonly nodes?: number;
   /** The default is 3. */
   readonly clients?: number;
+  /** For `kafka`: the number of keys. The default is 3. */
+  readonly partitions?: number;
+  /** For `kafka`: false leaves out `commit_offsets` and `list_committed_offsets`. */
+  readonly commit?: boolean;
+  /** For `kafka`: also sends `{ type: 'trim', key, before }`, which Maelstrom itself does not have. */
+  readonly trim?: boolean;
   /** For `txn-list-append`. The default is `strict-serializable`. */
   readonly isolation?: Isolation;
 }

@@ -2,6 +2,7 @@ import { dirname, extname } from 'node:path';
 import { z } from 'zod';
 import { checkForm } from '../../system/definition/form.ts';
 import type { SystemDefinition } from '../../system/programs/definition.ts';
+import { WHEN_UNVARIED } from '../scripts.ts';
 import type { MaelstromDefinition } from './definition.ts';
 
 /** The other keys are checked as those of the system. */
@@ -23,11 +24,14 @@ export function programsOfMaelstrom(definition: MaelstromDefinition, file = '.')
     nodes = 3,
     clients = 3,
     isolation = 'strict-serializable',
+    partitions = 3,
+    commit = true,
+    trim = false,
     ...rest
   } = definition;
   const kinds = {
     'lin-kv': { kind: 'key-value' },
-    kafka: { kind: 'log' },
+    kafka: { kind: 'log', partitions, commit, trim, [WHEN_UNVARIED]: { kind: 'log' } },
     'txn-list-append': { kind: 'transactions', isolation },
   } as const;
   const names = Array.from({ length: nodes }, (_, at) => `n${at}`);

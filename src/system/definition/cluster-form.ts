@@ -7,13 +7,39 @@ import { actionFaultsOf, nodeHostsOf, workloadHostsOf } from './hosts.ts';
 
 const callable = z.custom((value) => typeof value === 'function', 'expected a function');
 const span = z.int().min(1).max(3_600_000).optional();
+const flag = z.boolean().optional();
 
 function workloadForm(adapter: z.ZodType): z.ZodType {
-  const common = { adapter, clients: z.int().min(1).max(32).optional(), everyMs: span, timeoutMs: span };
+  const common = {
+    adapter,
+    clients: z.int().min(1).max(32).optional(),
+    everyMs: span,
+    timeoutMs: span,
+    dump: flag,
+    fill: flag,
+    burstMax: z.int().min(0).max(1_000_000).optional(),
+    valueBytesMax: z.int().min(1).max(1_048_576).optional(),
+  };
   return z.discriminatedUnion('kind', [
-    z.strictObject({ ...common, kind: z.enum(['key-value', 'register']), cas: z.boolean().optional() }),
-    z.strictObject({ ...common, kind: z.enum(['log', 'set']) }),
-    z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span }),
+    z.strictObject({
+      ...common,
+      kind: z.enum(['key-value', 'register']),
+      cas: flag,
+      delete: flag,
+      revisions: flag,
+      watch: flag,
+      leaseMs: span,
+    }),
+    z.strictObject({
+      ...common,
+      kind: z.literal('log'),
+      partitions: z.int().min(1).max(64).optional(),
+      commit: flag,
+      trim: flag,
+      watch: flag,
+    }),
+    z.strictObject({ ...common, kind: z.literal('set') }),
+    z.strictObject({ ...common, kind: z.literal('lock'), leaseMs: span, renew: flag }),
     z.strictObject({ ...common, kind: z.literal('transactions'), isolation: z.enum(ISOLATION_LEVELS) }),
   ]);
 }
@@ -85,6 +111,9 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
       yield `${name} needs a \`workload\``;
     return;
   }
+  const { watch, revisions, renew, leaseMs } = Object(workload);
+  if (watch && workload.kind !== 'log' && !revisions) yield 'workload: watch needs `revisions: true`';
+  if (renew && leaseMs === undefined) yield 'workload: renew needs `leaseMs`';
   for (const name of workloadHostsOf(definition))
     if (Object.hasOwn({ ...services, ...clients, ...definition.auditors }, name))
       yield `the host name ${name} belongs to the workload`;

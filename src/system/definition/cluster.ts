@@ -4,12 +4,16 @@ import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
 /** Operations that firedrill generates, records and checks. The adapter says how to do one of them. */
 export type Workload<Adapter> = WorkloadKind & {
   readonly adapter: Adapter;
-  /** How many clients work at once. The default is 3. */
+  /** How many clients work at once. Some seeds use fewer. The default is 3. */
   readonly clients?: number;
   /** The clients send a few operations together, once in so many milliseconds. The default is 250. */
   readonly everyMs?: number;
   /** After this time the outcome of an operation counts as unknown. The default is 2,000. */
   readonly timeoutMs?: number;
+  /** The most writes in one burst. The default is 200, and 10,000 with `fill`. */
+  readonly burstMax?: number;
+  /** Some seeds pad values with letters and digits, up to this size. By default values have a few bytes. */
+  readonly valueBytesMax?: number;
 };
 
 /** Where a node stands. The checks of a field that is left out are skipped. */

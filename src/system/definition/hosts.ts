@@ -1,12 +1,18 @@
+import { hasWatches } from '../../engine/histories/workloads/check.ts';
 import type { Workload } from './cluster.ts';
 import type { Definition } from './definition.ts';
 
 /** The client that runs the adapter's actions, and reads the states through it. */
 export const ADMIN = 'workload-admin';
+/** The client that holds the watches. */
+export const WATCHER = 'workload-watcher';
 /** What the name of a fault begins with that runs an action. */
 export const ACTION = 'action.';
 /** The action that takes its node out of the cluster. Such a node often exits, so it cannot report that itself. */
 export const REMOVE = 'remove';
+
+/** Whether a kind of fault only changes the pace of the workload. */
+export const isLoad = (kind: string): boolean => kind.startsWith('load.');
 
 export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
   return Array.from({ length: clients }, (_, at) => `workload-${at + 1}`);
@@ -35,6 +41,7 @@ export function workloadHostsOf(definition: Definition<unknown>): string[] {
   if (definition.workload === undefined) return [];
   return [
     ...clientNames(definition.workload),
+    ...(hasWatches(definition.workload) ? [WATCHER] : []),
     ...(actionFaultsOf(definition).length > 0 || definition.state === 'adapter' ? [ADMIN] : []),
   ];
 }

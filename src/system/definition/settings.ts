@@ -1,4 +1,5 @@
 /** Settings for which a definition lists several values. A plan records the one that its seed chose. */
+import { isUtf8 } from 'node:buffer';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import type { Definition } from './definition.ts';
@@ -24,8 +25,20 @@ export function withChosenSettings(plan: RunPlan, definition: Definition<unknown
 }
 
 /** Replaces each `{{name}}` of a listed setting. Other braces stay, because a program may have templates of its own. */
-export function withSettings(text: string, definition: Definition<unknown>, plan: RunPlan): string {
-  return text.replace(/\{\{(\w+)\}\}/g, (whole, name) =>
-    String(plan.settings?.[CHOSEN + name] ?? usualSettings(definition)[CHOSEN + name] ?? whole),
-  );
+function filled(text: string, values: Readonly<Record<string, string | number>>): string {
+  return text.replace(/\{\{(\w+)\}\}/g, (whole, name) => String(values[CHOSEN + name] ?? whole));
+}
+
+/** `texts` is a list of arguments, a table of variables or the content of a file. */
+export function withSettings<Texts extends object>(
+  texts: Texts,
+  definition: Definition<unknown>,
+  plan: RunPlan,
+): Texts {
+  if (!('settings' in definition)) return texts;
+  const values = { ...usualSettings(definition), ...plan.settings };
+  if (texts instanceof Uint8Array)
+    return isUtf8(texts) ? (Buffer.from(filled(Buffer.from(texts).toString(), values)) as Texts) : texts;
+  if (Array.isArray(texts)) return texts.map((text) => filled(text, values)) as Texts;
+  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, filled(text, values)])) as Texts;
 }

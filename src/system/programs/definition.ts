@@ -159,6 +159,8 @@ export interface SystemDefinition
    * load. This saves most of a boot. Every failure and a sample of other runs are checked by a replay that keeps nothing.
    */
   readonly keep?: readonly string[];
+  /** Values for each `{{name}}` in commands, arguments, variables and `files`. A seed chooses one, and other runs take the first. */
+  readonly settings?: Readonly<Record<string, readonly (string | number)[]>>;
   /** Rejects the module forms that only tsx and bundlers accept, as Node does. By default they run, with a notice. */
   readonly strictModules?: boolean;
   /** Files to load in place of packages or built-in modules that cannot run here, such as native addons. `migrate` gets them too. */

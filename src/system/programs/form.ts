@@ -98,6 +98,7 @@ export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodT
       .partial(),
     substitutes: z.record(z.string(), ENTRY),
     unsupported: z.enum(['catchable', 'error']),
+    settings: z.record(z.string().regex(/^\w+$/), z.array(z.union([WORD, z.number()])).min(1)),
     strictModules: z.boolean(),
     keep: z.array(z.string().min(1)),
     root: ENTRY,

@@ -19,6 +19,7 @@ import { hasStartup } from '../boot/definition.ts';
 import { StartupRun } from '../boot/startup.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
+import { withSettings } from '../definition/settings.ts';
 import { needsCodePoints } from '../run/branches.ts';
 import type { Baseline } from '../run/draw.ts';
 import type { Answering } from '../run/replication.ts';
@@ -232,6 +233,10 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.realServers.stop(machine.id, this.keepsUnsynced ? 'crash' : cause);
   }
 
+  withSettings<Texts extends object>(texts: Texts): Texts {
+    return withSettings(texts, this.definition, this.engine.plan);
+  }
+
   isServer(host: number): boolean {
     return this.realServers.has(host);
   }
@@ -356,7 +361,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       if (content === 'absent') continue;
       disk.createFile(content === 'folder' ? `${path}/` : path, 0);
       if (content === 'folder') disk.syncNames();
-      else disk.poke(path, 0, content, true);
+      else disk.poke(path, 0, this.withSettings(content), true);
     }
     return inodes;
   }

@@ -67,14 +67,14 @@ export class Evidence {
     return attempt;
   }
 
-  settle(attempt: Attempt<unknown>, outcome: 'ok' | 'not-done', output: unknown = null): void {
+  settle(attempt: Attempt<unknown>, outcome: 'ok' | 'not-done', output: unknown = null, isCounted = true): void {
     const operation = this.shown.get(attempt)!;
     const answer = { output, returnSeq: this.sequence++ };
     Object.assign(operation, answer);
     Object.assign(attempt, answer, { outcome, returnUs: this.engine.world.nowUs });
     this.exposure.note(operation, { startUs: attempt.callUs, endUs: attempt.returnUs });
-    if (outcome === 'ok') this.engine.returns(attempt.client);
-    else this.history.splice(this.history.lastIndexOf(operation), 1);
+    if (outcome !== 'ok') this.history.splice(this.history.lastIndexOf(operation), 1);
+    else if (isCounted) this.engine.returns(attempt.client);
   }
 
   abandon(mistake: UserError): void {

@@ -47,12 +47,12 @@ export function historyOf(workload: WorkloadKind | undefined): History {
   const observer = { id: 'history' };
   const attempts = (): Attempt<unknown>[] =>
     (attemptsOf.get(observer) ?? []).filter(({ node, input }) => !workload || (node && Object(input).op !== 'action'));
-  const { kind, leaseMs, isolation } = Object(workload);
+  const { adapter: _, clients: _clients, everyMs: _everyMs, timeoutMs: _timeoutMs, ...kind } = Object(workload);
   return {
     observer,
-    ...(workload && { workload: { kind, leaseMs, isolation } }),
+    ...(workload && { workload: kind }),
     get model() {
-      return attempts().every(isKeyValue) ? 'kv' : workload ? 'workload' : 'own';
+      return attempts().every(isKeyValue) && !kind.revisions ? 'kv' : workload ? 'workload' : 'own';
     },
     operations() {
       if (attempts().length === 0)

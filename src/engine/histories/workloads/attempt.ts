@@ -12,13 +12,36 @@ export interface LogEntry {
   readonly value: string;
 }
 
+/** A change that a watch of keys delivers. A delete has the value null. */
+export interface WatchEvent {
+  readonly revision: number;
+  readonly key: string;
+  readonly value: string | null;
+}
+
+/** The answer to a read or a poll of history that is gone. `compacted` is the first position that the node still has. */
+export interface Compacted {
+  readonly compacted: number;
+}
+
 /** An operation that a workload generates. No value is written twice in a run. */
 export type WorkloadInput =
   | { readonly op: 'get'; readonly key: string }
   | { readonly op: 'put'; readonly key: string; readonly value: string }
   | { readonly op: 'cas'; readonly key: string; readonly from: string; readonly to: string }
-  | { readonly op: 'append'; readonly value: string }
-  | { readonly op: 'read'; readonly from: number }
+  | { readonly op: 'delete'; readonly key: string }
+  | { readonly op: 'lease'; readonly key: string; readonly value: string }
+  | { readonly op: 'renew'; readonly key?: string; readonly owner?: string }
+  | { readonly op: 'append'; readonly value: string; readonly partition?: number }
+  | { readonly op: 'read'; readonly from: number; readonly partition?: number }
+  | { readonly op: 'commit'; readonly offset: number; readonly partition?: number }
+  | { readonly op: 'committed'; readonly partition?: number }
+  | { readonly op: 'trim'; readonly before: number; readonly partition?: number }
+  | { readonly op: 'watch'; readonly watcher: string; readonly from: number; readonly partition?: number }
+  | { readonly op: 'poll'; readonly watcher: string; readonly from: number; readonly partition?: number }
+  | { readonly op: 'unwatch'; readonly watcher: string }
+  | { readonly op: 'dump' }
+  | { readonly op: 'fill'; readonly count: number }
   | { readonly op: 'add'; readonly value: string }
   | { readonly op: 'list' }
   | { readonly op: 'acquire'; readonly owner: string }
@@ -58,8 +81,40 @@ export function anomaly(name: string, text: string, ...attempts: (Attempt<unknow
   return { name, text, attempts: shown.sort((one, other) => one.callSeq - other.callSeq) };
 }
 
-export function only<Op extends WorkloadInput['op']>(history: readonly Attempt[], op: Op): Attempt<InputOf<Op>>[] {
-  return history.filter((each): each is Attempt<InputOf<Op>> => each.input.op === op);
+export function only<Op extends WorkloadInput['op']>(
+  history: readonly Attempt[],
+  ...ops: Op[]
+): Attempt<InputOf<Op>>[] {
+  return history.filter((each): each is Attempt<InputOf<Op>> => ops.includes(each.input.op as Op));
+}
+
+/** An adapter may complete these operations without any answer from the node. */
+export function isOfWatch({ op }: { readonly op: string }): boolean {
+  return op === 'watch' || op === 'poll' || op === 'unwatch';
+}
+
+export function partitionOf({ input }: Attempt): number | undefined {
+  return 'partition' in input ? input.partition : undefined;
+}
+
+/** The entries or events that a read or a poll has returned. */
+export function itemsOf<Item extends LogEntry | WatchEvent>({ output }: Attempt): readonly Item[] {
+  return Array.isArray(output) ? output : [];
+}
+
+export function compactionOf({ output }: Attempt): number | undefined {
+  return (output as Partial<Compacted> | null | undefined)?.compacted;
+}
+
+/** The index of the first item of a sorted list whose position is at least `from`. */
+export function firstFrom<Item>(items: readonly Item[], from: number, positionOf: (item: Item) => number): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (positionOf(items[middle]!) < from) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function isOk({ outcome }: Attempt<unknown>): boolean {
@@ -69,7 +124,11 @@ export function isOk({ outcome }: Attempt<unknown>): boolean {
 /** The anomaly of a read that returns a value although `write`, the only operation that writes it, cannot have done so. */
 export function unwritten(value: string, write: Attempt | undefined, read: Attempt): Anomaly | null {
   if (write === undefined || write.callSeq > read.returnSeq)
-    return anomaly('invented', `a read returned ${JSON.stringify(value)}, which no client had written`, read);
+    return anomaly(
+      'invented',
+      `a read returned ${JSON.stringify(value.slice(0, 200))}, which no client had written`,
+      read,
+    );
   if (write.outcome !== 'not-done') return null;
   return anomaly('rejected write', `a read returned ${value}, whose write was reported as not done`, write, read);
 }

@@ -1,25 +1,81 @@
-import type { Attempt, Judgement, LogEntry, WorkloadInput } from './attempt.ts';
+import {
+  type Anomaly,
+  type Attempt,
+  isOfWatch,
+  type Judgement,
+  type LogEntry,
+  partitionOf,
+  type WatchEvent,
+  type WorkloadInput,
+} from './attempt.ts';
+import { checkCommits } from './commits.ts';
+import { checkLeases } from './leases.ts';
 import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
 import { checkLog } from './log.ts';
+import { checkReplicas } from './replicas.ts';
+import { checkRevisions, checkWatches } from './revisions.ts';
 import { checkSet } from './set.ts';
 import { checkTransactions, type Isolation } from './transactions.ts';
 
-/** The kind of a workload, with the options that say what the system promises. */
-export type WorkloadKind =
-  | { readonly kind: 'register' | 'key-value'; readonly cas?: boolean }
-  | { readonly kind: 'log' | 'set' }
-  | { readonly kind: 'lock'; readonly leaseMs?: number }
-  | { readonly kind: 'transactions'; readonly isolation: Isolation };
+/** The kind of a workload, with the options that say what the system promises and which optional functions its adapter has. */
+export type WorkloadKind = { readonly dump?: boolean; readonly fill?: boolean } & (
+  | {
+      readonly kind: 'register' | 'key-value';
+      readonly cas?: boolean;
+      readonly delete?: boolean;
+      readonly revisions?: boolean;
+      readonly watch?: boolean;
+      readonly leaseMs?: number;
+    }
+  | {
+      readonly kind: 'log';
+      readonly partitions?: number;
+      readonly commit?: boolean;
+      readonly trim?: boolean;
+      readonly watch?: boolean;
+    }
+  | { readonly kind: 'set' }
+  | { readonly kind: 'lock'; readonly leaseMs?: number; readonly renew?: boolean }
+  | { readonly kind: 'transactions'; readonly isolation: Isolation }
+);
 
-/** `history` is in the order of the calls. */
+type Op = WorkloadInput['op'];
+
+/** `history` is in the order of the calls. Wrong data also shows in watches, so they are checked last. */
 export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
+  const found = checkData(workload, history);
+  if (found !== null || !history.some(({ input }) => isOfWatch(input))) return found;
+  if (workload.kind !== 'log') return checkWatches(history);
+  const inWatch = inPartitions(history, checkLog);
+  return inWatch && { ...inWatch, name: `${inWatch.name} in a watch` };
+}
+
+/** Checks everything but the watches. */
+export function checkData(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
+  const unwatched = history.filter(({ input }) => !isOfWatch(input));
+  return checkKind(workload, unwatched) ?? checkReplicas(unwatched);
+}
+
+function inPartitions(
+  history: readonly Attempt[],
+  check: (history: readonly Attempt[]) => Anomaly | null,
+): Anomaly | null {
+  for (const [partition, attempts] of Map.groupBy(history, partitionOf)) {
+    const found = check(attempts);
+    if (found !== null)
+      return partition === undefined ? found : { ...found, text: `in partition ${partition}, ${found.text}` };
+  }
+  return null;
+}
+
+function checkKind(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
   switch (workload.kind) {
     case 'register':
     case 'key-value':
-      return checkKeyValue(history);
+      return checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, workload.leaseMs ?? 0);
     case 'log':
-      return checkLog(history);
+      return inPartitions(history, checkLog) ?? inPartitions(history, checkCommits);
     case 'set':
       return checkSet(history);
     case 'lock':
@@ -29,17 +85,37 @@ export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[
   }
 }
 
-export function operationsOf(workload: WorkloadKind): readonly WorkloadInput['op'][] {
+const given = (option: unknown, ...ops: Op[]): Op[] => (option ? ops : []);
+
+export const hasWatches = (workload: WorkloadKind): boolean => 'watch' in workload && workload.watch === true;
+const hasRevisions = (workload: WorkloadKind): boolean => 'revisions' in workload && workload.revisions === true;
+
+export function operationsOf(workload: WorkloadKind): readonly Op[] {
+  return [
+    ...operationsOfKind(workload),
+    ...given(hasWatches(workload), 'watch', 'poll', 'unwatch'),
+    ...given(workload.dump, 'dump'),
+    ...given(workload.fill, 'fill'),
+  ];
+}
+
+function operationsOfKind(workload: WorkloadKind): readonly Op[] {
   switch (workload.kind) {
     case 'register':
     case 'key-value':
-      return workload.cas === false ? ['get', 'put'] : ['get', 'put', 'cas'];
+      return [
+        'get',
+        'put',
+        ...given(workload.cas ?? true, 'cas'),
+        ...given(workload.delete, 'delete'),
+        ...given(workload.leaseMs, 'lease', 'renew'),
+      ];
     case 'log':
-      return ['append', 'read'];
+      return ['append', 'read', ...given(workload.commit, 'commit', 'committed'), ...given(workload.trim, 'trim')];
     case 'set':
       return ['add', 'list'];
     case 'lock':
-      return ['acquire', 'release'];
+      return ['acquire', 'release', ...given(workload.renew, 'renew')];
     case 'transactions':
       return ['transact'];
   }
@@ -48,23 +124,57 @@ export function operationsOf(workload: WorkloadKind): readonly WorkloadInput['op
 const isOffset = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 const isEntry = (entry: LogEntry | null): boolean => isOffset(entry?.offset) && typeof entry?.value === 'string';
 const isStrings = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === 'string');
+const isRevision = (value: unknown): boolean => isOffset(value) && value !== 0;
+const isValue = (value: unknown): boolean => value === null || typeof value === 'string';
+const isEvent = (event: WatchEvent): boolean =>
+  isRevision(event?.revision) && typeof event.key === 'string' && isValue(event.value);
+const isTable = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object Object]';
+
+const WITHOUT_OUTPUT: readonly Op[] = [
+  'add',
+  'release',
+  'action',
+  'lease',
+  'commit',
+  'trim',
+  'watch',
+  'unwatch',
+  'fill',
+];
 
 /** Whether the checkers look at what this operation returns. */
-export function hasOutput({ op }: WorkloadInput): boolean {
-  return op !== 'put' && op !== 'add' && op !== 'release' && op !== 'action';
+export function hasOutput(workload: WorkloadKind, { op }: WorkloadInput): boolean {
+  return op === 'put' || op === 'delete' ? hasRevisions(workload) : !WITHOUT_OUTPUT.includes(op);
 }
 
 /** What the operation should have returned, or '' if `output` has that form. */
-export function expectedOutput(input: WorkloadInput, output: unknown): string {
+export function expectedOutput(workload: WorkloadKind, input: WorkloadInput, output: unknown): string {
+  if (!hasOutput(workload, input)) return '';
   switch (input.op) {
     case 'get':
-      return output === null || typeof output === 'string' ? '' : 'a string, or null if the key has no value';
+      return isValue(output) ? '' : 'a string, or null if the key has no value';
+    case 'put':
+      return isRevision(output) ? '' : 'its revision, a whole number from 1';
+    case 'delete':
+      return isRevision(output) || output === false ? '' : 'its revision, or false if it changed nothing';
     case 'cas':
+      if (hasRevisions(workload)) return isRevision(output) || output === false ? '' : 'its revision, or false';
+      return typeof output === 'boolean' ? '' : 'true or false';
+    case 'renew':
       return typeof output === 'boolean' ? '' : 'true or false';
     case 'append':
+    case 'committed':
       return isOffset(output ?? 0) ? '' : 'the offset as a whole number, or nothing';
     case 'read':
-      return Array.isArray(output) && output.every(isEntry) ? '' : 'an array of { offset: number, value: string }';
+    case 'poll':
+      if (isOffset(Object(output).compacted)) return '';
+      if (workload.kind === 'log')
+        return Array.isArray(output) && output.every(isEntry) ? '' : 'an array of { offset: number, value: string }';
+      return Array.isArray(output) && output.every(isEvent)
+        ? ''
+        : 'an array of { revision: number, key: string, value: string or null }, or { compacted: number }';
+    case 'dump':
+      return isTable(output) && isStrings(Object.values(output!)) ? '' : 'an object whose values are strings';
     case 'list':
       return isStrings(output) ? '' : 'an array of strings';
     case 'acquire':

@@ -34,7 +34,7 @@ export function contradictionIn<State, Input, Output>(
   return { blocked, change, witness: change === undefined || isBefore(change) ? undefined : settled.at(-1) };
 }
 
-type Access = Attempt<InputOf<'get' | 'put' | 'cas'>>;
+type Access = Attempt<InputOf<'get' | 'put' | 'cas' | 'delete'>>;
 
 function onRegister(access: Access): Operation<RegisterInput, RegisterOutput> {
   const { input, output, callSeq, returnSeq } = access;
@@ -46,20 +46,22 @@ function onRegister(access: Access): Operation<RegisterInput, RegisterOutput> {
   });
   if (input.op === 'get') return operation({ kind: 'read' }, { kind: 'value', value: output as string | null });
   if (input.op === 'put') return operation({ kind: 'write', value: input.value }, { kind: 'written' });
-  return operation({ kind: 'cas', from: input.from, to: input.to }, { kind: 'compared', swapped: output === true });
+  if (input.op === 'delete') return operation({ kind: 'write', value: null }, { kind: 'written' });
+  return operation({ kind: 'cas', from: input.from, to: input.to }, { kind: 'compared', swapped: Boolean(output) });
 }
 
 /** The first operation to return that shows that `write` has taken effect. */
 function firstToShow(write: Access, accesses: readonly Access[]): Access {
   const value = write.input.op === 'cas' ? write.input.to : (write.input as InputOf<'put'>).value;
   return accesses
-    .filter(({ input, output }) => output === value || (input.op === 'cas' && output === true && input.from === value))
+    .filter(({ input, output }) => output === value || (input.op === 'cas' && Boolean(output) && input.from === value))
     .reduce((first, each) => (each.returnSeq < first.returnSeq ? each : first), write);
 }
 
 /** Checks that each key is a linearizable register. */
 export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX): Judgement {
-  const gets = only(history, 'get').filter(isOk);
+  const leased = new Set(only(history, 'lease').map(({ input }) => input.key));
+  const gets = only(history, 'get').filter((get) => isOk(get) && !leased.has(get.input.key));
   const writes = new Map<unknown, Access>();
   for (const put of only(history, 'put')) writes.set(put.input.value, put);
   for (const cas of only(history, 'cas')) writes.set(cas.input.to, cas);
@@ -67,7 +69,9 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
     const found = get.output === null ? null : unwritten(get.output as string, writes.get(get.output), get);
     if (found !== null) return found;
   }
-  const accesses = [...gets, ...writes.values()].filter(({ outcome }) => outcome !== 'not-done');
+  const accesses = [...gets, ...writes.values(), ...only(history, 'delete')].filter(
+    ({ outcome }) => outcome !== 'not-done',
+  );
   const found = contradictionIn(registerModel(), accesses.map(onRegister), stepsMax);
   if (found === null || found === 'too-large') return found;
   const blocked = accesses[found.blocked]!;
@@ -79,7 +83,8 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
   const isOverwritten = change !== undefined && (proof === undefined || proof.returnSeq < change.callSeq);
   if (isOverwritten && blocked.output !== false && (witness ?? change).returnSeq < blocked.callSeq) {
     const text = `${answer}, although ${inputText(change.input)} had been ${witness ? 'seen' : 'acknowledged'} before`;
-    return anomaly('not linearizable', text, source, proof, change, witness, blocked);
+    const name = change.input.op === 'delete' ? 'deleted key is back' : 'not linearizable';
+    return anomaly(name, text, source, proof, change, witness, blocked);
   }
   const overlapping = accesses.filter(
     (each) =>

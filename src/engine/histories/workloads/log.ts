@@ -1,11 +1,14 @@
-/** Checks a log. A reader may lag behind, but what it sees must be a part of the one log, without holes. */
+/** Checks one partition of a log. A reader may lag behind, but what it sees must be a part of the one log, without holes. */
 import {
   type Anomaly,
   type Attempt,
   anomaly,
+  compactionOf,
+  firstFrom,
   type InputOf,
   inversion,
   isOk,
+  itemsOf,
   type LogEntry,
   only,
   unwritten,
@@ -16,11 +19,12 @@ interface Sighting extends LogEntry {
   readonly by: Attempt;
 }
 
-type Read = Attempt<InputOf<'read'>>;
+type Read = Attempt<InputOf<'read' | 'poll'>>;
 type Appends = ReadonlyMap<string, Attempt<InputOf<'append'>>>;
 
-function entriesOf({ input, output }: Attempt): readonly LogEntry[] {
-  if (input.op === 'read') return output as LogEntry[];
+function entriesOf(attempt: Attempt): readonly LogEntry[] {
+  const { input, output } = attempt;
+  if (input.op === 'read' || input.op === 'poll') return itemsOf(attempt);
   return input.op === 'append' && typeof output === 'number' ? [{ offset: output, value: input.value }] : [];
 }
 
@@ -40,9 +44,18 @@ export function checkLog(history: readonly Attempt[]): Anomaly | null {
     }
   }
   const log = [...byOffset.values()].sort((one, other) => one.offset - other.offset);
-  const unseen = [...appends.values()].find((each) => isOk(each) && !byValue.has(each.input.value));
-  for (const read of only(history, 'read').filter(isOk)) {
-    const found = disorder(read) ?? hole(read, log, appends);
+  const trims = only(history, 'trim').filter(({ outcome }) => outcome !== 'not-done');
+  // An entry whose offset nobody has seen may have been trimmed.
+  const trimmedSeq = trims.at(-1)?.callSeq ?? -1;
+  const unseen = [...appends.values()].find(
+    (each) => isOk(each) && !byValue.has(each.input.value) && each.callSeq > trimmedSeq,
+  );
+  for (const read of only(history, 'read', 'poll').filter(isOk)) {
+    const keptFrom = trims.reduce(
+      (most, { callSeq, input }) => (callSeq < read.returnSeq ? Math.max(most, input.before) : most),
+      read.input.from,
+    );
+    const found = disorder(read) ?? hole(read, keptFrom, log, appends);
     if (found !== null) return found;
     if (read.isFinal && unseen !== undefined && unseen.returnSeq < read.callSeq)
       return anomaly('lost', `the acknowledged entry ${unseen.input.value} is not in the log`, unseen, read);
@@ -79,10 +92,15 @@ function disorder(read: Read): Anomaly | null {
   return null;
 }
 
-/** An entry that the read skips, or that a final read does not reach. */
-function hole(read: Read, log: readonly Sighting[], appends: Appends): Anomaly | null {
-  const entries = entriesOf(read);
-  const start = firstFrom(log, read.input.from);
+/** An entry that the read skips, or that a final read does not reach. Entries before `keptFrom` may be missing. */
+function hole(read: Read, keptFrom: number, log: readonly Sighting[], appends: Appends): Anomaly | null {
+  const entries = entriesOf(read).filter(({ offset }) => offset >= keptFrom);
+  const start = firstFrom(log, keptFrom, ({ offset }) => offset);
+  const first = log[start];
+  if (first !== undefined && first.offset < (compactionOf(read) ?? 0)) {
+    const text = `${read.node} has dropped ${first.value} at offset ${first.offset}, which no client had trimmed`;
+    return anomaly('trimmed too far', text, first.by, read);
+  }
   const skipped = entries.findIndex(({ offset }, at) => log[start + at]!.offset !== offset);
   if (skipped < 0 && !read.isFinal) return null;
   const isDue = ({ by, value }: Sighting): boolean =>
@@ -95,14 +113,4 @@ function hole(read: Read, log: readonly Sighting[], appends: Appends): Anomaly |
   return append.returnSeq < read.callSeq
     ? anomaly('lost', `${how} the acknowledged ${entry}`, append, missing.by, read)
     : anomaly('diverged', `${how} the ${entry}, which another operation shows`, missing.by, read);
-}
-
-function firstFrom(log: readonly Sighting[], offset: number): number {
-  let [low, high] = [0, log.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (log[middle]!.offset < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

@@ -1,4 +1,12 @@
-import type { Attempt, ListStep, LogEntry, WorkloadInput } from './attempt.ts';
+import {
+  type Attempt,
+  compactionOf,
+  itemsOf,
+  type ListStep,
+  type LogEntry,
+  type WatchEvent,
+  type WorkloadInput,
+} from './attempt.ts';
 
 const ITEMS_MAX = 6;
 
@@ -14,11 +22,33 @@ function stepText(step: ListStep, list: unknown): string {
 
 /** An operation of a workload in a few words. */
 export function inputText(input: WorkloadInput, output?: unknown): string {
+  return requestText(input, output) + ('partition' in input ? ` in partition ${input.partition}` : '');
+}
+
+function requestText(input: WorkloadInput, output: unknown): string {
   switch (input.op) {
     case 'get':
-      return `get ${input.key}`;
+    case 'delete':
+      return `${input.op} ${input.key}`;
     case 'put':
-      return `put ${input.key} = ${input.value}`;
+    case 'lease':
+      return `${input.op} ${input.key} = ${input.value}`;
+    case 'renew':
+      return `renew ${input.key ?? `as ${input.owner}`}`;
+    case 'commit':
+      return `commit offset ${input.offset}`;
+    case 'committed':
+      return 'read the committed offset';
+    case 'trim':
+      return `trim before offset ${input.before}`;
+    case 'watch':
+      return `open watch ${input.watcher} from ${input.from}`;
+    case 'poll':
+      return `poll watch ${input.watcher} at ${input.from}`;
+    case 'unwatch':
+      return `close watch ${input.watcher}`;
+    case 'fill':
+      return `fill with ${input.count} writes`;
     case 'cas':
       return `cas ${input.key} from ${input.from} to ${input.to}`;
     case 'append':
@@ -27,7 +57,8 @@ export function inputText(input: WorkloadInput, output?: unknown): string {
     case 'read':
       return `read from offset ${input.from}`;
     case 'list':
-      return 'list';
+    case 'dump':
+      return input.op;
     case 'acquire':
     case 'release':
       return `${input.op} as ${input.owner}`;
@@ -38,13 +69,26 @@ export function inputText(input: WorkloadInput, output?: unknown): string {
   }
 }
 
-function outcomeText({ input, outcome, output }: Attempt): string {
+export function changeText({ key, value }: WatchEvent): string {
+  return value === null ? `delete ${key}` : `put ${key} = ${value}`;
+}
+
+function itemText(item: LogEntry | WatchEvent, { input }: Attempt): string {
+  return input.op === 'read' || 'offset' in item
+    ? `${(item as LogEntry).offset}: ${item.value}`
+    : `${item.revision}: ${changeText(item)}`;
+}
+
+function outcomeText(attempt: Attempt): string {
+  const { input, outcome, output } = attempt;
   if (outcome !== 'ok') return outcome === 'unknown' ? 'has an unknown outcome' : 'is reported as not done';
   if (input.op === 'transact') return 'commits';
   if (input.op === 'list') return `returns ${listText(output as string[])}`;
-  if (input.op === 'read')
-    return `returns ${listText((output as LogEntry[]).map(({ offset, value }) => `${offset}: ${value}`))}`;
-  if (output === null && input.op !== 'get') return 'is acknowledged';
+  if (input.op === 'dump') return `returns ${Object.keys(output!).length} items`;
+  if (compactionOf(attempt) !== undefined) return `reports that history before ${compactionOf(attempt)} is compacted`;
+  if (Array.isArray(output)) return `returns ${listText(itemsOf(attempt).map((item) => itemText(item, attempt)))}`;
+  if (output === null && input.op !== 'get' && input.op !== 'committed') return 'is acknowledged';
+  if ('key' in input && typeof output === 'number') return `is acknowledged with revision ${output}`;
   return input.op === 'append' ? `is acknowledged with offset ${output}` : `returns ${output}`;
 }
 

@@ -1,0 +1,82 @@
+/** How the load of a workload differs from seed to seed. All of it is in the plan, so that it replays and shrinks. */
+import { type FaultKind, HOUR_US, number } from '../faults/kind.ts';
+import { ownKind } from '../faults/own-kind.ts';
+import { fired } from '../faults/strike.ts';
+import type { FaultPlan, RunPlan, Trigger } from '../plan/plan.ts';
+import { stream } from '../sim/random.ts';
+import { SECOND, type Us } from '../sim/time.ts';
+import type { Workload } from '../system/definition/cluster.ts';
+import type { Definition } from '../system/definition/definition.ts';
+import { clientNames, isLoad } from '../system/definition/hosts.ts';
+import { withChosenSettings } from '../system/definition/settings.ts';
+import type { Baseline } from '../system/run/draw.ts';
+import { partsOf } from '../system/run/subject.ts';
+import { clusterOf } from './cluster.ts';
+
+/** They break nothing. They are faults so that a plan can place them with any trigger. Their target is ignored. */
+export const LOAD_KINDS: readonly FaultKind[] = [
+  ownKind({
+    kind: 'load.burst',
+    words: 'the clients write as fast as they can',
+    lasts: 'instant',
+    params: [number('writes', 1, 1_000_000, 200)],
+    strike(strike) {
+      clusterOf(strike.world).clients?.pace.burst(strike.number('writes'));
+      return fired();
+    },
+  }),
+  ownKind({
+    kind: 'load.idle',
+    words: 'the clients send nothing',
+    lasts: 'instant',
+    params: [number('forUs', 1, HOUR_US, 3 * SECOND)],
+    strike(strike) {
+      clusterOf(strike.world).clients?.pace.idle(strike.number('forUs'));
+      return fired();
+    },
+  }),
+];
+
+/** Without `fill` each write is recorded and read back, which an adapter may not be built for. */
+export function burstMaxOf({ burstMax, fill }: Workload<unknown>): number {
+  return burstMax ?? (fill ? 10_000 : 200);
+}
+
+function onFirstClient(definition: Definition<unknown>): Pick<FaultPlan, 'target' | 'durationUs'> {
+  const host = partsOf(definition).findIndex(([name]) => name === clientNames(definition.workload!)[0]);
+  return { target: { kind: 'hosts', hosts: [host] }, durationUs: 0 };
+}
+
+function burstFault(definition: Definition<unknown>, label: string, trigger: Trigger, writes: number): FaultPlan {
+  return { label, kind: 'load.burst', trigger, ...onFirstClient(definition), params: { writes: Math.max(1, writes) } };
+}
+
+function idleFault(definition: Definition<unknown>, label: string, trigger: Trigger, forUs: Us): FaultPlan {
+  return { label, kind: 'load.idle', trigger, ...onFirstClient(definition), params: { forUs: Math.max(1, forUs) } };
+}
+
+/** The plan with the seed's choice of settings, clients and value sizes, and sometimes with a burst or an idle stretch. */
+export function withLoad(given: RunPlan, definition: Definition<unknown>, { fromUs, untilUs }: Baseline): RunPlan {
+  const plan = withChosenSettings(given, definition);
+  const { workload } = definition;
+  if (workload === undefined) return plan;
+  const draw = stream(plan.seed, 'load');
+  const all = clientNames(workload).length;
+  const clients = draw.chance(1, 4) ? draw.int(1, all) : all;
+  const valueBytes = draw.chance(1, 2) ? (workload.valueBytesMax ?? 0) >> draw.pick([0, 3, 6]) : 0;
+  const settings = { ...plan.settings, clients, ...(valueBytes > 0 && { valueBytes }) };
+  if (plan.faults.length === 0 || plan.faults.some(({ kind }) => isLoad(kind))) return { ...plan, settings };
+  const faults = [...plan.faults];
+  // A change of load matters most when a fault meets it.
+  const times = faults.flatMap(({ trigger }) => (trigger.kind === 'at' ? [trigger.atUs] : []));
+  const shortlyBefore = (leadUs: Us): Trigger => ({
+    kind: 'at',
+    atUs: Math.max(fromUs, draw.pick([...times, draw.int(fromUs, untilUs)]) - draw.int(0, leadUs)),
+  });
+  // Large bursts are rare, because they cost as much as many runs.
+  const writes = Math.ceil(burstMaxOf(workload) / draw.int(1, workload.fill ? 32 : 8));
+  if (draw.chance(1, 5) && writes > 0) faults.push(burstFault(definition, 'burst', shortlyBefore(SECOND / 20), writes));
+  const idleUs = Math.ceil((untilUs - fromUs) / draw.int(2, 5));
+  if (draw.chance(1, 5)) faults.push(idleFault(definition, 'idle', shortlyBefore(idleUs), idleUs));
+  return { ...plan, faults, settings };
+}

@@ -1,0 +1,138 @@
+import { type Attempt, type InputOf, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { operationsOf, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import type { Stream } from '../../sim/random.ts';
+import { RETRY_MS, type Script, type Steps, type Uses } from './script.ts';
+
+const ON_KEYS: readonly string[] = ['get', 'put', 'cas', 'delete'];
+/** Each key and each lease costs a read at the end of the run. */
+const RETIRED_MAX = 24;
+const LEASES_MAX = 8;
+const LIVE_LEASES_MAX = 2;
+
+export class KeyValueScript implements Script {
+  private readonly fresh: () => string;
+  private readonly keys: string[];
+  /** Keys that are never written again, so that nothing hides what a snapshot or a compaction does to old data. */
+  private readonly retired: string[] = [];
+  private readonly retiredMax: number;
+  private readonly mix: readonly string[];
+  private readonly leases: Leases | undefined;
+  private readonly recent = new Map<string, readonly string[]>();
+  private lastWritten = 'k1';
+  private isInDoubt = false;
+
+  constructor(
+    workload: WorkloadKind & { kind: 'key-value' | 'register' },
+    shape: Stream,
+    fresh: () => string,
+    uses: Uses,
+  ) {
+    const isRegister = workload.kind === 'register';
+    this.fresh = fresh;
+    this.keys = Array.from({ length: isRegister ? 1 : shape.pick([2, 3, 8]) }, (_, at) => `k${at + 1}`);
+    this.retiredMax = !isRegister && (workload.delete || workload.dump) ? RETIRED_MAX : 0;
+    this.mix = operationsOf(workload).flatMap((op) =>
+      ON_KEYS.includes(op) ? Array<string>(shape.int(1, 3)).fill(op) : [],
+    );
+    this.leases = uses(workload.leaseMs, 4) ? new Leases(fresh) : undefined;
+  }
+
+  *turn(draw: Stream): Steps {
+    if (this.leases !== undefined && draw.chance(1, 3)) yield* this.leases.turn(draw);
+    // After a failure the newest write is the likeliest to be lost, and another put would hide that.
+    const looksBack = this.isInDoubt && draw.chance(3, 4);
+    const [op, key] = looksBack ? ['get', this.lastWritten] : [draw.pick(this.mix), draw.pick(this.keys)];
+    if (op === 'get') {
+      const isAnswered = isOk(yield { op, key });
+      if (looksBack || !isAnswered) this.isInDoubt = !isAnswered;
+      return;
+    }
+    const input = this.inputOf(op, key, draw);
+    const write = yield* this.change(input);
+    if (this.retired.length >= this.retiredMax || !isOk(write) || !this.keys.includes(key)) return;
+    if (draw.chance(1, input.op === 'delete' ? 2 : 12))
+      this.keys[this.keys.indexOf(key)] = `k${this.keys.length + this.retired.push(key)}`;
+  }
+
+  write(draw: Stream): Steps<Attempt> {
+    return this.change({ op: 'put', key: draw.pick(this.keys), value: this.fresh() });
+  }
+
+  *readAll(isBrief = false): Steps<Attempt[]> {
+    const keys = isBrief ? [this.lastWritten] : [...this.keys, ...this.retired];
+    for (let at = 0; ; at++) {
+      const read = yield { op: 'get', key: keys[at]! };
+      if (!isOk(read) || at === keys.length - 1) return [read];
+    }
+  }
+
+  finish(isLate: () => boolean): Steps | undefined {
+    return this.leases?.awaitEnds(isLate);
+  }
+
+  isProgress({ input: { op }, output }: Attempt): boolean {
+    // Without a revision, a delete does not say whether it has changed anything.
+    return op === 'put' || ((op === 'cas' || op === 'delete') && Boolean(output));
+  }
+
+  /** A key without a value gets a put. */
+  private inputOf(op: string, key: string, draw: Stream): InputOf<'put' | 'cas' | 'delete'> {
+    const known = this.recent.get(key) ?? [];
+    if (op === 'delete' && known.length > 0) return { op, key };
+    const value = this.fresh();
+    const from = op === 'cas' ? known.at(draw.chance(3, 4) ? -1 : 0) : undefined;
+    return from === undefined ? { op: 'put', key, value } : { op: 'cas', key, from, to: value };
+  }
+
+  private *change(input: InputOf<'put' | 'cas' | 'delete'>): Steps<Attempt> {
+    const known = this.recent.get(input.key) ?? [];
+    const write = yield input;
+    if (!isOk(write)) this.isInDoubt = true;
+    else if (input.op === 'delete' || write.output !== false) {
+      this.recent.set(
+        input.key,
+        input.op === 'delete' ? [] : [...known.slice(-1), input.op === 'put' ? input.value : input.to],
+      );
+      this.lastWritten = input.key;
+    }
+    return write;
+  }
+}
+
+/** Keys that are renewed a few times, and then read until they are gone. */
+class Leases {
+  private readonly fresh: () => string;
+  private readonly granted: { readonly key: string; renewals: number; isGone: boolean }[] = [];
+  private asked = 0;
+
+  constructor(fresh: () => string) {
+    this.fresh = fresh;
+  }
+
+  *turn(draw: Stream): Steps {
+    const live = this.granted.filter(({ isGone }) => !isGone);
+    if (live.length < LIVE_LEASES_MAX && this.granted.length < LEASES_MAX) {
+      const key = `lease${++this.asked}`;
+      if (isOk(yield { op: 'lease', key, value: this.fresh() }))
+        this.granted.push({ key, renewals: draw.pick([0, 2, 20]), isGone: false });
+      return;
+    }
+    const lease = draw.pick(live.length > 0 && draw.chance(7, 8) ? live : this.granted);
+    if (draw.chance(1, 2) && (lease.isGone || lease.renewals-- > 0)) yield { op: 'renew', key: lease.key };
+    else if (isAbsent(yield { op: 'get', key: lease.key })) lease.isGone = true;
+  }
+
+  *awaitEnds(isLate: () => boolean): Steps {
+    for (const { key } of this.granted) {
+      for (;;) {
+        const read = yield { op: 'get', key };
+        if (isAbsent(read)) break;
+        read.isFinal = isOk(read) && isLate();
+        if (read.isFinal) return;
+        yield RETRY_MS;
+      }
+    }
+  }
+}
+
+const isAbsent = (read: Attempt): boolean => isOk(read) && read.output === null;

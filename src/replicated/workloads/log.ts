@@ -1,0 +1,91 @@
+import { type Attempt, isOk, itemsOf, type LogEntry } from '../../engine/histories/workloads/attempt.ts';
+import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
+import type { Stream } from '../../sim/random.ts';
+import { positionAfter, type Script, type Steps, type Uses } from './script.ts';
+
+/** What a request says about its partition. A workload without `partitions` says nothing. */
+export type Where = { readonly partition?: number };
+
+interface Partition {
+  readonly where: Where;
+  /** A recent offset. */
+  end: number;
+  /** The highest offset that a read has returned, or -1. */
+  consumed: number;
+  hasCommit: boolean;
+}
+
+export function partitionsOf(workload: WorkloadKind): Where[] {
+  if (workload.kind !== 'log' || workload.partitions === undefined) return [{}];
+  return Array.from({ length: workload.partitions }, (_, partition) => ({ partition }));
+}
+
+export class LogScript implements Script {
+  private readonly fresh: () => string;
+  private readonly partitions: readonly Partition[];
+  private readonly readsInSix: number;
+  private readonly commits: boolean;
+  private readonly trims: boolean;
+
+  constructor(workload: WorkloadKind & { kind: 'log' }, shape: Stream, fresh: () => string, uses: Uses) {
+    this.fresh = fresh;
+    this.partitions = partitionsOf(workload).map((where) => ({ where, end: 0, consumed: -1, hasCommit: false }));
+    this.readsInSix = shape.int(1, 3);
+    this.commits = workload.commit === true;
+    // A trim would hide the loss of old entries, so half of the runs have none.
+    this.trims = uses(workload.trim, 2);
+  }
+
+  *turn(draw: Stream): Steps {
+    if (!draw.chance(this.readsInSix, 6)) {
+      yield* this.write(draw);
+      return;
+    }
+    const partition = this.pick(draw);
+    const { where } = partition;
+    const read = yield { op: 'read', from: Math.max(0, partition.end - draw.pick([0, 2, 10])), ...where };
+    const last = itemsOf<LogEntry>(read).at(-1)?.offset;
+    if (last === undefined) return;
+    partition.end = Math.max(partition.end, last);
+    partition.consumed = Math.max(partition.consumed, last);
+    if (this.commits && draw.chance(1, 2) && isOk(yield { op: 'commit', offset: partition.consumed, ...where }))
+      partition.hasCommit = true;
+    if (this.commits && draw.chance(1, 4)) yield { op: 'committed', ...where };
+    // Some trims leave nothing, after which the log must still know its next offset.
+    if (this.trims && draw.chance(1, 5))
+      yield { op: 'trim', before: draw.pick([last + 1, last, draw.int(0, last)]) || 1, ...where };
+  }
+
+  *write(draw: Stream): Steps<Attempt> {
+    const partition = this.pick(draw);
+    const append = yield { op: 'append', value: this.fresh(), ...partition.where };
+    if (typeof append.output === 'number') partition.end = append.output;
+    return append;
+  }
+
+  *readAll(): Steps<Attempt[]> {
+    const reads: Attempt[] = [];
+    for (const { where, hasCommit } of this.partitions) {
+      reads.push(yield* readToEnd(where));
+      if (hasCommit && reads.every(isOk)) reads.push(yield { op: 'committed', ...where });
+      if (!reads.every(isOk)) break;
+    }
+    return reads;
+  }
+
+  isProgress({ input }: Attempt): boolean {
+    return input.op === 'append';
+  }
+
+  private pick(draw: Stream): Partition {
+    return this.partitions.length === 1 ? this.partitions[0]! : draw.pick(this.partitions);
+  }
+}
+
+function* readToEnd(where: Where): Steps<Attempt> {
+  for (let from = 0; ; ) {
+    const read = yield { op: 'read', from, ...where };
+    if (positionAfter(read, from) === from) return read;
+    from = positionAfter(read, from);
+  }
+}

@@ -1,0 +1,54 @@
+import { createHash } from 'node:crypto';
+import type { WorkloadInput } from '../../engine/histories/workloads/attempt.ts';
+import { mixString } from '../../sim/mix.ts';
+
+const NAME = /^v\d+(?=x|$)/;
+/** One value in so many is made larger. */
+const LARGE_ODDS = 4;
+
+/** Pads values on their way to the adapter, and removes the padding on the way back. So the history holds only short names. */
+export class Values {
+  private readonly seed: number;
+  private readonly bytesMax: number;
+
+  constructor(seed: number, bytesMax: number) {
+    this.seed = seed;
+    this.bytesMax = bytesMax;
+  }
+
+  sent(input: WorkloadInput): WorkloadInput {
+    if (this.bytesMax === 0 || input.op === 'action') return input;
+    return withStrings(input, (text) => (NAME.test(text) ? this.padded(text) : text)) as WorkloadInput;
+  }
+
+  /** A value whose padding has changed gets a name that no client has written. */
+  received(output: unknown): unknown {
+    if (this.bytesMax === 0) return structuredClone(output);
+    return withStrings(output, (text) => {
+      const name = NAME.exec(text)?.[0];
+      if (name === undefined) return text;
+      return text === this.padded(name)
+        ? name
+        : `${name} with other content (${text.length} bytes, checksum ${mixString(0, text) >>> 0})`;
+    });
+  }
+
+  /** The padding differs from value to value, so that a system cannot mix two of them up unnoticed. */
+  private padded(name: string): string {
+    const choice = mixString(this.seed, name) >>> 0;
+    // Values shrink as a run goes on, or a burst of large ones would fill the memory.
+    const limit = Math.ceil(this.bytesMax * Math.min(1, (250 / Number(name.slice(1))) ** 2));
+    const bytes = choice % LARGE_ODDS === 0 ? 1 + (Math.floor(choice / LARGE_ODDS) % limit) : 0;
+    if (bytes <= name.length) return name;
+    return `${name}x${createHash('shake128', { outputLength: bytes >> 1 })
+      .update(name)
+      .digest('hex')}`.slice(0, bytes);
+  }
+}
+
+function withStrings(value: unknown, change: (text: string) => string): unknown {
+  if (typeof value === 'string') return change(value);
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((each) => withStrings(each, change));
+  return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, withStrings(each, change)]));
+}
