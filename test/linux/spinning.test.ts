@@ -5,9 +5,9 @@ import { compiled, IDLE } from './kit.ts';
 
 const root = compiled({ spins: ['spins.c'] });
 
-/** The program ignores `label`. With another label, its loop has to be found anew. */
-function run(loop: string, label = 'a') {
-  const clients = { test: { command: ['./spins', loop, label] } };
+/** A known loop is tried in a copy of its process. If it counts in shared memory, the whole run is made again instead. */
+function run(loop: string, memory = 'own') {
+  const clients = { test: { command: ['./spins', loop, memory] } };
   return replay(defineSystem({ root, services: { db: IDLE }, clients, faults: [] }), 1);
 }
 
@@ -16,7 +16,7 @@ it.each(['flag', 'under_locks', 'counting', ...sweep([], ['working'])])(
   async (loop) => {
     vi.stubEnv('FIREDRILL_TURN_SECONDS', loop === 'under_locks' ? '' : '0.5');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const [first, second] = [await run(loop), await run(loop, 'b')];
+    const [first, second] = [await run(loop), await run(loop, 'shared')];
     expect(first.logs('test')).toEqual([expect.stringMatching(/^\d+ rounds$/)]);
     expect([second.hash, second.logs('test')]).toEqual([first.hash, first.logs('test')]);
   },

@@ -36,6 +36,7 @@ function io_destroy({ process, thread }: Caller, id: number): Outcome {
   const context = process.aioContexts.get(id) ?? fail('EINVAL');
   const retry = (): number | undefined => (context.unfinished === 0 ? 0 : undefined);
   process.aioContexts.delete(id);
+  context.changes.notify();
   thread.tracee.perform('munmap', id, PAGE_BYTES);
   return retry() ?? { on: [context.changes], retry, signals: 'wait' };
 }
@@ -134,7 +135,11 @@ function io_getevents(caller: Caller, id: number, min_nr: number, nr: number, at
   if (events.length >= min_nr || timeoutNs === 0) return take();
   return {
     on: [changes],
-    retry: () => (events.length >= min_nr ? take() : undefined),
+    retry() {
+      // Programs end the thread that waits here by destroying its context.
+      if (process.aioContexts.get(id)?.events !== events) fail('EINVAL');
+      return events.length >= min_nr ? take() : undefined;
+    },
     deadlineNs: host.clock.nowNs + timeoutNs,
     onTimeout: take,
     signals: 'interrupt',

@@ -25,7 +25,7 @@ const SETTABLE: readonly (readonly [level: number, number: number, name: string,
   [TCP, 12, 'TCP_QUICKACK', ints(1)], [TCP, 23, 'TCP_FASTOPEN'], [TCP, 25, 'TCP_NOTSENT_LOWAT'],
   [IP, 1, 'IP_TOS'], [IP, 2, 'IP_TTL', ints(64)], [IP, 10, 'IP_MTU_DISCOVER', ints(1)], [IP, 11, 'IP_RECVERR'],
   [IPV6, 26, 'IPV6_V6ONLY'], [IPV6, 16, 'IPV6_UNICAST_HOPS', ints(64)], [IPV6, 67, 'IPV6_TCLASS'],
-  [IP, 24, 'IP_BIND_ADDRESS_NO_PORT'], [IP, 49, 'IP_MULTICAST_ALL', ints(1)],
+  [IP, 15, 'IP_FREEBIND'], [IP, 24, 'IP_BIND_ADDRESS_NO_PORT'], [IP, 49, 'IP_MULTICAST_ALL', ints(1)],
   [IP, 8, 'IP_PKTINFO'], [IPV6, 49, 'IPV6_RECVPKTINFO'], [IPV6, 23, 'IPV6_MTU_DISCOVER', ints(1)], [IPV6, 25, 'IPV6_RECVERR'],
 ];
 

@@ -4,7 +4,7 @@ import { hostAt, isLoopback, NO_BYTES } from '../../kernel/packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard } from '../../kernel/ports.ts';
 import { DOMAIN, mix2, scale } from '../../sim/mix.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { checked, ERRNO, type ErrorName, fail } from '../abi.ts';
+import { checked, ERRNO, type ErrorName, fail, unsupported } from '../abi.ts';
 import { ByteQueue } from '../files/byte-queue.ts';
 import { POLL, WOULD_BLOCK } from '../files/open-file.ts';
 import type { Outcome } from '../waiting.ts';
@@ -44,7 +44,10 @@ export class TcpSocket extends Socket implements StreamEvents {
   bind({ address, port }: Address): void {
     const { machine, sockets } = this.owner.surroundings;
     if (this.local.port !== 0) fail('EINVAL');
-    if (!isWildcard(address) && hostAt(address, machine.id) !== machine.id) fail('EADDRNOTAVAIL');
+    if (!isWildcard(address) && hostAt(address, machine.id) !== machine.id) {
+      if (this.option('IP_FREEBIND') !== 0) unsupported("IP_FREEBIND with another host's address", 'EADDRNOTAVAIL');
+      fail('EADDRNOTAVAIL');
+    }
     const both = (other: TcpSocket, option: string): boolean => this.option(option) !== 0 && other.option(option) !== 0;
     const mayShare = (other: TcpSocket): boolean =>
       both(other, 'SO_REUSEPORT') || (both(other, 'SO_REUSEADDR') && !other.backlog);

@@ -58,6 +58,7 @@ export function resume(thread: Thread, spinning: Spinning): number {
   if (thread.isAtBreakpoint && nextSignal(thread) !== undefined) return stepOver(thread);
   spinning.beginTurn(thread);
   for (;;) {
+    if (thread.isAtBreakpoint) spinning.countStep();
     let stop = thread.isAtBreakpoint ? stepOver(thread) : STOP.stepped;
     if (stop !== STOP.stepped) return stop;
     process.breakpoints.lower(tracee.memory);

@@ -6,6 +6,8 @@ export const GATE_OFFSET = 0x1ff0;
 const CLOCK_OFFSET = 0x2000;
 /** The rest of the shared memory holds the arguments of the real calls that firedrill has a thread make. */
 export const ARGUMENTS_OFFSET = 0x2100;
+/** After so much processor time in one turn, a thread stops with STOP.spins. */
+export const FIRST_LOOK_MS = 16;
 /** The instructions `syscall` and `int3`. */
 const GATE = [0x0f, 0x05, 0xcc];
 
@@ -36,5 +38,6 @@ export function loadAddon(addonPath: string, vdsoPath: string): Addon {
   if (shared === undefined) throw new Error('the tracer could not get shared memory and a thread');
   readFileSync(vdsoPath).copy(shared, 0, 0, GATE_OFFSET);
   shared.set(GATE, GATE_OFFSET);
+  module.exports.lookAfter(FIRST_LOOK_MS);
   return { ...module.exports, clock: new Float64Array(shared.buffer, CLOCK_OFFSET, 3) };
 }

@@ -91,18 +91,23 @@ export class Stepper {
     return undefined;
   }
 
-  /** The lowest address among the instructions that run most often. */
-  hottestAddress(steps: number): number {
-    let address = this.tracee.get(REGISTER.rip);
-    const counts = new Map([[address, 1]]);
+  /** The first of the most frequent instructions in the outermost function that loops. Those that it calls serve others too. */
+  addressOfLoop(steps: number): number {
+    const { tracee } = this;
+    const seen = new Map<number, { address: number; count: number; rsp: number }>();
+    let address = tracee.get(REGISTER.rip);
     for (let taken = 0; taken < steps && this.step(); taken++) {
       // A string instruction takes a step for each element.
-      if (address === this.tracee.get(REGISTER.rip)) continue;
-      address = this.tracee.get(REGISTER.rip);
-      counts.set(address, (counts.get(address) ?? 0) + 1);
+      if (address === tracee.get(REGISTER.rip)) continue;
+      address = tracee.get(REGISTER.rip);
+      const { count = 0, rsp = 0 } = seen.get(address) ?? {};
+      seen.set(address, { address, count: count + 1, rsp: Math.max(rsp, tracee.get(REGISTER.rsp)) });
     }
-    const least = FREQUENT_SHARE * Math.max(...counts.values()) - 1;
-    return Math.min(...[...counts].filter(([, count]) => count >= least).map(([each]) => each));
+    const repeated = [...seen.values()].filter(({ count }) => count > 1);
+    const top = Math.max(...repeated.map(({ rsp }) => rsp));
+    const outermost = repeated.filter(({ rsp }) => rsp === top).sort((one, other) => one.address - other.address);
+    const least = FREQUENT_SHARE * Math.max(...outermost.map(({ count }) => count)) - 1;
+    return outermost.find(({ count }) => count >= least)?.address ?? address;
   }
 
   private registers(): string {

@@ -3,7 +3,7 @@ import { getSystemErrorName } from 'node:util';
 import { UserError } from '../../plan/user-error.ts';
 import { type ErrorName, fail, LimitReached, longBytes, SIGNAL, USER_ID } from '../abi.ts';
 import { pointer, struct, u16 } from '../struct.ts';
-import { type Addon, ARGUMENTS_OFFSET, GATE_OFFSET, SHARED_AT } from './addon.ts';
+import { type Addon, ARGUMENTS_OFFSET, FIRST_LOOK_MS, GATE_OFFSET, SHARED_AT } from './addon.ts';
 import { CALL_NUMBERS } from './call-names.ts';
 import { filterBytes } from './filter.ts';
 import { Memory } from './memory.ts';
@@ -91,6 +91,14 @@ export class Tracee {
   /** Returns one of {@link STOP}, or a signal. */
   resume(): number {
     return this.addon.resume(this.state, 0);
+  }
+
+  /** Lets it use so much processor time before it stops with STOP.spins. */
+  resumeFor(ms: number): number {
+    this.addon.lookAfter(ms);
+    const stop = this.resume();
+    this.addon.lookAfter(FIRST_LOOK_MS);
+    return stop;
   }
 
   /** Runs one instruction. After a stop at a system call, the first step only leaves that call. */
