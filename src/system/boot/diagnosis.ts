@@ -6,6 +6,7 @@ import { cut } from '../../report/explain/words.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 
 const ERROR = /^[EF] |(error|exception)\b|\b(err|fatal|panic|fail(ed|ure)|invalid|denied|cannot|unable)\b/i;
+const FRAME_OR_BLANK = /^(\t|\s+at |\s*$)/;
 const ERRORS_SHOWN = 3;
 const LINE_LENGTH_MAX = 300;
 
@@ -23,7 +24,7 @@ export interface HostDiagnosis {
 }
 
 function lastErrorsIn(log: readonly string[]): string[] {
-  const lines = log.filter((line) => /^\S/.test(line)).map(readableLine);
+  const lines = log.filter((line) => !FRAME_OR_BLANK.test(line)).map((line) => readableLine(line).trim());
   const newestFirst = lines.filter((line) => ERROR.test(line)).reverse();
   const distinct = [...Map.groupBy(newestFirst, (line) => line.replace(/\d+/g, '')).values()].map(([line]) => line!);
   const shown = distinct.length > 0 ? distinct.slice(0, ERRORS_SHOWN).reverse() : lines.slice(-1);
