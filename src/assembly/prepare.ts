@@ -1,6 +1,7 @@
 /** Puts a user's system together from its programs, its workload, its journeys and its scenarios. */
 
 import { z } from 'zod';
+import { type KnownSystem, knownSystem, tellWorkersOf } from '../campaign/known-systems.ts';
 import type { System } from '../engine/system.ts';
 import { secondsOf, withInstances } from '../races/instances.ts';
 import { checkFirstPlay } from '../races/journeys/failure.ts';
@@ -24,6 +25,7 @@ import type { SystemDefinition } from '../system/programs/definition.ts';
 import { ENTRY, PROGRAM, programsForm } from '../system/programs/form.ts';
 import { pathOf } from '../system/programs/images.ts';
 import {
+  type Builder,
   builderFor,
   type Parts,
   partsFor,
@@ -33,6 +35,7 @@ import {
 } from '../system/programs/prepare.ts';
 import { partsOf } from '../system/run/subject.ts';
 import { withGeneralFaults } from '../system/servers/prepare.ts';
+import { canSkipFirstRun, hasRealAdapter, skippingFirstRun, withRealAdapter } from './known.ts';
 
 const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
 const FORM = programsForm({
@@ -62,27 +65,43 @@ export function wholeParts(name: string, given: SystemDefinition, hasUsers: bool
   });
 }
 
-export function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
-  return onFittingRuntime(withStartup(given), (fitting) =>
-    prepareWith(name, fitting, (definition) => prepare(name, definition)),
+/** A system that is `known` makes no run without faults, and so can only run given plans. */
+export function preparePrograms(
+  name: string,
+  given: SystemDefinition,
+  known: KnownSystem | undefined = knownSystem(name),
+): Promise<System> {
+  const whole = withStartup(given);
+  if (known !== undefined)
+    return prepareWith(name, known.hasRealAdapter ? withRealAdapter(whole) : whole, (each) =>
+      prepare(name, each, true),
+    );
+  return onFittingRuntime(whole, (fitting) =>
+    prepareWith(name, fitting, async (definition) => {
+      const system = await prepare(name, definition, false);
+      const isPlain = definition === fitting && canSkipFirstRun(definition);
+      tellWorkersOf(name, isPlain ? { hasRealAdapter: hasRealAdapter(definition) } : undefined);
+      return system;
+    }),
   );
 }
 
-async function prepare(name: string, given: SystemDefinition): Promise<System> {
+function plainSystemOf(parts: Parts, isKnown: boolean): Promise<System> {
+  const make = (build: Builder): Promise<System> => systemOf(parts, build, REPLICATION);
+  const build = builderFor(parts);
+  return isKnown ? make(skippingFirstRun(build)) : blamingCertificates(parts.hosts.flat(), build, make);
+}
+
+async function prepare(name: string, given: SystemDefinition, isKnown: boolean): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await wholeParts(name, given, journeys.length > 0);
-  await requireLoadableAdapter(parts);
+  if (!isKnown) await requireLoadableAdapter(parts);
   const { definition, programs, servers, compiled } = parts;
   const systems = new Map<Journey, System>();
   for (const journey of journeys)
     systems.set(journey, await systemOf(parts, journeyBuilder(parts, journey, true), REPLICATION, checkFirstPlay));
-  const whole =
-    journeys.length > 0
-      ? joined(systems, given)
-      : await blamingCertificates(parts.hosts.flat(), builderFor(parts), (build) =>
-          systemOf(parts, build, REPLICATION),
-        );
+  const whole = journeys.length > 0 ? joined(systems, given) : await plainSystemOf(parts, isKnown);
   const kept = await withProcessRules(whole, parts);
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
   const { ignore = [], isolate = false } = given.races ?? {};

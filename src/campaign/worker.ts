@@ -2,9 +2,11 @@
 import { flushCompileCache } from 'node:module';
 import './quick-load.ts';
 import { systemOf } from '../engine/systems/known.ts';
+import { inheritKnownSystems } from './known-systems.ts';
 import { sendRunProgress } from './run-progress.ts';
 import { serveRuns } from './worker-protocol.ts';
 
+inheritKnownSystems();
 sendRunProgress();
 serveRuns(async () => {
   const { needSystem } = await import('./config.ts');

@@ -24,11 +24,17 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
         const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
         const { command } = line;
         showRunProgress(tell);
-        await (await import('./load-config.ts')).loadConfig(command.name, line.places, tell).catch(async (error) => {
-          const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
-          if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
-          throw error;
-        });
+        const add =
+          command.name === 'replay'
+            ? (await import('./replay/one-run.ts')).adderFor(command.options.bundle)
+            : undefined;
+        await (await import('./load-config.ts'))
+          .loadConfig(command.name, line.places, tell, add)
+          .catch(async (error) => {
+            const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
+            if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
+            throw error;
+          });
         return await runCommand(line.command, out, ownEngine(versions, line.places, tell));
       }
     }

@@ -12,8 +12,13 @@ import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
 const NEEDING: readonly string[] = ['run', 'fuzz', 'explore', 'boot'];
 
-/** Loads the config that is named or found. `tell` hears which one was found. */
-export async function loadConfig(command: string, places: ScenarioPlaces, tell: (text: string) => void): Promise<void> {
+/** Loads the config that is named or found. `tell` hears which one was found, and `add` prepares its systems. */
+export async function loadConfig(
+  command: string,
+  places: ScenarioPlaces,
+  tell: (text: string) => void,
+  add: typeof addSystems = addSystems,
+): Promise<void> {
   register();
   setActiveConfig(undefined);
   // Each commit loads its own config, after its programs have been built.
@@ -30,7 +35,7 @@ export async function loadConfig(command: string, places: ScenarioPlaces, tell: 
     const named = systems.filter(({ name }) => name === places.system || places.named?.includes(drawnId(name)));
     // `boot` is for systems that cannot be prepared yet.
     if (command !== 'boot')
-      await addSystems(named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems);
+      await add(named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems);
     setActiveConfig(config);
   } catch (error) {
     if (!isFound || !isUserError(error)) throw error;

@@ -23,6 +23,7 @@ export type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts'
 export type { OutsideRequest } from '../servers/outside/protocol.ts';
 export type { Mail, MailLink } from '../servers/smtp/mail.ts';
 export type { SmtpOptions } from '../servers/smtp/server.ts';
+export type { Readiness, Startup } from '../system/boot/definition.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../system/check.ts';
 export type { Checks, ClientRequest } from '../system/checks/definition.ts';
 export type { Damage, NodeState, StatusAnswer, StatusRequest, Workload } from '../system/definition/cluster.ts';

@@ -70,10 +70,11 @@ function mountOf(path: string): string[] {
 /** By real path, size and time, because many hosts run the same large binary. */
 const digests = new Map<string, string>();
 
-function digestOf(path: string): string {
+export function digestOf(path: string): string {
   const status = statSync(path, { throwIfNoEntry: false });
   const key = `${path} ${status?.size} ${status?.mtimeMs}`;
-  if (!digests.has(key)) digests.set(key, status ? `sha256:${hash('sha256', readFileSync(path))}` : 'missing');
+  if (!digests.has(key))
+    digests.set(key, status?.isFile() ? `sha256:${hash('sha256', readFileSync(path))}` : 'missing');
   return digests.get(key)!;
 }
 
