@@ -8,12 +8,20 @@ import { DEFAULT_NAMES, type StrategyOptions, strategyOf } from './strategy.ts';
 export interface Lesson {
   readonly verdict: string;
   readonly reached: readonly (readonly [mark: string, count: number])[];
+  /** Given where the run may have had another plan than that of its seed. */
+  readonly plan?: RunPlan;
+}
+
+/** What a campaign hands on to the next: how often each point was met, and the runs that met the rarest ones. */
+export interface Memory {
+  readonly visits: readonly (readonly [mark: string, visits: number])[];
+  readonly stems: readonly { readonly plan: RunPlan; readonly depth: number; readonly marks: Lesson['reached'] }[];
 }
 
 /** Of each block of runs the last few are branches, so that the others stay ranges of consecutive seeds. */
 const BLOCK = 16;
 const BRANCHES = 4;
-/** Until then every point looks rare. */
+/** Until then every point of a model looks rare. A user's cluster gets far fewer runs, so it does not wait. */
 const FIRST_BRANCH = 32;
 /** Pairs are formed among this many points of a run, the rarest ones. */
 const PAIRED = 8;
@@ -21,6 +29,8 @@ const PAIRED = 8;
 const DEPTH_MAX = 3;
 /** Of so many places, drawn at random, the least visited one is taken. */
 const CANDIDATES = 12;
+/** The limits of a memory. */
+const [STEMS_KEPT, POINTS_KEPT] = [128, 20_000];
 
 /** A run that has passed, from which others can branch. Its plan is made again when it is needed. */
 interface Stem {
@@ -62,7 +72,7 @@ export class Branching {
   }
 
   isBranch(index: number): boolean {
-    return index >= FIRST_BRANCH && index % BLOCK >= BLOCK - BRANCHES;
+    return (index >= FIRST_BRANCH || this.system.learning !== undefined) && index % BLOCK >= BLOCK - BRANCHES;
   }
 
   /** How many of the first runs must have been reported before this one is planned. The gap keeps all workers busy. */
@@ -78,8 +88,8 @@ export class Branching {
   }
 
   /** Results may come in any order. */
-  report(index: number, { verdict, reached }: Lesson): void {
-    this.lessons.set(index, { verdict, reached });
+  report(index: number, { verdict, reached, plan }: Lesson): void {
+    this.lessons.set(index, { verdict, reached, ...(plan && { plan }) });
   }
 
   /** Branches must be asked for in ascending order, when they are ready. Other runs have the plan of their seed. */
@@ -88,6 +98,36 @@ export class Branching {
     // A resumed campaign does not ask for the branches that it has stored, but later ones depend on them.
     for (; this.chosen <= index; this.chosen++) if (this.isBranch(this.chosen)) this.choose(this.chosen);
     return (this.branches.get(index) ?? this.fresh(index)).plan();
+  }
+
+  /** Goes on from an earlier campaign. To be called before anything else. */
+  recall({ visits, stems }: Memory): void {
+    for (const { plan, depth, marks } of stems) {
+      const stem = { plan: () => plan, depth };
+      for (const point of marks) this.visit(this.points, [point], stem);
+    }
+    for (const [mark, count] of visits) {
+      this.visit(this.points, [[mark, 1]], null);
+      this.places.get(mark)!.visits = count;
+    }
+  }
+
+  /** Learns from all results up to the first that is missing. No plan may be asked for afterwards. */
+  finish(): Memory {
+    let end = this.learned;
+    while (this.lessons.has(end)) end++;
+    for (; this.chosen < end; this.chosen++) if (this.isBranch(this.chosen)) this.choose(this.chosen);
+    while (this.learned < end) this.learn(this.learned++);
+    const rarestFirst = this.points.toSorted((one, other) => one.visits - other.visits);
+    const byStem = [...Map.groupBy(rarestFirst, ({ stem }) => stem)].filter(([stem]) => stem !== null);
+    return {
+      visits: rarestFirst.slice(-POINTS_KEPT).map(({ marks, visits }) => [marks[0]![0], visits]),
+      stems: byStem.slice(0, STEMS_KEPT).map(([stem, places]) => ({
+        plan: stem!.plan(),
+        depth: stem!.depth,
+        marks: places.flatMap(({ marks }) => marks),
+      })),
+    };
   }
 
   private fresh(index: number): Stem {
@@ -110,8 +150,8 @@ export class Branching {
   }
 
   private learn(index: number): void {
-    const { verdict, reached } = this.lessons.get(index) as Lesson;
-    const run = this.branches.get(index) ?? this.fresh(index);
+    const { verdict, reached, plan } = this.lessons.get(index) as Lesson;
+    const run = this.branches.get(index) ?? (plan ? { plan: () => plan, depth: 0 } : this.fresh(index));
     const stem = verdict === 'passed' && run.depth < DEPTH_MAX ? run : null;
     this.lessons.delete(index);
     this.branches.delete(index);

@@ -36,6 +36,7 @@ import { Findings } from './findings.ts';
 import { Jobs } from './jobs.ts';
 import { systemOf } from './seeds.ts';
 import { Tally } from './tally.ts';
+import { Variations } from './variations.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
 const UNBROKEN_MS = 30_000;
@@ -107,6 +108,7 @@ class Exploration {
   private readonly beganMs = performance.now();
   private readonly only: ExploreOptions['only'];
   private readonly isTest: boolean;
+  private readonly variations: Variations | undefined;
   private shownMs = 0;
   private races: RaceSearch | undefined;
 
@@ -124,6 +126,9 @@ class Exploration {
     this.only = options.only;
     this.isTest = setting.watcher === undefined;
     this.watcher = watcher;
+    // No seed gives a variation again, so its failure needs a bundle, and a config with which to replay that.
+    const learns = system.learning !== undefined && config !== undefined && reports !== false;
+    this.variations = learns ? new Variations(system, this.budget.firstSeed) : undefined;
     this.tally = new Tally(options.mustReach ?? []);
     this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped });
   }
@@ -200,10 +205,23 @@ class Exploration {
         const result = await jobs.next();
         this.tally.add(result, `seed ${seed}`);
         if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
+        await this.vary(result);
         if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
       }
     } finally {
       jobs.stop();
+    }
+    const varied = this.variations?.count ?? 0;
+    if (varied > 0)
+      this.watcher.progress(`also ran ${countText(varied, 'variation')} of runs that showed something rare`);
+  }
+
+  private async vary(latest: RunResult): Promise<void> {
+    const { variations } = this;
+    variations?.learn(latest);
+    while (variations?.isDue && !this.mustStop && this.elapsedMs < this.budget.timeMs) {
+      const result = await variations.next();
+      if (result.verdict === 'failed') await this.findings.add(result, {}, this.all);
     }
   }
 

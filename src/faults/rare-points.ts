@@ -9,8 +9,11 @@ export const IO_MARK = 'io:';
 /** Begins the coverage points in a Node program's own code: its branches, and the calls that it waits for. */
 export const CODE_MARK = 'code:';
 
+/** Begins the coverage points that are made from what the nodes of a user's cluster print, store and report. */
+export const SEEN_MARK = 'seen:';
+
 /** A point that a host reaches again within this time belongs to its routine work. */
-const ROUTINE_US: Us = 2 * SECOND;
+export const ROUTINE_US: Us = 2 * SECOND;
 
 /** Whether a mark says what the system did. The others say what was done to it, or count the answers to clients. */
 export function isCoveragePoint(mark: string): boolean {
@@ -26,8 +29,9 @@ export class RarePoints {
   reach(mark: string, host: number, nowUs: Us): boolean {
     let byHost = this.reachedUs.get(mark);
     if (byHost === undefined) {
-      // Only some runs report points of code, and a branch must count as its stem did.
-      byHost = isCoveragePoint(mark) && !mark.startsWith(CODE_MARK) ? [] : null;
+      // Only some runs report points of code, and a branch must count as its stem did. Stored plans may be
+      // older than the points that are seen.
+      byHost = isCoveragePoint(mark) && !mark.startsWith(CODE_MARK) && !mark.startsWith(SEEN_MARK) ? [] : null;
       this.reachedUs.set(mark, byHost);
     }
     if (byHost === null || host < 0) return false;

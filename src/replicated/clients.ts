@@ -25,7 +25,7 @@ import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { Workload } from '../system/definition/cluster.ts';
 import { ADMIN, adapterName, clientNames, REMOVE, WATCHER } from '../system/definition/hosts.ts';
-import { MOMENTS } from '../system/definition/roles.ts';
+import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
 import type { Order, Result } from './messages.ts';
@@ -177,9 +177,13 @@ export class WorkloadClients {
   act(name: string, node: Machine, onSuccess: () => void): boolean {
     const admin = this.clients.at(-1)!;
     if (this.isActing) return false;
+    const { world } = this.engine;
     function* steps(): Steps {
       admin.node = node;
-      if (isOk(yield { op: 'action', name })) onSuccess();
+      world.mark(actionMarks(name).begins, node.id);
+      if (!isOk(yield { op: 'action', name })) return;
+      world.mark(actionMarks(name).succeeds, node.id);
+      onSuccess();
     }
     admin.tasks.push(steps());
     return true;

@@ -6,6 +6,7 @@ import { ASKED, HELD } from '../supervisor/unit.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { clientNames, nodeHostsOf } from '../system/definition/hosts.ts';
 import { dueMark, MOMENTS } from '../system/definition/roles.ts';
+import { Sightings } from '../system/planner/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { lastErrorIn } from '../system/run/last-error.ts';
 import { noteLosses } from '../system/run/notes.ts';
@@ -15,6 +16,7 @@ import { WorkloadClients } from './clients.ts';
 import { DamageBudget, limitsDamage } from './damage.ts';
 import { healQuorum, isLasting } from './healed-quorum.ts';
 import { RollCall } from './roll-call.ts';
+import { outlastFaults, tryActions } from './search/pace.ts';
 import { NodeStates } from './states.ts';
 
 /** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
@@ -56,6 +58,7 @@ export class Cluster implements ClusterPhases {
     for (const host of subject.servers) noteLosses(world, world.machines[host]!);
     // If each replica keeps a random part of its unsynced data, one of them nearly always has what the others have lost.
     if (hasClients && engine.plan.seed % 2 === 1) for (const { disk } of this.nodes) disk.losesAll = true;
+    if (hasClients) Sightings.watch(engine);
     clusters.set(world, this);
     Object.assign(subject.surface, {
       primaryHost: () => this.states?.leader ?? -1,
@@ -100,8 +103,12 @@ export class Cluster implements ClusterPhases {
     const { engine, clients } = this;
     if (clients === undefined) return;
     const bootLeftUs = Math.max(0, (engine.subject.bootUs ?? 0) - engine.world.nowUs);
-    if (this.wait(() => clients.writes.length > 0, bootLeftUs + engine.subject.restUsMax))
-      engine.advance(engine.world.nowUs + (this.run.definition.durationMs ?? 10_000) * MS);
+    if (this.wait(() => clients.writes.length > 0, bootLeftUs + engine.subject.restUsMax)) {
+      const beganUs = engine.world.nowUs;
+      engine.advance(beganUs + (this.run.definition.durationMs ?? 10_000) * MS);
+      outlastFaults(this.run, Math.max(beganUs, engine.subject.bootUs ?? 0), () => clients.writes.at(-1)?.callUs ?? 0);
+      if (engine.plan.seed === 0 && engine.plan.faults.length === 0) tryActions(this.run, this);
+    }
     if (engine.running) clients.check();
     if (engine.plan.faults.length > 0) return;
     // A rare operation may have failed only by chance, so it gets more time.

@@ -1,4 +1,5 @@
 /** What generated plans do with a workload, the nodes' roles and storage faults. */
+
 import type { FaultKind } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
 import { EVERYBODY, following, inLine, REACHER } from '../faults/script.ts';
@@ -9,13 +10,12 @@ import { MS, SECOND } from '../sim/time.ts';
 import { type Definition, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { ACTION, actionFaultsOf, nodeHostsOf, REMOVE } from '../system/definition/hosts.ts';
 import { MOMENTS, ROLES } from '../system/definition/roles.ts';
+import { STOPS_HOST } from '../system/planner/moves.ts';
 import type { Baseline, Generated } from '../system/run/draw.ts';
 import { isStorageFault } from '../system/run/storage-faults.ts';
 import { clusterOf } from './cluster.ts';
 import { damagedNodesMax, limitsDamage } from './damage.ts';
 import { LASTING, QUORUM_HEALED } from './healed-quorum.ts';
-
-const STOPS_HOST = /^(host\.|process\.crash)/;
 
 export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
   return actionFaultsOf(definition).map((kind) =>
@@ -48,7 +48,13 @@ export function forCluster({ plan, unaimed }: Generated, definition: Definition<
     if (!isAimed || !unaimed.has(fault) || draw.chance(1, 3)) return [fault];
     return [aimed(fault, plan.faults[at - 1], definition, baseline, draw)];
   });
-  return { ...plan, faults: [...faults, ...(definition.healQuorum ? lasting(nodes.length, definition, draw) : [])] };
+  return { ...plan, faults };
+}
+
+export function withLastingFaults(plan: RunPlan, definition: Definition<unknown>): RunPlan {
+  if (!definition.healQuorum) return plan;
+  const added = lasting(nodeHostsOf(definition).length, definition, stream(plan.seed, 'lasting'));
+  return { ...plan, faults: [...plan.faults, ...added] };
 }
 
 const onHost = (fault: FaultPlan, host: number): FaultPlan => ({ ...fault, target: { kind: 'hosts', hosts: [host] } });
@@ -74,21 +80,21 @@ function aimed(
   fault: FaultPlan,
   previous: FaultPlan | undefined,
   { faultMsMax = 8_000 }: Definition<unknown>,
-  { marks }: Baseline,
+  { marks, hasLeader }: Baseline,
   draw: Stream,
 ): FaultPlan {
   const countOf = (name: string): number =>
     marks.reduce((sum, { mark, count }) => sum + (mark === name ? count : 0), 0);
-  const [elections, writes] = [countOf(MOMENTS.election), countOf(MOMENTS.acknowledgement)];
+  const writes = countOf(MOMENTS.acknowledgement);
   const on = { kind: 'on', host: -1, delayUs: draw.pick([0, 0, draw.int(0, 5 * MS)]) } as const;
   const triggers: Trigger[] = [fault.trigger];
   // Another seed has another mix of operations, and may have far fewer writes.
   if (writes > 0) triggers.push({ ...on, mark: MOMENTS.acknowledgement, nth: draw.int(1, Math.ceil(writes / 3)) });
-  if (elections > 0 && previous !== undefined)
+  if (hasLeader && previous !== undefined)
     triggers.push({ ...on, mark: MOMENTS.election, nth: 1, after: previous.label });
   const trigger = draw.pick(triggers);
   const targets: Target[] = [trigger === fault.trigger ? fault.target : REACHER];
-  if (elections > 0) targets.push(ROLES.leader, ROLES.leader, { ...ROLES.follower, index: draw.int(0, 3) });
+  if (hasLeader) targets.push(ROLES.leader, ROLES.leader, { ...ROLES.follower, index: draw.int(0, 3) });
   if (STOPS_HOST.test(fault.kind))
     targets.push(draw.pick([ROLES.majority, { ...ROLES.majority, index: 1 }, EVERYBODY]));
   const longUs = Math.ceil((faultMsMax * MS) / draw.int(1, 8));

@@ -1,16 +1,16 @@
 import type { Replication } from '../system/run/replication.ts';
 import { Cluster, clusterOf } from './cluster.ts';
-import { LOAD_KINDS, withLoad } from './load.ts';
+import { LOAD_KINDS } from './load.ts';
 import { clusterMoments } from './moments.ts';
-import { actionKindsOf, forCluster } from './plans.ts';
+import { actionKindsOf } from './plans.ts';
 import { ClusterPrograms } from './programs.ts';
+import { clusterSearch } from './search/strategies.ts';
 
 /** What workloads, the nodes' states and properties add to a user's system. */
 export const REPLICATION: Replication = {
   cluster: (run) => new Cluster(run),
   connect: (engine, kernels, definition) => new ClusterPrograms(engine, clusterOf(engine.world), kernels, definition),
   faults: (definition) => [...actionKindsOf(definition), ...(definition.workload ? LOAD_KINDS : [])],
-  plan: (generated, definition, baseline) =>
-    withLoad(forCluster(generated, definition, baseline), definition, baseline),
+  search: clusterSearch,
   moments: clusterMoments,
 };

@@ -7,6 +7,7 @@ import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
+import { sightingsOf } from '../system/planner/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { NODE_NOTE } from '../system/run/notes.ts';
 
@@ -54,6 +55,10 @@ export class NodeStates {
     return leading.sort((one, other) => termOf(other) - termOf(one))[0]?.id ?? -1;
   }
 
+  get hasElected(): boolean {
+    return this.elected.length > 0;
+  }
+
   /** The highest commit number of a node whose state is known. */
   get committed(): number {
     return Math.max(-1, ...[...this.current.values()].map(({ commit_number = -1 }) => commit_number));
@@ -81,6 +86,19 @@ export class NodeStates {
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
     this.check(node, state, before?.life === life ? before.state : {});
+    if (before?.life !== life || before.state.role !== state.role || before.state.term !== state.term)
+      sightingsOf(this.engine)?.states(node.id, this.standings());
+  }
+
+  /** Each node's role, and whether others are ahead of it. */
+  private standings(): string[] {
+    const { committed, current } = this;
+    const newest = Math.max(...[...current.values()].map(({ term = 0 }) => term));
+    return this.nodes.map(({ name }) => {
+      if (!current.has(name)) return 'away';
+      const { role = 'node', term = newest, commit_number = committed } = current.get(name)!;
+      return `${role}${term < newest ? ' of an old term' : ''}${commit_number < committed ? ' behind' : ''}`;
+    });
   }
 
   lose({ name }: Machine, why: string): void {

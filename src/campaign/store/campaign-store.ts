@@ -56,6 +56,14 @@ JOIN campaign AS earlier ON earlier.id = failure.campaign
 JOIN campaign AS present ON present.id = ? AND present.spec ->> 'system' = earlier.spec ->> 'system'
 WHERE earlier.id < present.id AND run.expected = 0 GROUP BY signature.id ORDER BY signature.text`;
 
+const SELECT_MEMORY = `
+SELECT iif(repeats, at_start, at_end) AS json FROM (
+  SELECT memory.*, earlier.spec ->> 'seedFrom' = present.spec ->> 'seedFrom' AS repeats FROM memory
+  JOIN campaign AS earlier ON earlier.id = memory.campaign
+  JOIN campaign AS present ON present.id = @id
+  WHERE digest = @digest AND earlier.id <= @id
+) ORDER BY repeats DESC, campaign DESC LIMIT 1`;
+
 /**
  * Results of campaigns in one SQLite file (WAL). One process writes a campaign, any number may read. Every method
  * throws a `UserError` when the file or the file system refuses (damage, lock, full or read-only device).
@@ -113,6 +121,21 @@ export class CampaignStore {
 
   setRaces(id: number, lines: readonly string[]): void {
     this.run('INSERT OR REPLACE INTO races VALUES (?, ?)', id, JSON.stringify(lines));
+  }
+
+  /**
+   * What the search of a campaign begins with, as JSON: the memory of the last campaign with this digest, or else `none`.
+   * A campaign that is resumed, or that repeats the first seed of another, begins as before, and so makes the same plans.
+   */
+  beginMemory(id: number, digest: string, none: string): string {
+    const [known] = this.all<{ json: string }>(SELECT_MEMORY, { id, digest });
+    const json = known?.json ?? none;
+    this.run('INSERT OR IGNORE INTO memory VALUES (?, ?, ?, ?)', id, digest, json, json);
+    return json;
+  }
+
+  endMemory(id: number, json: string): void {
+    this.run('UPDATE memory SET at_end = ? WHERE campaign = ?', json, id);
   }
 
   /** `running` clears the end, the other two set it to now. */

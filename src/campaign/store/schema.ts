@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 4;
+export const SCHEMA_VERSION = 5;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -103,8 +103,17 @@ const RECOVERY = `ALTER TABLE run ADD COLUMN recovery_us INTEGER NOT NULL DEFAUL
 /** Version 4: the summary of the search for races, as a JSON list of lines. Its notes are in no run. */
 const RACES = 'CREATE TABLE races (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), lines TEXT NOT NULL) STRICT;';
 
+/** Version 5: what the search knew when a campaign began, and when it last ended. Both are JSON. */
+const MEMORY = `
+CREATE TABLE memory (
+  campaign INTEGER PRIMARY KEY REFERENCES campaign (id),
+  digest TEXT NOT NULL,
+  at_start TEXT NOT NULL,
+  at_end TEXT NOT NULL
+) STRICT;`;
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
-const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES];
+const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY];
 
 /**
  * How a reader sees a table that a migration changed, in a database from before: entry n stands for migration n. The
@@ -115,6 +124,7 @@ const SEEN_AS: readonly string[] = [
   `CREATE TEMP VIEW signature AS SELECT *, 0 AS known, '' AS note FROM main.signature;`,
   'CREATE TEMP VIEW run AS SELECT *, -1 AS recovery_us FROM main.run;',
   'CREATE TEMP VIEW races AS SELECT NULL AS campaign, NULL AS lines WHERE false;',
+  '',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

@@ -42,6 +42,7 @@ import type { FuzzOptions } from './options.ts';
 import { type FuzzProgress, fuzzProgressOn } from './progress.ts';
 import { searchFirst } from './races.ts';
 import { type FuzzReport, fuzzReport } from './report.ts';
+import { beginSearch } from './search.ts';
 import { fuzzText } from './text.ts';
 
 /** Runs a campaign to its end, its time or Ctrl-C, reports what it shows, and returns the exit code. */
@@ -244,6 +245,8 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
   const { strategy, unrestricted, profile, seedFrom } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
   const system = drawnSystemOf(campaign);
+  const branching = system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom);
+  const remember = beginSearch(system, branching, record, store, (line) => out.stderr(`firedrill: ${line}\n`));
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),
@@ -257,7 +260,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       order,
       engine,
       plans,
-      branching: system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom),
+      branching,
       isOver: () => performance.now() >= endsMs || options.only === 'races' || system?.firstRun?.isFutile === true,
       signal: interrupt.signal,
       stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
@@ -267,6 +270,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       },
     });
     const end = await coordinator.run();
+    remember();
     meter.point(performance.now());
     return end;
   } finally {

@@ -15,6 +15,7 @@ export const STRATEGY_NAMES = [
   'guided',
   'pct',
   'mix',
+  'maintenance',
   'uniform',
 ] as const;
 

@@ -66,7 +66,10 @@ export async function mutants(
   try {
     if (compareEvents !== null) {
       const duels = await compareStrategies(
-        STRATEGIES.filter((name) => name !== 'guided').map((name) => ({ name, planOf: planOfSeed(name) })),
+        STRATEGIES.filter((name) => name !== 'guided' && name !== 'maintenance').map((name) => ({
+          name,
+          planOf: planOfSeed(name),
+        })),
         { ids, repetitions: starts, eventsMax: compareEvents, batch },
         execute,
         ({ mutant, strategy, killed, trials, medianRuns }) => {

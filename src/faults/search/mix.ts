@@ -14,6 +14,8 @@ export interface Repertoire<Script> {
   readonly servers: number;
   /** Longer than every bound of the system's availability checks, so that a fault which lasts so long can break them. */
   readonly outageUsMax: Us;
+  /** The numbers of phases that a plan may have. */
+  readonly phases?: readonly number[];
 }
 
 const PRIMARY: Target = { kind: 'role', role: 'primary', index: 0 };
@@ -49,11 +51,11 @@ export function mix<Script extends FaultScript<string>>(
   after: (delayUs: Us) => Trigger,
 ): Us {
   const { draw } = script;
-  const { faults, servers, outageUsMax } = repertoire;
+  const { faults, servers, outageUsMax, phases = PHASES } = repertoire;
   const longFault = draw.chance(1, 2) ? draw.pick(faults) : null;
   const longTarget = anyTarget(draw, servers);
   let [fromUs, delayUs] = [0, draw.int(0, 200) * MS];
-  for (let left = draw.pick(PHASES); left > 0; left--) {
+  for (let left = draw.pick(phases); left > 0; left--) {
     fromUs = delayUs;
     // After a death, most faults would only stop the cluster.
     const allowed = left === 1 ? faults : faults.filter((move) => move !== death);

@@ -68,18 +68,21 @@ export function joined(systems: ReadonlyMap<Journey, System>, definition: System
   };
   const digests = [...systems].map(([journey, system]) => journey.digest + system.digest);
   const isCounted = definition.atEnd !== undefined || definition.auditors !== undefined;
+  const planOf = (strategy: string, seed: number): RunPlan => {
+    // Seeds take the journeys in turn, in an order that changes, so that no kind of seed always meets the same one.
+    const round = stream(Math.floor((seed - 1) / journeys.length), 'journeys').shuffle(journeys);
+    const journey = round.at((seed - 1) % journeys.length)!;
+    const system = systems.get(journey)!;
+    const plan = (system.generators!.find(({ name }) => name === strategy) ?? system).draw(seed);
+    return { ...plan, settings: { ...plan.settings, journey: journey.name, users: usersOf(definition) } };
+  };
   const whole: System = {
     ...first,
     digest: first.digest!.replace(/^\w+/, createHash('sha256').update(digests.join()).digest('hex').slice(0, 8)),
     settings: { ...first.settings, journey: journeys[0]!.name, users: 0 },
     firstRun: firstRunOf(systems),
-    draw(seed) {
-      // Seeds take the journeys in turn, in an order that changes, so that no kind of seed always meets the same one.
-      const round = stream(Math.floor((seed - 1) / journeys.length), 'journeys').shuffle(journeys);
-      const journey = round.at((seed - 1) % journeys.length)!;
-      const plan = systems.get(journey)!.draw(seed);
-      return { ...plan, settings: { ...plan.settings, journey: journey.name, users: usersOf(definition) } };
-    },
+    draw: (seed) => planOf('portfolio', seed),
+    generators: first.generators!.map((each) => ({ ...each, draw: (seed) => planOf(each.name, seed) })),
     branch: (plan, point, draw) => systemOf(plan).branch?.(plan, point, draw) ?? null,
     build: (engine, options) => systemOf(engine.plan).build(engine, options),
     shrinking: {

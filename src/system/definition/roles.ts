@@ -1,3 +1,4 @@
+import { SEEN_MARK } from '../../faults/rare-points.ts';
 import type { Target } from '../../plan/plan.ts';
 
 /** The roles that a scheduled fault can name in the place of a host. */
@@ -14,3 +15,9 @@ export const MOMENTS = { election: 'leader-elected', acknowledgement: 'write-ack
 
 /** The mark that a scheduled fault with `after` waits for. It is set at each such moment from the fault's time on. */
 export const dueMark = (strike: number): string => `moment-of-s${strike + 1}`;
+
+/** The marks of the node at which an action of the adapter is directed. */
+export const actionMarks = (name: string): { readonly begins: string; readonly succeeds: string } => ({
+  begins: `${SEEN_MARK}action ${name} begins`,
+  succeeds: `${SEEN_MARK}action ${name} succeeds`,
+});

@@ -1,8 +1,8 @@
-import type { System } from '../../engine/system.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Step } from '../planner/strategy.ts';
 import { programFault } from '../programs/fault-kinds.ts';
 import type { Baseline, Reached } from '../run/draw.ts';
 
@@ -27,48 +27,43 @@ function momentOf(points: readonly Reached[], draw: Stream): { point: Reached; n
  * at a random time almost never lands. So half of the seeds also end one of the `hosts` at such a moment. Half of those
  * delay its threads until then, which draws the moments apart.
  */
-export function withAimedEndings(
-  system: System,
+export function aimedEndings(
   definition: Definition<unknown>,
   hosts: readonly number[],
   { marks, fromUs, untilUs }: Baseline,
-): System {
+): Step {
   const allowed: readonly string[] = definition.faults ?? USUAL_FAULTS;
   const services = Object.keys(definition.services).length;
   const endings = ENDINGS.filter(({ kind }) => allowed.includes(kind));
   const own = marks.filter(({ host }) => host < services && hosts.includes(host));
   const answers = own.filter(({ event }) => event?.type === 'send' && event.peer >= services);
   const onFiles = own.filter(({ event }) => event?.type === 'file');
-  if (endings.length === 0 || answers.length + onFiles.length === 0) return system;
-  return {
-    ...system,
-    draw(seed) {
-      const plan = system.draw(seed);
-      const draw = stream(seed, 'endings');
-      if (draw.chance(1, 2)) return plan;
-      const isAtAnswer = onFiles.length === 0 || (answers.length > 0 && draw.chance(2, 3));
-      const { point, nth } = momentOf(isAtAnswer ? answers : [draw.pick(onFiles)], draw);
-      const target = { kind: 'hosts', hosts: [point.host] } as const;
-      const trigger = {
-        kind: 'on',
-        mark: point.mark,
-        host: point.host,
-        nth,
-        delayUs: draw.pick([0, 0, draw.int(0, MS)]),
-      } as const;
-      const faults: FaultPlan[] = [{ ...draw.pick(endings), label: 'a301', trigger, target, durationUs: 0 }];
-      if (allowed.includes('thread.delay') && draw.chance(1, 2)) {
-        const params = programFault('thread.delay')!.drawParams!(draw);
-        faults.push({
-          kind: 'thread.delay',
-          label: 'a302',
-          trigger: { kind: 'at', atUs: fromUs },
-          target,
-          durationUs: 2 * untilUs,
-          params,
-        });
-      }
-      return { ...plan, faults: [...plan.faults, ...faults] };
-    },
+  if (endings.length === 0 || answers.length + onFiles.length === 0) return (plan) => plan;
+  return (plan) => {
+    const draw = stream(plan.seed, 'endings');
+    if (draw.chance(1, 2)) return plan;
+    const isAtAnswer = onFiles.length === 0 || (answers.length > 0 && draw.chance(2, 3));
+    const { point, nth } = momentOf(isAtAnswer ? answers : [draw.pick(onFiles)], draw);
+    const target = { kind: 'hosts', hosts: [point.host] } as const;
+    const trigger = {
+      kind: 'on',
+      mark: point.mark,
+      host: point.host,
+      nth,
+      delayUs: draw.pick([0, 0, draw.int(0, MS)]),
+    } as const;
+    const faults: FaultPlan[] = [{ ...draw.pick(endings), label: 'a301', trigger, target, durationUs: 0 }];
+    if (allowed.includes('thread.delay') && draw.chance(1, 2)) {
+      const params = programFault('thread.delay')!.drawParams!(draw);
+      faults.push({
+        kind: 'thread.delay',
+        label: 'a302',
+        trigger: { kind: 'at', atUs: fromUs },
+        target,
+        durationUs: 2 * untilUs,
+        params,
+      });
+    }
+    return { ...plan, faults: [...plan.faults, ...faults] };
   };
 }

@@ -3,7 +3,6 @@
  * two `writeSync` calls, or the steps of a commit in SQLite.
  */
 import type { Engine } from '../../engine/engine.ts';
-import type { System } from '../../engine/system.ts';
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
@@ -13,6 +12,8 @@ import { stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { type Definition, LYING_FSYNC, USUAL_FAULTS } from '../definition/definition.ts';
+import { sightingsOf } from '../planner/sightings.ts';
+import type { Step } from '../planner/strategy.ts';
 import { FIRST_AIMED_SEED } from '../run/aimed.ts';
 
 const CALLS = ['open', 'write', 'fsync', 'ftruncate', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink'];
@@ -71,6 +72,7 @@ export class CallFaults implements CallWatcher {
         times.push(engine.world.nowUs - engine.nemesis.originUs);
       this.times.set(`${host} ${call}`, times);
     }
+    if (when === 'before') sightingsOf(engine)?.file(host, call, path);
     if (when === 'after' && call === 'fsync') this.afterSync?.(host);
     for (const each of this.armed) {
       if (each.host !== host || each.call !== call || each.when !== when || --each.left > 0) continue;
@@ -124,43 +126,42 @@ export const CALL_FAULTS: readonly FaultKind[] = [...ENDING, LIE];
 const withOwnLie = (fault: FaultPlan): FaultPlan =>
   fault.kind === LYING_FSYNC ? { ...fault, kind: LIE.kind, params: { count: fault.params['count'] ?? 1 } } : fault;
 
+export const CALL_SETTINGS = { [SETTING]: 0 };
+
+/** Lets the errors of the disk, where a definition has some, hit synchronous calls too. */
+export function diskErrorsInCalls({ faults = USUAL_FAULTS, strikes = [] }: Definition<unknown>): Step {
+  if (![...faults, ...strikes.map(({ fault }) => fault)].some((kind) => DISK_ERROR.test(kind))) return (plan) => plan;
+  return (plan) => ({ ...plan, faults: plan.faults.map(withOwnLie), settings: { ...plan.settings, [SETTING]: 1 } });
+}
+
 /**
  * Where crashes or power losses are wanted, a third of the seeds also get one inside a call. `times` are those of the
  * run without faults, which was at work from `fromUs` on. Each kind of call is hit equally often, however rare it is.
  */
-export function withCallFaults(
-  system: System,
-  { faults = USUAL_FAULTS, strikes = [], services }: Definition<unknown>,
+export function endingsInCalls(
+  { faults = USUAL_FAULTS, services }: Definition<unknown>,
   times: CallFaults['times'],
   fromUs: Us,
-): System {
+): Step {
   const kinds = [CRASH, POWER_LOSS].filter((kind) => faults.some((each) => `${each}-in-call` === kind));
   const targets = [...times].flatMap(([key, all]) => {
     const [host, call] = key.split(' ') as [string, string];
     const count = all.filter((atUs) => atUs >= fromUs).length;
     return count > 0 && Number(host) < Object.keys(services).length ? [{ host: Number(host), call, count }] : [];
   });
-  const hasDiskErrors = [...faults, ...strikes.map(({ fault }) => fault)].some((kind) => DISK_ERROR.test(kind));
-  return {
-    ...system,
-    settings: { ...system.settings, [SETTING]: 0 },
-    draw(seed) {
-      const drawn = system.draw(seed);
-      const plan = hasDiskErrors
-        ? { ...drawn, faults: drawn.faults.map(withOwnLie), settings: { ...drawn.settings, [SETTING]: 1 } }
-        : drawn;
-      const random = stream(seed, 'in-calls');
-      if (seed < FIRST_AIMED_SEED || kinds.length === 0 || targets.length === 0 || !random.chance(1, 3)) return plan;
-      const { host, call, count } = random.pick(targets);
-      const fault: FaultPlan = {
-        label: 'f201',
-        kind: random.pick(kinds),
-        trigger: { kind: 'at', atUs: fromUs },
-        target: { kind: 'hosts', hosts: [host] },
-        durationUs: 0,
-        params: { call, when: random.pick(['before', 'after']), nth: random.int(1, count) },
-      };
-      return { ...plan, faults: [...plan.faults, fault] };
-    },
+  return (plan) => {
+    const { seed } = plan;
+    const random = stream(seed, 'in-calls');
+    if (seed < FIRST_AIMED_SEED || kinds.length === 0 || targets.length === 0 || !random.chance(1, 3)) return plan;
+    const { host, call, count } = random.pick(targets);
+    const fault: FaultPlan = {
+      label: 'f201',
+      kind: random.pick(kinds),
+      trigger: { kind: 'at', atUs: fromUs },
+      target: { kind: 'hosts', hosts: [host] },
+      durationUs: 0,
+      params: { call, when: random.pick(['before', 'after']), nth: random.int(1, count) },
+    };
+    return { ...plan, faults: [...plan.faults, fault] };
   };
 }

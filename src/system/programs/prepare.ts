@@ -5,15 +5,17 @@ import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { failSchemaOf } from '../../plan/user-error.ts';
 import { checkForm } from '../definition/form.ts';
-import { withAimedEndings } from '../linux/aimed.ts';
+import { aimedEndings } from '../linux/aimed.ts';
+import { type Planning, plannerOf } from '../planner/planner.ts';
 import type { Baseline } from '../run/draw.ts';
-import { withEpisodes } from '../run/episodes.ts';
+import { withFewerEpisodes } from '../run/episodes.ts';
 import type { Replication } from '../run/replication.ts';
 import { partsOf } from '../run/subject.ts';
 import { systemFrom } from '../run/system.ts';
+import { serverFaultGenerator } from '../servers/draw.ts';
 import { prepareServers, withGeneralFaults, withServers } from '../servers/prepare.ts';
 import { type Compile, databasesOf } from '../sqlite/prepare.ts';
-import { withCallFaults } from './call-faults.ts';
+import { CALL_SETTINGS, diskErrorsInCalls, endingsInCalls } from './call-faults.ts';
 import { withColdReplays } from './cold-replays.ts';
 import type { AnyProgram, SystemDefinition } from './definition.ts';
 import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
@@ -25,7 +27,7 @@ import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
 import { declareSecretsOf } from './secrets.ts';
-import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
+import { BOOT_SETTINGS, sharedBootFor, sharesBoots } from './shared-boots.ts';
 import { withSources } from './sources.ts';
 import { type Compiled, ProgramsSubject } from './subject.ts';
 
@@ -101,40 +103,50 @@ export async function systemOf<Run extends ProgramsSubject>(
     first ??= subject;
     return subject;
   };
-  const system = await systemFrom(name, general, code, keepingFirst, replication);
+  const { planning, ...system } = await systemFrom(name, general, code, keepingFirst, replication);
   saveScripts();
   saveRemembered();
   checkFirst?.(first!);
-  const passages = [...first!.realServers.faults.passages.values()];
   const scripts = () =>
     hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
-  const shown = { baseline: first!.baseline, passages };
   const faulty = withServers(
-    withBootSettings({
+    {
       ...withSources(system, hosts, replication),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       scripts,
       faults: [...PROGRAM_FAULTS, ...system.faults!],
-      settings: { ...system.settings, ...NOTHING_WITHHELD },
-    }),
+      settings: { ...system.settings, ...NOTHING_WITHHELD, ...BOOT_SETTINGS, ...CALL_SETTINGS, episodes: 1 },
+      shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
+    },
     definition,
     servers,
-    shown,
     outside?.hosts,
   );
+  return { ...faulty, ...plannerOf(await planningOf(faulty, parts, first!, planning)) };
+}
+
+/** What programs and real servers add to the planning that every system has. */
+async function planningOf(system: System, parts: Parts, first: ProgramsSubject, common: Planning): Promise<Planning> {
+  const { definition, general, outside, hosts, servers } = parts;
+  const { baseline } = first;
+  const passages = [...first.realServers.faults.passages.values()];
+  const ground = { baseline, passages, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
+  const single = { ...common, withServerFaults: serverFaultGenerator(ground) };
   const ofLinux = hosts.flatMap((programs, host) => (programs.some(({ image }) => image.commands) ? [host] : []));
-  const aimed = (each: System) => withAimedEndings(each, definition, ofLinux, shown.baseline);
-  const inCalls = (each: System) =>
-    withCallFaults(aimed(each), definition, first!.faults.calls.times, shown.baseline.fromUs);
-  // Trying the episodes may load more files, and does not happen in every process.
-  const isShared = sharesBoots(definition, hosts);
-  const episodes = await episodesFor(faulty, definition, hosts);
-  if (!isShared) return inCalls(withEpisodes(faulty, episodes));
-  const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
-  const isAsync = first!.judging !== undefined;
-  return inCalls(withSharedBoots(faulty, general, ground, episodes, isAsync || hasAuditors));
+  const mustRestart = first.judging !== undefined || hasAuditors;
+  return {
+    ...single,
+    // This comes first, because trying the episodes may load more files, and does not happen in every process.
+    sharedBoot: sharesBoots(definition, hosts) ? sharedBootFor(general, ground, mustRestart) : undefined,
+    episodes: await episodesFor({ ...system, ...plannerOf(single) }, definition, hosts),
+    swarmSteps: [
+      aimedEndings(definition, ofLinux, baseline),
+      endingsInCalls(definition, first.faults.calls.times, baseline.fromUs),
+    ],
+    steps: [diskErrorsInCalls(definition)],
+  };
 }
 
 /** Says in which processes the system's runs may happen, and which of them need freshly loaded modules. */

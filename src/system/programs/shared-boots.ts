@@ -1,13 +1,12 @@
 /** Which seeds of a large system share a boot, and how their faults are generated. */
 import { OWN_BOOT } from '../../engine/shared-boot.ts';
-import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
-import { Aimed } from '../run/aimed.ts';
+import type { Planning } from '../planner/planner.ts';
 import type { Reached } from '../run/draw.ts';
-import { HEAD_START_US, withEpisodes } from '../run/episodes.ts';
+import { HEAD_START_US } from '../run/episodes.ts';
 import type { Ground } from '../servers/choices.ts';
 import { serverFaultGenerator } from '../servers/draw.ts';
 import type { SystemDefinition } from './definition.ts';
@@ -32,43 +31,29 @@ export function sharesBoots(definition: SystemDefinition, hosts: readonly (reado
   return shareBoots ?? programs.reduce((sum, { image }) => sum + image.code.loadedCount, 0) >= FILES_MIN;
 }
 
-/** The system with the settings that a plan with a shared boot has, so that its bundles replay whatever the definition says. */
-export function withBootSettings(system: System): System {
-  return { ...system, settings: { ...system.settings, ...OWN_BOOT, lastRestart: 'always' } };
-}
+/** Every system knows these settings, so that a bundle with a shared boot replays whatever the definition says. */
+export const BOOT_SETTINGS = { ...OWN_BOOT, lastRestart: 'always' };
 
 /**
- * The system in which most seeds share a boot. `general` is the definition without the servers' faults. With
- * `mustRestart`, something looks at the services after the last restart, so no seed leaves it out.
+ * Lets most seeds share a boot. `general` is the definition without the servers' faults. With `mustRestart`, something
+ * looks at the services after the last restart, so no seed leaves it out.
  */
-export function withSharedBoots(
-  system: System,
+export function sharedBootFor(
   general: Definition<unknown>,
   first: Ground,
-  episodes: number,
   mustRestart: boolean,
-): System {
+): Planning['sharedBoot'] {
   const bootUs = Math.max(HEAD_START_US - 1, first.baseline.fromUs - MARGIN_US);
   const baseline = { ...first.baseline, marks: first.baseline.marks.flatMap((each) => after(bootUs, each)) };
   const passages = first.passages.flatMap((each) => after(bootUs, each).map((left) => withItsExpiries(left, each)));
-  const aimed = new Aimed(general, baseline, 'tcp');
-  const addFaults = first.hosts.length > 0 ? serverFaultGenerator({ ...first, baseline, passages }) : undefined;
-  const drawLate = (seed: number): RunPlan => {
-    const { plan } = aimed.draw({ ...system.draw(seed), faults: [], faultPhaseUs: 0, rarities: false });
-    return addFaults?.(plan) ?? plan;
-  };
-  const [own, late] = [withEpisodes(system, episodes), withEpisodes({ ...system, draw: drawLate }, episodes)];
+  const withServerFaults = serverFaultGenerator({ ...first, baseline, passages });
   return {
-    ...own,
-    draw(seed) {
+    stage: { definition: general, baseline, traffic: 'tcp', withServerFaults },
+    settingsOf(seed): RunPlan['settings'] {
       // Seed 0 is that of the run without faults.
-      if (seed === 0 || seed % OWN_BOOT_EVERY === 1) return own.draw(seed);
-      const plan = late.draw(seed);
+      if (seed === 0 || seed % OWN_BOOT_EVERY === 1) return undefined;
       const boot = 1 + (Math.floor(seed / SEEDS_OF_BOOT) % BOOTS);
-      return {
-        ...plan,
-        settings: { ...plan.settings, boot, bootUs, ...(!mustRestart && { lastRestart: 'if-needed' }) },
-      };
+      return { boot, bootUs, ...(!mustRestart && { lastRestart: 'if-needed' }) };
     },
   };
 }

@@ -23,6 +23,8 @@ export interface Baseline {
   readonly fromUs: Us;
   readonly untilUs: Us;
   readonly marks: readonly Reached[];
+  /** Whether a node was seen to lead. */
+  readonly hasLeader?: boolean;
   /** For the faults of Node programs, the hosts on which each found something to hit. Absent for other systems. */
   readonly exposed?: Readonly<Record<string, readonly number[]>>;
 }
@@ -43,7 +45,7 @@ const ALL_RECIPES: readonly AnyRecipe[] = [
   ...PROGRAM_FAULT_KINDS.map(({ kind, lasts }) => (lasts === 'instant' ? { kind, durationUs: 0 } : { kind })),
 ];
 
-const recipesOf = (names: readonly string[]): AnyRecipe[] => [
+export const recipesOf = (names: readonly string[]): AnyRecipe[] => [
   ...ALL_RECIPES.filter(({ kind }) => names.includes(kind)),
   ...names.filter((kind) => kind.startsWith(ACTION)).map((kind) => ({ kind, durationUs: 0 })),
 ];
@@ -190,7 +192,7 @@ function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Baseline, isFirst: 
 }
 
 /** Recipes are written for replicated logs: here there may be one service, no zones, and no copy of a lost sector. */
-function paramsOf(draw: Stream, recipe: AnyRecipe, services: number): FaultPlan['params'] {
+export function paramsOf(draw: Stream, recipe: AnyRecipe, services: number): FaultPlan['params'] {
   const own = programFault(recipe.kind);
   if (own !== undefined) return own.drawParams?.(draw) ?? {};
   const { mode: _mode, zone: _zone, slot: _slot, ...params } = drawParams(draw, recipe as KindRecipe);

@@ -2,7 +2,6 @@
  * Several episodes in one run. An episode is one whole pass of the clients' work, with the faults that a run of one
  * episode would have. The services keep running from one to the next, so that their boot is paid once.
  */
-import type { System } from '../../engine/system.ts';
 import { awaitedLabel } from '../../faults/triggers.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { DOMAIN, mix1 } from '../../sim/mix.ts';
@@ -21,23 +20,16 @@ const SUFFIX = / in episode (\d+)$/;
 
 export const episodesOf = (plan: RunPlan): number => Number(plan.settings?.['episodes'] ?? 1);
 
-/** The system whose plans with drawn faults have `episodes` episodes. */
-export function withEpisodes(system: System, episodes: number): System {
-  return {
-    ...system,
-    settings: { ...system.settings, episodes: 1 },
-    shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
-    draw(seed) {
-      const plan = system.draw(seed);
-      if (episodes === 1) return plan;
-      const faults = [...plan.faults];
-      for (let episode = 2; episode <= episodes; episode++) {
-        const drawn = system.draw(mix1(seed, DOMAIN.program, episode) >>> 0).faults.filter(isDrawn);
-        faults.push(...drawn.map((fault) => labelled(moved(fault, episode), `e${episode}`)));
-      }
-      return { ...plan, faults, settings: { ...plan.settings, episodes } };
-    },
-  };
+/** The plan of a seed with so many episodes. `planOf` gives the plan of a single one. */
+export function withEpisodes(planOf: (seed: number) => RunPlan, seed: number, episodes: number): RunPlan {
+  const plan = planOf(seed);
+  if (episodes === 1) return plan;
+  const faults = [...plan.faults];
+  for (let episode = 2; episode <= episodes; episode++) {
+    const drawn = planOf(mix1(seed, DOMAIN.program, episode) >>> 0).faults.filter(isDrawn);
+    faults.push(...drawn.map((fault) => labelled(moved(fault, episode), `e${episode}`)));
+  }
+  return { ...plan, faults, settings: { ...plan.settings, episodes } };
 }
 
 /** `strikes` happen once, at their times. */
@@ -73,7 +65,7 @@ function moved(fault: FaultPlan, episode: number): FaultPlan {
 }
 
 /** Plans with fewer episodes, the shortest first: those without faults at either end are left out. */
-function withFewerEpisodes(plan: RunPlan): RunPlan[] {
+export function withFewerEpisodes(plan: RunPlan): RunPlan[] {
   const episodes = episodesOf(plan);
   const used = plan.faults.filter((fault) => !follows(fault)).map(episodeOf);
   const [first, last] = used.length === 0 ? [1, 1] : [Math.min(...used), Math.max(...used)];

@@ -8,6 +8,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { keyValueModel } from '../check.ts';
 import type { NodeState } from '../definition/cluster.ts';
 import type { Definition, Fail, Outcome, World } from '../definition/definition.ts';
+import { sightingsOf } from '../planner/sightings.ts';
 import { Exposure } from './exposure.ts';
 import { noteAnomaly } from './notes.ts';
 
@@ -36,6 +37,7 @@ export class Evidence {
 
   print(host: number, line: string): void {
     (this.lines[host] ??= []).push(line);
+    sightingsOf(this.engine)?.line(host, line);
     this.onPrint?.(host, line);
   }
 

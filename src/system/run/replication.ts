@@ -1,15 +1,16 @@
 /** The places at which the checks of a replicated system join a run. src/replicated implements them. */
+
 import type { Engine } from '../../engine/engine.ts';
 import type { Look } from '../../engine/look.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
 import type { FaultKind } from '../../faults/kind.ts';
-import type { RunPlan } from '../../plan/plan.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Definition, Property } from '../definition/definition.ts';
-import type { Baseline, Generated } from './draw.ts';
+import type { Moves } from '../planner/moves.ts';
+import type { ClusterSearch, Ground } from '../planner/strategy.ts';
 import type { Evidence } from './evidence.ts';
 import type { ProgramLine } from './story.ts';
 
@@ -37,6 +38,7 @@ export interface ClusterPhases {
   readonly states:
     | {
         readonly heads: System['heads'];
+        readonly hasElected: boolean;
         look(node: Machine): Look | null;
         lose(node: Machine, reason: string): void;
       }
@@ -64,8 +66,7 @@ export interface Replication {
   /** Connects the programs of a run to its cluster. */
   connect(engine: Engine, kernels: readonly (Kernel | undefined)[], definition: Definition<unknown>): Answering;
   faults(definition: Definition<unknown>): FaultKind[];
-  /** Aims a generated plan at the cluster. */
-  plan(generated: Generated, definition: Definition<unknown>, baseline: Baseline): RunPlan;
+  search(ground: Ground, moves: Moves): ClusterSearch;
   /** The steps of the programs that explain a failed check of the cluster, and undefined for any other failure. */
   moments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined;
 }

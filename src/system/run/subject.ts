@@ -6,6 +6,7 @@ import type { Subject } from '../../engine/subject.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import type { Judging } from '../../engine/systems/run-to-end.ts';
 import { worldOf } from '../../engine/world-of.ts';
+import { SETTING_LABEL } from '../../faults/script.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
 import type { Process } from '../../sim/api.ts';
 import type { IoEvent } from '../../sim/events.ts';
@@ -17,6 +18,7 @@ import type { World } from '../../sim/world.ts';
 import { bringUp } from '../boot/come-up.ts';
 import type { StartupRun } from '../boot/startup.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition/definition.ts';
+import { isLoad } from '../definition/hosts.ts';
 import { errorsIn, type Observed } from '../work/first-run.ts';
 import { Meter, type ProgramHosts } from '../work/meter.ts';
 import { noWorkIn } from '../work/no-work.ts';
@@ -153,7 +155,11 @@ export abstract class UserSubject implements Subject, Judging {
     if (hasWorked && this.cluster?.recovers() !== false && this.converges()) this.end();
     if (evidence.mistake !== null) throw evidence.mistake;
     if (evidence.isUndecided) return 'the history is too large to check; use fewer clients or a shorter run';
-    return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
+    // Actions and bursts that only set the scene for a fault prove nothing without it.
+    const faults = engine.plan.faults.filter(
+      ({ kind, label }) => !(this.definition.workload && (isLoad(kind) || label.startsWith(SETTING_LABEL))),
+    );
+    return faults.length > 0 && !faults.some(({ label }) => engine.nemesis.fired.includes(label))
       ? 'no fault took effect before the clients had ended'
       : '';
   }
@@ -166,6 +172,7 @@ export abstract class UserSubject implements Subject, Judging {
       fromUs: Math.max(0, fromUs - originUs),
       untilUs: this.workedUs - originUs,
       marks: [...this.marks.values()],
+      hasLeader: this.cluster?.states?.hasElected === true,
     };
   }
 

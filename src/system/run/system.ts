@@ -11,9 +11,11 @@ import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { usualSettings } from '../definition/settings.ts';
+import { type Planning, plannerOf } from '../planner/planner.ts';
+import { CALM } from '../planner/strategy.ts';
 import { judgedFirstRun } from '../work/first-run.ts';
-import { Aimed, type Traffic } from './aimed.ts';
-import { type Baseline, withStrikes } from './draw.ts';
+import type { Traffic } from './aimed.ts';
+import type { Baseline } from './draw.ts';
 import { collectGarbageIfDue } from './garbage.ts';
 import { historyOf } from './history.ts';
 import { narratorWith } from './narrator.ts';
@@ -49,7 +51,7 @@ export async function systemFrom(
   build: (engine: Engine, options: BuildOptions, baseline: Baseline | null) => UserSubject,
   replication?: Replication,
   traffic: Traffic = 'tcp',
-): Promise<System> {
+): Promise<System & { readonly planning: Planning }> {
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
@@ -59,19 +61,14 @@ export async function systemFrom(
     startWallMs: startMsOf(definition),
   });
   let baseline: Baseline | null = null;
-  let aimed: Aimed;
   const system: System = {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
-    draw(seed) {
-      const generated = aimed.draw(blank(seed));
-      return withStrikes(replication?.plan(generated, definition, baseline!) ?? generated.plan, definition);
-    },
-    branch: (plan, point, draw) => aimed.branch(plan, point, draw),
+    draw: blank,
     faults: replication?.faults(definition) ?? [],
     hasWorkload: definition.workload !== undefined,
-    settings: usualSettings(definition),
+    settings: { ...usualSettings(definition), [CALM]: 0 },
     zones: [DATA_ZONE],
     history: () => historyOf(definition.workload),
     guards: [],
@@ -96,9 +93,16 @@ export async function systemFrom(
     recording: false,
   });
   baseline = subject.baseline;
-  aimed = new Aimed(definition, baseline, traffic);
+  const planning = { blank, definition, baseline, traffic, replication };
   const texts = [result.traceHash, definition.atEnd, ...code()];
   const digest = createHash('sha256').update(texts.join()).digest('hex').slice(0, 8);
   const heads = subject.cluster?.states?.heads;
-  return { ...system, heads, digest, firstRun: judgedFirstRun(result, subject.observe(), definition) };
+  return {
+    ...system,
+    ...plannerOf(planning),
+    planning,
+    heads,
+    digest,
+    firstRun: judgedFirstRun(result, subject.observe(), definition),
+  };
 }

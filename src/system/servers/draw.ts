@@ -9,6 +9,7 @@ import { Focused, WAIT_LABEL } from './focused.ts';
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
   const { definition, hosts, baseline } = ground;
+  if (hosts.length === 0) return (plan) => plan;
   const choices = hosts.map((each) => choicesOf(ground, each));
   const groups = [...choices, crashChoices(ground)].filter(({ length }) => length);
   const focused = new Focused(ground, choices.flat());

@@ -1,15 +1,13 @@
 import type { System } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { faultKindOf, type Passage } from '../../servers/faults.ts';
+import { faultKindOf } from '../../servers/faults.ts';
 import { requireSpace } from '../../servers/space.ts';
 import { STORES } from '../../servers/stores.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
-import type { Baseline } from '../run/draw.ts';
 import { storyLines } from '../run/story.ts';
 import type { Suffering } from './choices.ts';
 import { isServerPart, type LoadingOptions } from './definition.ts';
-import { serverFaultGenerator } from './draw.ts';
 import type { PlacedServer } from './run.ts';
 
 const isServerFault = (kind: unknown): boolean =>
@@ -49,12 +47,11 @@ export async function prepareServers(definition: Definition<unknown>): Promise<P
   return placed;
 }
 
-/** The system with its servers' faults and versions. `first` is what the run without faults has shown. */
+/** The system with its servers' faults and versions. */
 export function withServers(
   system: System,
   definition: Definition<unknown>,
   servers: readonly PlacedServer[],
-  first: { readonly baseline: Baseline; readonly passages: readonly Passage[] },
   outside: readonly Suffering[] = [],
 ): System {
   const hosts: readonly Suffering[] = [...servers, ...outside];
@@ -62,7 +59,6 @@ export function withServers(
   if (hosts.length === 0) return system;
   for (const { server } of servers) server.afterFirstRun?.();
   const kinds = new Map(hosts.flatMap(({ server }) => server.faults.map((fault) => [fault.kind, fault] as const)));
-  const addFaults = serverFaultGenerator({ definition, hosts, ...first });
   const versions = servers.map(({ server }) => `${server.product}-${server.version}-${server.digest.slice(0, 8)}`);
   const caveats = new Set(servers.flatMap(({ server: { caveat } }) => (caveat === undefined ? [] : [`(${caveat})`])));
   const whole: System = {
@@ -70,7 +66,6 @@ export function withServers(
     digest: [system.digest, ...versions].join('.'),
     subject: (profiles) => [system.subject(profiles), ...caveats].join(' '),
     faults: [...(system.faults ?? []), ...[...kinds.values()].map(faultKindOf)],
-    draw: (seed) => addFaults(system.draw(seed)),
     // The trace needs the words of these faults.
     story: (plan, records) => storyLines(whole, plan, records),
   };

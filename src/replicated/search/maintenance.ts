@@ -1,0 +1,94 @@
+/** Actions run often, and faults land inside them, or inside the maintenance that the nodes begin by themselves. */
+import { following, next } from '../../faults/script.ts';
+import type { Trigger } from '../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { actionMarks } from '../../system/definition/roles.ts';
+import { onHost, type Script } from '../../system/planner/moves.ts';
+import { fileCallOf } from '../../system/planner/sightings.ts';
+import type { Baseline, Reached } from '../../system/run/draw.ts';
+import type { Repertoire } from './repertoire.ts';
+
+/** A node may answer first, and do the work afterwards. */
+export const AFTERMATH_US: Us = 150 * MS;
+/** What a node gets to come back from a fault, before the next action begins. */
+const COMEBACK_US: Us = 1_500 * MS;
+
+type Point = Pick<Reached, 'mark' | 'count'>;
+
+/** Node programs show their asynchronous writes only by the second mark. */
+const isOnFile = ({ mark }: Point): boolean => fileCallOf(mark) !== undefined || mark === 'file-changed';
+
+/** The kinds of file operations that a host made within a stretch of the run without faults. */
+function fileOperations({ marks }: Baseline, host: number, fromUs: Us, untilUs: Us): Point[] {
+  return marks
+    .filter((each) => each.host === host && isOnFile(each))
+    .map(({ mark, timesUs }) => ({ mark, count: timesUs.filter((atUs) => atUs >= fromUs && atUs <= untilUs).length }))
+    .filter(({ count }) => count > 0);
+}
+
+function operationsOfAction(baseline: Baseline, name: string): Point[] {
+  const { begins, succeeds } = actionMarks(name);
+  const end = baseline.marks.find(({ mark }) => mark === succeeds);
+  const begin = baseline.marks.find(({ mark, host }) => mark === begins && host === end?.host);
+  return end && begin ? fileOperations(baseline, end.host, begin.timesUs[0]!, end.timesUs[0]! + AFTERMATH_US) : [];
+}
+
+export function maintenance(script: Script, repertoire: Repertoire): void {
+  const { draw } = script;
+  const { moves, actions, workUs } = repertoire;
+  // What one interrupted action leaves behind often does harm only in a later one on the same node.
+  const favourite = draw.pick(moves.nodes);
+  let hasFault = false;
+  // The boot and the final checks cost the same in a longer run.
+  for (let atUs = draw.int(200, 1_000) * MS; atUs < 2 * workUs || !hasFault; atUs += draw.int(200, 800) * MS) {
+    const host = draw.chance(3, 4) ? favourite : draw.pick(moves.nodes);
+    const trigger = moves.after(atUs);
+    if (actions.length > 0 && draw.chance(1, 2)) {
+      repertoire.act(script, draw.pick(actions), trigger, host);
+      continue;
+    }
+    if (actions.length > 0 && draw.chance(5, 6)) interruptAction(script, repertoire, trigger, host);
+    else interruptOwnWork(script, repertoire, trigger, host);
+    hasFault = true;
+    atUs += COMEBACK_US;
+  }
+}
+
+function interruptAction(script: Script, repertoire: Repertoire, start: Trigger, host: number): void {
+  const { draw } = script;
+  const name = draw.pick(repertoire.actions);
+  const trigger = draw.chance(1, 2) ? following(repertoire.idle(script, start, SECOND), draw.int(0, 300) * MS) : start;
+  const action = repertoire.act(script, name, trigger, host);
+  const begun = next(actionMarks(name).begins, action);
+  const points = operationsOfAction(repertoire.ground.baseline, name);
+  const place = { target: onHost(host), lastsUs: draw.int(10 * MS, SECOND) };
+  if (points.length === 0) {
+    repertoire.interruptSoon(script, { ...place, trigger: { ...begun, delayUs: script.soon() } });
+    return;
+  }
+  // Each kind of operation is as likely as any other, so the one rename is hit as often as all the writes.
+  const { mark, count } = draw.pick(points);
+  const call = fileCallOf(mark);
+  if (call !== undefined && repertoire.endings.length > 0 && draw.chance(1, 3))
+    repertoire.endInCall(script, begun, place.target, call, draw.int(1, countOf(points, call)));
+  else repertoire.interrupt(script, { ...place, trigger: { ...next(mark, action, 0, draw.int(1, count)), host } });
+}
+
+const countOf = (points: readonly Point[], call: string): number =>
+  points.reduce((sum, { mark, count }) => sum + (fileCallOf(mark) === call ? count : 0), 0);
+
+/** The rare kinds of calls belong to snapshots, new segments and the like. */
+function interruptOwnWork(script: Script, repertoire: Repertoire, trigger: Trigger, host: number): void {
+  const { draw } = script;
+  const { baseline } = repertoire.ground;
+  const points = fileOperations(baseline, host, baseline.fromUs, baseline.untilUs);
+  const place = { trigger, target: onHost(host), lastsUs: draw.int(10 * MS, SECOND) };
+  const last = script.faults.at(-1)?.label;
+  const mark = points.length > 0 ? draw.pick(points).mark : undefined;
+  const call = fileCallOf(mark ?? '');
+  if (mark !== undefined && last !== undefined && draw.chance(1, 2))
+    repertoire.interrupt(script, { ...place, trigger: { ...next(mark, last, 0, draw.int(1, 3)), host } });
+  else if (call !== undefined && repertoire.endings.length > 0)
+    repertoire.endInCall(script, trigger, place.target, call, draw.int(1, Math.min(3, countOf(points, call))));
+  else repertoire.interrupt(script, place);
+}

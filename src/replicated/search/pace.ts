@@ -1,0 +1,42 @@
+/** What the planner needs of the working phase of a run. */
+import type { Us } from '../../sim/time.ts';
+import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
+import { CALM } from '../../system/planner/strategy.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
+import { AFTERMATH_US } from './maintenance.ts';
+import { maintenanceOf } from './repertoire.ts';
+
+interface Acting<Node> {
+  readonly nodes: readonly Node[];
+  readonly clients: { readonly isActing: boolean } | undefined;
+  act(name: string, node: Node): boolean;
+}
+
+/** The run without faults shows which files each action touches. Some actions work only on some nodes. */
+export function tryActions<Node>({ engine, definition, waitFor }: ClusterRun, cluster: Acting<Node>): void {
+  const { world, subject } = engine;
+  for (const name of maintenanceOf(definition)) {
+    for (const node of cluster.nodes) {
+      if (!engine.running || world.marks.has(actionMarks(name).succeeds)) break;
+      cluster.act(name, node);
+      waitFor(() => !cluster.clients!.isActing, world.nowUs + subject.restUsMax);
+      engine.advance(world.nowUs + AFTERMATH_US);
+    }
+  }
+}
+
+/** Lets the workload go on until the faults of a plan with the setting `calmUs` are over. It began at `beganUs`. */
+export function outlastFaults({ engine, waitFor }: ClusterRun, beganUs: Us, lastWriteUs: () => Us): void {
+  const { plan, world, nemesis } = engine;
+  const calmUs = Number(plan.settings?.[CALM] ?? 0);
+  if (calmUs === 0) return;
+  const delays = plan.faults.map(({ trigger }) =>
+    trigger.kind === 'on' && trigger.mark === MOMENTS.acknowledgement ? trigger.delayUs : 0,
+  );
+  const dueUs = beganUs + Math.max(0, ...delays);
+  // The next fault may wait for the system to come back, which shows in a write.
+  const isCalm = (): boolean =>
+    world.nowUs - engine.disturbedUs >= (lastWriteUs() > engine.disturbedUs ? 1 : 4) * calmUs;
+  const isLasting = (): boolean => [...nemesis.inForce].some(({ fault }) => fault.durationUs > 0);
+  waitFor(() => world.nowUs > dueUs && isCalm() && !isLasting(), Math.max(dueUs + calmUs, beganUs + plan.faultPhaseUs));
+}

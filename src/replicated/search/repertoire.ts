@@ -1,0 +1,123 @@
+/** What the strategies for replicated logs are made of. */
+import { RARE_MARK } from '../../faults/rare-points.ts';
+import { EVERYBODY, type Moment, next, REACHER } from '../../faults/script.ts';
+import { anyDurationUs } from '../../faults/search/mix.ts';
+import type { Move } from '../../faults/search/moves.ts';
+import type { Target, Trigger } from '../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
+import { ACTION, clientNames, REMOVE } from '../../system/definition/hosts.ts';
+import { MOMENTS } from '../../system/definition/roles.ts';
+import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
+import { fileCallOf, UNUSUAL } from '../../system/planner/sightings.ts';
+import type { Ground } from '../../system/planner/strategy.ts';
+
+const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
+  'net.partition': { shape: 'isolate-one', direction: 'both' },
+  'process.pause': { jump: 1 },
+  // Space that a compaction frees must not end the fault.
+  'disk.full': { percent: 100, greedy: 1 },
+  // Time in which nothing runs shows nothing.
+  'host.power-loss': { outageUs: 100 * MS, bootUs: 50 * MS },
+};
+
+/** The names of the actions that may run at any time. */
+export function maintenanceOf({ faults = [] }: Definition<unknown>): string[] {
+  return faults.flatMap((kind) =>
+    kind.startsWith(ACTION) && kind !== ACTION + REMOVE ? kind.slice(ACTION.length) : [],
+  );
+}
+
+export class Repertoire {
+  readonly ground: Ground;
+  readonly moves: Moves;
+  readonly actions: readonly string[];
+  /** The allowed kinds of faults that restart a node, and those that take it away for a while. */
+  readonly endings: readonly string[];
+  readonly absences: readonly string[];
+  /** The file calls that the nodes made in the run without faults. */
+  private readonly calls: readonly string[];
+
+  constructor(ground: Ground, moves: Moves) {
+    this.ground = ground;
+    this.moves = moves;
+    this.actions = maintenanceOf(ground.definition);
+    this.endings = moves.allowed('process.crash', 'host.power-loss');
+    this.absences = moves.nodes.length > 1 ? moves.allowed('net.partition', 'process.pause', 'host.down') : [];
+    this.calls = [...new Set(ground.baseline.marks.flatMap(({ mark }) => fileCallOf(mark) ?? []))];
+  }
+
+  /** A moment when the nodes have some data. */
+  early({ draw }: Script): Trigger {
+    return this.moves.after(draw.int(0, Math.min(1_500 * MS, Math.floor(this.workUs / 2))));
+  }
+
+  get workUs(): Us {
+    return Math.ceil((this.ground.definition.durationMs ?? 10_000) * MS);
+  }
+
+  /** A fault of one of these kinds. Like all below, it returns the label of what it has added. */
+  hit(script: Script, kinds: readonly string[], trigger: Trigger, target: Target, lastsUs?: Us): string {
+    const kind = script.draw.pick(kinds);
+    const place = { trigger, target, lastsUs: lastsUs ?? anyDurationUs(script.draw) };
+    return this.moves.of(kind, PARAMS[kind])(script, place);
+  }
+
+  /** Keeps a node from finishing what it is doing, mostly by ending it. */
+  readonly interrupt: Move<Script> = (script, { trigger, target, lastsUs }) => {
+    const { moves, endings } = this;
+    const errors = moves.allowed('disk.full', ...DISK_ERRORS);
+    const groups = [endings, endings, endings, errors, moves.kinds].filter(({ length }) => length > 0);
+    return this.hit(script, script.draw.pick(groups), trigger, target, lastsUs);
+  };
+
+  /** Ends a node at one of its next file calls. Unlike other faults, that can part two synchronous calls. */
+  endInCall(script: Script, trigger: Trigger, target: Target, call: string, nth: number): string {
+    const { draw } = script;
+    const params = { call, when: draw.pick(['before', 'after']), nth };
+    return script.add(`${draw.pick(this.endings)}-in-call`, trigger, target, params);
+  }
+
+  /** Interrupts a node at once, or a few writes or syncs later. */
+  readonly interruptSoon: Move<Script> = (script, place) => {
+    const { draw } = script;
+    const calls = this.calls.filter((call) => call === 'write' || call === 'fsync');
+    if (calls.length === 0 || this.endings.length === 0 || draw.chance(1, 2)) return this.interrupt(script, place);
+    const target = place.target === EVERYBODY ? REACHER : place.target;
+    return this.endInCall(script, place.trigger, target, draw.pick(calls), draw.int(1, draw.pick([2, 8])));
+  };
+
+  /** Interrupts a node that is back from the fault `after`, while it replays its log or catches up. */
+  interruptRecovery(script: Script, after: string, host: number): string {
+    const { draw } = script;
+    const steps: [mark: string, nthMax: number][] = [[RARE_MARK, 8]];
+    if (this.calls.length > 0) steps.push([UNUSUAL.newFile, 6], [UNUSUAL.file, 12], [UNUSUAL.line, 48]);
+    const [mark, nthMax] = draw.pick(steps);
+    const trigger = { ...next(mark, after, 0, draw.int(1, draw.int(1, nthMax))), host };
+    return this.interruptSoon(script, { trigger, target: onHost(host), lastsUs: anyDurationUs(draw) });
+  }
+
+  /** When a node has just been elected after that fault, or has acknowledged its first write. */
+  takeover(script: Script, after: string): Moment {
+    const isElection = this.ground.definition.state !== undefined && script.draw.chance(2, 3);
+    return next(isElection ? MOMENTS.election : MOMENTS.acknowledgement, after, script.soon());
+  }
+
+  act(script: Script, name: string, trigger: Trigger, host: number): string {
+    return script.setting(ACTION + name, trigger, onHost(host), {});
+  }
+
+  /** No client writes for a while. A busy log hides what has happened to its end behind newer entries. */
+  idle(script: Script, trigger: Trigger, forUs: Us = 2 * SECOND): string {
+    return script.setting('load.idle', trigger, this.client, { forUs });
+  }
+
+  burst(script: Script, trigger: Trigger, writes: number): string {
+    return script.setting('load.burst', trigger, this.client, { writes });
+  }
+
+  private get client(): Target {
+    const { services, clients, workload } = this.ground.definition;
+    return onHost(Object.keys({ ...services, ...clients }).indexOf(clientNames(workload!)[0]!));
+  }
+}

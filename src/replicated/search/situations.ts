@@ -1,0 +1,179 @@
+/**
+ * Situations in which replicated logs have often failed, and which random faults seldom bring about. The nodes, the times
+ * and the kinds of faults are random. docs/internals/strategies.md lists them.
+ */
+import { EVERYBODY, following, inLine, next, REACHER } from '../../faults/script.ts';
+import { MS, SECOND } from '../../sim/time.ts';
+import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
+import { MOMENTS, ROLES } from '../../system/definition/roles.ts';
+import { onHost, type Script } from '../../system/planner/moves.ts';
+import { recipesOf } from '../../system/run/draw.ts';
+import { burstMaxOf } from '../load.ts';
+import { BURST_DONE } from '../workloads/pace.ts';
+import type { Repertoire } from './repertoire.ts';
+
+interface Situation {
+  /** Whether the definition allows the faults that it needs. */
+  isPossible(repertoire: Repertoire): boolean;
+  /** `visit` counts how often the search has come to this situation. */
+  write(script: Script, repertoire: Repertoire, visit: number): void;
+}
+
+const canLoseNode = ({ absences }: Repertoire): boolean => absences.length > 0;
+const canRestart = ({ endings }: Repertoire): boolean => endings.length > 0;
+
+/** One node is away while the others write far ahead and compact, so that it needs a snapshot. */
+const FAR_BEHIND: Situation = {
+  isPossible: (repertoire) => canLoseNode(repertoire) && burstMaxOf(repertoire.ground.definition.workload!) > 0,
+  write(script, repertoire, visit) {
+    const { draw } = script;
+    const { moves, absences, actions, ground } = repertoire;
+    const [host, ...others] = draw.shuffle(moves.nodes) as [number, ...number[]];
+    const kind = absences[visit % absences.length]!;
+    const away = repertoire.hit(script, [kind], repertoire.early(script), onHost(host), moves.longestUs);
+    // Nobody has told us how many entries the system keeps for its followers.
+    const most = Math.ceil(burstMaxOf(ground.definition.workload!) / draw.pick([1, 1, 16]));
+    const writes = draw.int(Math.ceil(most / 2), most);
+    const burst = repertoire.burst(script, next(MOMENTS.acknowledgement, away, 0, 2), writes);
+    const chosen = draw.shuffle(actions).slice(0, draw.int(0, 2));
+    for (const name of chosen) for (const other of others) repertoire.act(script, name, next(BURST_DONE, burst), other);
+    script.end([away], next(BURST_DONE, burst, draw.int(500, 1_500) * MS));
+    if (draw.chance(1, 2)) repertoire.interruptRecovery(script, burst, host);
+  },
+};
+
+const lastingKinds = ({ moves }: Repertoire): string[] =>
+  moves.kinds.filter((kind) => recipesOf([kind]).every(({ durationUs }) => durationUs !== 0));
+
+/** Each kind of fault in turn stays on the leader for as long as it may, which should outlast every timeout. */
+const LONG_FAULT: Situation = {
+  isPossible: (repertoire) => lastingKinds(repertoire).length > 0,
+  write(script, repertoire, visit) {
+    const { moves } = repertoire;
+    const kinds = lastingKinds(repertoire);
+    const place = { trigger: repertoire.early(script), target: ROLES.leader, lastsUs: moves.longestUs };
+    moves.of(kinds[visit % kinds.length]!)(script, place);
+  },
+};
+
+/** A minority misses some writes. It returns just as the leader and its best followers go, and the one witness restarts. */
+const IGNORANT_QUORUM: Situation = {
+  isPossible: (repertoire) => canLoseNode(repertoire) && repertoire.moves.nodes.length > 2,
+  write(script, repertoire) {
+    const { draw } = script;
+    const { moves, absences, endings } = repertoire;
+    const minority = Array.from({ length: (moves.nodes.length - 1) >> 1 }, (_, at) => at);
+    const start = repertoire.early(script);
+    const behind = minority.map((at) =>
+      repertoire.hit(script, absences, start, inLine(moves.nodes.length - 1 - at), moves.longestUs),
+    );
+    const turn = next(MOMENTS.acknowledgement, behind[0]!, 0, draw.int(1, 8));
+    script.end(behind, turn);
+    // The leader goes last, because the places in line are counted from it.
+    if (endings.length > 0 && draw.chance(2, 3)) repertoire.hit(script, endings, turn, inLine(minority.length));
+    for (const at of minority.toReversed()) repertoire.hit(script, absences, turn, inLine(at), draw.int(2, 5) * SECOND);
+  },
+};
+
+/** A member is removed under load, the other actions get their chance to bring it back, and the leader is hit meanwhile. */
+const REPLACED_MEMBER: Situation = {
+  isPossible: ({ ground, moves }) =>
+    moves.nodes.length > 2 && ground.definition.faults?.includes(`${ACTION}${REMOVE}`) === true,
+  write(script, repertoire) {
+    const { draw } = script;
+    const host = draw.pick(repertoire.moves.nodes);
+    const steps = [script.add(ACTION + REMOVE, repertoire.early(script), onHost(host), {})];
+    for (const name of repertoire.actions)
+      steps.push(repertoire.act(script, name, following(steps.at(-1)!, draw.int(0, SECOND)), host));
+    repertoire.hit(script, repertoire.moves.kinds, following(draw.pick(steps), script.soon()), ROLES.leader);
+  },
+};
+
+/** Leader after leader is lost before it has finished taking over, which leaves logs that differ in several terms. */
+const SHORT_TERMS: Situation = {
+  isPossible: canLoseNode,
+  write(script, repertoire) {
+    const { draw } = script;
+    const { absences, moves } = repertoire;
+    let last = repertoire.hit(script, absences, repertoire.early(script), ROLES.leader, moves.longestUs);
+    for (let left = draw.int(1, 3); left > 0; left--) {
+      const takeover = repertoire.takeover(script, last);
+      script.end([last], takeover);
+      last = repertoire.hit(script, absences, takeover, REACHER, left > 1 ? moves.longestUs : 2 * SECOND);
+    }
+  },
+};
+
+/** All nodes end right after an acknowledgement, while their disks or threads lag behind their answers. */
+const SUDDEN_END: Situation = {
+  isPossible: canRestart,
+  write(script, repertoire) {
+    const { draw } = script;
+    const { moves, endings } = repertoire;
+    const brakes = moves.allowed('disk.slow', 'disk.stall', 'thread.delay');
+    let trigger = repertoire.early(script);
+    for (let left = draw.int(1, 3); left > 0; left--) {
+      const kinds = draw.shuffle(brakes).slice(0, 1);
+      const slowed = kinds.length > 0 ? moves.nodes : [];
+      const slow = slowed.map((host) => repertoire.hit(script, kinds, trigger, onHost(host), SECOND));
+      if (slow.length > 0) trigger = next(MOMENTS.acknowledgement, slow[0]!, 0, draw.int(1, 2));
+      const end = repertoire.hit(script, endings, trigger, EVERYBODY);
+      script.end(slow, following(end));
+      trigger = next(MOMENTS.acknowledgement, end, draw.int(0, 500) * MS, 3);
+    }
+  },
+};
+
+/** Some links work and others do not, so that the nodes disagree about who is alive. */
+const HALF_CONNECTED: Situation = {
+  isPossible: ({ absences, moves }) => absences.includes('net.partition') && moves.nodes.length > 2,
+  write(script, repertoire) {
+    const { draw } = script;
+    const { moves } = repertoire;
+    const params = { shape: draw.pick(['bridge', 'one-way']), direction: draw.pick(['in', 'out']) };
+    const place = { trigger: repertoire.early(script), target: inLine(draw.int(0, 1)), lastsUs: moves.longestUs };
+    const cut = moves.of('net.partition', params)(script, place);
+    if (draw.chance(1, 2)) repertoire.hit(script, moves.kinds, repertoire.takeover(script, cut), REACHER);
+  },
+};
+
+/** The nodes restart one after another, and none waits until the last one has caught up. */
+const HASTY_RESTARTS: Situation = {
+  isPossible: (repertoire) => canRestart(repertoire) && repertoire.moves.nodes.length > 1,
+  write(script, repertoire) {
+    const { draw } = script;
+    const kinds = [...repertoire.endings, ...repertoire.moves.allowed('process.terminate')];
+    let trigger = repertoire.early(script);
+    if (draw.chance(1, 2)) repertoire.idle(script, trigger);
+    for (const host of draw.shuffle(repertoire.moves.nodes))
+      trigger = following(repertoire.hit(script, kinds, trigger, onHost(host)), draw.int(50, 1_000) * MS);
+  },
+};
+
+/** In the order in which a search takes them. Those with many variants stand here more than once. */
+const TABLE: readonly Situation[] = [
+  SUDDEN_END,
+  LONG_FAULT,
+  FAR_BEHIND,
+  IGNORANT_QUORUM,
+  REPLACED_MEMBER,
+  LONG_FAULT,
+  FAR_BEHIND,
+  SHORT_TERMS,
+  HALF_CONNECTED,
+  LONG_FAULT,
+  FAR_BEHIND,
+  HASTY_RESTARTS,
+];
+
+/** Returns what writes the situations in turn, or undefined if the definition allows none. */
+export function situationsOf(repertoire: Repertoire): ((script: Script, turn: number) => void) | undefined {
+  const table = TABLE.filter((each) => each.isPossible(repertoire));
+  if (table.length === 0) return undefined;
+  return (script, turn) => {
+    const [round, place] = [Math.floor(turn / table.length), turn % table.length];
+    const situation = table[place]!;
+    const countIn = (rows: readonly Situation[]): number => rows.filter((each) => each === situation).length;
+    situation.write(script, repertoire, round * countIn(table) + countIn(table.slice(0, place)));
+  };
+}

@@ -1,0 +1,55 @@
+/** The strategies of a system with a workload, and their shares of the seeds. */
+import { FaultScript, REACHER } from '../../faults/script.ts';
+import { branch } from '../../faults/search/branch.ts';
+import { anyDurationUs } from '../../faults/search/mix.ts';
+import { ACTION } from '../../system/definition/hosts.ts';
+import { ROLES } from '../../system/definition/roles.ts';
+import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
+import type { ClusterSearch, Ground } from '../../system/planner/strategy.ts';
+import { withLoad } from '../load.ts';
+import { forCluster, withLastingFaults } from '../plans.ts';
+import { maintenance } from './maintenance.ts';
+import { Repertoire } from './repertoire.ts';
+import { situationsOf } from './situations.ts';
+
+export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
+  const { definition, baseline } = ground;
+  const common: ClusterSearch = {
+    aim: (generated) => forCluster(generated, definition, baseline),
+    complete: (plan) => withLoad(withLastingFaults(plan, definition), definition, baseline),
+  };
+  if (definition.workload === undefined || moves.kinds.length === 0) return common;
+  const repertoire = new Repertoire(ground, moves);
+  const { actions, interrupt, interruptSoon } = repertoire;
+  const situations = situationsOf(repertoire);
+  return {
+    ...common,
+    strategies: [
+      moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire)),
+      ...(situations ? [moves.strategy('storm', 3, situations)] : []),
+      moves.strategy('ordeal', 1, (script) => ordeal(script, repertoire)),
+      moves.mix(actions.map((name) => moves.of(ACTION + name))),
+    ],
+    branch(plan, point, draw) {
+      const varied = branch(plan, point, new FaultScript<string>(draw), [interrupt, interruptSoon, interruptSoon]);
+      // Labels are numbered by their place, and the faults of real servers may have displaced some.
+      const isValid = new Set(varied.faults.map(({ label }) => label)).size === varied.faults.length;
+      return isValid ? moves.withTime(varied) : null;
+    },
+  };
+}
+
+/** Each further fault comes while a node recovers from the last one, or when another has just taken over. */
+function ordeal(script: Script, repertoire: Repertoire): void {
+  const { draw } = script;
+  const { moves, endings, absences } = repertoire;
+  const kinds = endings.length + absences.length > 0 ? [...endings, ...absences] : moves.kinds;
+  const host = draw.pick(moves.nodes);
+  const isOfLeader = draw.chance(1, 3);
+  let last = repertoire.hit(script, kinds, repertoire.early(script), isOfLeader ? ROLES.leader : onHost(host));
+  for (let left = draw.int(1, 4); left > 0; left--) {
+    const place = { trigger: repertoire.takeover(script, last), target: REACHER, lastsUs: anyDurationUs(draw) };
+    if (isOfLeader || draw.chance(1, 4)) last = repertoire.interruptSoon(script, place);
+    else last = repertoire.interruptRecovery(script, last, host);
+  }
+}

@@ -1,0 +1,123 @@
+/**
+ * The one way from a seed to a plan of a user's system. A strategy chooses the faults, and then a fixed list of steps
+ * completes the plan. `explore`, `fuzz` and `gate` all get their plans here.
+ */
+import { hash } from 'node:crypto';
+import type { System } from '../../engine/system.ts';
+import { weighted } from '../../faults/search/moves.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { stream } from '../../sim/random.ts';
+import { Aimed } from '../run/aimed.ts';
+import { drawPlan, withStrikes } from '../run/draw.ts';
+import { withEpisodes } from '../run/episodes.ts';
+import type { Replication } from '../run/replication.ts';
+import { Moves } from './moves.ts';
+import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
+
+/** How the faults of one episode come about. */
+export interface Stage extends Ground {
+  readonly replication?: Replication | undefined;
+  /** Adds the faults of real servers. */
+  readonly withServerFaults?: Step | undefined;
+}
+
+export interface Planning extends Stage {
+  /** The plan in which nothing happens. */
+  blank(seed: number): RunPlan;
+  readonly episodes?: number;
+  /** Seeds that share a boot get these settings, and only faults that come after the boot. */
+  readonly sharedBoot?: { readonly stage: Stage; settingsOf(seed: number): RunPlan['settings'] } | undefined;
+  /** They add faults to the plans of the strategy `swarm`. */
+  readonly swarmSteps?: readonly Step[];
+  /** They complete every plan, in this order. */
+  readonly steps?: readonly Step[];
+}
+
+/** The keys of a definition that say what a plan may hold. */
+const PLANNED = [
+  'faults',
+  'clientFaults',
+  'faultMsMax',
+  'strikes',
+  'damage',
+  'nodes',
+  'healQuorum',
+  'bootMs',
+  'startTime',
+  'settings',
+  'fileSystem',
+  'orderedMetadata',
+  'writeBack',
+];
+
+const NO_CLUSTER: ClusterSearch = { aim: ({ plan }) => plan, complete: (plan) => plan };
+
+const SWARM = 'swarm';
+/** Against the shares of the strategies for replicated logs, in src/replicated/search/strategies.ts. */
+const SWARM_SHARE = 3;
+
+export function plannerOf(planning: Planning): Pick<System, 'draw' | 'generators' | 'branch' | 'learning'> {
+  const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
+  const { strategies, branch } = searchOf(planning);
+  const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
+  const planOf = (name: string, seed: number, turn: number): RunPlan => {
+    const boot = sharedBoot?.settingsOf(seed);
+    const strategy = (boot === undefined ? strategies : afterBoot!).find((each) => each.name === name)!;
+    let plan = withEpisodes((each) => strategy.plan(blank(each), turn), seed, episodes);
+    if (boot !== undefined) plan = { ...plan, settings: { ...plan.settings, ...boot } };
+    for (const step of [...(name === SWARM ? swarmSteps : []), ...steps]) plan = step(plan);
+    return plan;
+  };
+  const draw = (seed: number): RunPlan => {
+    const { name, turn } = turnOf(strategies, seed);
+    return planOf(name, seed, turn);
+  };
+  const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
+  const generators = [{ name: 'portfolio', share: 1, draw }, ...named];
+  const hasFaults = definition.faults?.length !== 0;
+  return { draw, branch, generators, ...(definition.workload && hasFaults && { learning: digestOf(definition) }) };
+}
+
+/** Covers what a definition allows its plans. The programs and the paths of a checkout may change from night to night. */
+function digestOf(definition: Ground['definition']): string {
+  const { services, clients, auditors, workload } = definition;
+  const hosts = Object.keys({ ...services, ...clients, ...auditors });
+  const rules = Object.entries(definition).filter(([key]) => PLANNED.includes(key));
+  return hash('sha1', JSON.stringify([hosts, rules, { ...workload, adapter: '' }]));
+}
+
+/**
+ * Runs of real programs are few, so the strategies take turns instead of being chosen at random. Their order changes from
+ * round to round, so that none of them always gets the same kind of seed.
+ */
+function turnOf(strategies: readonly Strategy[], seed: number): { name: string; turn: number } {
+  const lots = weighted(strategies.map((each) => [each, each.share]));
+  const [round, place] = [Math.floor(seed / lots.length), seed % lots.length];
+  const order = stream(round, 'strategies').shuffle(lots);
+  const { name, share } = order[place]!;
+  return { name, turn: round * share + order.slice(0, place).filter((each) => each.name === name).length };
+}
+
+function searchOf(stage: Stage): { strategies: Strategy[]; branch: NonNullable<System['branch']> } {
+  const { definition, baseline, traffic, replication, withServerFaults = (plan) => plan } = stage;
+  const aimed = new Aimed(definition, baseline, traffic);
+  const moves = new Moves(stage);
+  const ofCluster = replication?.search(stage, moves) ?? NO_CLUSTER;
+  const { aim, complete } = ofCluster;
+  const swarm: Step = (blank) => aim(aimed.draw(blank));
+  const uniform: Step = (blank) =>
+    aim({ plan: drawPlan(blank, definition, { ...baseline, marks: [] }), unaimed: new Set() });
+  const strategies: Strategy[] = [
+    // Only this strategy has the faults that are no moves, such as damage to disks.
+    { name: SWARM, share: moves.areAll ? SWARM_SHARE : 3 * SWARM_SHARE, plan: swarm },
+    { name: 'uniform', share: 0, plan: uniform },
+    ...(ofCluster.strategies ?? (moves.any.length > 0 ? [moves.mix([])] : [])),
+  ];
+  return {
+    strategies: strategies.map((each) => ({
+      ...each,
+      plan: (blank, turn) => withServerFaults(withStrikes(complete(each.plan(blank, turn)), definition)),
+    })),
+    branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
+  };
+}

@@ -1,0 +1,39 @@
+import type { System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Definition } from '../definition/definition.ts';
+import type { Traffic } from '../run/aimed.ts';
+import type { Baseline, Generated } from '../run/draw.ts';
+
+/** What the planner knows of a system. */
+export interface Ground {
+  readonly definition: Definition<unknown>;
+  readonly baseline: Baseline;
+  readonly traffic: Traffic;
+}
+
+/** A pure function. It takes its random choices from a stream of its own, so that it changes no other step's. */
+export type Step = (plan: RunPlan) => RunPlan;
+
+/** A way to choose faults. `--strategy NAME` takes it alone, and the default gives it `share` seeds of each round. */
+export interface Strategy {
+  readonly name: string;
+  readonly share: number;
+  /** `turn` rises by one with each plan of this strategy in a search. */
+  plan(blank: RunPlan, turn: number): RunPlan;
+}
+
+/** What a replicated system adds to the planner. */
+export interface ClusterSearch {
+  /** Aims randomly generated faults at roles and elections. */
+  aim(generated: Generated): RunPlan;
+  readonly complete: Step;
+  /** Only a system with a workload has these two. */
+  readonly strategies?: readonly Strategy[];
+  readonly branch?: NonNullable<System['branch']>;
+}
+
+/**
+ * The setting of plans whose faults may outlast `durationMs`. The workload goes on until they are over, and the nodes
+ * have been left alone for so many microseconds.
+ */
+export const CALM = 'calmUs';
