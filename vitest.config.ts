@@ -24,6 +24,7 @@ const LONG = [
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/users-bundles.test.ts',
   'test/examples/*.test.ts',
+  'test/linux/code/{commands,go}.test.ts',
   'test/linux/servers/*.test.ts',
   'test/node/{children,fallbacks,like-node}.test.ts',
   'test/node/loading/loose-forms.test.ts',

@@ -46,7 +46,8 @@ export function readJobs(text: string | undefined): number | null {
 }
 
 /** A host of a trace by its number; null: every host. */
-export function readNode(text: string | undefined): number | null {
+export function readNode(text: string | undefined): number | string | null {
+  if (text !== undefined && /^[a-z]/.test(text)) return text;
   return text === undefined ? null : readInteger('--node', text, 0, HOST_MAX);
 }
 

@@ -2,6 +2,7 @@ import type { FaultKind } from '../faults/kind.ts';
 import type { Point } from '../faults/search/branch.ts';
 import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
+import type { UserBinary } from '../plan/own-code.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Stream } from '../sim/random.ts';
@@ -44,6 +45,8 @@ export interface System {
   readonly hasWorkload?: boolean;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
   scripts?(): readonly CompiledScript[];
+  /** The executables and libraries with the code of the user's services. */
+  binaries?(): readonly UserBinary[];
   /** Of a user's system of programs: what its config says in the place of its scenarios. */
   readonly own?: OwnScenarios;
   /** What the system is, in a few words. */

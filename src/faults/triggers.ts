@@ -42,6 +42,11 @@ export class Triggers {
     if (list.every(({ count, on }) => count >= on.nth)) this.waiting.delete(mark);
   }
 
+  /** How many triggers still wait for a mark. */
+  awaiting(mark: string): number {
+    return this.waiting.get(mark)?.filter(({ count, on }) => count < on.nth).length ?? 0;
+  }
+
   clear(): void {
     this.waiting.clear();
   }

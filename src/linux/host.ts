@@ -1,3 +1,4 @@
+import type { CodeStack } from '../sim/events.ts';
 import { DOMAIN, mix3, scale } from '../sim/mix.ts';
 import { FineClock } from './clock.ts';
 import { Watches } from './files/inotify.ts';
@@ -51,6 +52,8 @@ export class LinuxHost implements TcpTable, UnixTable {
   readonly enqueue: (thread: Thread) => void;
   /** The thread that runs, or that ran last. */
   running: Thread | undefined;
+  /** Whoever knows which code is the user's own replaces this. */
+  runningStack: () => CodeStack = () => [];
   private readonly incarnation: number;
   private pids: number;
   private ids = 0;

@@ -21,6 +21,8 @@ export interface Executable {
   /** As the program sees it. */
   readonly path: string;
   readonly cores: number;
+  /** Gets the host before the program starts there. */
+  readonly onHost: (host: LinuxHost) => void;
 }
 
 const WHY_NOT: Readonly<Record<string, readonly [problem: string, remedy: string]>> = {
@@ -73,10 +75,15 @@ function executeFirst(host: LinuxHost, process: Process, path: string): void {
 }
 
 /** Starts a program on a host. Its first instruction runs at the end of the current event. */
-export function start(surroundings: Surroundings, { addon, tree, path, cores }: Executable, launch: Launch): Started {
+export function start(
+  surroundings: Surroundings,
+  { addon, tree, path, cores, onHost }: Executable,
+  launch: Launch,
+): Started {
   if (!hosts.has(surroundings)) hosts.set(surroundings, new Scheduler(surroundings, addon).host);
   const host = hosts.get(surroundings)!;
   host.clock.update();
+  onHost(host);
   const job = new Job(host, launch, tree, cores);
   const process = addProcess(host, job, null);
   job.firstPid = process.pid;

@@ -1,8 +1,18 @@
 import type { Address } from '../kernel/calls.ts';
-import type { ProgramEvent } from '../sim/events.ts';
+import type { CodeStack, ProgramEvent, Waiter } from '../sim/events.ts';
 
 const TEXT_MAX = 110;
 const SAMPLE_BYTES = 4_096;
+/** The other events may come while another thread runs. */
+const OF_RUNNING_THREAD = new Set<ProgramEvent['type']>([
+  'answer',
+  'write',
+  'sync-begin',
+  'failure',
+  'delay',
+  'failpoint',
+  'hold',
+]);
 
 /** What a person can read of a message: its first line and its body for HTTP, its words for a text protocol, or ''. */
 function readable(bytes: Uint8Array): string {
@@ -31,6 +41,14 @@ export function sentenceOf(event: ProgramEvent): string {
       return `renames ${event.path} to ${event.to}`;
     case 'failure':
       return `${event.call} of ${event.path} fails: ${event.errno}`;
+    case 'failpoint':
+      return `calls ${event.name}, which triggers a fault`;
+    case 'hold': {
+      const { tid, us, stack, address } = event;
+      return `thread ${tid} is held for ${(us / 1_000).toFixed(1)} ms at ${stack?.[0]?.source || address}`;
+    }
+    case 'waits':
+      return 'has threads that wait in its own code at the end';
     case 'delay': {
       const { tid, us, call, path } = event;
       return `thread ${tid} is delayed for ${(us / 1_000).toFixed(1)} ms before its ${call}${path && ` of ${path}`}`;
@@ -46,8 +64,21 @@ export function contentOf({ excerpt, bytes }: { readonly excerpt: string; readon
 export class Steps {
   private readonly note: (event: ProgramEvent) => void;
 
-  constructor(note: (event: ProgramEvent) => void) {
-    this.note = note;
+  /** `stack` reads that of the running thread. */
+  constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack) {
+    this.note = (event) => note(OF_RUNNING_THREAD.has(event.type) ? { ...event, stack: stack() } : event);
+  }
+
+  reachesFailpoint(name: string): void {
+    this.note({ type: 'failpoint', name });
+  }
+
+  isHeld(tid: number, us: number, address: string, earlier: CodeStack): void {
+    this.note({ type: 'hold', tid, us, address, earlier });
+  }
+
+  waits(waiters: readonly Waiter[]): void {
+    if (waiters.length > 0) this.note({ type: 'waits', waiters });
   }
 
   sends({ address, port }: Address, isAnswer: boolean, bytes: Uint8Array): void {

@@ -53,6 +53,10 @@ export interface Launch {
   readonly localhost: ReadonlyMap<number, number> | undefined;
   /** Without input, the program finds its standard input at its end. */
   readonly hasInput: boolean;
+  /** The patterns that choose the user's own code. */
+  readonly packages?: readonly string[] | undefined;
+  /** A JSON line as Antithesis' SDKs write it. */
+  onAssertion?(line: string): void;
   onOutput(fd: 1 | 2, bytes: Uint8Array): void;
   /** Adds a step to a recorded trace. */
   note(text: string, event?: ProgramEvent): void;
@@ -78,6 +82,12 @@ export interface Started {
   closeAll(): void;
 }
 
+/** An executable or library, as a program sees it and on the real machine. */
+export interface CodeFile extends Pick<Launch, 'packages'> {
+  readonly path: string;
+  readonly real: string;
+}
+
 /** The Linux programs that a definition names for one host. */
 export interface Commands {
   /** The command of the service or client. Undefined for a Node program that only has tools. */
@@ -85,6 +95,8 @@ export interface Commands {
   /** Whether the definition names this executable. */
   has(name: string): boolean;
   start(host: Surroundings, launch: Launch): Started;
+  /** What has been loaded so far. The command comes first. */
+  code(): CodeFile[];
   /** The digests of the executables and libraries that have been loaded so far, and what matters of the machine. */
   environment(): Record<string, string>;
   /** The digests of all real files that have been loaded or opened so far. */

@@ -1,3 +1,4 @@
+import type { BinaryCoverage } from '../plan/own-code.ts';
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
 import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
@@ -41,6 +42,8 @@ export interface ReportModel {
   readonly shown: ReportDetail | null;
   /** The rehearsals that took part, by id. */
   readonly scenarios: readonly ReportScenario[];
+  /** What the runs have reached in the binaries of the user's services. */
+  readonly binaries?: readonly BinaryCoverage[];
   readonly coverage: ReportCoverage | null;
   /** Marks by name; empty where none were counted. */
   readonly marks: readonly ReportMark[];

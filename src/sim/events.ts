@@ -11,8 +11,28 @@ export type IoEvent =
   | { readonly type: 'socket-error'; readonly code: string }
   | { readonly type: 'file'; readonly call: FileChange };
 
+/** The user's own functions on a stack, the innermost first. `source` is a file and line, or ''. */
+export type CodeStack = readonly { readonly name: string; readonly source: string }[];
+
+/** A thread or a goroutine at the end of a run that hangs. */
+export interface Waiter {
+  readonly stack: CodeStack;
+  readonly isAtLock: boolean;
+}
+
 /** A step of a Linux program. It accompanies a line of a recorded trace. */
-export type ProgramEvent =
+export type ProgramEvent = ProgramStep & { readonly stack?: CodeStack };
+
+type ProgramStep =
+  | { readonly type: 'failpoint'; readonly name: string }
+  | {
+      readonly type: 'hold';
+      readonly tid: number;
+      readonly us: number;
+      readonly address: string;
+      readonly earlier: CodeStack;
+    }
+  | { readonly type: 'waits'; readonly waiters: readonly Waiter[] }
   | {
       readonly type: 'answer' | 'send';
       readonly address: string;

@@ -9,6 +9,7 @@ import { digestBytes } from '../sim/disk/digest.ts';
 import type { ProgramEvent } from '../sim/events.ts';
 import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
+import { takeAssertion } from './assertions.ts';
 import { End } from './channels.ts';
 import type { Running } from './children.ts';
 import type { Facilities } from './facilities.ts';
@@ -67,6 +68,7 @@ export class LinuxProgram implements Running {
       onUnsupported: (what, isProbe) => this.refuse(what, isProbe),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
+      onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
     this.started = started;
@@ -87,7 +89,7 @@ export class LinuxProgram implements Running {
     if (this.isAlive) this.started?.signal(name);
   }
 
-  /** A thread's system call says little about what its program waits for. */
+  /** The stacks of its threads say that, and src/system/code/watcher.ts notes them. */
   noteWaits(): void {}
 
   vanish(): void {

@@ -106,7 +106,7 @@ describe('a mistake is refused and says what to do', () => {
     ['mutants --compare-strategies --events-max 0', /--events-max "0"/],
     ['shrink b.json --for 0s', /--for 0s leaves no time to search/],
     ['gate', /examples\/ci\/gate\.yaml is one to start from/],
-    ['replay b.json --node two', /--node "two"/],
+    ['replay b.json --node 2.5', /--node "2.5"/],
     ['check-history h.log --model x', /Choices: "register", .*"kv", "log"/],
     ['check-history h.log --model register --seconds 0', /above 0/],
   ])('%s', async (line, message) => {

@@ -67,6 +67,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
   { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/races\/journeys\//] },
+  { name: /^iced-x86$/, from: [/^src\/linux\//] },
   { name: /^dotenv$/, from: [/^src\/system\/definition\/dotenv/] },
   { name: /^@secretlint\//, from: [/^src\/setup\/record\//] },
   { name: /^letterparser$/, from: [/^src\/servers\/smtp\//] },
@@ -77,7 +78,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^zod$/,
     from: [
-      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/)|servers)\//,
+      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/)|servers|supervisor)\//,
       USERS_SYSTEMS,
     ],
   },

@@ -88,6 +88,7 @@ export const policySchema = z.strictObject({
     .strictObject({
       features: z.int().min(1).optional().describe('the least number of features that generated plans must cover'),
       marks: z.array(WORDS).min(1).optional().describe('marks that some run must reach'),
+      functions: z.array(WORDS).min(1).optional().describe('functions of your binaries that some run must reach'),
     })
     .optional(),
   canaries: z

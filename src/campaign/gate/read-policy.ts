@@ -4,6 +4,7 @@ import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { readForm } from '../../plan/input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
+import { functionMistakes } from '../../plan/own-code.ts';
 import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import { activeConfig } from '../active-config.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
@@ -25,6 +26,13 @@ export interface PolicyNames {
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
   return readForm(content, file, policySchema, (policy) => relationMistakes(policy, names), { version: 1, name: '-' })
     .value;
+}
+
+function unknownFunctions({ coverage }: GatePolicy): Mistake[] {
+  return (coverage?.functions ?? []).flatMap((name, index) => {
+    const binaries = addedSystems().flatMap((system) => system.binaries?.() ?? []);
+    return functionMistakes(name, binaries).map((each) => ({ path: ['coverage', 'functions', index], ...each }));
+  });
 }
 
 function scenarioRemedy(id: string, ids: readonly string[]): string {
@@ -55,7 +63,12 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   if (drawn !== undefined && !names.systems.includes(drawn)) {
     mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
   }
-  mistakes.push(...emptyRehearsals(policy, names), ...missingProfiles(policy, names), ...upgradeMistakes(policy));
+  mistakes.push(
+    ...emptyRehearsals(policy, names),
+    ...missingProfiles(policy, names),
+    ...upgradeMistakes(policy),
+    ...unknownFunctions(policy),
+  );
   if (policy.coverage?.marks !== undefined) among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
   if (policy.canaries?.mutants !== undefined)
     among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);

@@ -1,4 +1,5 @@
 import type Database from 'better-sqlite3';
+import type { BinaryCoverage } from '../../plan/own-code.ts';
 import { openDatabase, openToRead } from './open.ts';
 import type {
   CampaignMedians,
@@ -136,6 +137,15 @@ export class CampaignStore {
 
   endMemory(id: number, json: string): void {
     this.run('UPDATE memory SET at_end = ? WHERE campaign = ?', json, id);
+  }
+
+  /** The coverage of the campaign's latest session with `--coverage`. */
+  binariesOf(id: number): BinaryCoverage[] {
+    return JSON.parse(this.all<{ json: string }>('SELECT json FROM binaries WHERE campaign = ?', id)[0]?.json ?? '[]');
+  }
+
+  setBinaries(id: number, binaries: readonly BinaryCoverage[]): void {
+    this.run('INSERT OR REPLACE INTO binaries VALUES (?, ?)', id, JSON.stringify(binaries));
   }
 
   /** `running` clears the end, the other two set it to now. */

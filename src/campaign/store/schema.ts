@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 5;
+export const SCHEMA_VERSION = 6;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -112,8 +112,12 @@ CREATE TABLE memory (
   at_end TEXT NOT NULL
 ) STRICT;`;
 
+/** Version 6: what `--coverage` has found in the binaries of the services, as JSON. */
+const BINARIES =
+  'CREATE TABLE binaries (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), json TEXT NOT NULL) STRICT;';
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
-const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY];
+const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY, BINARIES];
 
 /**
  * How a reader sees a table that a migration changed, in a database from before: entry n stands for migration n. The
@@ -125,6 +129,7 @@ const SEEN_AS: readonly string[] = [
   'CREATE TEMP VIEW run AS SELECT *, -1 AS recovery_us FROM main.run;',
   'CREATE TEMP VIEW races AS SELECT NULL AS campaign, NULL AS lines WHERE false;',
   '',
+  'CREATE TEMP VIEW binaries AS SELECT NULL AS campaign, NULL AS json WHERE false;',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

@@ -1,10 +1,15 @@
 /** `fuzz --coverage`: what the workers counted in the user's files, as lcov and as a list of unreached error handlers. */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { BinaryFolder } from '../../campaign/code-coverage/binary-folder.ts';
 import type { Counts } from '../../campaign/code-coverage/collector.ts';
+import type { System } from '../../engine/system.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import type { BinaryCoverage } from '../../plan/own-code.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { binaryCoverageLines } from '../../report/binary-coverage.ts';
 
 export interface CodeCoverage {
   readonly lcov: string;
@@ -12,17 +17,26 @@ export interface CodeCoverage {
   readonly linesReached: number;
   readonly handlers: number;
   readonly unreached: readonly { readonly file: string; readonly line: number; readonly kind: string }[];
+  /** Only with Linux programs. The other fields are about JavaScript. */
+  readonly binaries?: readonly BinaryCoverage[];
+  /** The file with the data of JaCoCo's agents, if there were any. */
+  readonly jacoco?: string;
 }
 
 /** Workers that start while it is open count, and leave their counts in its folder. */
 export class CoverageFolder {
-  private readonly folder = mkdtempSync(join(tmpdir(), 'firedrill-coverage-'));
+  private readonly folder: string;
+  private readonly binaries: BinaryFolder;
 
-  constructor() {
-    process.env['FIREDRILL_COVERAGE'] = this.folder;
+  constructor(system: System) {
+    this.binaries = new BinaryFolder([system]);
+    this.folder = mkdtempSync(join(tmpdir(), 'firedrill-coverage-'));
+    // V8's counting slows the simulator down too.
+    if (system.scripts?.().length !== 0) process.env['FIREDRILL_COVERAGE'] = this.folder;
   }
 
   close(): void {
+    this.binaries.close();
     delete process.env['FIREDRILL_COVERAGE'];
     rmSync(this.folder, { recursive: true, force: true });
   }
@@ -39,9 +53,10 @@ export class CoverageFolder {
       `LH:${hitIn(lines)}`,
       'end_of_record',
     ]);
+    const tallies = this.binaries.read();
     try {
       makeFolder(dirname(lcov));
-      writeWhole(lcov, `${records.join('\n')}\n`);
+      writeWhole(lcov, `${[...records, ...tallies.flatMap((each) => each.lcov())].join('\n')}\n`);
     } catch (error) {
       throw new UserError(`cannot write ${lcov}: ${systemReason(error)}`, 'name another folder with --reports FOLDER');
     }
@@ -55,7 +70,18 @@ export class CoverageFolder {
     const unreached = handlers.flatMap(({ file, line, handler, count }) =>
       count > 0 ? [] : [{ file, line, kind: handler }],
     );
-    return { lcov, lines: lines.length, linesReached: hitIn(lines), handlers: handlers.length, unreached };
+    const binaries = tallies.length > 0 && { binaries: tallies.map((each) => each.summary()) };
+    const jacoco = join(dirname(lcov), 'jacoco.exec');
+    const ofJava = this.binaries.writeJacoco(jacoco) && { jacoco };
+    return {
+      lcov,
+      lines: lines.length,
+      linesReached: hitIn(lines),
+      handlers: handlers.length,
+      unreached,
+      ...binaries,
+      ...ofJava,
+    };
   }
 
   private merged(): Counts {
@@ -77,8 +103,17 @@ function linesOf(probes: Counts[string]): [line: number, count: number][] {
   return [...lines].sort(([left], [right]) => left - right);
 }
 
-export function coverageText({ lcov, lines, linesReached, handlers, unreached }: CodeCoverage): string {
+export function coverageText(coverage: CodeCoverage): string {
+  const { lcov, lines, linesReached, handlers, unreached, binaries = [], jacoco } = coverage;
+  const ofBinaries = binaries.flatMap((each) => ['', ...binaryCoverageLines(each)]);
+  if (jacoco)
+    ofBinaries.push(`For JaCoCo's report: java -jar jacococli.jar report ${jacoco} --classfiles JAR --html FOLDER`);
+  if (binaries.length > 0 && lines === 0)
+    return [...ofBinaries, ...(binaries.some((each) => each.lines > 0) ? [`All lines are in ${lcov}.`] : []), ''].join(
+      '\n',
+    );
   return [
+    ...ofBinaries,
     '',
     `Runs reached ${linesReached} of ${lines} lines in the files that they loaded (${lcov}).`,
     `They reached ${handlers - unreached.length} of ${handlers} catch blocks and error handlers.${unreached.length > 0 ? ' No run reached:' : ''}`,

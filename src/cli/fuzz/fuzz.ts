@@ -57,12 +57,14 @@ export async function fuzz(
   const accepted = await Accepted.read(activeConfig()?.file);
   // A command that is mistaken, or that has no Redis, leaves no campaign behind: a later --resume would take it.
   const begin = await campaignOf(options, engine);
-  const counting = options.coverage === true ? new CoverageFolder() : undefined;
   const workers = await engineOf(options, jobsOf(options), engine, out);
+  let counting: CoverageFolder | undefined;
   let store: CampaignStore | null = null;
   try {
     store = openStore(options);
-    return await fuzzInto(store, begin(store), workers, { options, out, engine, interrupt, kept, counting, accepted });
+    const campaign = begin(store);
+    if (options.coverage === true) counting = new CoverageFolder(systemOf(campaign.record.spec.system));
+    return await fuzzInto(store, campaign, workers, { options, out, engine, interrupt, kept, counting, accepted });
   } finally {
     interrupt.release();
     // Before the store: no result may come after it is closed.
@@ -95,6 +97,7 @@ async function fuzzInto(
   const triage = new Triage(store, campaign.record.id, own);
   const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt, accepted });
   const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
+  if (codeCoverage?.binaries) store.setBinaries(campaign.record.id, codeCoverage.binaries);
   if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
   else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out), options.rare), 'painted');
   if (codeCoverage !== undefined && !options.json) out.stdout(coverageText(codeCoverage));

@@ -52,7 +52,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('reports', 'folder of the reports (default: reports)'),
     value('corpus', 'folder of kept failures, which decides whether a failure is new (default: corpus)'),
     value('keep', 'write the final report to kept/NAME.json and kept/NAME.md in the folder of the reports'),
-    flag('coverage', 'write lcov.info for your files to the reports, and list the error handlers that no run reached'),
+    flag('coverage', 'write lcov.info to the reports, and list the functions and error handlers that no run reached'),
     flag('rare', 'list the coverage points (marks) that few runs or none reached'),
     JSON_FLAG,
   ],

@@ -9,6 +9,7 @@ import { checkFolder } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { reportLines, summaryLines } from '../../races/summary.ts';
+import { binaryCoverageLines } from '../../report/binary-coverage.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { Engine } from '../engine.ts';
@@ -21,6 +22,7 @@ import { progressOn } from '../terminal/progress.ts';
 import { type Attestation, attestationText, readAccepted } from './attestation.ts';
 import { buildsOf, verify } from './builds.ts';
 import { canaryLines, withPlace } from './canaries.ts';
+import { type GateCoverage, withCoverage } from './code-coverage.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
 import type { CanaryRow } from './own-canaries.ts';
@@ -95,11 +97,8 @@ async function judge(
   const ledger = new GateLedger(context, inputs);
   const { races, plans } = await searchRaces(inputs, out);
   const progress = await progressOn(out, options.json);
-  const ran = await tryAll(
-    { inputs, context, builds, ledger, progress, jobs: options.jobs },
-    gateSeed(commit, SEEDS_ROOM),
-    plans,
-  );
+  const trial = { inputs, context, builds, ledger, progress, jobs: options.jobs };
+  const ran = await withCoverage(inputs.policy, () => tryAll(trial, gateSeed(commit, SEEDS_ROOM), plans));
   const evidence = {
     ...ledger.evidence(),
     today: surroundings.today,
@@ -110,7 +109,7 @@ async function judge(
   };
   const own = ownCode(ledger.judged, ledger.tried, evidence.systems);
   for (const warning of own.warnings) out.stderr(`firedrill: warning: ${warning}\n`);
-  const reasons = [...gateReasons(inputs.policy, evidence), ...own.reasons];
+  const reasons = [...gateReasons(inputs.policy, evidence), ...own.reasons, ...ran.code.reasons];
   const exitCode = exitOf(reasons);
   const verdict = reasons.length === 0 ? 'passed' : 'failed';
   const totals = ledger.totals();
@@ -141,7 +140,7 @@ async function judge(
   const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
   const searches = races.length > 0 && { races: races.flatMap(reportLines) };
   const compared = ran.upgrade && { upgrade: ran.upgrade.lines };
-  return tell(attestation, { ...model, made, ...ledger.restsOn(), ...searches, ...compared }, options, out);
+  return tell(attestation, { ...model, made, ...ledger.restsOn(), ...searches, ...compared }, ran.code, options, out);
 }
 
 /** Reads all input. Whether or not that works, no attestation of an earlier gate is left in the folder. */
@@ -167,12 +166,18 @@ function isUsers({ commit }: GateOptions, { code }: OwnCode): boolean {
 function tell(
   attestation: Attested,
   model: ReportModel,
+  { binaries, lcov }: GateCoverage,
   { out: folder, json }: GateOptions,
   out: CommandOutput,
 ): number {
   const text = attestationText(attestation);
-  const { written, problem } = writeGateReports(folder, model, text);
-  out.stdout(json ? text : gateText(attestation, written));
+  const { written, problem } = writeGateReports(
+    folder,
+    binaries.length > 0 ? { ...model, binaries } : model,
+    text,
+    lcov,
+  );
+  out.stdout(json ? text : gateText(attestation, binaries.flatMap(binaryCoverageLines), written));
   if (problem === null) return attestation.exitCode;
   out.stderr(`firedrill: ${problem.message}\n`);
   return worstExit([attestation.exitCode, EXIT.usage]);
@@ -227,7 +232,7 @@ function exitOf(reasons: readonly GateReason[]): number {
   return worstExit([EXIT.expected, ...reasons.map(({ rule }) => CODES[rule] ?? EXIT.unexpected)]);
 }
 
-function gateText(attestation: Attested, written: readonly string[]): string {
+function gateText(attestation: Attested, coverage: readonly string[], written: readonly string[]): string {
   const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
   const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
   return [
@@ -256,6 +261,7 @@ function gateText(attestation: Attested, written: readonly string[]): string {
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
     ...attestation.exercised!.lines,
     ...(attestation.restsOn ?? []),
+    ...coverage,
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),

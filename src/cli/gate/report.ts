@@ -66,7 +66,12 @@ export interface WrittenReports {
  * Writes everything that CI or a deploy wants to keep, each file whole or not at all. The attestation goes last: where it
  * is, the others are.
  */
-export function writeGateReports(folder: string, model: ReportModel, attestation: string): WrittenReports {
+export function writeGateReports(
+  folder: string,
+  model: ReportModel,
+  attestation: string,
+  lcov: readonly string[] = [],
+): WrittenReports {
   const files: [string, () => string][] = [
     ['report.json', () => `${JSON.stringify(model, null, 1)}\n`],
     ['junit.xml', () => junitReport(model)],
@@ -75,6 +80,7 @@ export function writeGateReports(folder: string, model: ReportModel, attestation
     ['report.html', () => htmlReport(model)],
     ['attestation.json', () => attestation],
   ];
+  if (lcov.length > 0) files.unshift(['lcov.info', () => `${lcov.join('\n')}\n`]);
   const written: string[] = [];
   for (const [name, content] of files) {
     const path = join(folder, name);

@@ -81,7 +81,14 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
       row.unexpected || !notes.has(row.signature) ? row : { ...row, known: true, note: notes.get(row.signature)! },
     );
     const restsOn = { exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
-    return { ...model, signatures, ...restsOn, ...(races.length > 0 && { races }) };
+    const binaries = store.binariesOf(record.id);
+    return {
+      ...model,
+      signatures,
+      ...restsOn,
+      ...(races.length > 0 && { races }),
+      ...(binaries.length > 0 && { binaries }),
+    };
   } finally {
     store.close();
   }

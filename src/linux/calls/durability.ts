@@ -1,5 +1,7 @@
 /** The calls that size files and make them durable. */
+
 import { fail, unsupported } from '../abi.ts';
+import { AssertionFile } from '../debugging/assertion-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { FLAG, SeekableFile } from '../files/open-file.ts';
 import { changeAt } from '../files/opening.ts';
@@ -37,6 +39,8 @@ function sync({ host }: Caller): number {
 
 function ftruncate({ descriptors }: Caller, fd: number, size: number): Outcome {
   const file = descriptors.get(fd);
+  // Some releases of Go's SDK for assertions fall silent if this fails.
+  if (file instanceof AssertionFile) return 0;
   return file instanceof DiskFile && file.isWritable && size >= 0 ? file.truncate(size) : fail('EINVAL');
 }
 

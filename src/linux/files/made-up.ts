@@ -2,6 +2,7 @@
 
 import { addressOf } from '../../kernel/packet.ts';
 import { USER_ID } from '../abi.ts';
+import { ASSERTION_PATH, AssertionFile } from '../debugging/assertion-file.ts';
 import { KERNEL_RELEASE, type LinuxHost, MEMORY_BYTES } from '../host.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
 import { SOCKET_TABLES } from '../net/tables.ts';
@@ -83,7 +84,7 @@ const LINKS = new Map([
   ['/proc/mounts', 'self/mounts'],
 ]);
 const DEVICE_PATHS = DEVICES.map((name) => `/dev/${name}`);
-const PATHS = [...TEXTS.keys(), ...LINKS.keys(), ...DEVICE_PATHS, '/proc/self'];
+const PATHS = [...TEXTS.keys(), ...LINKS.keys(), ...DEVICE_PATHS, ASSERTION_PATH, '/proc/self'];
 /** A thread's folder shows the same as that of its process. */
 const OF_PROCESS = /^\/proc\/(\d+)(?:\/task\/\d+)?(?:\/(.*))?$/;
 
@@ -121,6 +122,11 @@ export function madeUpEntry(viewer: Viewer, path: string): Entry | null {
   if (!isKernelPath(path)) return null;
   if (path === '/proc/self' || path === '/proc/thread-self') return link(path, `${viewer.process.pid}`);
   if (LINKS.has(path)) return link(path, LINKS.get(path)!);
+  if (path === ASSERTION_PATH)
+    return {
+      status: madeUpStatus('device', path, 0o666),
+      open: () => new AssertionFile((line) => viewer.process.job.launch.onAssertion?.(line)),
+    };
   if (DEVICE_PATHS.includes(path))
     return {
       status: madeUpStatus('device', path, 0o666),

@@ -1,5 +1,6 @@
 import type { Closable } from '../../kernel/calls.ts';
 import { Overlay } from '../../kernel/overlay.ts';
+import type { CodeStack } from '../../sim/events.ts';
 import type { Watches } from '../files/inotify.ts';
 import type { MappedFiles } from '../files/mapped-files.ts';
 import type { RealTree } from '../files/real-tree.ts';
@@ -14,6 +15,7 @@ interface Shared {
   readonly surroundings: Surroundings;
   readonly mapped: MappedFiles;
   readonly unlocked: WaitQueue;
+  readonly runningStack: () => CodeStack;
   readonly watches: Watches;
 }
 
@@ -34,14 +36,18 @@ export class Job implements SocketOwner {
   isAlive = true;
   firstPid = 0;
 
-  constructor({ surroundings, mapped, unlocked, watches }: Shared, launch: Launch, tree: RealTree, cores: number) {
+  constructor(shared: Shared, launch: Launch, tree: RealTree, cores: number) {
+    const { surroundings, mapped, unlocked, watches } = shared;
     this.surroundings = surroundings;
     this.launch = launch;
     this.tree = tree;
     this.cores = cores;
     this.overlay = new Overlay(tree, surroundings.files.files);
     this.steps = surroundings.world.trace.recording
-      ? new Steps((event) => launch.note(sentenceOf(event), event))
+      ? new Steps(
+          (event) => launch.note(sentenceOf(event), event),
+          () => shared.runningStack(),
+        )
       : undefined;
     this.storage = new Storage(surroundings, this, mapped, unlocked, watches);
   }

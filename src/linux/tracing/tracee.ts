@@ -146,6 +146,10 @@ export class Tracee {
     if (this.addon.vectors(this.pid, bytes, 1) < 0) fail('EFAULT');
   }
 
+  auxiliaryVector(): Buffer {
+    return readFileSync(`/proc/${this.pid}/auxv`);
+  }
+
   /** The lines of its real /proc/PID/maps. */
   mappings(): { range: string; rights: string; offset: string; inode: number; path: string }[] {
     const lines = readFileSync(`/proc/${this.pid}/maps`, 'utf8').matchAll(/^(\S+) (\S+) (\S+) \S+ (\d+) *(.*)$/gm);

@@ -1,3 +1,4 @@
+import { binaryCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import { comparisonLines, secondsText } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
@@ -19,6 +20,7 @@ export function markdownReport(model: ReportModel): string {
     problemsPart(model),
     linesPart('The upgrade', model.upgrade),
     linesPart('The search for races', model.races),
+    linesPart('The code that was reached', model.binaries?.flatMap(binaryCoverageLines)),
     exercisedPart(model),
     ...model.signatures
       .filter((each, place) => each.unexpected || place === 0)

@@ -101,7 +101,8 @@ function tabsOf(model: ReportModel): (readonly [name: string, to: Route])[] {
   if (model.runs.length > 0) tabs.push(['Runs', { view: 'runs' }]);
   if (model.scenarios.length > 0) tabs.push(['Scenarios', { view: 'rehearsals' }]);
   if (model.runbookFindings.length > 0) tabs.push(['Runbook findings', { view: 'runbook' }]);
-  if (model.coverage !== null || model.marks.length > 0) tabs.push(['Coverage', { view: 'coverage' }]);
+  if (model.coverage !== null || model.binaries || model.marks.length > 0)
+    tabs.push(['Coverage', { view: 'coverage' }]);
   if (model.mutants.length > 0) tabs.push(['Mutants', { view: 'mutants' }]);
   return tabs;
 }

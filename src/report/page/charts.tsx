@@ -55,7 +55,7 @@ export function RecoveryChart({ timing }: { timing: ReportTiming }) {
 }
 
 /** Coverage over the runs of a campaign. */
-export function CoverageChart({ coverage }: { coverage: ReportCoverage }) {
+export function CoverageChart({ coverage, unit = 'features' }: { coverage: ReportCoverage; unit?: string }) {
   const points = [...coverage.points];
   const make = (width: number) =>
     Plot.plot({
@@ -63,8 +63,8 @@ export function CoverageChart({ coverage }: { coverage: ReportCoverage }) {
       height: 220,
       marginLeft: 56,
       x: { label: 'runs', zero: true },
-      y: { label: 'features', grid: true, zero: true },
+      y: { label: unit, grid: true, zero: true },
       marks: [Plot.lineY(points, { x: 'runs', y: 'features', className: 'growth' }), Plot.ruleY([0])],
     });
-  return <Chart make={make} label={`${coverage.features} features after ${points.at(-1)?.runs ?? 0} runs`} />;
+  return <Chart make={make} label={`${coverage.features} ${unit} after ${points.at(-1)?.runs ?? 0} runs`} />;
 }

@@ -1,4 +1,5 @@
 import type { ReportModel } from '../model.ts';
+import { BinarySection } from './binary.tsx';
 import { CoverageChart } from './charts.tsx';
 import { useKept } from './kept.ts';
 import { Search, Section, Table } from './parts.tsx';
@@ -13,6 +14,9 @@ export function Coverage({ model }: { model: ReportModel }) {
   );
   return (
     <>
+      {model.binaries?.map((each) => (
+        <BinarySection key={each.binary} coverage={each} />
+      ))}
       {model.coverage === null ? null : (
         <Section title="Coverage">
           <p>{countOf(model.coverage.features, 'feature')} of the protocol's states covered.</p>

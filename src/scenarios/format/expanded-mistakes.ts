@@ -4,10 +4,12 @@
  */
 
 import { findSystem } from '../../cluster/registry/registry.ts';
+import { awaitedCall, NEW_FUNCTION } from '../../faults/call-marks.ts';
 import { faultKindNames } from '../../faults/kinds.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { DISK_OPTIONS, LINK_OPTIONS } from '../../plan/form/hardware.ts';
 import { type Mistake, type Path, pathOf } from '../../plan/input/diagnostics.ts';
+import { functionMistakes } from '../../plan/own-code.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { groupsOf, toPlan } from './expand.ts';
@@ -108,6 +110,8 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
     ['fault', { what: 'fault', names: faultKindNames(system?.faults) }],
   ]);
   const ofMarks = marksOf(plan).flatMap(({ path, mark }) => {
+    const { name = NEW_FUNCTION } = awaitedCall(mark) ?? {};
+    if (name !== NEW_FUNCTION) return functionMistakes(name, system?.binaries?.()).map((each) => ({ path, ...each }));
     const [head = '', ...rest] = mark.split(':');
     const family = families.get(head);
     if (family !== undefined) return unknownName(path, family.what, rest.join(':'), family.names);

@@ -72,6 +72,9 @@ export interface Strike {
   readonly atMs: number;
   /** Waits from `atMs` on for the next election, or for the next acknowledged write of the workload. */
   readonly after?: 'election' | 'acknowledgement';
+  /** Waits from `atMs` on until the host's binary calls this function for the `nth` time, by default the first. */
+  readonly call?: string;
+  readonly nth?: number;
   /** The duration. The default is 1,000. A crash, a reset or a power loss takes no time. For `process.terminate` it is the grace period. */
   readonly forMs?: number;
 }

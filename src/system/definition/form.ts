@@ -49,6 +49,8 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
         host: z.string(),
         atMs: milliseconds,
         after: z.enum(['election', 'acknowledgement']).optional(),
+        call: z.string().min(1).optional(),
+        nth: z.int().min(1).optional(),
         forMs: milliseconds.min(1).optional(),
       }),
     ),
@@ -63,7 +65,11 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   return z
     .strictObject({ ...optional.partial().shape, services: hosts })
     .superRefine(({ services, clients, auditors, strikes = [] }, context) => {
-      for (const { fault, host } of strikes) {
+      for (const { fault, host, after, call, nth } of strikes) {
+        if (call === undefined ? nth !== undefined : after !== undefined || !Object.hasOwn(services, host))
+          context.addIssue(
+            'strikes: `nth` needs `call`, and `call` needs the name of a service as `host` and no `after`',
+          );
         const isClient = 'clientFaults' in more && Object.hasOwn(clients ?? {}, host);
         if (isRole(host) && !Object.hasOwn(clients ?? {}, host)) continue;
         if (Object.hasOwn(services, host) || (isClient && CLIENT_FAULTS.some((each) => each === fault))) continue;

@@ -1,12 +1,16 @@
 /** Finds the executables that a definition names. This file is loaded only for systems that have some. */
+
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { homedir, release, tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
+import { ASSERTION_VARIABLES } from '../../linux/debugging/assertion-file.ts';
 import { RealTree } from '../../linux/files/real-tree.ts';
+import type { LinuxHost } from '../../linux/host.ts';
 import { start } from '../../linux/start.ts';
 import type { Commands } from '../../linux/surroundings.ts';
+import { binaryAt } from '../../linux/symbols/binaries.ts';
 import type { Addon } from '../../linux/tracing/addon.ts';
 import { cpuid } from '../../linux/tracing/instructions.ts';
 import { isWithin } from '../../node/loading/mounts.ts';
@@ -14,6 +18,7 @@ import type { Project } from '../../node/loading/project.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { isExecutable } from '../../servers/binaries.ts';
 import type { Program } from '../programs/definition.ts';
+import { ProgramFaults } from '../programs/faults.ts';
 import { tracer } from './tracer.ts';
 
 const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
@@ -21,7 +26,7 @@ const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin
 /** It changes with every library that is installed. Those that a program loads have digests of their own. */
 const LOADER_CACHE = '/etc/ld.so.cache';
 
-type Options = Pick<Program, 'tools' | 'mounts' | 'cores' | 'files'>;
+type Options = Pick<Program, 'tools' | 'mounts' | 'cores' | 'packages' | 'files'>;
 
 /** Where a program sees an executable, and the real folders that it needs. */
 interface Located {
@@ -86,8 +91,13 @@ function processorOf(addon: Addon): string {
     .join(' ');
 }
 
+function onHost(host: LinuxHost): void {
+  const { conditions } = host.surroundings;
+  if (conditions instanceof ProgramFaults) conditions.code.attach(host);
+}
+
 export function commandsOf(argv: readonly string[] | undefined, options: Options, project: Project): Commands {
-  const { tools = [], mounts = [], cores = 1 } = options;
+  const { tools = [], mounts = [], cores = 1, packages } = options;
   const addon = tracer();
   const root = resolve(project.mounts.real(HOME)!);
   const named = [...(argv?.slice(0, 1) ?? []), ...tools].map((name) => [name, locate(name, root, options)] as const);
@@ -100,14 +110,17 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
     const real = isWithin(path, HOME) ? project.at(path)?.path : path;
     if (real && existsSync(real)) tree.loaded.set(isWithin(path, HOME) ? path : realpathSync(path), real);
   }
+  // This rejects a truncated file, which Linux would start and then kill with SIGBUS.
+  for (const real of tree.loaded.values()) binaryAt(real);
   return {
     argv,
+    code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages })),
     has: (name) => located.has(name),
     start: (host, launch) =>
       start(
         host,
-        { addon, tree, cores, path: located.get(launch.argv[0]!)!.path },
-        { ...launch, env: { ...usual, ...launch.env } },
+        { addon, tree, cores, onHost, path: located.get(launch.argv[0]!)!.path },
+        { ...launch, packages, env: { ...usual, ...ASSERTION_VARIABLES, ...launch.env } },
       ),
     files: () =>
       Object.fromEntries(

@@ -47,6 +47,8 @@ export interface Program {
   readonly mounts?: readonly string[];
   /** How many cores its Linux programs see. The default is 1. */
   readonly cores?: number;
+  /** The packages, crates or source folders of its binaries that coverage, stacks and `call` know. The default is your own. */
+  readonly packages?: readonly string[];
 }
 
 /** An unchanged Linux program, in any language (docs/reference/linux-programs.md). */

@@ -5,6 +5,8 @@ import { fired, later } from '../../faults/strike.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Conditions } from '../../supervisor/facilities.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
+import { THREAD_HOLD } from '../code/faults.ts';
+import { CodeWatcher } from '../code/watcher.ts';
 import { ThreadDelays } from '../linux/thread-delays.ts';
 import { CALL_FAULTS, CallFaults } from './call-faults.ts';
 import { PROGRAM_FAULT_KINDS, type ProgramHosts } from './fault-kinds.ts';
@@ -16,6 +18,7 @@ const RESOLVER_US = 5 * SECOND;
 export class ProgramFaults implements Conditions, ProgramHosts {
   readonly writesBack: boolean;
   readonly calls: CallFaults;
+  readonly code: CodeWatcher;
   readonly delays: ThreadDelays;
   installations: readonly Installation[] = [];
   readonly engine: Engine;
@@ -25,6 +28,7 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   constructor(engine: Engine, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
+    this.code = new CodeWatcher(engine);
     this.delays = new ThreadDelays(engine);
     this.calls = new CallFaults(engine, (host) => this.installations[host]!.kernel!);
   }
@@ -77,4 +81,5 @@ export const PROGRAM_FAULTS: readonly FaultKind[] = [
     },
   }),
   ...CALL_FAULTS,
+  THREAD_HOLD,
 ];

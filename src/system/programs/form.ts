@@ -27,6 +27,7 @@ const PROGRAM_KEYS = z.strictObject({
         .regex(/^\/(?!(proc|sys|dev|app)(\/|$))[^/]/, 'expected an absolute path outside /proc, /sys, /dev and /app'),
     )
     .optional(),
+  packages: z.array(z.string().min(1)).min(1).optional(),
   cores: z.int().min(1).max(32).optional(),
   env: z.record(z.string(), z.string()).optional(),
   args: z.array(z.string()).optional(),

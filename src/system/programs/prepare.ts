@@ -4,6 +4,8 @@ import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { failSchemaOf } from '../../plan/user-error.ts';
+import { codeFaults } from '../code/faults.ts';
+import { binariesFor } from '../code/own-binary.ts';
 import { checkForm } from '../definition/form.ts';
 import { aimedEndings } from '../linux/aimed.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
@@ -107,13 +109,21 @@ export async function systemOf<Run extends ProgramsSubject>(
   saveScripts();
   saveRemembered();
   checkFirst?.(first!);
+  // Beside binaries, the only JavaScript is that of the test, and counting in it would make each run several times slower.
+  const isLinux = hosts
+    .slice(0, Object.keys(definition.services).length)
+    .flat()
+    .every(({ command }) => command);
   const scripts = () =>
-    hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
+    (isLinux && definition.workload ? [] : hosts.flat()).flatMap(({ image, upgrade }) =>
+      [image, upgrade].flatMap((each) => each?.code.scripts() ?? []),
+    );
   const faulty = withServers(
     {
       ...withSources(system, hosts, replication),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       scripts,
+      binaries: binariesFor(definition, hosts, first!.world.nowUs > 0),
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: { ...system.settings, ...NOTHING_WITHHELD, ...BOOT_SETTINGS, ...CALL_SETTINGS, episodes: 1 },
       shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
@@ -145,7 +155,7 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
       aimedEndings(definition, ofLinux, baseline),
       endingsInCalls(definition, first.faults.calls.times, baseline.fromUs),
     ],
-    steps: [diskErrorsInCalls(definition)],
+    steps: [diskErrorsInCalls(definition), codeFaults(definition, baseline, first.faults.code)],
   };
 }
 

@@ -210,6 +210,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       if (this.engine.findings.length > 0 && this.servers.some((host) => this.isServer(host))) requireSpace();
       if (this.engine.findings.some(({ property }) => property === 'INV-RECOVERS' || property === 'INV-CHECK'))
         for (const kernel of this.kernels) kernel?.noteWaits();
+      this.faults.code.end();
       if (this.isStrict && this.uses.list.length > 0) throw this.uses.error();
       return ending;
     } catch (error) {

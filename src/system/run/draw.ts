@@ -1,3 +1,4 @@
+import { callMark } from '../../faults/call-marks.ts';
 import { drawParams, type KindRecipe, RECIPES } from '../../faults/swarm-recipes.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import type { IoEvent } from '../../sim/events.ts';
@@ -61,7 +62,7 @@ const SIGSTOP = { jump: 1 };
 export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: Definition<unknown>): RunPlan {
   if (strikes.length === 0) return plan;
   const draw = stream(plan.seed, 'strikes');
-  const faults = strikes.map(({ fault, host, atMs, after, forMs = STRIKE_MS }, index): FaultPlan => {
+  const faults = strikes.map(({ fault, host, atMs, after, call, nth = 1, forMs = STRIKE_MS }, index): FaultPlan => {
     const recipe = draw.pick(recipesOf([fault]));
     const id = Object.keys({ ...services, ...clients }).indexOf(host);
     const planned: FaultPlan = {
@@ -69,7 +70,9 @@ export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: 
       kind: fault,
       trigger: after
         ? { kind: 'on', mark: dueMark(index), nth: 1, host: -1, delayUs: 0 }
-        : { kind: 'at', atUs: atMs * MS },
+        : call
+          ? { kind: 'on', mark: callMark(call, atMs), nth, host: id, delayUs: 0 }
+          : { kind: 'at', atUs: atMs * MS },
       target: id < 0 && isRole(host) ? ROLES[host] : { kind: 'hosts', hosts: [id] },
       durationUs: recipe.durationUs === 0 ? 0 : forMs * MS,
       // As if it were the only service: a partition then cuts this host off, whatever shape was drawn.

@@ -2,6 +2,7 @@ import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { withCode } from '../code/moments.ts';
 import { earlyAnswers, isRoutine } from '../linux/moments.ts';
 import { lastRestartCause, notedMoments } from './notes.ts';
 import type { Replication } from './replication.ts';
@@ -11,7 +12,11 @@ import { isAboutWaiting, waitMoments } from './waits.ts';
 
 /** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
 export function narratorWith(replication: Replication | undefined, source?: Narrator['source']): Narrator {
-  return { moments: (run) => moments(run, replication, source), violations: VIOLATIONS, ...(source && { source }) };
+  return {
+    moments: (run) => withCode(run, moments(run, replication, source)),
+    violations: VIOLATIONS,
+    ...(source && { source }),
+  };
 }
 
 const VIOLATIONS: Readonly<Record<string, string>> = {

@@ -1,0 +1,50 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { System } from '../../engine/system.ts';
+import { BinaryTally } from './binary-tally.ts';
+import { FOLDER_VARIABLE, type RunNews } from './reached.ts';
+
+/** Workers that start while it is open collect the coverage of binaries, and leave it in its folder. */
+export class BinaryFolder {
+  private readonly folder: string;
+  private readonly tallies: ReadonlyMap<string, BinaryTally>;
+
+  /** Reads the binaries at once, so that a damaged one is reported before any run, and workers find them in the cache. */
+  constructor(systems: readonly System[]) {
+    const binaries = systems.flatMap((system) => system.binaries?.() ?? []);
+    this.tallies = new Map(binaries.map((each) => [each.key, new BinaryTally(each.path, each.code())]));
+    this.folder = mkdtempSync(join(tmpdir(), 'firedrill-binaries-'));
+    if (binaries.length > 0) process.env[FOLDER_VARIABLE] = this.folder;
+  }
+
+  /** To be called once, after the last run. */
+  read(): BinaryTally[] {
+    const files = this.files('.jsonl').map((path) => readFileSync(path, 'utf8'));
+    // A worker that was killed may have left half a line.
+    const news = files.flatMap((text) => text.split('\n').slice(0, -1)).map((line): RunNews => JSON.parse(line));
+    const runs = new Set<string>();
+    for (const { traceHash, places } of news.sort((one, other) => one.atMs - other.atMs)) {
+      runs.add(traceHash);
+      for (const [key, tally] of this.tallies) tally.add(places[key] ?? [], runs.size);
+    }
+    return [...this.tallies.values()];
+  }
+
+  /** Writes what JaCoCo's agents have sent to a file, and returns whether there was anything. */
+  writeJacoco(file: string): boolean {
+    const pieces = this.files('.exec');
+    for (const [index, piece] of pieces.entries())
+      writeFileSync(file, readFileSync(piece), { flag: index === 0 ? 'w' : 'a' });
+    return pieces.length > 0;
+  }
+
+  close(): void {
+    delete process.env[FOLDER_VARIABLE];
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  private files(ending: string): string[] {
+    return readdirSync(this.folder).flatMap((name) => (name.endsWith(ending) ? [join(this.folder, name)] : []));
+  }
+}

@@ -1,0 +1,33 @@
+/** What the runs of a gate have reached in the binaries of the user's services. */
+import { BinaryFolder } from '../../campaign/code-coverage/binary-folder.ts';
+import type { GatePolicy } from '../../campaign/gate/policy.ts';
+import type { GateReason } from '../../campaign/gate/rules.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
+import type { BinaryCoverage } from '../../plan/own-code.ts';
+
+export interface GateCoverage {
+  readonly binaries: readonly BinaryCoverage[];
+  readonly lcov: readonly string[];
+  readonly reasons: readonly GateReason[];
+}
+
+/** `run` must start its own workers. */
+export async function withCoverage<Ran>(
+  { coverage }: GatePolicy,
+  run: () => Promise<Ran>,
+): Promise<Ran & { readonly code: GateCoverage }> {
+  const folder = new BinaryFolder(addedSystems());
+  try {
+    const ran = await run();
+    const tallies = folder.read();
+    const reasons = (coverage?.functions ?? [])
+      .filter((name) => !tallies.some((tally) => tally.hasReached(name)))
+      .map((name): GateReason => ({ rule: 'coverage-too-low', text: `no run reached ${name}`, replay: null }));
+    return {
+      ...ran,
+      code: { binaries: tallies.map((each) => each.summary()), lcov: tallies.flatMap((each) => each.lcov()), reasons },
+    };
+  } finally {
+    folder.close();
+  }
+}

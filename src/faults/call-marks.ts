@@ -1,0 +1,27 @@
+/** The marks by which a plan waits for calls of functions in Linux programs. */
+import { CODE_MARK } from './rare-points.ts';
+
+/** In the place of a function's name: any own function that its host calls for the first time in the run. */
+export const NEW_FUNCTION = '*';
+
+/** Only calls from `fromMs` on count. */
+export const callMark = (name: string, fromMs: number): string =>
+  `call:${name}${fromMs > 0 ? ` from ${fromMs} ms` : ''}`;
+
+/** A coverage point for the search. Like the other points of code, it begins with the name of its host. */
+export const codePoint = (host: string, name: string): string => `${CODE_MARK}${host} enters ${name}`;
+
+export interface AwaitedCall {
+  readonly mark: string;
+  readonly name: string;
+  readonly fromMs: number;
+  /** Only a point of the search names a host. */
+  readonly host?: string;
+}
+
+export function awaitedCall(mark: string): AwaitedCall | undefined {
+  const [, name, fromMs = 0] = /^call:(.+?)(?: from ([\d.]+) ms)?$/.exec(mark) ?? [];
+  if (name !== undefined) return { mark, name, fromMs: Number(fromMs) };
+  const [, host, entered] = /^code:(\S+) enters (.+)$/.exec(mark) ?? [];
+  return host === undefined ? undefined : { mark, name: entered!, fromMs: 0, host };
+}

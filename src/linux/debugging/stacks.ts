@@ -1,0 +1,85 @@
+/** Reads the stacks of stopped threads and of goroutines. Nothing here changes a program. */
+import { long, pointer, readLong, struct } from '../struct.ts';
+import { binaryAt } from '../symbols/binaries.ts';
+import type { Binary } from '../symbols/binary.ts';
+import type { CodeMapping, Thread } from '../tasks/tasks.ts';
+import { SHARED_AT } from '../tracing/addon.ts';
+import { REGISTER } from '../tracing/tracee.ts';
+
+const DEPTH_MAX = 100;
+const CHUNK_BYTES = 1 << 20;
+/** The beginning of Go's `runtime.g`. A goroutine that does not run has its registers here, and `g` points to the whole. */
+const G = struct({
+  lo: long,
+  hi: long,
+  guard0: long,
+  guard1: long,
+  panic: long,
+  defer: long,
+  m: long,
+  sp: long,
+  pc: long,
+  g: pointer,
+});
+
+/** An instruction, by its address in its file. */
+export interface StackFrame {
+  readonly code: CodeMapping;
+  readonly binary: Binary;
+  readonly address: number;
+}
+
+const binaries = new WeakMap<CodeMapping, Binary | undefined>();
+
+function frameAt({ process }: Thread, pc: number): StackFrame | undefined {
+  const code = process.code.find(({ address, length }) => address <= pc && pc < address + length);
+  if (code === undefined) return undefined;
+  if (!binaries.has(code)) binaries.set(code, binaryAt(code.real));
+  const binary = binaries.get(code);
+  return binary && { code, binary, address: pc - binary.elf.biasOf(code) };
+}
+
+function wordAt({ tracee }: Thread, address: number): number {
+  const bytes = tracee.memory.peek(address, 8);
+  return bytes.length === 8 ? readLong(bytes, 0) : 0;
+}
+
+function unwind(thread: Thread, pc: number, registers: { rsp: number; rbp: number }): StackFrame[] {
+  const frames: StackFrame[] = [];
+  for (let frame = frameAt(thread, pc); frame !== undefined && frames.push(frame) < DEPTH_MAX; ) {
+    const rule = frame.binary.ruleAt(frame.address);
+    if (rule === undefined) break;
+    registers.rsp = registers[rule.register] + rule.offset;
+    if (rule.savedRbp !== 0) registers.rbp = wordAt(thread, registers.rsp + rule.savedRbp);
+    // A return address may belong to the next line already. The byte before it is part of the call.
+    frame = frameAt(thread, wordAt(thread, registers.rsp - 8) - 1);
+  }
+  return frames;
+}
+
+/** The innermost frame comes first. The stack ends early at generated code and at a signal handler. */
+export function stackOf(thread: Thread): StackFrame[] {
+  const { tracee } = thread;
+  return unwind(thread, tracee.get(REGISTER.rip), { rsp: tracee.get(REGISTER.rsp), rbp: tracee.get(REGISTER.rbp) });
+}
+
+/** The address of the goroutine that a thread of a Go program runs. */
+export const goroutineOf = (thread: Thread): number => wordAt(thread, thread.tracee.get(REGISTER.threadPointer) - 8);
+
+/** The stacks of the goroutines that wait. A stripped binary does not say where their list is, so the heap is searched. */
+export function goroutineStacks(thread: Thread): StackFrame[][] {
+  const stacks: StackFrame[][] = [];
+  for (const { range, rights, path } of thread.tracee.mappings()) {
+    const [from = 0, to = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
+    if (rights !== 'rw-p' || path.startsWith('/') || from >= SHARED_AT) continue;
+    for (let start = from; start < to; start += CHUNK_BYTES) {
+      const bytes = thread.tracee.memory.peek(start, Math.min(CHUNK_BYTES + G.size - 8, to - start));
+      for (let at = 0; at + G.size <= bytes.length; at += 8) {
+        if (readLong(bytes, at + G.offsetOf.g) !== start + at) continue;
+        const { lo, hi, sp, pc } = G.read(bytes, at);
+        if (lo < sp && sp < hi) stacks.push(unwind(thread, pc - 1, { rsp: sp, rbp: 0 }));
+      }
+    }
+  }
+  return stacks;
+}

@@ -1,0 +1,109 @@
+/** The own code of a binary in Rust, C or C++. binutils reads its DWARF and demangles its names. */
+import { basename, normalize } from 'node:path';
+import { shortFile } from '../../plan/own-code.ts';
+import { lastAtMost } from '../tracing/breakpoints.ts';
+import { binutil } from './binutils.ts';
+import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
+import { instructionsOf } from './decoding.ts';
+import type { Elf, Routine } from './elf.ts';
+
+const LIBRARY_FILE =
+  /^\/(rustc|rust\/deps|usr\/(local\/)?(include|lib))\/|\/(registry\/src|git\/checkouts|rustlib|include\/c\+\+|sysdeps|libgcc|vendor|third[_-]party)\/|^library\//;
+const LIBRARY_NAME = /^(_|std::|(de)?register_tm_clones|frame_dummy)/;
+/** binutils would need minutes for more. */
+const LINE_TABLE_BYTES_MAX = 24 << 20;
+const WITHOUT_LINES = 'so lines are unknown, and a function that also ran inlined may be listed as not reached';
+
+/** Without parameters, Rust's hashes, and the endings of the copies that a compiler makes. */
+function demangled(names: readonly string[]): Map<string, string> {
+  const unique = [...new Set(names)];
+  const plain = unique.map((name) => name.replace(/(\.(cold|part|isra|constprop|llvm|lto_priv|\d+))+$/, ''));
+  const lines = binutil('c++filt', ['--no-params', '--no-verbose'], plain).split('\n');
+  return new Map(unique.map((name, index) => [name, lines[index]!]));
+}
+
+function framesAt(elf: Elf, addresses: readonly number[]): Map<number, Frame[]> {
+  const input = addresses.map((address) => address.toString(16));
+  const output = binutil('addr2line', ['--addresses', '--functions', '--inlines', '-e', elf.path], input);
+  const blocks = output.split(/^0x[\da-f]+\n/m).slice(1);
+  const found = blocks.map((block) => [...block.matchAll(/(.*)\n(.*):(\d+|\?).*\n/g)]);
+  const names = demangled(found.flatMap((frames) => frames.map(([, name]) => name!)));
+  const frameOf = ([, name, file, line]: RegExpExecArray): Frame[] =>
+    Number(line) > 0 ? [{ name: names.get(name!)!, file: normalize(file!), line: Number(line) }] : [];
+  return new Map(found.map((frames, index) => [addresses[index]!, frames.flatMap(frameOf)]));
+}
+
+/** For each function, the addresses of the line table, and one of them for each file that has code there. */
+function rowsIn(elf: Elf, routines: readonly Routine[]) {
+  const starts = routines.map(({ from }) => from);
+  const all = routines.map((routine) => ({ routine, rows: new Set<number>(), samples: new Map<string, number>() }));
+  const table = binutil('readelf', ['--wide', '--debug-dump=decodedline,no-follow-links', elf.path]);
+  for (const [, file, line, digits] of table.matchAll(/^(\S.*?) +(\d+) +(0x[\da-f]+)/gm)) {
+    const address = Number(digits);
+    const found = all[lastAtMost(starts, address)];
+    if (found === undefined || address >= found.routine.to) continue;
+    found.rows.add(address);
+    if (line !== '0') found.samples.set(file!, address);
+  }
+  return all.filter(({ rows }) => rows.size > 0);
+}
+
+function mapLines(elf: Elf, routines: readonly Routine[], isOwn: (frame: Frame) => boolean): CodeMap {
+  const all = rowsIn(elf, routines);
+  const sampled = framesAt(
+    elf,
+    all.flatMap(({ samples }) => [...samples.values()]),
+  );
+  const own = all
+    .filter(({ samples }) => [...samples.values()].some((address) => sampled.get(address)!.some(isOwn)))
+    // The rows of code that the linker has dropped can point into the middle of other instructions.
+    .map(({ routine, rows }) => ({ routine, starts: instructionsOf(elf, routine, (_, address) => rows.has(address)) }));
+  const frames = framesAt(
+    elf,
+    own.flatMap(({ starts }) => starts),
+  );
+  const builder = new CodeMapBuilder((frame) => (isOwn(frame) ? shortFile(frame.file) : undefined));
+  for (const { routine, starts } of own) {
+    const lines = starts.map((address) => ({ address, frames: frames.get(address)! }));
+    builder.add({ routine, entry: routine.from, lines });
+  }
+  return builder.finish('');
+}
+
+/** In Rust, the own crates are the one with `main` and those that share its first word, as `kv_server` and `kv_log` do. */
+function ownNames(names: readonly string[]): (frame: Frame) => boolean {
+  const crates = names.flatMap((name) => /^([a-z\d]+)\w*::main$/.exec(name)?.[1] ?? []);
+  if (crates.length === 0) return ({ name }) => !LIBRARY_NAME.test(name);
+  return matcherOf(crates.flatMap((word) => [`${word}::`, `${word}_*::`]));
+}
+
+function mapSymbols(
+  elf: Elf,
+  routines: readonly Routine[],
+  patterns: readonly string[] | undefined,
+  lack: string,
+): CodeMap {
+  const names = demangled(routines.map(({ name }) => name));
+  const isOwn = patterns ? matcherOf(patterns) : ownNames([...names.values()]);
+  const builder = new CodeMapBuilder((frame) =>
+    isOwn(frame) ? (/\w+(::[a-z_\d]+)?(?=::)/.exec(frame.name)?.[0] ?? basename(elf.path)) : undefined,
+  );
+  for (const routine of routines) {
+    const frames = [{ name: names.get(routine.name)!, file: '', line: 0 }];
+    builder.add({ routine, entry: routine.from, lines: [{ address: routine.from, frames }] });
+  }
+  return builder.finish(lack);
+}
+
+export function mapNative(elf: Elf, routines: readonly Routine[], patterns: readonly string[] | undefined): CodeMap {
+  if (routines.length === 0)
+    return new CodeMapBuilder(() => undefined).finish('has no symbols; use a build with -g that is not stripped');
+  const bytes = elf.sections.get('.debug_line')?.size ?? 0;
+  if (bytes > LINE_TABLE_BYTES_MAX)
+    return mapSymbols(elf, routines, patterns, `has more than 24 MiB of line tables, ${WITHOUT_LINES}`);
+  const isOwn = patterns ? matcherOf(patterns) : ({ file }: Frame) => !LIBRARY_FILE.test(file);
+  const map = bytes > 0 ? mapLines(elf, routines, isOwn) : undefined;
+  if (map !== undefined && map.functions.length > 0) return map;
+  const remedy = "build it with -g, or with debug = 1 in Cargo's profile";
+  return mapSymbols(elf, routines, patterns, `has no debug information for its own code, ${WITHOUT_LINES}; ${remedy}`);
+}

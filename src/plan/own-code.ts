@@ -1,0 +1,97 @@
+/** The user's own code in a binary, as coverage and reports know it, and how users name its functions. */
+import { nearest } from './nearest.ts';
+
+const SUGGESTIONS = 3;
+
+export interface CodeFunction {
+  readonly name: string;
+  /** The import path in Go, and otherwise the source file. */
+  readonly package: string;
+  /** Without debug information these are '' and 0. */
+  readonly file: string;
+  readonly line: number;
+  /** The size of the machine code of its largest copy. */
+  readonly bytes: number;
+}
+
+export type CodeLine = readonly [functionIndex: number, line: number];
+
+export interface OwnCode {
+  readonly functions: readonly CodeFunction[];
+  /** Each place is a line, followed by the lines into which it has been inlined. */
+  readonly places: readonly (readonly CodeLine[])[];
+  /** What the binary lacks and how to add that, as a sentence without its subject; or ''. */
+  readonly lack: string;
+}
+
+/** An executable or library of a user's service. */
+export interface UserBinary {
+  readonly path: string;
+  /** The same in all processes, as long as the file does not change. */
+  readonly key: string;
+  code(): OwnCode;
+}
+
+/** What the runs of a campaign or gate have reached in one binary. */
+export interface BinaryCoverage extends CoverageCounts {
+  readonly binary: string;
+  readonly lack: string;
+  readonly packages: readonly (CoverageCounts & { readonly name: string })[];
+  /** The largest functions of which runs reached little or nothing. Those with a topic, such as `snapshots`, come first. */
+  readonly untested: readonly (Omit<CodeFunction, 'bytes' | 'package'> & {
+    readonly lines: number;
+    readonly linesReached: number;
+    readonly topic: string;
+  })[];
+  /** How many functions had been reached after so many runs. */
+  readonly growth: readonly { readonly runs: number; readonly functions: number }[];
+}
+
+export type CoverageCounts = Readonly<Record<'functions' | 'functionsReached' | 'lines' | 'linesReached', number>>;
+
+/** Without the folders of a Go package, as in `wal.(*WAL).Save`. */
+export const shortName = (name: string): string => name.replace(/^[\w.~%/-]*\/(?!v\d+\.)/, '');
+
+/** A file with the folder that it is in. */
+export const shortFile = (file: string): string => file.split('/').slice(-2).join('/');
+
+/** A user may leave out the beginning of a name, as in `(*WAL).Save` or `Save`. */
+export const isNamed = (name: string, typed: string): boolean =>
+  name.endsWith(typed) && /(^|[./: ])$/.test(name.slice(0, -typed.length));
+
+/** What is wrong with a name that a user has typed; nothing if one of the binaries has such a function. */
+export function functionMistakes(
+  typed: string,
+  binaries: readonly UserBinary[] = [],
+): { problem: string; remedy: string }[] {
+  const names = binaries.flatMap((each) => each.code().functions.map(({ name }) => name));
+  if (names.some((name) => isNamed(name, typed))) return [];
+  const problem = `there is no function ${typed}`;
+  if (binaries.length === 0)
+    return [{ problem, remedy: 'only the functions of a service with a `command` can be named' }];
+  const near = nearestNames(typed, names);
+  const remedies = [
+    ...(near.length > 0 ? [`the nearest names are ${near.join(', ')}`] : []),
+    ...binaries.flatMap((each) => (each.code().lack ? [`${each.path} ${each.code().lack}`] : [])),
+    'for a function of a library, list its package under `packages` of the service',
+  ];
+  return [{ problem, remedy: remedies.join('; ') }];
+}
+
+function nearestNames(typed: string, names: readonly string[]): string[] {
+  const parts = shortName(typed).split(/\.|::/).length;
+  const endings = Map.groupBy(names.map(shortName), (name) =>
+    name
+      .split(/(?<=\.|::)/)
+      .slice(-parts)
+      .join(''),
+  );
+  const near: string[] = [];
+  while (near.length < SUGGESTIONS) {
+    const ending = nearest(shortName(typed), [...endings.keys()]);
+    if (ending === undefined) break;
+    near.push(...new Set(endings.get(ending)));
+    endings.delete(ending);
+  }
+  return near.slice(0, SUGGESTIONS);
+}

@@ -1,0 +1,26 @@
+import { type BinaryCoverage, shortFile, shortName } from '../plan/own-code.ts';
+import { plainText } from './plain-text.ts';
+
+const SHOWN_PER_TOPIC = 5;
+
+function untestedLines({ untested }: BinaryCoverage): string[] {
+  return [...Map.groupBy(untested, ({ topic }) => topic || 'other')].flatMap(([topic, functions]) =>
+    functions.slice(0, SHOWN_PER_TOPIC).map(({ name, file, line, lines, linesReached }, index) => {
+      const place = file === '' ? '' : `  (${shortFile(file)}:${line}, ${linesReached} of ${lines} lines reached)`;
+      return `  ${(index === 0 ? topic : '').padEnd(12)}${shortName(name)}${place}`;
+    }),
+  );
+}
+
+/** For the summary of a campaign or gate. */
+export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
+  const { binary, lack, functions, functionsReached, lines, linesReached, untested, growth } = coverage;
+  if (functions === 0) return [plainText(`No functions of ${binary} are known. It ${lack || 'has not run'}.`)];
+  const ofLines = lines === 0 ? '' : ` and ${linesReached} of ${lines} lines`;
+  const { runs } = growth.at(-1)!;
+  return [
+    `${runs} ${runs === 1 ? 'run' : 'runs'} reached ${functionsReached} of ${functions} functions${ofLines} of ${binary}.`,
+    ...(lack === '' ? [] : [`It ${lack}.`]),
+    ...(untested.length === 0 ? [] : ['The largest untested functions:', ...untestedLines(coverage)]),
+  ].map(plainText);
+}

@@ -1,0 +1,85 @@
+/** The faults that are aimed inside a binary, and how seeds generate them. */
+
+import { callMark, NEW_FUNCTION } from '../../faults/call-marks.ts';
+import { type FaultKind, number } from '../../faults/kind.ts';
+import { ownKind } from '../../faults/own-kind.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { type Stream, stream } from '../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
+import type { Step } from '../planner/strategy.ts';
+import type { Baseline } from '../run/draw.ts';
+import { isGuidedByCode } from './failpoints.ts';
+import type { CodeWatcher } from './watcher.ts';
+
+const HOLDS_MAX = 200;
+
+/** Users do not name this one. It is generated where `thread.delay` is allowed. */
+export const THREAD_HOLD: FaultKind = ownKind<{ readonly code: CodeWatcher }>({
+  kind: 'thread.hold',
+  words: 'threads of Linux programs are held at some locks and channels, while the others go on',
+  lasts: 'lasting',
+  params: [
+    number('count', 1, 1e6, HOLDS_MAX),
+    number('places', 1, 1e6, 64),
+    number('delayUsMax', 1, 10 * SECOND, 20 * MS),
+  ],
+  strike: (strike, { code }) => code.hold(strike),
+});
+
+/** What the run without faults has shown, and what the definition allows. */
+interface Ground {
+  readonly allowed: readonly string[];
+  readonly bootUs: Us;
+  readonly fromUs: Us;
+  readonly untilUs: Us;
+  readonly code: Pick<CodeWatcher, 'holdable' | 'withSymbols'>;
+}
+
+function drawHold(draw: Stream, { bootUs, fromUs, untilUs, code }: Ground): FaultPlan {
+  return {
+    label: 'h1',
+    kind: THREAD_HOLD.kind,
+    // Threads also race while a program starts.
+    trigger: { kind: 'at', atUs: draw.pick([bootUs, draw.int(fromUs, Math.floor((fromUs + untilUs) / 2))]) },
+    target: { kind: 'hosts', hosts: [draw.pick([...code.holdable])] },
+    durationUs: untilUs,
+    params: { count: HOLDS_MAX, places: draw.pick([16, 64, 256]), delayUsMax: draw.pick([32, 256]) * MS },
+  };
+}
+
+/** Code that a host first runs after another fault is mostly that of errors and of recovery. */
+function drawEnding(draw: Stream, kind: string, after: string, { fromUs, code }: Ground): FaultPlan {
+  const host = draw.pick([...code.withSymbols]);
+  const mark = callMark(NEW_FUNCTION, Math.ceil(fromUs / MS));
+  return {
+    label: 'h2',
+    kind,
+    trigger: { kind: 'on', mark, host, after, nth: draw.int(1, 1 << draw.int(1, 6)), delayUs: 0 },
+    target: { kind: 'hosts', hosts: [host] },
+    durationUs: 0,
+    params: kind === 'process.crash' ? { cause: 'oom-kill' } : {},
+  };
+}
+
+/** A third of the seeds hold threads. With guidance by code, a third also end a host in a function that is new to it. */
+function withCodeFaults(plan: RunPlan, ground: Ground): RunPlan {
+  const { allowed, code } = ground;
+  if (plan.faults.length === 0 || code.withSymbols.size === 0) return plan;
+  const draw = stream(plan.seed, 'code');
+  const faults = [...plan.faults];
+  const endings = ['process.crash', 'host.power-loss'].filter((kind) => allowed.includes(kind));
+  if (draw.chance(1, 3) && allowed.includes('thread.delay') && code.holdable.size > 0)
+    faults.push(drawHold(draw, ground));
+  if (draw.chance(1, 3) && isGuidedByCode() && endings.length > 0)
+    faults.push(drawEnding(draw, draw.pick(endings), draw.pick(plan.faults).label, ground));
+  return { ...plan, faults };
+}
+
+export function codeFaults(
+  { faults = USUAL_FAULTS, bootMs = 0 }: Definition<unknown>,
+  { fromUs, untilUs }: Baseline,
+  code: CodeWatcher,
+): Step {
+  return (plan) => withCodeFaults(plan, { allowed: faults, bootUs: bootMs * MS, fromUs, untilUs, code });
+}

@@ -1,0 +1,60 @@
+/** Adds the user's functions, files and lines to the steps of an explanation. */
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { sentenceOf } from '../../linux/steps.ts';
+import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
+
+const FRAMES_PER_LINE = 3;
+const WAITS_SHOWN = 3;
+/** A lighter step gets only its file and line. */
+const DECISIVE_WEIGHT = 5;
+const OWN_EVENTS: ReadonlySet<TraceEvent['type'] | undefined> = new Set(['hold', 'failpoint', 'waits'] as const);
+
+function stackText(stack: CodeStack): string {
+  const frames = stack.slice(0, FRAMES_PER_LINE).map(({ name, source }) => (source ? `${name} (${source})` : name));
+  return frames.join(', from ');
+}
+
+function withStack(moment: Moment, event: TraceEvent | undefined): Moment {
+  const stack = (moment.kind === 'event' && event !== undefined && 'stack' in event && event.stack) || [];
+  if (stack.length === 0) return moment;
+  if (moment.weight < DECISIVE_WEIGHT) return { ...moment, source: stack[0]!.source };
+  const callers = stack.length > FRAMES_PER_LINE ? [`  from ${stackText(stack.slice(FRAMES_PER_LINE))}`] : [];
+  return { ...moment, details: [`in ${stackText(stack)}`, ...callers, ...(moment.details ?? [])] };
+}
+
+/** Those at a lock come first. An idle thread waits in its main loop, so deeper stacks come before shallow ones. */
+function waitLines(waiters: readonly Waiter[]): string[] {
+  const sorted = waiters.toSorted(
+    (one, other) => Number(other.isAtLock) - Number(one.isAtLock) || other.stack.length - one.stack.length,
+  );
+  const groups = Map.groupBy(sorted, ({ isAtLock, stack }) => `${isAtLock ? 'for a lock ' : ''}in ${stackText(stack)}`);
+  return [...groups]
+    .slice(0, WAITS_SHOWN)
+    .map(([where, { length }]) => `${length} ${length > 1 ? 'wait' : 'waits'} ${where}`);
+}
+
+function ownMoments({ records, plan, finding, nameOf }: FailedRun): Moment[] {
+  // Shrinking drops the holds after the last one that the failure needs.
+  const lastHold = records.findLastIndex(({ event }) => event?.type === 'hold');
+  return records.flatMap(({ event, host }, place): Moment[] => {
+    const moment = { place, host, kind: 'event' } as const;
+    if (event?.type === 'failpoint') return [{ ...moment, text: sentenceOf(event), weight: 10 }];
+    if (event?.type === 'hold') {
+      const details = event.earlier.length > 0 ? [`after it has synchronised in ${stackText(event.earlier)}`] : [];
+      const [weight, topic] = place === lastHold ? [12, 'last hold'] : [DECISIVE_WEIGHT, event.address];
+      return [{ ...moment, text: sentenceOf(event), details, weight, topic }];
+    }
+    if (event?.type !== 'waits') return [];
+    const isBlamed = String(finding.args['pending']).startsWith(`${nameOf(host)} `);
+    if (host >= plan.cluster.replicaCount && !isBlamed) return [];
+    const isSuspect = isBlamed || event.waiters.some(({ isAtLock }) => isAtLock);
+    const [weight, topic] = isSuspect ? [12, `waits ${host}`] : [4, 'waits'];
+    return [{ ...moment, text: sentenceOf(event), details: waitLines(event.waiters), weight, topic }];
+  });
+}
+
+export function withCode(run: FailedRun, moments: readonly Moment[]): Moment[] {
+  const eventOf = ({ place }: Moment): TraceEvent | undefined => run.records[place]?.event;
+  const others = moments.filter((moment) => moment.kind !== 'event' || !OWN_EVENTS.has(eventOf(moment)?.type));
+  return [...others, ...ownMoments(run)].map((moment) => withStack(moment, eventOf(moment)));
+}

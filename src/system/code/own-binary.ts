@@ -1,0 +1,124 @@
+/** The binaries that hold a user's own code. Reading one takes seconds, so the results are cached between processes. */
+
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { HOME } from '../../kernel/calls.ts';
+import type { CodeFile } from '../../linux/surroundings.ts';
+import { binaryAt } from '../../linux/symbols/binaries.ts';
+import type { Binary } from '../../linux/symbols/binary.ts';
+import type { CodeMap } from '../../linux/symbols/code-map.ts';
+import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
+import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
+import { readCached, writeCached } from '../../node/cache-file.ts';
+import type { Image } from '../../node/realm/image.ts';
+import { functionMistakes, type UserBinary } from '../../plan/own-code.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { Definition } from '../definition/definition.ts';
+
+const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
+const LIBRARY = /\.so[.\d]*$/;
+
+export class OwnBinary implements UserBinary {
+  readonly binary: Binary;
+  readonly path: string;
+  readonly key: string;
+  private readonly packages: CodeFile['packages'];
+  private map: CodeMap | undefined;
+  private locks: Float64Array | undefined;
+
+  constructor(binary: Binary, key: string, packages: CodeFile['packages']) {
+    this.binary = binary;
+    this.path = binary.elf.path;
+    this.key = key;
+    this.packages = packages;
+  }
+
+  code(): CodeMap {
+    this.map ??= this.cached('code-maps', () => this.binary.map(this.packages));
+    return this.map;
+  }
+
+  lockPlaces(): Float64Array {
+    this.locks ??= this.cached('lock-places', () => this.binary.lockPlaces());
+    return this.locks;
+  }
+
+  /** Sets breakpoints at ascending addresses of the file, as far as the mapping has them. */
+  watch({ process, tracee }: Thread, code: CodeMapping, addresses: ArrayLike<number>, onHit: OnHit): void {
+    const bias = this.binary.elf.biasOf(code);
+    const mapped = new Float64Array(addresses).map((address) => address + bias);
+    const [first = 0, end] = [code.address, code.address + code.length].map((at) => lastAtMost(mapped, at - 1) + 1);
+    process.breakpoints.set(tracee.memory, mapped.subarray(first, end), (thread, index) =>
+      onHit(thread, first + index),
+    );
+  }
+
+  private cached<Value>(kind: string, read: () => Value): Value {
+    // Another build of firedrill may read binaries differently.
+    const key = `${statSync(import.meta.filename).ctimeMs} ${this.key}`;
+    const known = readCached<Value>(kind, key);
+    if (known !== undefined) return known;
+    const value = read();
+    writeCached(kind, key, value);
+    return value;
+  }
+}
+
+const known = new Map<string, OwnBinary>();
+
+/** Undefined for a file without symbols, an interpreter, and an installed library that `packages` cannot mean. */
+export function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
+  if (INTERPRETER.test(basename(path))) return undefined;
+  if (LIBRARY.test(path) && !path.startsWith(`${HOME}/`) && packages === undefined) return undefined;
+  const binary = binaryAt(real);
+  if (!binary?.hasSymbols) return undefined;
+  const key = JSON.stringify([binary.key, packages]);
+  if (!known.has(key)) known.set(key, new OwnBinary(binary, key, packages));
+  return known.get(key);
+}
+
+const ofMappings = new WeakMap<CodeMapping, OwnBinary | undefined>();
+
+export function ownBinaryIn({ process }: Thread, code: CodeMapping): OwnBinary | undefined {
+  if (!ofMappings.has(code)) ofMappings.set(code, ownBinary({ ...code, packages: process.job.launch.packages }));
+  return ofMappings.get(code);
+}
+
+function lackOf(files: readonly CodeFile[]): string {
+  if (files.some(({ path }) => basename(path) === 'java'))
+    return 'runs on the JVM, for which `fuzz --coverage` writes jacoco.exec if the command has -javaagent:jacocoagent.jar=output=tcpserver';
+  if (binaryAt(files[0]!.real) === undefined || INTERPRETER.test(basename(files[0]!.path)))
+    return 'is a script or an interpreter, and has started no binary with symbols';
+  return 'has no symbols; use a build with -g that is not stripped';
+}
+
+/** What these programs have loaded so far. A command without any own binary is listed with what it lacks. */
+function binariesOf(images: readonly Image[]): UserBinary[] {
+  const all = images.flatMap(({ commands }): UserBinary[] => {
+    const files = commands?.code() ?? [];
+    const own = files.flatMap((file) => ownBinary(file) ?? []);
+    if (own.length > 0 || files.length === 0 || commands!.argv === undefined) return own;
+    return [
+      { path: files[0]!.real, key: files[0]!.real, code: () => ({ functions: [], places: [], lack: lackOf(files) }) },
+    ];
+  });
+  return [...new Map(all.map((each) => [each.key, each])).values()];
+}
+
+/** For `System.binaries`. It also checks the names of the functions at which the definition schedules faults. */
+export function binariesFor(
+  { services, strikes = [] }: Definition<unknown>,
+  hosts: readonly (readonly { readonly image: Image; readonly upgrade: Image | null }[])[],
+  hasRun: boolean,
+): () => UserBinary[] {
+  const names = Object.keys(services);
+  const images = names.map((_, host) =>
+    hosts[host]!.flatMap(({ image, upgrade }) => (upgrade ? [image, upgrade] : [image])),
+  );
+  // Without a first run it is unknown what a script starts. Another process has checked the names then.
+  for (const { call, host } of hasRun ? strikes : []) {
+    const [mistake] = call === undefined ? [] : functionMistakes(call, binariesOf(images[names.indexOf(host)]!));
+    if (mistake !== undefined) throw new UserError(`strikes: ${mistake.problem} on ${host}`, mistake.remedy);
+  }
+  return () => binariesOf(images.flat());
+}

@@ -1,0 +1,74 @@
+import type { Engine } from '../../engine/engine.ts';
+import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { LinuxHost } from '../../linux/host.ts';
+import type { CodeMapping, Process, Thread } from '../../linux/tasks/tasks.ts';
+import { watchCoverage } from './coverage.ts';
+import { Failpoints } from './failpoints.ts';
+import { Holds } from './holds.ts';
+import { watchJacoco } from './jacoco.ts';
+import { ownBinaryIn } from './own-binary.ts';
+import { OwnStacks } from './own-stacks.ts';
+
+/** Looks into the Linux programs of one run, for coverage, failpoints, held threads and stacks. */
+export class CodeWatcher {
+  readonly withSymbols = new Set<number>();
+  /** The services on which a thread can be held while others go on. */
+  readonly holdable = new Set<number>();
+  onEnd: (() => void) | undefined;
+  private readonly engine: Engine;
+  private readonly failpoints: Failpoints;
+  private readonly stacks = new OwnStacks();
+  private readonly hosts = new Map<number, LinuxHost>();
+  private readonly holds: Holds[] = [];
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+    this.failpoints = new Failpoints(engine);
+  }
+
+  /** To be called before a program starts on the host. */
+  attach(host: LinuxHost): void {
+    const { id } = host.surroundings.machine;
+    if (this.hosts.get(id) === host) return;
+    this.hosts.set(id, host);
+    host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.of(host.running) : []);
+    if (id < this.engine.plan.cluster.replicaCount) host.onCode.push((thread, code) => this.onCode(id, thread, code));
+  }
+
+  processesOn(host: number): Process[] {
+    return [...(this.hosts.get(host)?.processes.values() ?? [])].filter(({ threads }) => threads.size > 0);
+  }
+
+  hold(strike: Strike): Outcome {
+    const holds = new Holds(this.engine, strike, this.stacks);
+    this.holds.push(holds);
+    for (const { threads, code } of strike.hosts.flatMap((host) => this.processesOn(host))) {
+      const [thread] = threads;
+      for (const each of code) {
+        const own = ownBinaryIn(thread!, each);
+        if (own !== undefined) holds.watch(thread!, each, own);
+      }
+    }
+    return { kind: 'armed', end: () => void (holds.hasEnded = true) };
+  }
+
+  /** To be called while the programs still exist. The recorded trace of a run that hangs gets the stacks of their threads. */
+  end(): void {
+    this.onEnd?.();
+    if (!this.engine.findings.some(({ property }) => /^INV-(RECOVERS|QUORUM-SERVES)$/.test(property))) return;
+    for (const host of this.hosts.keys())
+      for (const process of this.processesOn(host)) process.job.steps?.waits(this.stacks.waitersIn(process));
+  }
+
+  private onCode(host: number, thread: Thread, code: CodeMapping): void {
+    if (code.path === thread.process.executable) watchJacoco(thread.process);
+    const own = ownBinaryIn(thread, code);
+    if (own === undefined) return;
+    this.withSymbols.add(host);
+    // On one core, Go runs no other goroutine while a thread is held.
+    if (!own.binary.isGo || thread.process.job.cores > 1) this.holdable.add(host);
+    watchCoverage(thread, code, own);
+    this.failpoints.watch(thread, code, own);
+    for (const holds of this.holds) holds.watch(thread, code, own);
+  }
+}

@@ -1,0 +1,87 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
+import { firedrillIn } from '../../support/firedrill.ts';
+import { userProject } from '../../support/user-project.ts';
+import { IDLE, needs } from '../kit.ts';
+import { ledgerFolder, lineOf } from './kit.ts';
+
+const root = ledgerFolder();
+const line = (comment: string): number => lineOf('c/ledger.c', `// ${comment}`);
+const APPENDING = {
+  services: { db: { command: ['sh', '-c', 'exec ./ledger append'] }, bare: { command: ['./stripped', 'append'] } },
+  faults: ['process.crash', 'thread.delay'],
+};
+
+function project(definition: object): string {
+  return userProject({
+    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem(${JSON.stringify({ root, durationMs: 1_000, ...definition })});`,
+  });
+}
+
+it('coverage follows exec, fork and libraries, survives crashes, and does not change a run', () => {
+  const folder = project(APPENDING);
+  const fuzz = (...more: string[]) =>
+    firedrillIn(folder, 'fuzz', '--seeds', '1..4', '--jobs', '1', '--reports', 'reports', ...more);
+  const { out, err } = fuzz('--coverage');
+  expect(out, err).toMatch(
+    /reached 4 of 8 functions and \d+ of \d+ lines of \S+\/ledger\.\n.*\n {2}snapshots +install_snapshot /,
+  );
+  expect(out).toMatch(/reached 1 of 1 functions .*libchecksum\.so/);
+  expect(out).toMatch(/No functions of \S+\/stripped are known\. It has no symbols/);
+  expect(readFileSync(join(folder, 'reports/lcov.info'), 'utf8').split('\n')).toEqual(
+    expect.arrayContaining(['FNDA:1,announce', 'FNDA:1,in_child', `DA:${line('sync')},1`, `DA:${line('never')},0`]),
+  );
+  fuzz();
+  const store = CampaignStore.read(join(folder, 'reports/campaigns.db'));
+  const [covered, plain] = [1, 2].map((id) => store.runs(id, 0, 3).map(({ traceHash }) => traceHash));
+  expect(store.binariesOf(1)[0]!.growth.at(-1)).toEqual({ runs: 4, functions: 4 });
+  store.close();
+  expect(covered).toHaveLength(4);
+  expect(covered).toEqual(plain);
+});
+
+it('a policy can demand functions', () => {
+  const folder = project(APPENDING);
+  const gate = (functions: string) => {
+    const policy = `version: 1\nname: test\ndrawn: {seeds: 2}\ncoverage: {functions: [${functions}]}\n`;
+    writeFileSync(join(folder, 'policy.yaml'), policy);
+    return firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
+  };
+  const { code, out, err } = gate('append, install_snapshot');
+  expect(out.match(/coverage-too-low: .*/g), err).toEqual([
+    'coverage-too-low: no run reached install_snapshot',
+  ]);
+  expect([code, out]).toEqual([1, expect.stringContaining('The largest untested functions')]);
+  expect(gate('apend')).toMatchObject({
+    code: 64,
+    err: expect.stringMatching(/policy.yaml:4.*nearest names are append/s),
+  });
+});
+
+describe('a core file', () => {
+  needs('gdb');
+
+  it('shows gdb all threads and the variables', () => {
+    const folder = project({
+      services: { idle: IDLE },
+      clients: { user: { command: ['./ledger', 'deadlock'] } },
+      faults: [],
+    });
+    firedrillIn(folder, 'explore', '--reports', 'reports', '--shrink-for', '1s');
+    const dump = (...more: string[]) => firedrillIn(folder, 'replay', '--node', 'user', '--core', 'core', ...more);
+    expect(dump('--until', '1ms')).toMatchObject({
+      code: 64,
+      err: expect.stringContaining('no Linux program runs on user'),
+    });
+    const { out, err } = dump();
+    expect(out, err).toContain('with 2 threads to core');
+    const commands = ['-nx', '-batch', '-ex', 'thread apply all bt', '-ex', 'print entries'];
+    const { stdout } = spawnSync('gdb', [...commands, join(root, 'ledger'), 'core'], { cwd: folder, encoding: 'utf8' });
+    expect(stdout.match(new RegExp(`in cross .*ledger.c:${line('deadlock')}`, 'g')), stdout).toHaveLength(2);
+    expect(stdout).toContain('$1 = 42');
+  });
+});
