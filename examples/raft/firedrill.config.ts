@@ -14,4 +14,5 @@ export default defineSystem({
   healQuorum: true,
   durationMs: 5_000,
   http: 'portable',
+  operations: { releases: { 'no-fsync': { env: { BUG: 'no-fsync' } } } },
 });
