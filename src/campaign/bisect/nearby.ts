@@ -42,11 +42,11 @@ function nearbyPlan(plan: RunPlan, number: number): RunPlan {
   };
 }
 
-/** Lines move from commit to commit. One lost write can also show as several of a workload's anomalies. */
+/** Lines move, and the worktree is another folder. One lost write can show as several of a workload's anomalies. */
 function isSought({ property, site }: Finding, sought: Sought): boolean {
   if (property !== sought.property) return false;
   if (sought.signature === undefined || property === 'INV-WORKLOAD') return true;
-  const withoutLines = (text: string): string => text.replace(/:\d+/g, '').trim();
+  const withoutLines = (text: string): string => text.replace(/\S*\/(?=\S+:\d)|:\d+/g, '').trim();
   return withoutLines(failureSignature(property, site)) === withoutLines(sought.signature);
 }
 

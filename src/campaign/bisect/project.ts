@@ -1,7 +1,7 @@
 /** Makes the worktree of a bisection into a project in which the user's config can run. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, mkdirSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { git } from './bisect.ts';
 
 /** All paths but the first are relative to the top of the repository. */
@@ -9,6 +9,7 @@ export interface UsersProject {
   readonly repository: string;
   /** Where the command was typed. The build runs in the same folder of the worktree. */
   readonly folder: string;
+  /** Absolute if it is outside the repository. The build must then put the programs where it expects them. */
   readonly config: string;
   /** A shell command, or '' for programs that need no build. */
   readonly build: string;
@@ -25,6 +26,7 @@ export function buildProject(tree: string, { repository, folder, config, build, 
   const cwd = join(tree, folder);
   mkdirSync(cwd, { recursive: true });
   if (build !== '' && spawnSync(build, { cwd, shell: true, stdio: 'inherit' }).status !== 0) return false;
+  if (isAbsolute(config)) return true;
   // A commit may be older than the config and its adapter. They come after the build, which newer sources would disturb.
   if (!isThere(join(tree, config))) {
     const beside = git(repository, 'ls-files', '-zco', '--exclude-standard', '-x', 'node_modules', dirname(config));

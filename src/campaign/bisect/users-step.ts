@@ -1,6 +1,6 @@
 /** One step of a bisection in a user's repository. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { masked } from '../../plan/secrets/masking.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { runPlan } from '../../scenarios/run.ts';
@@ -32,7 +32,7 @@ async function testCommit(tree: string, step: UsersStep): Promise<TestedCommit> 
   const { project, testedFile } = step;
   const earlier = readTested(testedFile);
   process.chdir(join(tree, project.folder));
-  await addSystems((await readConfig(join(tree, project.config))).filter(({ name }) => name === step.system));
+  await addSystems((await readConfig(resolve(tree, project.config))).filter(({ name }) => name === step.system));
   const { plan } = readBundle(step.bundle);
   const sample = await sampleCommit(plan, step, earlier[0], async (each) => {
     const { result } = await runPlan(each, { recording: false });

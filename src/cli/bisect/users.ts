@@ -36,9 +36,11 @@ export function projectOf(
     if (within !== '' && within.split('/')[0] !== '..') return within;
     throw new UserError(`there is no ${path} inside ${repository}`, 'name a path there; it need not be committed');
   };
-  const project = { repository, folder: relative(repository, '.'), config: inside(config), copied: copy.map(inside) };
+  const isOutside = existsSync(config) && relative(repository, realpathSync(config)).startsWith('../');
+  const file = isOutside ? realpathSync(config) : inside(config);
+  const project = { repository, folder: relative(repository, '.'), config: file, copied: copy.map(inside) };
   const script = join(dirname(config), BUILD_SCRIPT);
-  if (build !== undefined || !existsSync(script)) return { ...project, build: build ?? '' };
+  if (build !== undefined || isOutside || !existsSync(script)) return { ...project, build: build ?? '' };
   const copied = [...project.copied, inside(script)];
   return { ...project, copied, folder: dirname(project.config), build: `sh ${BUILD_SCRIPT}` };
 }
