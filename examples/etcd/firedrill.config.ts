@@ -1,4 +1,4 @@
-import { defineSystem } from 'firedrill/node';
+import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
 
 // NODES=1 runs a single node.
 const names = Array.from({ length: Number(process.env.NODES ?? 3) }, (_, index) => `n${index + 1}`);
@@ -14,6 +14,10 @@ const node = (name: string) => ({
     `--advertise-client-urls=http://${name}:2379`,
     `--initial-advertise-peer-urls=http://${name}:2380`,
     `--initial-cluster=${names.map((each) => `${each}=http://${each}:2380`).join()}`,
+    '--snapshot-count={{snapshotCount}}',
+    '--experimental-compaction-batch-limit={{compactionBatch}}',
+    // The adapter's `fill` writes there.
+    '--enable-v2',
   ],
 });
 
@@ -21,7 +25,22 @@ export default defineSystem({
   name: 'etcd',
   root: new URL('.', import.meta.url),
   services: Object.fromEntries(names.map((name) => [name, node(name)])),
-  workload: { kind: 'key-value', adapter: new URL('./adapter.ts', import.meta.url), everyMs: 500 },
+  // With etcd's defaults, which are the last values, a short run never takes a snapshot.
+  settings: { snapshotCount: [20, 200, 1_000, 100_000], compactionBatch: [10, 2, 1_000] },
+  workload: {
+    kind: 'key-value',
+    adapter: new URL('./adapter.ts', import.meta.url),
+    everyMs: 500,
+    delete: true,
+    revisions: true,
+    watch: true,
+    dump: true,
+    fill: true,
+    // The adapter asks for 2 seconds. The rest is left for clocks that run fast.
+    leaseMs: 1_500,
+    valueBytesMax: 65_536,
+  },
+  faults: [...USUAL_FAULTS, 'action.compact', 'action.defrag'],
   state: {
     // The status API gives the term of the last applied entry. This page has role and term from one moment.
     port: 2379,

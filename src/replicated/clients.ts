@@ -88,11 +88,12 @@ export class WorkloadClients {
     this.nodes = nodes;
     // The first run uses every function, so that a broken one is reported before any seed.
     const isFirst = plan.seed === 0;
-    const kind = plan.settings?.['clients'] === undefined ? Reflect.get(workload, WHEN_UNVARIED) : undefined;
+    const isVaried = plan.settings?.['clients'] !== undefined;
+    const kind = isVaried ? undefined : Reflect.get(workload, WHEN_UNVARIED);
     this.script = scriptOf(
       kind ?? workload,
       shape,
-      (option, odds) => Boolean(option) && (isFirst || shape.chance(1, odds)),
+      (option, odds) => Boolean(option) && (isFirst || (isVaried && shape.chance(1, odds))),
     );
     this.loyalty = shape.pick([2, 8, 64]);
     this.clients = [...clientNames(workload), WATCHER, ADMIN]

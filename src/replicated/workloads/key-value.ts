@@ -6,7 +6,7 @@ import { RETRY_MS, type Script, type Steps, type Uses } from './script.ts';
 const ON_KEYS: readonly string[] = ['get', 'put', 'cas', 'delete'];
 /** Each key and each lease costs a read at the end of the run. */
 const RETIRED_MAX = 24;
-const LEASES_MAX = 8;
+const LEASES_MAX = 4;
 const LIVE_LEASES_MAX = 2;
 
 export class KeyValueScript implements Script {
@@ -114,7 +114,7 @@ class Leases {
     if (live.length < LIVE_LEASES_MAX && this.granted.length < LEASES_MAX) {
       const key = `lease${++this.asked}`;
       if (isOk(yield { op: 'lease', key, value: this.fresh() }))
-        this.granted.push({ key, renewals: draw.pick([0, 2, 20]), isGone: false });
+        this.granted.push({ key, renewals: draw.pick([0, 2, 10]), isGone: false });
       return;
     }
     const lease = draw.pick(live.length > 0 && draw.chance(7, 8) ? live : this.granted);

@@ -21,7 +21,7 @@ export interface Script {
   isProgress(attempt: Attempt): boolean;
 }
 
-/** Says whether this run uses an optional function, which one seed in `odds` does. */
+/** Says whether this run uses an optional function, which the first run and one generated plan in `odds` do. */
 export type Uses = (option: unknown, odds: number) => boolean;
 
 export const RETRY_MS = 500;
