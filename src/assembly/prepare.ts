@@ -21,6 +21,7 @@ import { STARTUP_KEYS, withStartup } from '../system/boot/form.ts';
 import { clusterRules } from '../system/definition/cluster-form.ts';
 import { checkForm } from '../system/definition/form.ts';
 import { withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
+import { requireUsedSettings } from '../system/definition/settings.ts';
 import type { SystemDefinition } from '../system/programs/definition.ts';
 import { ENTRY, PROGRAM, programsForm } from '../system/programs/form.ts';
 import { pathOf } from '../system/programs/images.ts';
@@ -96,6 +97,7 @@ async function prepare(name: string, given: SystemDefinition, isKnown: boolean):
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await wholeParts(name, given, journeys.length > 0);
+  requireUsedSettings(given, parts.hosts.flat());
   if (!isKnown) await requireLoadableAdapter(parts);
   const { definition, programs, servers, compiled } = parts;
   const systems = new Map<Journey, System>();

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { System } from '../engine/system.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
+import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
 import { MASK, masked } from '../plan/secrets/masking.ts';
@@ -26,6 +27,7 @@ export const WAIVER = z.strictObject({
   signature: WORDS.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
   code: WORDS.optional().describe('only a failure at a source line with this text'),
   detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
+  circumstance: WORDS.optional().describe('only a failure across such a restart, or with this error in a log'),
   owner: WORDS.optional(),
   reason: WORDS,
   expires: DAY.optional(),
@@ -34,7 +36,7 @@ export const WAIVER = z.strictObject({
 export type Waiver = z.output<typeof WAIVER>;
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
-export type FailureKey = Pick<Waiver, 'scenario' | 'signature' | 'code' | 'detail'>;
+export type FailureKey = Pick<Waiver, 'scenario' | 'signature' | 'code' | 'detail' | 'circumstance'>;
 
 /** A failure of a run. `exact` is its signature with line numbers, as reports show it. */
 export interface KeyedFailure {
@@ -68,7 +70,14 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
     const code = isOurs ? '' : codeAt(system, plan, finding);
     const detail = isOurs ? '' : detailOf(finding);
     const signature = isOurs ? exact : exact.replace(SOURCE_PLACE, '$1').trim();
-    const key = { scenario: plan.scenario, signature, ...(code && { code }), ...(detail && { detail }) };
+    const circumstance = isOurs ? '' : circumstanceOf(finding);
+    const key = {
+      scenario: plan.scenario,
+      signature,
+      ...(code && { code }),
+      ...(detail && { detail }),
+      ...(circumstance && { circumstance }),
+    };
     const { formerSite } = finding.args;
     const former = formerSite === undefined ? {} : { former: failureSignature(finding.property, `${formerSite}`) };
     if (!failures.has(keyText(key))) failures.set(keyText(key), { key, exact, ...former, finding });
@@ -77,8 +86,9 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
 }
 
 /** The key in one line. Two keys of one scenario are equal if their texts are. */
-export function keyText({ signature, code, detail }: FailureKey): string {
-  return `${signature}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
+export function keyText({ signature, code, detail, circumstance }: FailureKey): string {
+  const symptom = `${signature}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
+  return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;
 }
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
@@ -88,6 +98,7 @@ export function waives(waiver: FailureKey, { key, exact, former }: Omit<KeyedFai
   return (
     waiver.scenario === key.scenario &&
     (covers(signature, exact) || covers(signature, key.signature) || signature === former) &&
+    (waiver.circumstance === undefined || waiver.circumstance === key.circumstance) &&
     (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
     (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)
   );
@@ -110,6 +121,15 @@ function codeAt(system: System, plan: FailedRun['plan'], { site, args }: Finding
     return [`${text.slice(0, TEXT_MAX).trim()}${nth === 1 ? '' : ` [${nth}]`}`];
   });
   return texts.join(' | ');
+}
+
+/** Tells apart two bugs with one symptom. A waiver without it stands for them all. */
+function circumstanceOf({ property, site, args }: Finding): string {
+  if (property === 'INV-WORKLOAD') return String(args['circumstance'] ?? '');
+  if (property !== 'INV-RECOVERS') return '';
+  const printed = String(args['printed'] ?? '').replace(MASK, '0');
+  if (levelOf(printed) === 'error') return `printing ${kindOfLine(printed)}`;
+  return /no-(progress|final-read)$|^nodes converge$/.test(site) ? 'without a printed error' : '';
 }
 
 /** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */

@@ -25,6 +25,8 @@ export interface FailedRun {
   readonly plan: RunPlan;
   readonly finding: Finding;
   readonly records: readonly TraceRecord[];
+  /** The log records of similar runs that passed, where some were made. */
+  readonly passing?: readonly (readonly TraceRecord[])[] | undefined;
   nameOf(host: number): string;
 }
 

@@ -8,7 +8,8 @@ import { type KeyedFailure, keyText } from '../campaign/waivers.ts';
 import type { RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
-import { explain } from '../report/explain/explain.ts';
+import { explain, failedRun } from '../report/explain/explain.ts';
+import { checkKinds, type Run } from '../report/explain/needed-kinds.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanationLines } from '../report/explanation.ts';
 import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
@@ -78,10 +79,16 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
+  const run: Run = (each, how) => runOn(system, each, how);
+  const isChecked =
+    system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
+  const check = isChecked
+    ? await checkKinds(system, failedRun(system, recorded, finding), run, shrunk.ended === 'done')
+    : undefined;
   const before = result.plan.faults.length;
   const lines = [
     plan.trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,
-    ...explanationLines(explain(system, recorded, finding)),
+    ...explanationLines(explain(system, recorded, finding, undefined, check)),
     '',
     ...(plan.faults.length < before ? [`Shrunk from ${countText(before, 'fault')} to ${plan.faults.length}.`] : []),
     ...cutShort(shrunk ?? undefined, saved, options),

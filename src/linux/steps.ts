@@ -33,6 +33,8 @@ export function sentenceOf(event: ProgramEvent): string {
       return `sends to ${event.address}:${event.port}: ${contentOf(event)}`;
     case 'write':
       return `writes ${event.bytes} bytes to ${event.path}`;
+    case 'lookup':
+      return `looks for ${event.path}`;
     case 'sync-begin':
       return `begins to sync ${event.path}`;
     case 'sync-end':
@@ -63,6 +65,7 @@ export function contentOf({ excerpt, bytes }: { readonly excerpt: string; readon
 /** Reports what a program does to a recorded trace. src/system/linux/moments.ts weighs these events. */
 export class Steps {
   private readonly note: (event: ProgramEvent) => void;
+  private readonly sought = new Set<string>();
 
   /** `stack` reads that of the running thread. */
   constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack) {
@@ -85,8 +88,17 @@ export class Steps {
     this.note({ type: isAnswer ? 'answer' : 'send', address, port, bytes: bytes.length, excerpt: readable(bytes) });
   }
 
-  writes(path: string, bytes: number): void {
-    this.note({ type: 'write', path, bytes });
+  writes(path: string, bytes: Uint8Array): void {
+    const values =
+      Buffer.from(bytes)
+        .toString('latin1')
+        .match(/v\d{3,7}/g) ?? [];
+    this.note({ type: 'write', path, bytes: bytes.length, values });
+  }
+
+  /** The program asks for a file that its disk has or once had. Only the first time is of interest. */
+  looksFor(path: string): void {
+    if (this.sought.size < this.sought.add(path).size) this.note({ type: 'lookup', path });
   }
 
   beginsSync(path: string): void {

@@ -28,6 +28,7 @@ import { ADMIN, adapterName, clientNames, REMOVE, WATCHER } from '../system/defi
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
+import { Circumstances } from './circumstances.ts';
 import type { Order, Result } from './messages.ts';
 import type { Reply } from './roll-call.ts';
 import { scriptOf, WHEN_UNVARIED } from './scripts.ts';
@@ -75,6 +76,7 @@ export class WorkloadClients {
   private readonly active: readonly Client[];
   private readonly watchers: Watchers | undefined;
   private readonly values: Values;
+  private readonly circumstances: Circumstances;
   /** A client turns to another node before one in so many operations, and after each that fails. */
   private readonly loyalty: number;
   private calls = 0;
@@ -111,6 +113,7 @@ export class WorkloadClients {
     );
     this.watchers = this.watching && new Watchers(workload, this.watching, nodes);
     this.values = new Values(plan.seed, Number(plan.settings?.['valueBytes'] ?? 0));
+    this.circumstances = new Circumstances(engine, nodes, () => this.clients.at(-1)!.open);
     this.pace = new Pace(world);
     if (isFirst && workload.fill) this.pace.burst(10);
   }
@@ -226,7 +229,7 @@ export class WorkloadClients {
     if (found === 'too-large') this.evidence.isUndecided = true;
     if (found === null || found === 'too-large') return;
     noteAnomaly(this.engine.world, found.attempts);
-    this.engine.report('INV-WORKLOAD', found.name, { problem: found.text });
+    this.engine.report('INV-WORKLOAD', found.name, { problem: found.text, ...this.circumstances.of(found) });
   }
 
   /** For a run without faults. An operation that never works there would leave its checks without effect. */

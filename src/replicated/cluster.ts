@@ -11,6 +11,7 @@ import type { Evidence } from '../system/run/evidence.ts';
 import { lastErrorIn } from '../system/run/last-error.ts';
 import { noteLosses } from '../system/run/notes.ts';
 import type { ClusterPhases, ClusterRun } from '../system/run/replication.ts';
+import { commonErrorOf } from './circumstances.ts';
 import { Claims } from './claims.ts';
 import { WorkloadClients } from './clients.ts';
 import { DamageBudget, limitsDamage } from './damage.ts';
@@ -231,7 +232,11 @@ export class Cluster implements ClusterPhases {
   /** Wrong data is the graver finding, so it is looked for first. */
   private stall(site: string, args: Record<string, number | string>): void {
     if (this.engine.running) this.clients?.check();
-    if (this.engine.running && !this.mayBeUnavailable) this.engine.report('INV-RECOVERS', site, args);
+    if (this.engine.running && !this.mayBeUnavailable)
+      this.engine.report('INV-RECOVERS', site, {
+        ...args,
+        ...(!('on' in args) && commonErrorOf(this.evidence, this.nodes)),
+      });
   }
 
   /** Returns false if the time is over while the run goes on. */

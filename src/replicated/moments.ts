@@ -1,16 +1,18 @@
 import type { FailedRun, Moment } from '../engine/narrator.ts';
-import type { Finding } from '../plan/result.ts';
 import { READY } from '../system/definition/cluster.ts';
+import { MOMENTS } from '../system/definition/roles.ts';
 import type { ProgramLine } from '../system/run/story.ts';
 
 export function clusterMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined {
-  return isOfCluster(run.finding) ? nodeMoments(run, lines) : undefined;
+  return isOfCluster(run) ? nodeMoments(run, lines) : undefined;
 }
 
-function isOfCluster({ property, site }: Finding): boolean {
-  return (
-    property === 'INV-WORKLOAD' || /no-(progress|final-read)$/.test(site) || Object.values<string>(READY).includes(site)
-  );
+function isOfCluster({ finding: { property, site }, records }: FailedRun): boolean {
+  if (property === 'INV-WORKLOAD' || Object.values<string>(READY).includes(site)) return true;
+  if (/no-(progress|final-read|write)$|^not-healthy$|^node-does-not-answer$/.test(site)) return true;
+  // The traffic of a workload would bury the crash of a Linux program.
+  const isOfLinux = records.some(({ event }) => event?.type === 'write');
+  return property === 'INV-NO-EXCEPTION' && isOfLinux && records.some(({ text }) => text === MOMENTS.acknowledgement);
 }
 
 /** Nodes talk all the time. Only their trouble is shown, and where each first stored a value that the finding names. */
@@ -22,7 +24,8 @@ function nodeMoments({ plan, finding }: FailedRun, lines: readonly ProgramLine[]
     const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
     const value = /^(p?write|append)/.test(text) ? values.find((each) => text.includes(each)) : undefined;
     if (value !== undefined && seen.size < seen.add(`${host} ${value}`).size) return [{ ...moment, weight: 7 }];
-    const isTrouble = /^(crashes: |exits with|is lost )|\b(EIO|ENOSPC|FATAL|panic)\b/.test(text);
+    if (text.startsWith('crashes: ')) return [{ ...moment, weight: 10 }];
+    const isTrouble = /^(exits with|is lost )|^(?!prints ).*\b(EIO|ENOSPC|FATAL)\b/.test(text);
     return isTrouble ? [{ ...moment, weight: 6 }] : [];
   });
 }

@@ -5,7 +5,7 @@ import { plainText } from './plain-text.ts';
 export interface Explanation {
   /** One sentence. */
   readonly headline: string;
-  /** At most {@link STEPS_MAX}, in the order of time. The last one is the violation. */
+  /** At most {@link STEPS_MAX}, or a few more for a workload, in the order of time. The last one is the violation. */
   readonly steps: readonly Step[];
   /** What else a reader has to know: that the failure is expected, safeguards that are off, faults that are not shown. */
   readonly notes: readonly string[];

@@ -41,7 +41,14 @@ type ProgramStep =
       /** What a person can read of the message, or '' for a binary one. */
       readonly excerpt: string;
     }
-  | { readonly type: 'write'; readonly path: string; readonly bytes: number }
+  | {
+      readonly type: 'write';
+      readonly path: string;
+      readonly bytes: number;
+      /** The values of a workload that are among those bytes. */
+      readonly values: readonly string[];
+    }
+  | { readonly type: 'lookup'; readonly path: string }
   | { readonly type: 'sync-begin' | 'sync-end'; readonly path: string }
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
@@ -53,4 +60,23 @@ interface HostStop {
   readonly cause: StopCause;
 }
 
-export type TraceEvent = ProgramEvent | HostStop;
+/** One of the operations that contradict each other. */
+export interface OperationEvent {
+  readonly type: 'operation';
+  readonly client: number;
+  readonly node: string | undefined;
+  readonly callUs: number;
+  readonly returnUs: number | null;
+  /** Whether it is an acknowledged change, and the value that it stores. */
+  readonly isWrite: boolean;
+  readonly value: string | undefined;
+}
+
+/** A fault hits a node on which an action of the adapter is under way. */
+interface Interruption {
+  readonly type: 'interruption';
+  readonly label: string;
+  readonly action: string;
+}
+
+export type TraceEvent = OperationEvent | Interruption | ProgramEvent | HostStop;

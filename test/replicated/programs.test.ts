@@ -12,6 +12,7 @@ import {
   type SystemDefinition,
 } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { runOn } from '../../src/system/run/system.ts';
 import { program } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 import { endings } from './runs.ts';
@@ -54,6 +55,24 @@ it.each(STORAGE_FAULTS)('%s hits no more nodes than `damage` allows', async (fau
 });
 
 it('an action of the adapter runs as a fault', () => explore(fileStore('', { faults: ['action.look'] }), { seeds: 1 }));
+
+it('the seed chooses among listed settings, and the plan records its choice', async () => {
+  const entry = program(`import { readFileSync } from 'node:fs';
+    console.log(process.argv[2], process.env.SIZE, readFileSync('config', 'utf8'));`);
+  const a = { entry, args: ['-s{{size}}'], env: { SIZE: '{{size}}' }, files: { config: '{{size}} {{own}}' } };
+  const withSettings = (settings: Record<string, number[]>) =>
+    systemOf(defineSystem({ services: { a }, ...SHORT, settings }));
+  const system = await withSettings({ size: [1, 2] });
+  const sizes = new Set();
+  for (let seed = 1; seed <= 8; seed++) {
+    const { result, subject } = await runOn(system, system.draw(seed), { recording: false });
+    const size = result.plan.settings!['chosen.size'];
+    expect(subject.evidence.logs(0)[0]).toBe(`-s${size} ${size} ${size} {{own}}`);
+    sizes.add(size);
+  }
+  expect(sizes).toEqual(new Set(['1', '2']));
+  await expect(withSettings({ seize: [1] })).rejects.toThrow('nothing uses seize');
+});
 
 const serving = (module: string, answer: string) =>
   `(await import('node:${module}')).createServer(${answer}).listen(80, '127.0.0.1')`;

@@ -6,7 +6,7 @@ import { type FailureKey, failuresOf, WAIVER } from '../waivers.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
 import { readBundle, readIntact } from './bundle.ts';
 
-const KEY = WAIVER.pick({ scenario: true, signature: true, code: true, detail: true });
+const KEY = WAIVER.pick({ scenario: true, signature: true, code: true, detail: true, circumstance: true });
 
 /**
  * `explore` names the failure in its bundles, because the system of a test cannot be loaded by a command. Any other

@@ -54,7 +54,9 @@ export function findingOf(result: RunResult, { property, site, reason }: Failure
 
 /** Numbers and quoted data are left out, because they change while the plan gets smaller. */
 function reasonOf({ args }: Finding): string {
-  const said = REASONS.flatMap((name) => args[name] ?? []).join('; ');
+  // Without its restart a failure may be that of another bug. The restart may become a milder one.
+  const restart = String(args['circumstance']).startsWith('across') ? ['across a restart'] : [];
+  const said = [...restart, ...REASONS.flatMap((name) => args[name] ?? [])].join('; ');
   return said
     .replace(/"[^"]*"|'[^']*'/g, '""')
     .replace(/\d+([.,\s-]+\d+)*/g, '#')

@@ -84,6 +84,7 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   };
   // The access mode, O_APPEND and O_SYNC are applied by `DiskFile`.
   const forKernel = FLAG.O_RDWR | (flags & OPENING_FLAGS);
+  if (!(flags & (FLAG.O_WRONLY | FLAG.O_TRUNC))) job.storage.looksFor(path);
   if (path === '/dev/ptmx') unsupported('a pseudo-terminal', 'ENOENT');
   if (flags & FLAG.O_TMPFILE) unsupported('O_TMPFILE', 'EOPNOTSUPP');
   if (entry === null)

@@ -80,6 +80,7 @@ export function find(viewer: Viewer, asked: string, followsLast = true, fromFd =
 
 export function findExisting(viewer: Viewer, asked: string, followsLast = true, fromFd = AT_FDCWD): Found {
   const { path, entry } = find(viewer, asked, followsLast, fromFd);
+  if (entry === null) viewer.process.job.storage.looksFor(path);
   return { path, entry: entry ?? fail('ENOENT') };
 }
 

@@ -36,6 +36,11 @@ export class Storage {
     return this.files.descriptors.get(handle)?.name.replace(/(?<=.)\/$/, '') ?? '';
   }
 
+  /** Notes that the program wants to read what is at a path, for the explanation of a lost file. */
+  looksFor(path: string): void {
+    if (this.owner.steps !== undefined && this.files.inodes.used.has(path)) this.owner.steps.looksFor(path);
+  }
+
   /** A call that the page cache answers at once. */
   now(call: FileCall): unknown {
     if (call[0] === 'read' && this.watches.all.size > 0) this.watches.used(call, this.pathOf(call[1]));
@@ -53,7 +58,7 @@ export class Storage {
       throw new LimitReached('has stored more than 1 GiB on its disk');
     host.conditions.calls.passes(host.machine.id, 'before', name, path);
     if (!owner.isAlive) return 0;
-    if (call[0] === 'write') owner.steps?.writes(path, call[2].length);
+    if (call[0] === 'write') owner.steps?.writes(path, call[2]);
     if (name === 'fsync') owner.steps?.beginsSync(path);
     if (name === 'write' || name === 'fsync' || name === 'rename') host.sockets.passes({ type: 'file', call: name });
     const onDone = (result: unknown): void => {

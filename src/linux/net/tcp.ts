@@ -29,6 +29,8 @@ export class TcpSocket extends Socket implements StreamEvents {
   private connection: Connection | null = null;
   private listener: Bound | null = null;
   private wasAccepted = false;
+  /** What a server sends before that is a greeting, and no answer. */
+  private hasReceived = false;
   /** A `connect` that did not wait reports its end when it is called again. */
   private owesResult = false;
   private hasPeerEnded = false;
@@ -88,7 +90,8 @@ export class TcpSocket extends Socket implements StreamEvents {
     if (this.state !== 'open' || this.hasWrittenAll) return -ERRNO.EPIPE;
     if (bytes.length === 0) return 0;
     const count = connection!.write(bytes);
-    if (count > 0) this.owner.steps?.sends(connection!.remote, this.wasAccepted, bytes.subarray(0, count));
+    if (count > 0)
+      this.owner.steps?.sends(connection!.remote, this.wasAccepted && this.hasReceived, bytes.subarray(0, count));
     return count || WOULD_BLOCK;
   }
 
@@ -150,6 +153,7 @@ export class TcpSocket extends Socket implements StreamEvents {
   }
 
   onData(bytes: Uint8Array): void {
+    this.hasReceived = true;
     this.unread.push(bytes);
     if (this.unread.length >= RECEIVE_BYTES) this.connection!.setReading(false);
     this.changes.notify(POLL.IN);

@@ -28,13 +28,18 @@ const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defec
  * the hosts and the names of the finding, and what happened when the odds of the failure jumped.
  * Only shrinking proves that a fault is needed.
  */
-export function choose(run: FailedRun, moments: readonly Moment[], jumpsUs: readonly number[] = []): Chosen[] {
+export function choose(
+  run: FailedRun,
+  moments: readonly Moment[],
+  jumpsUs: readonly number[] = [],
+  stepsMax = STEPS_MAX,
+): Chosen[] {
   const groups = folded(moments.toSorted((one, other) => one.place - other.place));
   const isAtJump = ({ place }: Moment): boolean => jumpsUs.includes(run.records[place]?.atUs ?? -1);
   const scores = scoresOf(run, groups).map((score, at) => (isAtJump((groups[at] as Group).moment) ? score * 4 : score));
   const picked = new Map<number, number>();
   let lines = 0;
-  while (picked.size < STEPS_MAX - 1) {
+  while (picked.size < stepsMax - 1) {
     const best = scores.reduce((found, score, at) => (score > (scores[found] ?? 0) ? at : found), -1);
     const group = groups[best];
     const score = scores[best] ?? 0;
@@ -42,7 +47,7 @@ export function choose(run: FailedRun, moments: readonly Moment[], jumpsUs: read
     scores[best] = 0;
     const cost = 1 + (group.moment.details?.length ?? 0);
     // The last place is kept for a fault, if none has been picked.
-    const isLast = picked.size === STEPS_MAX - 2 && group.moment.kind !== 'fault';
+    const isLast = picked.size === stepsMax - 2 && group.moment.kind !== 'fault';
     if (lines + cost > LINES_MAX || (isLast && lacksFault(groups, scores, picked))) continue;
     lines += cost;
     picked.set(best, score);
@@ -110,6 +115,7 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
     if (DIVIDING.includes(moment.kind)) divider = at;
     const nearness = involved.includes(moment.host) ? 1.25 : 1;
     if (moment.kind === 'fault') {
+      if (moment.weight >= 10) return moment.weight;
       if (isLate && written >= 0 && at > written && /^fault net\./.test(moment.text)) return moment.weight * 0.3;
       const atUs = timeOf(moment);
       const isActive = atUs <= toUs && (moment as FaultMoment).endUs >= fromUs;

@@ -11,6 +11,7 @@ import { type FaultMoment, faultMoments } from './fault-moments.ts';
 import { givenExplanation } from './given.ts';
 import { ruleLines, violationOf } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
+import { neededPhrases, settingNotes, withKeyFaults } from './workload-faults.ts';
 import { decisionMoments, mutantMoments, worldMoments } from './world-moments.ts';
 
 /** A run that was made with `recording`. */
@@ -37,16 +38,23 @@ export interface FaultCheck {
   readonly needless: ReadonlySet<string>;
   /** Whether the runs ended before the faults of the headline were checked. */
   readonly isUnsure: boolean;
+  /** For a workload: the kinds of faults without which it did not fail so. Its headline names no others. */
+  readonly needed?: ReadonlySet<string>;
+  readonly passing?: FailedRun['passing'];
 }
 
-function chosenOf(system: System, recorded: Recorded, finding: Finding, needless: ReadonlySet<string>, odds?: Odds) {
-  const run = failedRun(system, recorded, finding);
-  const [moments, dropped] = [[] as Moment[], [] as FaultMoment[]];
+/** The operations that contradict each other take several steps by themselves. */
+const WORKLOAD_STEPS_MAX = 14;
+
+function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
+  const run = { ...failedRun(system, recorded, finding), passing: check.passing };
+  const [left, dropped] = [[] as Moment[], [] as FaultMoment[]];
   for (const moment of momentsOf(system, recorded, run)) {
-    if (moment.kind === 'fault' && needless.has((moment as FaultMoment).fault.label))
+    if (moment.kind === 'fault' && check.needless?.has((moment as FaultMoment).fault.label))
       dropped.push(moment as FaultMoment);
-    else moments.push(moment);
+    else left.push(moment);
   }
+  const moments = system.hasWorkload ? withKeyFaults(left, check.needed) : left;
   return {
     run,
     moments,
@@ -55,6 +63,7 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, needless
       run,
       moments,
       odds?.jumps.map(({ to }) => to.atUs),
+      system.hasWorkload ? WORKLOAD_STEPS_MAX : undefined,
     ),
   };
 }
@@ -67,7 +76,7 @@ export function namedFaults(
   needless: ReadonlySet<string>,
   odds?: Odds,
 ): string[] {
-  const { moments, chosen } = chosenOf(system, recorded, finding, needless, odds);
+  const { moments, chosen } = chosenOf(system, recorded, finding, { needless }, odds);
   return leadingFaults(chosen, moments).map(({ fault }) => fault.label);
 }
 
@@ -80,8 +89,9 @@ export function explain(
 ): Explanation {
   const given = givenExplanation(recorded.records);
   if (given !== undefined) return given;
-  const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check?.needless ?? new Set(), odds);
-  const faults = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
+  const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check ?? {}, odds);
+  const leading = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
+  const faults = system.hasWorkload && run.plan.alerts === null ? neededPhrases(moments, check?.needed) : leading;
   const [sentence, facts] = violationOf(system, finding, run.nameOf);
   const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
   const named = finding.args['replica'] ?? finding.args['host'] ?? on;
@@ -103,6 +113,7 @@ export function explain(
       ...(odds === undefined ? [] : [odds.summary]),
       ...expectedNotes(recorded.result),
       ...weaknessNotes(system, run),
+      ...settingNotes(run),
       ...faultNotes(moments, chosen, run),
       ...(dropped.length === 0 ? [] : [`The same failure also comes without ${faultList(dropped, run)}.`]),
     ],
@@ -178,7 +189,7 @@ function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }:
     atUs,
     event: index,
     host,
-    actor: actor || (ACTORS[kind] ?? 'operator'),
+    actor: actor || (ACTORS[kind] ?? (text.startsWith('the clients') ? 'workload' : 'operator')),
     kind,
     text: `${cut(text, 280)}${repeats.length === 0 || isOnceEach ? '' : ` (${often}${since})`}`,
     details,

@@ -16,7 +16,12 @@ export interface FaultMoment extends Moment {
   readonly hosts: readonly number[];
   /** Infinity while it lasts at the failure. */
   readonly endUs: number;
+  /** The action of a workload's adapter that was under way on a host that it hit. */
+  readonly during?: string;
 }
+
+/** Actions and changes of a workload's load are planned like faults, but break nothing. */
+export const isOrdinary = (kind: string): boolean => /^action\.|^load\.(burst|idle)$/.test(kind);
 
 /** A fault that lasts no longer than this is over before anything but one event can meet it. */
 const BRIEF_US = MS;
@@ -60,8 +65,32 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
       hosts,
       endUs,
     };
-    return [moment];
+    return [inWorkload(run, moment)];
   });
+}
+
+function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
+  const { kind, label, params } = moment.fault;
+  if (kind.startsWith('action.')) {
+    const action = `the action ${kind.slice('action.'.length)}`;
+    return { ...moment, text: `${action} begins`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };
+  }
+  if (isOrdinary(kind) && ('writes' in params || 'forUs' in params)) {
+    const cause =
+      'writes' in params
+        ? `a burst of ${params['writes']} writes`
+        : `an idle stretch of ${durationText(Number(params['forUs']))}`;
+    return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause };
+  }
+  const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
+  if (event?.type !== 'interruption') return moment;
+  const during = ` during the action ${event.action}`;
+  return {
+    ...moment,
+    during: event.action,
+    text: moment.text.replace(':', `${during}:`),
+    cause: moment.cause + during,
+  };
 }
 
 function holdWords({

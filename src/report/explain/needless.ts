@@ -1,8 +1,8 @@
-import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
-import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
 import type { Explanation, Odds } from '../explanation.ts';
-import { explain, explainRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
+import { explain, explainRun, failedRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
+import { checkKinds, type Run } from './needed-kinds.ts';
 
 /** Each fault takes one or two whole runs to check, and the reader is waiting. */
 const CHECKS_MAX = 5;
@@ -15,7 +15,7 @@ const CHECKS_MAX = 5;
 export async function explainChecked(
   system: System,
   recorded: Recorded,
-  run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
+  run: Run,
   odds?: Odds,
 ): Promise<Explanation | null> {
   const { plan, verdict } = recorded.result;
@@ -23,6 +23,14 @@ export async function explainChecked(
   // The faults of a scenario are its incident, and the built-in models have too many for a few runs to decide.
   const isChecked = system.digest !== undefined && plan.alerts === null;
   if (finding === undefined || verdict !== 'failed' || !isChecked) return explainRun(system, recorded, odds);
+  if (system.hasWorkload)
+    return explain(
+      system,
+      recorded,
+      finding,
+      odds,
+      await checkKinds(system, failedRun(system, recorded, finding), run, false),
+    );
   const failsWith = async (isKept: (fault: FaultPlan) => boolean): Promise<boolean> => {
     const { result } = await run({ ...plan, faults: plan.faults.filter(isKept) }, { recording: false });
     return result.findings.some(({ property, site }) => property === finding.property && site === finding.site);

@@ -23,7 +23,7 @@ const COMMON: Readonly<Record<string, string>> = {
 const ABOUT_MAX = 140;
 
 /** Arguments that tell a reader nothing new. */
-const SILENT: readonly string[] = ['incarnation', 'epoch', 'atS'];
+const SILENT: readonly string[] = ['incarnation', 'epoch', 'atS', 'circumstance'];
 
 /** The violated property in plain words, and the facts of the finding that the sentence does not use. */
 export function violationOf(system: System, finding: Finding, nameOf: FailedRun['nameOf']): [string, string[]] {

@@ -1,6 +1,7 @@
 /** Settings for which a definition lists several values. A plan records the one that its seed chose. */
 import { isUtf8 } from 'node:buffer';
 import type { RunPlan } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { stream } from '../../sim/random.ts';
 import type { Definition } from './definition.ts';
 
@@ -41,4 +42,20 @@ export function withSettings<Texts extends object>(
     return isUtf8(texts) ? (Buffer.from(filled(Buffer.from(texts).toString(), values)) as Texts) : texts;
   if (Array.isArray(texts)) return texts.map((text) => filled(text, values)) as Texts;
   return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, filled(text, values)])) as Texts;
+}
+
+/** A misspelt setting would vary nothing, and yet be recorded in every plan. */
+export function requireUsedSettings(
+  definition: { readonly settings?: object },
+  programs: readonly { readonly given: readonly (readonly [string, Uint8Array | string])[] }[],
+): void {
+  if (definition.settings === undefined) return;
+  const files = programs.flatMap(({ given }) => given.map(([, content]) => Buffer.from(content)));
+  const texts = [JSON.stringify(definition), ...files];
+  const unused = Object.keys(definition.settings).find((name) => !texts.some((text) => text.includes(`{{${name}}}`)));
+  if (unused !== undefined)
+    throw new UserError(
+      `defineSystem: settings: nothing uses ${unused}`,
+      `write {{${unused}}} in a command, an argument, a variable or one of \`files\``,
+    );
 }

@@ -4,7 +4,9 @@ import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { withCode } from '../code/moments.ts';
 import { earlyAnswers, isRoutine } from '../linux/moments.ts';
-import { lastRestartCause, notedMoments } from './notes.ts';
+import { lastRestartCause, lossesOf, lossMoments } from './losses.ts';
+import { newLineMoments } from './new-lines.ts';
+import { notedMoments } from './notes.ts';
 import type { Replication } from './replication.ts';
 import { type ProgramLine, programLines } from './story.ts';
 import { suspectStatements } from './suspect-statements.ts';
@@ -65,7 +67,8 @@ function moments(run: FailedRun, replication: Replication | undefined, source: N
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
   const early = earlyAnswers(run, lines);
   const ofCluster = replication?.moments(run, lines);
-  if (ofCluster !== undefined) return [...early, ...phaseMoments(run), ...ofCluster, ...notedMoments(run)];
+  if (ofCluster !== undefined)
+    return [...early, ...phaseMoments(run, lines), ...ofCluster, ...newLineMoments(run, lines), ...notedMoments(run)];
   const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
@@ -95,15 +98,18 @@ function moments(run: FailedRun, replication: Replication | undefined, source: N
       count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
     ];
   });
-  return [...phaseMoments(run), ...said, ...early, ...waits, ...notedMoments(run)];
+  return [...phaseMoments(run, lines), ...said, ...early, ...waits, ...notedMoments(run)];
 }
 
-function phaseMoments(run: FailedRun): Moment[] {
-  return run.records.flatMap(({ kind, text }, place): Moment[] => {
+/** The phases of the run, and what its power losses have undone. */
+function phaseMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const losses = lossesOf(run, lines);
+  const phases = run.records.flatMap(({ kind, text }, place): Moment[] => {
     if (kind !== RECORD.operator) return [];
-    const cause = lastRestartCause(run, place);
+    const cause = lastRestartCause(run, place, losses);
     return [{ place, host: -1, kind: 'check', text, weight: 5, ...(cause && { cause, weight: 10 }) }];
   });
+  return [...phases, ...lossMoments(run, losses)];
 }
 
 function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {

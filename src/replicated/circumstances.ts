@@ -1,0 +1,83 @@
+/** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
+import type { Engine } from '../engine/engine.ts';
+import type { Anomaly, Attempt } from '../engine/histories/workloads/attempt.ts';
+import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
+import { readableLine } from '../plan/log-line.ts';
+import { masked } from '../plan/secrets/masking.ts';
+import { cut } from '../report/explain/words.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import type { Us } from '../sim/time.ts';
+import { RECORD } from '../sim/trace.ts';
+import type { Evidence } from '../system/run/evidence.ts';
+
+const RECENT_LINES = 200;
+const KILLS = /^process\.(crash|terminate)|^release\.deploy/;
+/** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
+const NARROW = /^watch skips|^watch goes back$/;
+
+export class Circumstances {
+  private readonly endings: { readonly atUs: Us; readonly losesPower: boolean; readonly action: string | undefined }[] =
+    [];
+
+  /** `open` gives the operation that the client for actions is waiting for. */
+  constructor({ world, nemesis }: Engine, nodes: readonly Machine[], open: () => Attempt | undefined) {
+    const actionOn = (hosts: readonly number[]): string | undefined => {
+      const { input, node } = open() ?? {};
+      return input?.op === 'action' && hosts.some((host) => world.machines[host]?.name === node)
+        ? input.name
+        : undefined;
+    };
+    const ends = (hosts: readonly number[], losesPower: boolean): void => {
+      if (nodes.some(({ id }) => hosts.includes(id)))
+        this.endings.push({ atUs: world.nowUs, losesPower, action: actionOn(hosts) });
+    };
+    const [{ onStop }, { onFire }] = [world, nemesis];
+    world.onStop = (machine, cause, ...rest) => {
+      ends([machine.id], cause === 'power-loss');
+      onStop?.(machine, cause, ...rest);
+    };
+    nemesis.onFire = (fault, hosts) => {
+      const action = actionOn(hosts);
+      if (KILLS.test(fault.kind)) ends(hosts, false);
+      if (action !== undefined && world.trace.recording) {
+        const event = { type: 'interruption', label: fault.label, action } as const;
+        world.trace.record(
+          world.nowUs,
+          RECORD.note,
+          -1,
+          0,
+          0,
+          0,
+          `${fault.label} comes during the action ${action}`,
+          event,
+        );
+      }
+      onFire?.(fault, hosts);
+    };
+  }
+
+  /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */
+  of({ name, attempts }: Anomaly): { circumstance?: string } {
+    const [before, last] = attempts.slice(-2);
+    if (before === undefined || last === undefined || NARROW.test(name)) return {};
+    const between = this.endings.filter(({ atUs }) => atUs >= before.callUs && atUs <= (last.returnUs ?? Infinity));
+    const action = between.find((each) => each.action !== undefined)?.action;
+    if (action !== undefined) return { circumstance: `across a restart during ${action}` };
+    if (between.length === 0) return { circumstance: 'without a restart' };
+    return { circumstance: between.some(({ losesPower }) => losesPower) ? 'across a power loss' : 'across a restart' };
+  }
+}
+
+/** For a cluster that makes no progress: the error that its nodes have lately printed most often. */
+export function commonErrorOf(evidence: Evidence, nodes: readonly Machine[]): { printed?: string } {
+  const lines = nodes.flatMap(({ id }) => evidence.logs(id).slice(-RECENT_LINES).map(readableLine));
+  const byKind = Map.groupBy(
+    lines.filter((line) => levelOf(line) === 'error'),
+    kindOfLine,
+  );
+  const line = [...byKind.values()]
+    .sort((one, other) => one.length - other.length)
+    .at(-1)
+    ?.at(-1);
+  return line === undefined ? {} : { printed: cut(masked(line), 240) };
+}

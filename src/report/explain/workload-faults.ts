@@ -1,0 +1,37 @@
+/** How the explanation of a workload's failure shows and names its faults, among which are actions and changes of load. */
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { type FaultMoment, isOrdinary } from './fault-moments.ts';
+import { listText } from './words.ts';
+
+const KEY_WEIGHT = 15;
+
+const isFault = (moment: Moment): moment is FaultMoment => moment.kind === 'fault';
+
+/** The last fault of each needed kind is always shown. So is the last action of each name, and the last fault within one. */
+export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): Moment[] {
+  const faults = moments
+    .filter(isFault)
+    .filter(({ fault, during }) => needed?.has(fault.kind) || isOrdinary(fault.kind) || during);
+  const last = new Set<Moment>(new Map(faults.map((each) => [`${each.fault.kind} ${each.during}`, each])).values());
+  return moments.map((moment) => (last.has(moment) ? { ...moment, weight: KEY_WEIGHT } : moment));
+}
+
+/** A phrase for each needed kind, in the order of time. */
+export function neededPhrases(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): string[] {
+  const faults = moments.filter(isFault).filter(({ fault }) => needed?.has(fault.kind));
+  return [...Map.groupBy(faults, ({ fault }) => fault.kind)].flatMap(([kind, same]) => {
+    const action = kind.replace(/^action\./, '');
+    if (same.length === 1) return faults.some(({ during }) => during === action) ? [] : same[0]!.cause!;
+    if (isOrdinary(kind)) return action === kind ? same.at(-1)!.cause! : `${same.length} runs of the action ${action}`;
+    const within = [...new Set(same.flatMap(({ during }) => during ?? []))];
+    return `${same.length} ${kind} faults${within.length > 0 ? ` (hitting ${listText(within)})` : ''}`;
+  });
+}
+
+export function settingNotes({ plan }: FailedRun): string[] {
+  const chosen = Object.entries(plan.settings ?? {}).flatMap(([name, value]) => {
+    if (name === 'valueBytes') return `values of up to ${value} bytes`;
+    return name.startsWith('chosen.') ? `${name.slice('chosen.'.length)} = ${value}` : [];
+  });
+  return chosen.length === 0 ? [] : [`This run had ${listText(chosen)}.`];
+}

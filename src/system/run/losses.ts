@@ -1,0 +1,118 @@
+/** What power losses have undone. Most of it is harmless, so the files that a program then looked for come first. */
+import { posix } from 'node:path';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { HOME } from '../../kernel/calls.ts';
+import { levelOf } from '../../plan/line-kinds.ts';
+import { listText } from '../../report/explain/words.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { contradictionOf, LAST_RESTART, lossNotes } from './notes.ts';
+import type { ProgramLine } from './story.ts';
+
+const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
+
+export interface Loss {
+  readonly place: number;
+  readonly host: number;
+  readonly atUs: number;
+  readonly text: string;
+  readonly file: string;
+  /** Where a program on that host next tried to read the file. */
+  readonly lookup: number | undefined;
+  /** Whether a later error line of any node has the file's name in it. */
+  readonly isMentioned: boolean;
+}
+
+const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, '');
+
+/** The path that a line reads. The lines of Node programs have no events. */
+function pathRead({ event, text }: ProgramLine): string | undefined {
+  if (event?.type === 'lookup') return event.path;
+  const path = /^(?:readFile|createReadStream|open|l?stat|access) (\S+)/.exec(text)?.[1];
+  return path && posix.resolve(HOME, path);
+}
+
+/** Servers create and remove many files that hold no data. */
+function rankOf({ text, lookup, isMentioned }: Loss): number {
+  const byKind = text.startsWith('the rename') ? 0 : text.includes('a write to') ? 1 : 2;
+  return (lookup === undefined ? 8 : isMentioned ? 0 : 4) + byKind;
+}
+
+/** The likeliest cause comes first. A folder says nothing that the files in it do not. */
+export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] {
+  const notes = lossNotes(run);
+  if (notes.length === 0) return [];
+  const distinct = new Map(notes.map((note) => [`${note.host} ${note.atUs} ${note.text}`, note]));
+  const reads = Map.groupBy(lines, pathRead);
+  const errors = lines.filter(({ text }) => text.startsWith('prints ') && levelOf(text) !== 'other');
+  const losses = [...distinct.values()].map((note): Loss => {
+    const file = note.text.replace(/^.* (of|to) /, '');
+    const isLater = ({ place }: ProgramLine): boolean => place > note.place;
+    const lookup = reads
+      .get(posix.resolve(HOME, file))
+      ?.find((line) => line.host === note.host && isLater(line))?.place;
+    const name = lettersOf(posix.basename(file));
+    const isMentioned =
+      lookup !== undefined &&
+      name.length > 3 &&
+      errors.some((line) => isLater(line) && lettersOf(line.text).includes(name));
+    return { ...note, file, lookup, isMentioned };
+  });
+  const isTold = ({ file }: Loss): boolean =>
+    file.endsWith('/') && losses.some((other) => other.file !== file && other.file.startsWith(file));
+  return losses.filter((loss) => !isTold(loss)).sort((one, other) => rankOf(one) - rankOf(other));
+}
+
+function lossText(losses: readonly Loss[], shownMax: number): string {
+  const sought = losses.filter(({ lookup }) => lookup !== undefined);
+  const shown = [...new Set((sought.length > 0 ? sought : losses).map(({ text }) => text))].slice(0, shownMax);
+  return listText([...shown, ...(losses.some(({ text }) => !shown.includes(text)) ? ['more'] : [])]);
+}
+
+/** The lost files that may have stopped a node. A failed check of the data has its own evidence. */
+function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
+  if (finding.property !== 'INV-RECOVERS' && finding.property !== 'INV-NO-EXCEPTION') return [];
+  const sought = losses.filter(
+    ({ lookup, isMentioned }) => lookup !== undefined && isMentioned === losses[0]!.isMentioned,
+  );
+  return sought.filter(({ file }, at) => sought.findIndex((each) => each.file === file) === at).slice(0, SOUGHT_MAX);
+}
+
+export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
+  const sought = soughtIn(run, losses);
+  // A loss after the first of the contradicting operations is likely to be their cause.
+  const suspectFromUs = Math.min(...contradictionOf(run).map(({ callUs, returnUs }) => returnUs ?? callUs));
+  const undone = [...Map.groupBy(losses, ({ host, atUs }) => `${host} ${atUs}`).values()].map((group): Moment => {
+    const { host, atUs } = group[0]!;
+    // A fault is recorded after its effects, but must be told before them.
+    const fault = run.records.findLastIndex((record) => record.kind === RECORD.fault && record.atUs === atUs);
+    const place = Math.min(Math.max(group[0]!.place, fault + 1), run.records.length - 1);
+    const text = `the power loss undoes what was never synced: ${lossText(group, LOSSES_MAX)}`;
+    const isSuspect = atUs >= suspectFromUs || group.some((loss) => sought.includes(loss));
+    return { place, host, kind: 'event', text, weight: isSuspect ? 12 : 6, topic: text };
+  });
+  const cause = `the loss of unsynced changes to ${listText(sought.map(({ file }) => file))}, which the restarted program looked for`;
+  const lookups = sought.map(
+    ({ lookup, host, file }): Moment => ({
+      place: lookup!,
+      host,
+      kind: 'check',
+      text: `looks for ${file}`,
+      weight: 9.9,
+      cause,
+    }),
+  );
+  return [...undone, ...lookups];
+}
+
+/** How a headline names the last restart at `place`, if it has lost data or the failed check had passed before it. */
+export function lastRestartCause(run: FailedRun, place: number, all: readonly Loss[]): string | undefined {
+  const { text } = run.records[place]!;
+  const { property, site } = run.finding;
+  // Watches and the ends of leases are checked only after it.
+  if (!text.startsWith(LAST_RESTART) || (property === 'INV-WORKLOAD' && /watch|never ends/.test(site)))
+    return undefined;
+  const losses = all.filter((loss) => loss.place > place);
+  const what = `the ${text.includes('lose power') ? 'power loss' : 'restart'} at the end of the run`;
+  if (losses.length > 0) return soughtIn(run, all).length > 0 ? what : `${what}, which undid ${lossText(losses, 1)}`;
+  return property === 'INV-WORKLOAD' || site === 'service-stays-down' ? what : undefined;
+}

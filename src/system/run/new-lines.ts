@@ -1,0 +1,75 @@
+/** The lines that nodes printed in a failed run, and not while all was well. */
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
+import { cut } from '../../report/explain/words.ts';
+import { MS } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { contradictionOf } from './notes.ts';
+import { type ProgramLine, programLines } from './story.ts';
+
+const PRINTS = 'prints ';
+/** Lines that follow each other this closely are one step. */
+const EPISODE_US = 200 * MS;
+const [EPISODES_MAX, LINES_MAX, LENGTH_MAX] = [3, 3, 170];
+/** Any fault makes nodes complain about their peers and hold elections. What they say about their data is rarer. */
+const ABOUT_PEERS =
+  /connect|\bdial|stream|\bpeer|heartbeat|time(d )?out|too long|deadline|\bvote|election|unreachable/i;
+const ABOUT_DATA = /snapshot|compact|restor|recover|truncat|corrupt|repair|checksum|mismatch|discard/i;
+
+interface Episode {
+  readonly host: number;
+  readonly place: number;
+  readonly lines: string[];
+  untilUs: number;
+}
+
+function printed(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
+  return lines.flatMap((line) =>
+    line.host < run.plan.cluster.replicaCount && /^prints \S/.test(line.text)
+      ? { ...line, text: line.text.slice(PRINTS.length) }
+      : [],
+  );
+}
+
+function weightOf(line: string): number {
+  return (
+    { error: 3, warning: 1, other: 0 }[levelOf(line)] +
+    (ABOUT_DATA.test(line) ? 2 : 0) -
+    (ABOUT_PEERS.test(line) ? 3 : 0)
+  );
+}
+
+/** The first line of each kind on each host. Without passing runs, the time before the first fault takes their place. */
+function newLines(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
+  const { records, passing = [] } = run;
+  const calmUntil = records.findIndex(({ kind }) => kind === RECORD.fault || kind === RECORD.operator);
+  const calm = lines.filter(({ place, text }) => (calmUntil < 0 ? levelOf(text) !== 'error' : place < calmUntil));
+  const usual = new Set(printed(run, [...calm, ...passing.flatMap(programLines)]).map(({ text }) => kindOfLine(text)));
+  const seen = new Set<string>();
+  return printed(run, lines).filter(({ host, text }) => {
+    const kind = kindOfLine(text);
+    return kind !== '' && !usual.has(kind) && seen.size < seen.add(`${host} ${kind}`).size;
+  });
+}
+
+export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const last = contradictionOf(run).at(-1);
+  const named = `${last?.node} ${run.finding.args['on']} ${run.finding.args['pending']}`.split(/[^\w.-]+/);
+  const episodes: Episode[] = [];
+  for (const { place, host, text } of newLines(run, lines)) {
+    const { atUs } = run.records[place]!;
+    if (atUs > (last?.returnUs ?? Infinity)) break;
+    const open = episodes.findLast((each) => each.host === host && atUs <= each.untilUs);
+    open?.lines.push(text);
+    if (open === undefined) episodes.push({ host, place, lines: [text], untilUs: atUs + EPISODE_US });
+  }
+  const moments = episodes.map(({ host, place, lines: texts }): Moment => {
+    const best = texts.toSorted((one, other) => weightOf(other) - weightOf(one)).slice(0, LINES_MAX);
+    const shown = texts.filter((text) => best.includes(text) && weightOf(text) >= Math.min(0, weightOf(best[0]!)));
+    const [first, ...details] = shown.map((text) => cut(withoutTime(text), LENGTH_MAX));
+    const weight = 7 + weightOf(best[0]!) + (named.includes(run.nameOf(host)) ? 1.5 : 0);
+    const text = `prints${run.passing?.length ? ', unlike in passing runs' : ''}: ${first}`;
+    return { place, host, kind: 'event', text, details, weight, topic: kindOfLine(first!) };
+  });
+  return moments.sort((one, other) => other.weight - one.weight || other.place - one.place).slice(0, EPISODES_MAX);
+}
