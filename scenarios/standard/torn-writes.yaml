@@ -2,8 +2,10 @@
 id: torn-writes
 title: A follower, the leader and then all nodes lose power during a write
 severity: P1
-why: A node recovers or refuses to start, and serves no wrong data.
+why: Each node recovers from a half-written record, and serves no wrong data.
 fault_phase: 10m
+# A write that is lost as a whole is not torn.
+settings: {unsynced: random}
 inject:
   - label: follower
     fault: host.power-loss-in-write

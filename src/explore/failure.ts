@@ -10,6 +10,7 @@ import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import { explain, failedRun } from '../report/explain/explain.ts';
 import { checkKinds, type Run } from '../report/explain/needed-kinds.ts';
+import { notesOnExt4 } from '../report/explain/on-ext4.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanationLines } from '../report/explanation.ts';
 import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
@@ -90,6 +91,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     plan.trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,
     ...explanationLines(explain(system, recorded, finding, undefined, check)),
     '',
+    ...(await notesOnExt4(recorded, finding, (each, how) => runOn(system, each, how))),
     ...(plan.faults.length < before ? [`Shrunk from ${countText(before, 'fault')} to ${plan.faults.length}.`] : []),
     ...cutShort(shrunk ?? undefined, saved, options),
     ...(source.seed !== undefined && origin.config === undefined

@@ -1,4 +1,6 @@
 /** The sockets and files that a host offers to its programs, whatever their language. */
+
+import type { SyncScope } from '../sim/disk/sector.ts';
 import type { Us } from '../sim/time.ts';
 
 export interface Address {
@@ -61,6 +63,8 @@ export interface FileStatus {
   readonly uid: number;
   readonly gid: number;
   readonly size: number;
+  /** Of a file on the disk, which may have holes or reserved space. */
+  readonly allocatedBytes?: number;
   readonly ino: number;
   readonly atimeMs: number;
   readonly mtimeMs: number;
@@ -72,6 +76,13 @@ export interface DiskStatus {
   readonly blockBytes: number;
   readonly blocks: number;
   readonly freeBlocks: number;
+}
+
+/** What `fallocate` does with a range: whether it drops the contents, gives it blocks, and makes the file long enough. */
+export interface Allocation {
+  readonly clears: boolean;
+  readonly reserves: boolean;
+  readonly grows: boolean;
 }
 
 /** As `fs.watch` names them: a name came or went, or a file changed. */
@@ -91,7 +102,8 @@ export interface FileCalls {
   read(fd: number, length: number, position: number): Uint8Array | string;
   /** The count may be short. */
   write(fd: number, bytes: Uint8Array, position: number): number | string;
-  fsync(fd: number): undefined | string;
+  fsync(fd: number, scope?: SyncScope): undefined | string;
+  fallocate(fd: number, offset: number, length: number, how: Allocation): undefined | string;
   ftruncate(fd: number, size: number): undefined | string;
   /** Does not wait. Fails with `EDEADLK` if the caller's own lock is in the way, and with `EAGAIN` if another process's is. */
   lock(fd: number, mode: LockMode, from: number, count: number): undefined | string;
@@ -113,7 +125,8 @@ export interface FileCalls {
   unlink(path: string): undefined | string;
   mkdir(path: string, mode?: number): undefined | string;
   rmdir(path: string): undefined | string;
-  scandir(path: string): string[] | string;
+  /** The names are sorted, unless they are wanted in the folder's own order. */
+  scandir(path: string, inOwnOrder?: boolean): string[] | string;
 }
 
 export type FileCall = { [Name in keyof FileCalls]: [Name, ...Parameters<FileCalls[Name]>] }[keyof FileCalls];

@@ -1,11 +1,14 @@
 import type { DiskOp } from '../sim/api.ts';
+import type { SyncScope } from '../sim/disk/sector.ts';
 import type { Machine } from '../sim/host/machine.ts';
+import { scale } from '../sim/mix.ts';
 import { type Closable, type FileCall, KILLED, OPEN } from './calls.ts';
 import { type Files, isFolder } from './files.ts';
 import { FileLocks } from './locks.ts';
 import type { Owner } from './owner.ts';
 import { NO_BYTES } from './packet.ts';
 
+type Write = FileCall & { 0: 'write' };
 type Done = (result: unknown) => void;
 /** Asked when a change of names has waited for the disk. If it returns a result, the change is not made. */
 export type Instead = () => string | 0 | undefined;
@@ -13,7 +16,7 @@ export type Instead = () => string | 0 | undefined;
 /** Whether a call goes through the file system's journal, and so waits for the disk. */
 export function changesNames(call: FileCall): boolean {
   if (call[0] === 'open') return (call[2] & (OPEN.O_CREAT | OPEN.O_TRUNC)) !== 0;
-  return /^(ftruncate|rename|unlink|mkdir|rmdir|link|symlink)$/.test(call[0]);
+  return /^(ftruncate|fallocate|rename|unlink|mkdir|rmdir|link|symlink)$/.test(call[0]);
 }
 
 /** What the run decides about the synchronous calls of programs. */
@@ -22,6 +25,20 @@ export interface CallWatcher {
   readonly meetsDiskErrors: boolean;
   /** A call that changes the disk is about to be made, or has been. The program may be killed here. */
   passes(host: number, when: 'before' | 'after', call: string, path: string): void;
+  readonly points: {
+    /** A write over several pages is about to be made. If the program is killed inside it, `writePart` is called first. */
+    passesLongWrite(host: number, path: string, writePart: (draw: number) => void): void;
+    /** A sync is about to begin, also an asynchronous one. The host may lose power here. */
+    passesSync(host: number, path: string): void;
+  };
+}
+
+/** What a write with O_SYNC or O_DSYNC among these flags makes durable. */
+export function scopeOfWrite(flags: number, offset: number, count: number): SyncScope {
+  return {
+    isDataOnly: (flags & OPEN.O_SYNC) !== OPEN.O_SYNC,
+    range: { fromBytes: offset, untilBytes: offset + count },
+  };
 }
 
 /** Calls of the file system on behalf of programs: at once, or through the disk's queue with its delays and faults. */
@@ -31,6 +48,8 @@ export class FileRequests {
   private readonly waiting = new Map<number, (op: DiskOp) => void>();
   private readonly closers = new Map<number, Closable>();
   readonly locks = new FileLocks();
+  /** Whether the latest write went over more than one page. */
+  wasLongWrite = false;
   private readonly watcher: CallWatcher;
   private count = 0;
 
@@ -47,8 +66,10 @@ export class FileRequests {
     if (name !== 'write' && name !== 'fsync' && !changesNames(call)) return this.withErrors(owner, call);
     const path = typeof file === 'string' ? file : (this.files.descriptors.get(file)?.name ?? '');
     watcher.passes(host.id, 'before', name, path);
+    if (owner.isAlive && call[0] === 'write') this.passPages(call);
+    if (owner.isAlive && name === 'fsync') watcher.points.passesSync(host.id, path);
     if (!owner.isAlive) return KILLED;
-    const result = this.withErrors(owner, call);
+    const result = call[0] === 'write' ? this.writeNow(owner, call) : this.withErrors(owner, call);
     watcher.passes(host.id, 'after', name, path);
     return owner.isAlive ? result : KILLED;
   }
@@ -109,9 +130,42 @@ export class FileRequests {
     if (host.disk.faults.armed === 0 || !this.watcher.meetsDiskErrors || (call[0] !== 'read' && call[0] !== 'fsync'))
       return this.now(owner, call);
     const name = files.descriptors.get(call[1])?.name;
-    if (name === undefined || isFolder(name) || files.twins(name).length > 0) return this.now(owner, call);
-    const error = host.disk.atOnce(call[0], host.incarnation, name);
-    return error || (call[0] === 'read' ? this.now(owner, call) : undefined);
+    if (name === undefined || isFolder(name)) return this.now(owner, call);
+    if (call[0] === 'read') return host.disk.atOnce('read', host.incarnation, name) || this.now(owner, call);
+    const error = host.disk.atOnce('fsync', host.incarnation, name, call[2]);
+    return files.takeError(call[1]) ?? (error || undefined);
+  }
+
+  /** Where a write would begin. Undefined for a descriptor that is not open. */
+  private offsetOf([, fd, , position]: Write): number | undefined {
+    const file = this.files.descriptors.get(fd);
+    if (file === undefined) return undefined;
+    if (file.flags & OPEN.O_APPEND) return this.host.fileSizeBytes(file.name);
+    return position < 0 ? file.position : position;
+  }
+
+  /** Linux copies a write page by page, and SIGKILL ends it between two of them. */
+  private passPages(call: Write): void {
+    const [, fd, bytes, position] = call;
+    const offset = this.offsetOf(call);
+    if (offset === undefined) return;
+    const { files, host } = this;
+    const { sectorBytes } = host.disk.options;
+    const boundaries = Math.floor(((offset % sectorBytes) + bytes.length - 1) / sectorBytes);
+    this.wasLongWrite = boundaries > 0;
+    if (!this.wasLongWrite) return;
+    this.watcher.points.passesLongWrite(host.id, files.descriptors.get(fd)!.name, (draw) => {
+      const length = scale(draw, 1, boundaries) * sectorBytes - (offset % sectorBytes);
+      files.write(fd, bytes.subarray(0, length), position);
+    });
+  }
+
+  private writeNow(owner: Owner, call: Write): unknown {
+    const offset = this.offsetOf(call) ?? 0;
+    const flags = this.files.descriptors.get(call[1])?.flags ?? 0;
+    const count = this.now(owner, call);
+    if (typeof count !== 'number' || !(flags & OPEN.O_DSYNC) || !owner.isAlive) return count;
+    return this.withErrors(owner, ['fsync', call[1], scopeOfWrite(flags, offset, count)]) ?? count;
   }
 
   private lock(owner: Owner, [, fd, mode, from, count]: FileCall & { 0: 'lock' }): undefined | string {
@@ -119,18 +173,21 @@ export class FileRequests {
     return name === undefined ? 'EBADF' : this.locks.set(this.files.inode(name), owner, fd, mode, from, from + count);
   }
 
-  private write(owner: Owner, [, fd, bytes, position]: FileCall & { 0: 'write' }, done: Done): void {
+  private write(owner: Owner, call: Write, done: Done): void {
+    const [, fd, bytes, position] = call;
+    this.passPages(call);
+    if (!owner.isAlive) return;
     const { files, host } = this;
     const at = files.seek('write', fd, bytes.length, position);
     if (typeof at === 'string') {
       done(at);
       return;
     }
+    const { flags } = files.descriptors.get(fd)!;
     const count = files.store(fd, at, bytes, position, (part) => {
       const token = this.token(({ error }) => {
-        if (typeof count === 'string' || !files.syncsEachWrite(fd))
-          done(count === bytes.length ? error || count : count);
-        else this.begin(owner, ['fsync', fd], (failed) => done(failed ?? count));
+        if (typeof count === 'string' || !(flags & OPEN.O_DSYNC)) done(count === bytes.length ? error || count : count);
+        else this.begin(owner, ['fsync', fd, scopeOfWrite(flags, at[1], count)], (failed) => done(failed ?? count));
       });
       return host.disk.write(host.incarnation, ...at, part, token, 0);
     });
@@ -144,16 +201,14 @@ export class FileRequests {
       done('EBADF');
       return;
     }
+    this.watcher.points.passesSync(this.host.id, name);
+    if (!owner.isAlive) return;
     const token = this.token(({ error }) => {
-      // A folder that every host has is not on the disk, and its fsync only takes the time.
-      if (error !== '' && !(isFolder(name) && error === 'ENOENT')) done(error);
-      else {
-        if (isFolder(name)) this.host.disk.syncNames();
-        else if (files.twins(name).length > 0) this.now(owner, call);
-        done(undefined);
-      }
+      // A folder that every host has is not a file of the disk.
+      const hasFailed = error !== '' && !(isFolder(name) && error === 'ENOENT');
+      done(files.takeError(call[1]) ?? (hasFailed ? error : undefined));
     });
-    this.host.fsync(name, token, 0);
+    this.host.disk.fsync(this.host.incarnation, name, token, 0, call[2]);
   }
 
   private token(done: (op: DiskOp) => void): number {

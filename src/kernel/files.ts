@@ -1,11 +1,17 @@
 import type { Disk } from '../sim/disk/disk.ts';
+import { countPages } from '../sim/disk/journal/extents.ts';
+import { isOrphan, type Journal } from '../sim/disk/journal/journal.ts';
+import type { SyncScope } from '../sim/disk/sector.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import { DOMAIN, mix3, mixString, scale } from '../sim/mix.ts';
-import { type DiskStatus, type FileCalls, type FileStatus, HOME, OPEN } from './calls.ts';
+import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
+import { type Allocation, type DiskStatus, type FileCalls, type FileStatus, HOME, OPEN } from './calls.ts';
 import type { FileChanges } from './file-changes.ts';
 import { type Inode, type Inodes, newInode, statusOf } from './inodes.ts';
+import { Space } from './space.ts';
 
 const BLOCK_BYTES = 4_096;
+/** ext4 numbers the blocks of a file with 32 bits. */
+const FILE_BYTES_MAX = (2 ** 32 - 1) * BLOCK_BYTES;
 
 /** Folders that every host has. */
 const FOLDERS = ['/', HOME, '/tmp'];
@@ -15,6 +21,8 @@ export interface OpenFile {
   name: string;
   readonly flags: number;
   position: number;
+  /** How many failed write-backs of the file it need not report any more. */
+  errors: number;
 }
 
 /** A POSIX file system on a host's disk, which knows only names: a folder is an empty file whose name ends in a slash. */
@@ -22,25 +30,27 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   /** By numbers that are never used again. A process has descriptors of its own for them. */
   readonly descriptors = new Map<number, OpenFile>();
   readonly inodes: Inodes;
+  readonly space: Space;
+  readonly journal: Journal;
   private readonly disk: Disk;
   private readonly key: number;
   private readonly changes: FileChanges;
   private readonly unixMs: () => number;
   private nextFd = 20;
-  /** How much of the disk others filled when a write last ran out of room. */
-  private metFillBytes = -1;
 
   constructor({ disk, id }: Machine, seed: number, inodes: Inodes, changes: FileChanges, unixMs: () => number) {
     this.disk = disk;
     this.key = mix3(seed, DOMAIN.program, id, 0, 0);
+    this.journal = disk.journal!;
+    this.space = new Space(disk, this.key);
     this.inodes = inodes;
     this.changes = changes;
     this.unixMs = unixMs;
     for (const name of disk.files()) {
       inodes.used.add(name);
-      if (name.startsWith('#')) disk.removeFile(name);
-      // A file that was synced has brought its folders along.
-      else for (let path = parentOf(name); this.nameOf(path) === null; path = parentOf(path)) this.create(`${path}/`);
+      if (isOrphan(name)) disk.removeFile(name);
+      // A file that the definition gives brings its folders along.
+      else for (let path = parentOf(name); this.nameOf(path) === null; path = parentOf(path)) this.adopt(path, null);
     }
   }
 
@@ -54,15 +64,12 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
 
   /** Takes over a folder or file of the project, as durable as it was there. */
   adopt(path: string, bytes: Uint8Array | null): void {
-    const { disk } = this;
-    const { fillBytes } = disk;
     const name = bytes === null ? `${path}/` : path;
-    // The program has written nothing yet, so a full disk must not cost it the file.
-    disk.setFill(0);
-    this.create(name);
-    if (bytes !== null) disk.poke(name, 0, bytes, true);
-    disk.syncFile(name);
-    disk.setFill(fillBytes);
+    this.space.unhindered(() => {
+      this.create(name);
+      if (bytes !== null) this.disk.poke(name, 0, bytes, false);
+    });
+    this.journal.settle(this.journal.cached.get(name)!);
   }
 
   open(path: string, flags: number, mode = 0o644): number | string {
@@ -76,7 +83,8 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     else if (this.inode(name).kind === 'link') return 'ELOOP';
     else if (this.inode(name).kind === 'socket') return 'ENXIO';
     const fd = this.nextFd++;
-    this.descriptors.set(fd, { name: name ?? path, flags, position: 0 });
+    const errors = this.journal.stateAt(name ?? path)?.reportedErrors ?? 0;
+    this.descriptors.set(fd, { name: name ?? path, flags, position: 0, errors });
     if (name !== null && flags & OPEN.O_TRUNC) this.ftruncate(fd, 0);
     return fd;
   }
@@ -85,7 +93,8 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     const file = this.descriptors.get(fd);
     if (file === undefined) return 'EBADF';
     this.descriptors.delete(fd);
-    if (file.name.startsWith('#') && this.holders(file.name).length === 0) this.disk.removeFile(file.name);
+    this.journal.noteClose(file.name);
+    if (isOrphan(file.name) && this.holders(file.name).length === 0) this.disk.removeFile(file.name);
     return undefined;
   }
 
@@ -98,6 +107,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     let offset = position < 0 ? file.position : position;
     if (kind === 'write') {
       if (file.flags & OPEN.O_APPEND) offset = size;
+      if (length > 0 && offset >= FILE_BYTES_MAX) return 'EFBIG';
       const inode = this.inode(file.name);
       inode.mtimeMs = inode.ctimeMs = this.unixMs();
       this.changes.note('change', file.name);
@@ -115,7 +125,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   write(fd: number, bytes: Uint8Array, position: number): number | string {
     const at = this.seek('write', fd, bytes.length, position);
     if (typeof at === 'string') return at;
-    return this.store(fd, at, bytes, position, (part) => this.disk.poke(...at, part, this.syncsEachWrite(fd)));
+    return this.store(fd, at, bytes, position, (part) => this.disk.poke(...at, part, false));
   }
 
   /** Puts what there is room for into the page cache with `put`, after {@link seek}. Returns the count, or an errno. */
@@ -126,48 +136,38 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     position: number,
     put: (part: Uint8Array) => string,
   ): number | string {
-    const part = bytes.subarray(0, this.roomFor(name, offset, bytes.length));
+    const part = bytes.subarray(0, this.space.roomFor(name, offset, bytes.length));
     const error = put(part);
     const count = error === '' ? part.length : error === 'EIO' ? this.disk.shortBytes : 0;
     if (position < 0) this.descriptors.get(fd)!.position = offset + count;
-    for (const twin of this.twins(name)) this.disk.poke(twin, offset, part.subarray(0, count), false);
     return count > 0 || error === '' ? count : error;
   }
 
-  /** The write that fills the disk ends after some whole blocks. Later ones are left whole, and fail. */
-  private roomFor(name: string, offset: number, length: number): number {
-    const { disk } = this;
-    const size = disk.fileSizeBytes(name);
-    if (offset + length <= size || offset + length - size <= disk.freeBytes()) return length;
-    const first = Math.floor(Math.max(offset, size - 1) / BLOCK_BYTES) + 1;
-    let last = Math.floor((size + disk.freeBytes()) / BLOCK_BYTES);
-    const most = Math.floor((offset + length - 1) / BLOCK_BYTES);
-    if (last < first && first <= most && disk.fillBytes !== this.metFillBytes) {
-      // Whoever fills the disk does so while this write goes on.
-      last = scale(mix3(this.key, DOMAIN.program, mixString(0, name), offset | 0, length), first, most);
-      disk.setFill(disk.fillBytes - (last * BLOCK_BYTES - size - disk.freeBytes()));
-    }
-    this.metFillBytes = disk.fillBytes;
-    return last < first ? length : last * BLOCK_BYTES - offset;
-  }
-
-  syncsEachWrite(fd: number): boolean {
-    return ((this.descriptors.get(fd)?.flags ?? 0) & OPEN.O_DSYNC) !== 0;
-  }
-
-  fsync(fd: number): undefined | string {
+  fsync(fd: number, scope?: SyncScope): undefined | string {
     const name = this.nameOf(fd);
     if (name === null) return 'EBADF';
-    if (isFolder(name)) this.disk.syncNames();
-    else for (const each of [name, ...this.twins(name)]) this.disk.syncFile(each);
-    return undefined;
+    if (this.disk.fileExists(name)) this.disk.syncFile(name, scope);
+    else this.journal.finishSync(name, this.journal.beginSync(), null);
+    return this.takeError(fd);
+  }
+
+  /** A failed write-back is reported once to each descriptor that was open, and to later ones if nobody has been told. */
+  takeError(fd: number): undefined | string {
+    const file = this.descriptors.get(fd);
+    const state = this.journal.stateAt(file?.name ?? '');
+    if (file === undefined || state === undefined || file.errors === state.errors) return undefined;
+    file.errors = state.reportedErrors = state.errors;
+    return 'EIO';
   }
 
   ftruncate(fd: number, size: number): undefined | string {
-    const at = this.seek('write', fd, 0, 0);
-    if (typeof at === 'string') return at;
-    for (const twin of this.twins(at[0])) this.disk.truncateFile(twin, size);
-    return this.disk.truncateFile(at[0], size) || undefined;
+    const at = size > FILE_BYTES_MAX ? 'EFBIG' : this.seek('write', fd, 0, 0);
+    return typeof at === 'string' ? at : this.disk.truncateFile(at[0], size) || undefined;
+  }
+
+  fallocate(fd: number, offset: number, length: number, how: Allocation): undefined | string {
+    const at = offset + length > FILE_BYTES_MAX ? 'EFBIG' : this.seek('write', fd, 0, 0);
+    return typeof at === 'string' ? at : this.space.allocate(at[0], offset, length, how);
   }
 
   stat(file: string | number): FileStatus | string {
@@ -175,8 +175,10 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     if (name === null) return this.absent(file);
     const inode = this.inode(name);
     if (isFolder(name)) return statusOf(inode, BLOCK_BYTES, 2);
-    const nlink = [name, ...this.twins(name)].filter((each) => !each.startsWith('#')).length;
-    return statusOf(inode, Buffer.byteLength(inode.target) || this.disk.fileSizeBytes(name), nlink);
+    const { names = [], allocated = [] } = this.journal.stateAt(name) ?? {};
+    const nlink = [...names].filter((each) => !isOrphan(each)).length;
+    const size = Buffer.byteLength(inode.target) || this.disk.fileSizeBytes(name);
+    return { ...statusOf(inode, size, nlink), allocatedBytes: countPages(allocated) * this.disk.options.sectorBytes };
   }
 
   statfs(path: string): DiskStatus | string {
@@ -217,19 +219,15 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     return this.targetOf(path) === '' ? 'EINVAL' : { path: this.targetOf(path) };
   }
 
-  /** The disk knows one name for a file. So each further name gets a copy, and every write goes to all copies. */
   link(path: string, to: string): undefined | string {
-    const { disk } = this;
     const name = this.nameOf(path);
     if (name === null) return this.absent(path);
     if (this.nameOf(to) !== null) return 'EEXIST';
-    const error = isFolder(name) ? 'EPERM' : (this.checkParent(to) ?? this.create(to));
+    const error = isFolder(name) ? 'EPERM' : this.checkParent(to);
     if (error !== undefined) return error;
-    const bytes = this.copy(name, to);
-    const durable = disk.peekDurable(name, 0, bytes.length);
-    // What was synced under the old name must survive under the new one, even if more was written since.
-    if (disk.hasDurableData(name) || (durable !== null && Buffer.compare(durable, bytes) === 0)) disk.syncFile(to);
-    return this.change(name, { isLinked: true });
+    this.journal.link(name, to);
+    this.renamed(to);
+    return this.change(name, {});
   }
 
   rename(path: string, to: string): undefined | string {
@@ -240,15 +238,14 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     const replaced = this.nameOf(to);
     if (replaced !== null && isFolder(replaced) !== isFolder(name)) return isFolder(name) ? 'ENOTDIR' : 'EISDIR';
     if (!isFolder(name)) {
-      this.move(name, to);
+      // Two names of one file both stay.
+      if (this.disk.identityOf(name) !== this.disk.identityOf(to)) this.move(name, to);
       return undefined;
     }
     if (to.startsWith(name)) return 'EINVAL';
     if (FOLDERS.includes(path)) return 'EBUSY';
     if (this.below(`${to}/`).length > 0) return 'ENOTEMPTY';
-    for (const each of [name, ...this.below(name)]) this.move(each, to + each.slice(path.length));
-    // To the disk these are many renames, and a power loss must not part them.
-    this.disk.syncNames();
+    this.move(name, `${to}/`);
     return undefined;
   }
 
@@ -271,12 +268,19 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     return names.length > 0 ? 'ENOTEMPTY' : this.remove(`${path}/`);
   }
 
-  scandir(path: string): string[] | string {
+  scandir(path: string, inOwnOrder = false): string[] | string {
     const name = this.nameOf(path);
     if (name === null) return this.absent(path);
     if (!isFolder(name)) return 'ENOTDIR';
     const names = [...this.below(name), ...(path === '/' ? FOLDERS.slice(1) : [])];
-    return [...new Set(names.map((each) => each.slice(name.length).split('/')[0] as string))].sort();
+    const sorted = [...new Set(names.map((each) => each.slice(name.length).split('/')[0] as string))].sort();
+    return inOwnOrder ? this.inOwnOrder(sorted) : sorted;
+  }
+
+  /** As on ext4, a folder is in the order of a hash whose key differs from disk to disk. */
+  inOwnOrder(names: readonly string[]): string[] {
+    const hashOf = (name: string): number => mix3(this.key, DOMAIN.program, mixString(0, name), 0, 0);
+    return names.toSorted((one, other) => hashOf(one) - hashOf(other));
   }
 
   private nameOf(file: string | number): string | null {
@@ -307,16 +311,12 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     return inodes.byFile.get(file)!;
   }
 
-  /** The other names of a file with hard links. */
-  twins(name: string): string[] {
-    const inode = this.inode(name);
-    return inode.isLinked ? this.disk.files().filter((each) => each !== name && this.inode(each) === inode) : [];
-  }
-
   private change(file: string | number, fields: Partial<Inode>): undefined | string {
     const name = this.nameOf(file);
     if (name === null) return this.absent(file);
     Object.assign(this.inode(name), fields, { ctimeMs: this.unixMs() });
+    const changed = this.journal.cached.get(name);
+    if (changed !== undefined) this.journal.touch(changed, false);
     this.changes.note('change', name);
     return undefined;
   }
@@ -331,8 +331,8 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   }
 
   private create(name: string, mode?: number): undefined | string {
-    const error = this.disk.createFile(name, 0);
-    if (error !== '') return error;
+    if ((isFolder(name) || this.journal.rules().creationNeedsRoom) && this.disk.lacks(BLOCK_BYTES)) return 'ENOSPC';
+    this.disk.createFile(name, 0);
     const inode = this.inode(name);
     inode.mode = (mode ?? inode.mode) & 0o7777;
     this.renamed(name);
@@ -346,36 +346,24 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   }
 
   private move(name: string, to: string): void {
+    const moved = isFolder(name) ? [name, ...this.below(name)] : [name];
     this.orphan(to);
     this.disk.renameFile(name, to);
-    this.renamed(name);
-    this.renamed(to);
-    for (const file of this.holders(name)) file.name = to;
+    for (const each of moved) {
+      const target = to + each.slice(name.length);
+      this.renamed(each);
+      this.renamed(target);
+      for (const file of this.holders(each)) file.name = target;
+    }
   }
 
-  /** Those who hold a file that loses its name go on with a copy: the disk then sees one operation, as it should. */
+  /** Those who hold a file that loses its name go on with one that no folder has. */
   private orphan(name: string): void {
     const holders = this.holders(name);
-    if (holders.length === 0 || isFolder(name)) return;
-    const copy = `#${++this.inodes.count}`;
-    this.copy(name, copy);
-    for (const file of holders) file.name = copy;
-  }
-
-  /** The copy stands for the original: it has the same inode, and is made on a full disk too. Returns the bytes. */
-  private copy(name: string, to: string): Uint8Array {
-    const { disk } = this;
-    const { fillBytes } = disk;
-    const written = disk.peekCached(name, 0, disk.writtenBytes(name));
-    const [bytes, size] = written === null ? [new Uint8Array(0), 0] : [written, disk.fileSizeBytes(name)];
-    disk.setFill(0);
-    disk.createFile(to, 0);
-    // A log is often made long in advance. Its unwritten end takes no memory, and neither must that of its copy.
-    disk.poke(to, 0, bytes, false);
-    if (disk.fileSizeBytes(to) < size) disk.truncateFile(to, size);
-    disk.setFill(fillBytes);
-    this.inodes.byFile.set(disk.identityOf(to)!, this.inode(name));
-    return bytes;
+    if (holders.length === 0 || !this.disk.fileExists(name)) return;
+    const orphan = `#${++this.inodes.count}${isFolder(name) ? '/' : ''}`;
+    this.journal.link(name, orphan);
+    for (const file of holders) file.name = orphan;
   }
 
   holders(name: string): OpenFile[] {

@@ -12,8 +12,6 @@ export interface Inode {
   readonly birthtimeMs: number;
   /** Of a symbolic link. */
   target: string;
-  /** Whether it was ever given a second name. */
-  isLinked: boolean;
 }
 
 /** The one user of a host. */
@@ -22,11 +20,11 @@ const USER = 1_000;
 export function newInode(ino: number, kind: Inode['kind'], nowMs: number): Inode {
   const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
   const mode = kind === 'folder' ? 0o755 : 0o644;
-  return { ino, kind, mode, uid: USER, gid: USER, ...times, target: '', isLinked: false };
+  return { ino, kind, mode, uid: USER, gid: USER, ...times, target: '' };
 }
 
 export function statusOf(inode: Inode, size: number, nlink = 1): FileStatus {
-  const { target: _target, isLinked: _isLinked, ...status } = inode;
+  const { target: _target, ...status } = inode;
   return { ...status, size, nlink };
 }
 

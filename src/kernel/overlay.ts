@@ -57,7 +57,7 @@ export class Overlay {
     const [name, target] = call;
     if (typeof target === 'number')
       return this.opened.has(target) ? this.onOpened(call, this.opened.get(target)!) : PASSED;
-    if (name === 'scandir') return this.scandir(target);
+    if (call[0] === 'scandir') return this.scandir(target, call[2]);
     if (call[0] === 'open' ? call[2] & WRITING : CHANGING.test(name)) return this.prepare(call, target);
     const real = this.below(target);
     if (real === null) return this.isBelowFile(target) ? 'ENOTDIR' : PASSED;
@@ -130,13 +130,15 @@ export class Overlay {
     return this.project.names(path).filter((name) => !this.files.knows(`${path}/${name}`));
   }
 
-  private scandir(path: string): unknown {
+  private scandir(path: string, inOwnOrder = false): unknown {
     const real = this.below(path);
     if (real !== null) return real.isFolder ? this.namesBelow(path) : 'ENOTDIR';
     const names = this.namesBelow(path);
     if (names.length === 0) return PASSED;
     const above = this.files.scandir(path);
-    return typeof above === 'string' ? above : [...above, ...names].sort();
+    if (typeof above === 'string') return above;
+    const all = [...above, ...names].sort();
+    return inOwnOrder ? this.files.inOwnOrder(all) : all;
   }
 
   /** With the folders that lead to it, also when there is nothing at the path itself. */

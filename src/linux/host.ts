@@ -64,7 +64,7 @@ export class LinuxHost implements TcpTable, UnixTable {
     this.addon = addon;
     this.enqueue = enqueue;
     this.clock = new FineClock(surroundings);
-    this.mapped = new MappedFiles(addon, surroundings.files.files, surroundings.machine.disk);
+    this.mapped = new MappedFiles(addon, surroundings.files.files, surroundings.machine.disk, surroundings.agenda);
     this.incarnation = surroundings.machine.incarnation;
     this.pids = PIDS_OF_BOOT * this.incarnation;
   }

@@ -41,5 +41,6 @@ export const decisionSchema = z.discriminatedUnion('kind', [
     host: count,
     sequence: count,
     kept: z.int().min(1),
+    file: z.string().exactOptional(),
   }),
 ]);

@@ -36,8 +36,6 @@ export class Cluster implements ClusterPhases {
   readonly states: NodeStates | undefined;
   readonly claims: Claims;
   readonly evidence: Evidence;
-  /** The hosts that refuse to start after a torn write in a scenario. */
-  readonly refusing = new Set<number>();
   private readonly damage: DamageBudget | undefined;
   private readonly run: ClusterRun;
   private readonly engine: Engine;
@@ -57,8 +55,6 @@ export class Cluster implements ClusterPhases {
     this.claims = new Claims(engine, evidence, properties, run.evaluate);
     this.damage = limitsDamage(definition) ? new DamageBudget(world, definition) : undefined;
     for (const host of subject.servers) noteLosses(world, world.machines[host]!);
-    // If each replica keeps a random part of its unsynced data, one of them nearly always has what the others have lost.
-    if (hasClients && engine.plan.seed % 2 === 1) for (const { disk } of this.nodes) disk.losesAll = true;
     if (hasClients) Sightings.watch(engine);
     clusters.set(world, this);
     Object.assign(subject.surface, {
@@ -70,7 +66,6 @@ export class Cluster implements ClusterPhases {
 
   /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
   isExcused(host: number): boolean {
-    if (this.refusing.has(host)) return true;
     return this.damage?.hosts.has(host) === true || this.isRemoved(this.engine.world.machines[host]!);
   }
 

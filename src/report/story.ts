@@ -128,6 +128,8 @@ export function decisionText(decision: PlanDecision, hostName: (host: number) =>
       return `${hostName(host)}: sector ${sector} of ${file}, not synced, is ${fate} at ${why}`;
     }
     case 'directory':
+      if (decision.file !== undefined)
+        return `${hostName(decision.host)}: ${decision.file} is ${decision.kept} bytes longer without a sync`;
       return `${hostName(decision.host)}: ${decision.kept} directory operations survive without a sync`;
   }
 }

@@ -13,6 +13,7 @@ import { isUserError, UserError } from '../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
 import type { AnyProgram, Entry, SystemDefinition } from '../system/programs/definition.ts';
+import { diskSettings } from '../system/programs/file-system.ts';
 import type { Compiled } from '../system/programs/subject.ts';
 import type { Replication } from '../system/run/replication.ts';
 import { storyLines } from '../system/run/story.ts';
@@ -106,6 +107,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
     own: {
       cluster: operated,
+      settings: (seed) => diskSettings(seed, definition),
       faultKinds,
       rules,
       values: valuesOf(definition),

@@ -50,6 +50,8 @@ interface DirectoryDecision {
   /** Number of the disk's next directory operation at that moment. */
   readonly sequence: number;
   readonly kept: number;
+  /** With a file, `kept` counts the bytes by which it has grown, and `sequence` is that of its first append. */
+  readonly file?: string;
 }
 
 /** A chance decision of a run that differed from its default (R26). */
@@ -166,8 +168,16 @@ export class Decisions {
   }
 
   /** Number of directory operations that survive, of `pending` that were not synced. */
-  directory(nowUs: Us, label: string, host: number, sequence: number, drawn: number, pending: number): number {
-    const asked: DirectoryDecision = { kind: 'directory', label, host, sequence, kept: drawn };
+  directory(
+    nowUs: Us,
+    label: string,
+    host: number,
+    sequence: number,
+    drawn: number,
+    pending: number,
+    file?: string,
+  ): number {
+    const asked: DirectoryDecision = { kind: 'directory', label, host, sequence, kept: drawn, ...(file && { file }) };
     return Math.min(pending, this.other(nowUs, drawn > 0, asked)?.kept ?? 0);
   }
 

@@ -1,4 +1,6 @@
 import { execFileSync } from 'node:child_process';
+import { statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
@@ -7,6 +9,7 @@ import { compiled, IDLE } from './kit.ts';
 
 const root = compiled({ cases: ['cases.c'], static: ['cases.c', '-static'], sequences: ['sequences.c'] });
 const SEEDS = process.env['FIREDRILL_SWEEPS'] === 'whole' ? 300 : 12;
+const EXT4_MAGIC = 0xef53;
 
 it.each([
   'cases threads',
@@ -16,6 +19,7 @@ it.each([
   'cases asynchronous_io',
   'static threads',
   `sequences files 1 ${SEEDS}`,
+  ...(statfsSync(tmpdir()).type === EXT4_MAGIC ? [`sequences blocks 1 ${SEEDS}`] : []),
   `sequences streams 1 ${SEEDS}`,
   `sequences tcp 1 ${SEEDS}`,
 ])('%s prints the same on real Linux and in the simulation', async (line) => {

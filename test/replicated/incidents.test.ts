@@ -40,6 +40,7 @@ describe('the standard incidents', { timeout }, () => {
     ['quorum-loss', 'answers-alone', /INV-WRITE-NEEDS-QUORUM/],
     ['clock-skew', 'wall-clock-lease', /INV-WORKLOAD/],
     ['torn-writes', 'rewrites-in-place', /INV-WORKLOAD|INV-ALWAYS/],
+    ['torn-writes', 'needs-whole-records', /INV-RECOVERS|INV-NO-EXCEPTION/],
     ['disk-full', 'ignores-enospc', /INV-WORKLOAD|INV-ALWAYS/],
     ['one-way-partition', 'no-quorum-check', /INV-QUORUM-SERVES/],
   ])('%s finds the bug %s within ten seeds', async (id, bug, expected) => {

@@ -47,7 +47,8 @@ function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: Op
   if (!Object.values(IOCB_CMD).includes(operation))
     unsupported(`the AIO operation ${constantName('IOCB_CMD_', operation)}`, 'EINVAL');
   if (!(file instanceof SeekableFile)) unsupported('AIO on a pipe or a socket', 'EINVAL');
-  if (operation === IOCB_CMD.FSYNC || operation === IOCB_CMD.FDSYNC) return () => fsync(caller, fd);
+  if (operation === IOCB_CMD.FSYNC || operation === IOCB_CMD.FDSYNC)
+    return () => fsync(caller, fd, operation === IOCB_CMD.FDSYNC);
 
   const reads = operation === IOCB_CMD.PREAD || operation === IOCB_CMD.PREADV;
   const offset = iocb.aio_offset;

@@ -11,6 +11,8 @@ import type { Caller, Calls } from './call.ts';
 import { seekable } from './transfer.ts';
 
 const [FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE] = [1, 2, 0x10];
+const [SYNC_FILE_RANGE_WAIT_BEFORE, SYNC_FILE_RANGE_WRITE, SYNC_FILE_RANGE_WAIT_AFTER] = [1, 2, 4];
+const [POSIX_FADV_WILLNEED, POSIX_FADV_DONTNEED] = [3, 4];
 
 /** Acts on a file for which the program has no descriptor. */
 function briefly({ process }: Caller, handle: number, action: (file: DiskFile) => Outcome): Outcome {
@@ -21,10 +23,10 @@ function briefly({ process }: Caller, handle: number, action: (file: DiskFile) =
   });
 }
 
-export function fsync(caller: Caller, fd: number): Outcome {
+export function fsync(caller: Caller, fd: number, isDataOnly: boolean): Outcome {
   const { storage } = caller.process.job;
   const file = caller.descriptors.get(fd);
-  if (file instanceof DiskFile) return file.sync();
+  if (file instanceof DiskFile) return file.sync({ isDataOnly });
   if (!(file instanceof SeekableFile) || file.status().kind === 'device') fail('EINVAL');
   // A real folder moves to the disk when a name is made in it, which may have happened since it was opened.
   if (!storage.files.knows(file.name)) return 0;
@@ -52,37 +54,43 @@ function truncate(caller: Caller, pathAt: number, size: number): Outcome {
   );
 }
 
-/** The simulated disk reserves the whole size of a file, and nothing beyond it. */
-function fallocate({ descriptors, host }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
+function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
   const file = seekable(descriptors.get(fd));
+  const punches = (mode & FALLOC_FL_PUNCH_HOLE) !== 0;
   if (offset < 0 || length <= 0) fail('EINVAL');
+  if (punches && mode !== (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) fail('EOPNOTSUPP');
   if (!(file instanceof DiskFile) || !file.isWritable) fail('EBADF');
-  const { size } = file.status();
-  host.mapped.collect(file.inode, offset, length);
-  const written = Math.min(size, host.surroundings.machine.disk.writtenBytes(file.name));
-  const zeros = mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE) ? Math.min(length, written - offset) : 0;
   if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
     unsupported(`fallocate with the mode ${mode}`, 'EOPNOTSUPP');
-  const grow = (): Outcome =>
-    mode & FALLOC_FL_KEEP_SIZE || offset + length <= size ? 0 : file.truncate(offset + length, true);
-  return then(zeros > 0 ? file.store(offset, new Uint8Array(zeros), offset) : 0, grow);
+  const clears = punches || (mode & FALLOC_FL_ZERO_RANGE) !== 0;
+  return file.allocate(offset, length, { clears, reserves: !punches, grows: !(mode & FALLOC_FL_KEEP_SIZE) });
 }
 
-/** These only start or advise on I/O, and promise nothing about what survives. */
-function fadvise64({ descriptors }: Caller, fd: number): number {
-  seekable(descriptors.get(fd));
+/** It commits no metadata and does not flush the device, so by itself it makes nothing durable. */
+function sync_file_range({ descriptors }: Caller, fd: number, offset: number, length: number, flags: number): number {
+  const file = seekable(descriptors.get(fd));
+  const writesAndWaits = SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+  if (offset < 0 || length < 0 || flags & ~(writesAndWaits | SYNC_FILE_RANGE_WAIT_BEFORE)) fail('EINVAL');
+  if (file instanceof DiskFile && (flags & writesAndWaits) === writesAndWaits)
+    file.writeToDevice(offset, length === 0 ? Infinity : offset + length);
+  return 0;
+}
+
+function fadvise64({ descriptors }: Caller, fd: number, _offset: number, _length: number, advice: number): number {
+  const file = seekable(descriptors.get(fd));
+  if (file instanceof DiskFile && advice === POSIX_FADV_DONTNEED) file.dropCleanPages();
   return 0;
 }
 
 export const DURABILITY_CALLS: Calls = {
-  fsync: ['f', fsync],
-  fdatasync: ['f', fsync],
+  fsync: ['f', (caller, fd) => fsync(caller, fd, false)],
+  fdatasync: ['f', (caller, fd) => fsync(caller, fd, true)],
   sync: ['', sync],
   syncfs: ['f', sync],
   ftruncate: ['fn', ftruncate],
   truncate: ['sn', truncate],
   fallocate: ['fxnn', fallocate],
-  sync_file_range: ['fnnx', fadvise64],
+  sync_file_range: ['fnnx', sync_file_range],
   fadvise64: ['fnni', fadvise64],
-  readahead: ['fnn', fadvise64],
+  readahead: ['fnn', (caller, fd, offset, length) => fadvise64(caller, fd, offset, length, POSIX_FADV_WILLNEED)],
 };

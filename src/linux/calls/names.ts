@@ -27,6 +27,12 @@ export const fromHere =
   (caller, a, b, c, d, e) =>
     handler(caller, AT_FDCWD, a, b, c, d, e);
 
+function listingOf(caller: Caller, folder: string): string[] {
+  const { files } = caller.process.job.storage;
+  const names = ['.', '..', ...namesIn(caller, folder)];
+  return files.knows(folder) ? files.inOwnOrder(names) : names;
+}
+
 const existing = (caller: Caller, dirfd: number, pathAt: number, follows = false): Found =>
   findExisting(caller, caller.memory.text(pathAt), follows, dirfd);
 
@@ -103,7 +109,7 @@ function readlinkat(caller: Caller, dirfd: number, pathAt: number, at: number, s
 function getdents(caller: Caller, fd: number, at: number, size: number, isOldFormat: boolean): number {
   const opened = caller.descriptors.get(fd);
   const file = opened.status().kind === 'folder' ? seekable(opened) : fail('ENOTDIR');
-  if (file.position === 0 || !listings.has(file)) listings.set(file, ['.', '..', ...namesIn(caller, file.name)]);
+  if (file.position === 0 || !listings.has(file)) listings.set(file, listingOf(caller, file.name));
   const names = listings.get(file)!;
   const records: Buffer[] = [];
   for (let used = 0; file.position < names.length; file.position++) {

@@ -1,7 +1,9 @@
 /** Reading and writing through any descriptor. */
+
+import { scopeOfWrite } from '../../kernel/file-requests.ts';
 import { ERRNO, fail, longBytes, SIGNAL, unsupported } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
-import { type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
+import { FLAG, type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type Outcome, then, type Wait } from '../waiting.ts';
@@ -62,10 +64,16 @@ function readable({ descriptors }: Caller, fd: number): OpenFile {
   return file.isReadable ? file : fail('EBADF');
 }
 
+function checkBuffers(file: OpenFile, ranges: readonly Range[]): void {
+  if (!(file instanceof DiskFile)) return;
+  for (const [at, length] of ranges) if (length > 0) file.checkAlignment(at, length);
+}
+
 /** An offset of -1 is the file's own position. */
 export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
   const file = readable(caller, fd);
   const length = lengthOf(ranges);
+  checkBuffers(file, ranges);
   if (offset !== -1) return caller.memory.scatter(ranges, seekable(file).readAt(checkedOffset(offset), length));
   return whenReady(caller, file, file.isBlocking, file.readTimeoutNs, () => {
     const bytes = file.read(length);
@@ -95,10 +103,13 @@ export function writeWithFlags(
 ): Outcome {
   const file = caller.descriptors.get(fd);
   if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with the flags ${flags}`, 'EOPNOTSUPP');
-  const outcome = write(caller, fd, caller.memory.gather(ranges), offset);
-  return flags !== 0 && file instanceof DiskFile
-    ? then(outcome, (written) => then(file.sync(), () => written))
-    : outcome;
+  if (file.isWritable) checkBuffers(file, ranges);
+  const bytes = ranges.length === 1 ? caller.memory.read(...ranges[0]!) : caller.memory.gather(ranges);
+  if (flags === 0 || !(file instanceof DiskFile)) return write(caller, fd, bytes, offset);
+  const from = file.offsetOfWrite(offset === -1 ? file.position : offset);
+  return then(write(caller, fd, bytes, offset), (count) =>
+    then(file.sync(scopeOfWrite(flags & RWF_SYNC ? FLAG.O_SYNC : FLAG.O_DSYNC, from, count)), () => count),
+  );
 }
 
 /** Copies from a file. Each pointer is to an offset that takes the place of the file's position, or null. */
@@ -155,10 +166,10 @@ export const TRANSFER_CALLS: Calls = {
     (caller, fd, at, count, offset) => read(caller, fd, caller.memory.ranges(at, count), checkedOffset(offset)),
   ],
   preadv2: ['fpin', (caller, fd, at, count, offset) => read(caller, fd, caller.memory.ranges(at, count), offset)],
-  write: ['fbn', (caller, fd, at, length) => write(caller, fd, caller.memory.read(at, length))],
+  write: ['fbn', (caller, fd, at, length) => writeWithFlags(caller, fd, [[at, length]], -1, 0)],
   pwrite64: [
     'fbnn',
-    (caller, fd, at, length, offset) => write(caller, fd, caller.memory.read(at, length), checkedOffset(offset)),
+    (caller, fd, at, length, offset) => writeWithFlags(caller, fd, [[at, length]], checkedOffset(offset), 0),
   ],
   writev: ['fpi', (caller, fd, at, count) => pwritev2(caller, fd, at, count, -1)],
   pwritev: ['fpin', (caller, fd, at, count, offset) => pwritev2(caller, fd, at, count, checkedOffset(offset))],

@@ -1,11 +1,14 @@
+import type { Allocation } from '../../kernel/calls.ts';
+import { scopeOfWrite } from '../../kernel/file-requests.ts';
 import type { Inode } from '../../kernel/inodes.ts';
+import type { SyncScope } from '../../sim/disk/sector.ts';
 import { checked, fail } from '../abi.ts';
 import { type Outcome, then } from '../waiting.ts';
 import { FLAG, SeekableFile } from './open-file.ts';
 import type { Status } from './status.ts';
 import type { Storage } from './storage.ts';
 
-/** O_DIRECT needs offsets and lengths in whole blocks of the device. */
+/** O_DIRECT needs offsets, lengths and addresses in whole blocks of the device. */
 const DIRECT_BYTES = 512;
 
 /** A file or a folder on the simulated disk. */
@@ -38,6 +41,7 @@ export class DiskFile extends SeekableFile {
   readAt(offset: number, length: number): Uint8Array {
     this.checkAlignment(offset, length);
     this.storage.mapped.collect(this.inode, offset, length);
+    if (this.flags & FLAG.O_DIRECT) this.dropCleanPages();
     return this.storage.now(['read', this.handle, length, offset]) as Uint8Array;
   }
 
@@ -59,19 +63,42 @@ export class DiskFile extends SeekableFile {
     return bytes.length === 0 ? 0 : this.store(offset, bytes, offset);
   }
 
-  truncate(size: number, onlyGrows = false): Outcome {
-    const finish = (): number => {
-      this.storage.mapped.refresh(this.inode, 0, 0);
+  truncate(size: number): Outcome {
+    const { storage, inode } = this;
+    return storage.change(['ftruncate', this.handle, size], () => {
+      storage.mapped.refresh(inode, 0, 0);
       return 0;
-    };
-    const instead = (): 0 | undefined => (onlyGrows && this.status().size >= size ? 0 : undefined);
-    return this.storage.change(['ftruncate', this.handle, size], finish, instead);
+    });
   }
 
-  sync(): Outcome {
+  allocate(offset: number, length: number, how: Allocation): Outcome {
+    const { storage, inode } = this;
+    storage.mapped.collect(inode, offset, length);
+    return storage.change(['fallocate', this.handle, offset, length, how], () => {
+      storage.mapped.refresh(inode, offset, how.clears ? Math.min(length, this.status().size - offset) : 0);
+      return 0;
+    });
+  }
+
+  sync(scope: SyncScope = {}): Outcome {
     const { storage, handle } = this;
-    storage.checked(['fsync', handle], storage.mapped.writeOut(this.inode) || undefined);
-    return storage.change(['fsync', handle]);
+    const { fromBytes = 0, untilBytes = Infinity } = scope.range ?? {};
+    storage.checked(
+      ['fsync', handle],
+      storage.mapped.writeOut(this.inode, fromBytes, untilBytes - fromBytes) || undefined,
+    );
+    return storage.change(['fsync', handle, scope]);
+  }
+
+  /** Hands a range to the device, whose own cache a power loss still empties. */
+  writeToDevice(fromBytes: number, untilBytes: number): void {
+    this.storage.files.journal.noteInDevice(this.name, { range: { fromBytes, untilBytes } });
+  }
+
+  /** Only after a failed write-back can a clean page differ from the device. */
+  dropCleanPages(): void {
+    const state = this.storage.files.journal.stateAt(this.name);
+    if (state !== undefined && state.errors > 0) this.storage.host.machine.disk.faults.evictFile(state.file);
   }
 
   protected override close(): void {
@@ -80,21 +107,25 @@ export class DiskFile extends SeekableFile {
     this.storage.unlocked.notify();
   }
 
-  /** Writes at an offset, whatever the flags say. A `position` of -1 also moves that of the shared kernel. */
-  store(offset: number, bytes: Uint8Array, position: number): Outcome {
+  /** A `position` of -1 also moves that of the shared kernel. */
+  private store(offset: number, bytes: Uint8Array, position: number): Outcome {
     const { storage, inode } = this;
-    const finish = (count: number): Outcome => (this.flags & FLAG.O_DSYNC ? then(this.sync(), () => count) : count);
+    const finish = (count: number): Outcome => {
+      if (this.flags & FLAG.O_DSYNC) return then(this.sync(scopeOfWrite(this.flags, offset, count)), () => count);
+      if (this.flags & FLAG.O_DIRECT) this.writeToDevice(offset, offset + count);
+      return count;
+    };
     storage.mapped.collect(inode, offset, bytes.length);
     const outcome = storage.change(['write', this.handle, bytes, position], finish);
     storage.mapped.refresh(inode, offset, bytes.length);
     return outcome;
   }
 
-  private offsetOfWrite(asked: number): number {
+  offsetOfWrite(asked: number): number {
     return this.flags & FLAG.O_APPEND ? this.status().size : asked;
   }
 
-  private checkAlignment(offset: number, length: number): void {
+  checkAlignment(offset: number, length: number): void {
     if (this.flags & FLAG.O_DIRECT && (offset % DIRECT_BYTES !== 0 || length % DIRECT_BYTES !== 0)) fail('EINVAL');
   }
 }

@@ -1,12 +1,16 @@
 import { closeSync, fstatSync, ftruncateSync, readSync, writeSync } from 'node:fs';
-import { OPEN } from '../../kernel/calls.ts';
+import type { Agenda } from '../../kernel/agenda.ts';
+import { type Closable, OPEN } from '../../kernel/calls.ts';
 import type { Files } from '../../kernel/files.ts';
 import type { Inode } from '../../kernel/inodes.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
+import { SECOND } from '../../sim/time.ts';
 import { fail, LimitReached, PAGE_BYTES } from '../abi.ts';
 import type { Addon } from '../tracing/addon.ts';
 
 const STEP_BYTES = 16 * PAGE_BYTES;
+/** Stores are looked for so often, so that the background write-back takes them too. Each look compares whole files. */
+const COLLECT_US = 30 * SECOND;
 const ZEROS = Buffer.alloc(STEP_BYTES);
 
 /** Real memory that programs can map. It has no name in any real folder. */
@@ -44,9 +48,12 @@ export class MappedFiles {
   private readonly addon: Addon;
   private readonly files: Files;
   private readonly disk: Disk;
+  private readonly agenda: Agenda;
+  private timer: Closable | undefined;
   private readonly copies = new Map<Inode, Copy>();
 
-  constructor(addon: Addon, files: Files, disk: Disk) {
+  constructor(addon: Addon, files: Files, disk: Disk, agenda: Agenda) {
+    this.agenda = agenda;
     this.addon = addon;
     this.files = files;
     this.disk = disk;
@@ -72,7 +79,15 @@ export class MappedFiles {
     }
     const copy = this.copies.get(inode)!;
     copy.isWritable ||= isWritable;
+    if (isWritable && this.timer === undefined) this.collectLater();
     return copy.memory.path;
+  }
+
+  private collectLater(): void {
+    this.timer = this.agenda.after(COLLECT_US, () => {
+      this.collectAll();
+      this.collectLater();
+    });
   }
 
   /** The disk has new contents in a range, or the file has another size. False if a sector is unreadable. */
@@ -91,13 +106,9 @@ export class MappedFiles {
     return true;
   }
 
-  /** Takes over what programs have stored in a range. It is in the page cache already, so no armed fault may refuse it. */
+  /** Takes over what programs have stored in a range. It is in the page cache already, so no fault may refuse it. */
   collect(inode: Inode, offset = 0, length = Infinity): void {
-    const { faults } = this.disk;
-    const { armed } = faults;
-    faults.armed = 0;
-    this.writeOut(inode, offset, length);
-    faults.armed = armed;
+    if (this.copies.get(inode)?.isWritable) this.files.space.unhindered(() => this.writeOut(inode, offset, length));
   }
 
   /** Writes to the disk what programs have changed in a range through their mappings. Returns an errno, or ''. */
@@ -131,12 +142,14 @@ export class MappedFiles {
     for (const [inode, { handle }] of this.copies) {
       const name = this.nameOf(handle);
       const isUnused = name.startsWith('#') && this.files.holders(name).length === 1;
-      if (isUnused && this.files.twins(name).length === 0) this.drop(inode);
+      if (isUnused && this.files.journal.stateAt(name)?.names.size === 1) this.drop(inode);
     }
   }
 
   /** No program of the host runs any more. */
   dropAll(): void {
+    this.timer?.close();
+    this.timer = undefined;
     for (const inode of this.copies.keys()) this.drop(inode);
   }
 

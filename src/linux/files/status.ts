@@ -49,9 +49,11 @@ function timeOf(ms: number): ValueOf<typeof TIMESPEC> {
   return { tv_sec: seconds, tv_nsec: Math.min(999_999_999, Math.round((ms - seconds * 1_000) * 1e6)) };
 }
 
-const blocksOf = (size: number): number => Math.ceil(size / PAGE_BYTES) * (PAGE_BYTES / 512);
+const blocksOf = ({ size, allocatedBytes = size }: Status): number =>
+  Math.ceil(allocatedBytes / PAGE_BYTES) * (PAGE_BYTES / 512);
 
-export function statBytes({ kind, mode, nlink, uid, gid, size, ino, atimeMs, mtimeMs, ctimeMs }: Status): Buffer {
+export function statBytes(status: Status): Buffer {
+  const { kind, mode, nlink, uid, gid, size, ino, atimeMs, mtimeMs, ctimeMs } = status;
   return STAT.encode({
     st_dev: (DISK_MAJOR << 8) | DISK_MINOR,
     st_ino: ino,
@@ -61,7 +63,7 @@ export function statBytes({ kind, mode, nlink, uid, gid, size, ino, atimeMs, mti
     st_gid: gid,
     st_size: size,
     st_blksize: PAGE_BYTES,
-    st_blocks: blocksOf(size),
+    st_blocks: blocksOf(status),
     st_atim: timeOf(atimeMs),
     st_mtim: timeOf(mtimeMs),
     st_ctim: timeOf(ctimeMs),
@@ -79,7 +81,7 @@ export function statxBytes(status: Status): Buffer {
     stx_mode: TYPE_BITS[kind] | mode,
     stx_ino: ino,
     stx_size: size,
-    stx_blocks: blocksOf(size),
+    stx_blocks: blocksOf(status),
     stx_atime: timeOf(status.atimeMs),
     stx_btime: timeOf(status.birthtimeMs),
     stx_ctime: timeOf(status.ctimeMs),

@@ -17,8 +17,6 @@ import { WriteFaults } from './write-faults.ts';
 const LOOK_US = 50 * MS;
 /** A relapse shows in the workload at once, so a repaired cluster is watched only briefly. */
 const WATCH_US = 2 * SECOND;
-/** A node with a torn write counts as refusing to start when it has ended so often in a row without telling its state. */
-const REFUSALS = 3;
 
 const WITHOUT_STATE = [
   'Without `state` the leader is not known. Faults were aimed as if the node that had last acknowledged a write led.',
@@ -34,7 +32,6 @@ export class ClusterSubject extends ScenarioSubject {
   private health!: Health;
   private quorum!: QuorumChecks;
   private writeFaults!: WriteFaults;
-  private readonly refusals = new Map<number, number>();
   private hasResolved = false;
 
   override operate(log: IncidentLog): Operations {
@@ -46,7 +43,7 @@ export class ClusterSubject extends ScenarioSubject {
       properties: [...asked, 'INV-WORKLOAD'].map((id) => ({ id })),
       isUp: () => this.health.isHealthy,
       marks: () => [...operations.marks!(), ...CLUSTER_MARKS],
-      restsOn: () => [...operations.restsOn!(), ...(this.cluster.states ? [] : WITHOUT_STATE), ...this.refusalNotes()],
+      restsOn: () => [...operations.restsOn!(), ...(this.cluster.states ? [] : WITHOUT_STATE)],
       serviceTimes: () => ({ ...this.health.times, ...(!this.isUnattended && { recoveryUs: -1 }) }),
       ...(this.isUnattended && { runUnattended: () => this.runUnattended() }),
     };
@@ -96,8 +93,7 @@ export class ClusterSubject extends ScenarioSubject {
     this.quorum.onAcknowledged(write);
   }
 
-  override onStop(machine: Machine, cause: StopCause, isOwn = false): void {
-    const { id } = machine;
+  override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
     if (this.isFinishing || !this.cluster.nodes.includes(machine)) return;
     this.health.disturb();
@@ -105,9 +101,6 @@ export class ClusterSubject extends ScenarioSubject {
     const { budget, faults } = this.engine.plan;
     const mayBeRestored = budget === 'declared-loss' || faults.length === 0;
     if (mayBeRestored && !this.cluster.nodes.some(({ isUp }) => isUp)) this.cluster.states?.forgetTerms();
-    if (!isOwn || !this.writeFaults.torn.has(id)) return;
-    this.refusals.set(id, (this.refusals.get(id) ?? 0) + 1);
-    if (this.refusals.get(id)! >= REFUSALS) this.cluster.refusing.add(id);
   }
 
   protected override boot(machine: Machine): Kernel {
@@ -121,7 +114,7 @@ export class ClusterSubject extends ScenarioSubject {
   }
 
   protected override mayCrash(host: number): boolean {
-    return this.isUnattended ? this.writeFaults.torn.has(host) : super.mayCrash(host);
+    return !this.isUnattended && super.mayCrash(host);
   }
 
   protected override lack(): string {
@@ -138,28 +131,16 @@ export class ClusterSubject extends ScenarioSubject {
   }
 
   private observeNodes(): void {
-    for (const host of this.writeFaults.torn) {
-      const { name, startedUs } = this.machine(host);
-      if (!this.cluster.states?.current.has(name) || startedUs < this.engine.injected.at(-1)!.atUs) continue;
-      for (const each of [this.writeFaults.torn, this.refusals, this.cluster.refusing]) each.delete(host);
-    }
     this.quorum.update();
     this.health.update();
-  }
-
-  private refusalNotes(): string[] {
-    return [...this.cluster.refusing].map(
-      (host) => `${this.machine(host).name} refused to start after a torn write, and the others went on without it.`,
-    );
   }
 
   /** Runs until all faults are over and the cluster has recovered. It has `recovered.within` for that after each of them. */
   private runUnattended(): void {
     const { engine, world, health, cluster } = this;
     const { plan, nemesis } = engine;
-    const hasRefused = (): boolean => 2 * cluster.refusing.size >= cluster.nodes.length;
     const limitUs = (): Us => (nemesis.firstFiredUs < 0 ? this.bootUs + this.restUsMax : plan.mttrUs || this.restUsMax);
-    const isStuck = (): boolean => hasRefused() || world.nowUs - health.calmFromUs > limitUs();
+    const isStuck = (): boolean => world.nowUs - health.calmFromUs > limitUs();
     const isOver = (): boolean => health.isHealthy && nemesis.due.every((label) => nemesis.fired.includes(label));
     const latestUs =
       nemesis.originUs + Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
@@ -169,13 +150,10 @@ export class ClusterSubject extends ScenarioSubject {
     }
     if (engine.running) cluster.clients!.check();
     if (!engine.running || health.isHealthy) return;
-    if (hasRefused())
-      engine.giveUp('too many nodes refuse to start after torn writes, so the data cannot be read back');
-    else
-      engine.report('INV-RECOVERS', 'not-healthy', {
-        waitedUs: limitUs(),
-        pending: health.lack,
-        ...this.complaintOf(this.servers),
-      });
+    engine.report('INV-RECOVERS', 'not-healthy', {
+      waitedUs: limitUs(),
+      pending: health.lack,
+      ...this.complaintOf(this.servers),
+    });
   }
 }

@@ -8,10 +8,11 @@ import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
 /** When the first host has lost power, the others do so at their next write, or else after this time, before it is back. */
 const FOLLOWS_US = 600 * MS;
 
+/** A file can end inside a write only where that crosses a page. A power loss waits so many further writes for one. */
+const PATIENCE_WRITES = 150;
+
 /** Faults that take effect only when they hit a write of a node. */
 export class WriteFaults {
-  /** The hosts that may have a torn write on their disks. */
-  readonly torn = new Set<number>();
   private readonly engine: Engine;
   private readonly kernels: readonly Kernel[];
   /** Each power loss that waits, with the number of writes that are still to come. */
@@ -34,7 +35,7 @@ export class WriteFaults {
     for (const [strike, left] of this.armed) {
       if (!strike.hosts.includes(host)) continue;
       this.armed.set(strike, left - 1);
-      if (left > 1) continue;
+      if (left > 1 || (left > -PATIENCE_WRITES && !this.kernels[host]!.files.wasLongWrite)) continue;
       const { label } = strike.fault;
       engine.nemesis.onFired(label);
       engine.mend(label);
@@ -58,7 +59,6 @@ export class WriteFaults {
     const label = this.doomed.get(host);
     if (label === undefined) return;
     this.doomed.delete(host);
-    this.torn.add(host);
     killInCall(this.engine, this.kernels[host]!, label);
   }
 

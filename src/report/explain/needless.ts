@@ -3,6 +3,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import type { Explanation, Odds } from '../explanation.ts';
 import { explain, explainRun, failedRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
 import { checkKinds, type Run } from './needed-kinds.ts';
+import { notesOnExt4 } from './on-ext4.ts';
 
 /** Each fault takes one or two whole runs to check, and the reader is waiting. */
 const CHECKS_MAX = 5;
@@ -12,7 +13,7 @@ const CHECKS_MAX = 5;
  * the plan runs again without each fault that the headline would name. A fault that the failure does not need is left out.
  * Null for a run that did not fail.
  */
-export async function explainChecked(
+async function explainWithNeededFaults(
   system: System,
   recorded: Recorded,
   run: Run,
@@ -51,4 +52,13 @@ export async function explainChecked(
     if (!isEnough) needless.add(label);
   }
   return explain(system, recorded, finding, odds, { needless, isUnsure: false });
+}
+
+/** Explains a failed run with what further runs show: which faults it needs, and whether it also comes on ext4. */
+export async function explainChecked(...args: Parameters<typeof explainWithNeededFaults>): Promise<Explanation | null> {
+  const [system, recorded, run] = args;
+  const explanation = await explainWithNeededFaults(...args);
+  if (explanation === null) return null;
+  const notes = await notesOnExt4(recorded, mainFinding(system, recorded.result)!, run);
+  return { ...explanation, notes: [...explanation.notes, ...notes] };
 }

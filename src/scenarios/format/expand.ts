@@ -45,6 +45,9 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
   const chosen = scenario.variants[variant];
   if (chosen === undefined) throw new Error(`scenario ${scenario.id} has no variant ${variant}`);
   const cluster = clusterOf(scenario);
+  const ofConfig = addedSystems()
+    .find(({ id }) => id === scenario.system)
+    ?.own?.settings(seed);
   return {
     version: PLAN_VERSION,
     system: scenario.system,
@@ -54,8 +57,8 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     startWallMs: addedSystems().find(({ id }) => id === scenario.system)?.own?.startWallMs ?? START_WALL_MS,
     profile: scenario.profile ?? 'intended',
     cluster,
-    ...((chosen.settings ?? scenario.settings) && {
-      settings: drawAll({ ...scenario.settings, ...chosen.settings }, seed, 'settings'),
+    ...((chosen.settings ?? scenario.settings ?? ofConfig) && {
+      settings: { ...ofConfig, ...drawAll({ ...scenario.settings, ...chosen.settings }, seed, 'settings') },
     }),
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),

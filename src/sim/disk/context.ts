@@ -15,8 +15,6 @@ export class DiskContext {
   readonly pool: SectorPool;
   /** Called when an injected fault really hit something; may be called several times for one label. */
   onFault: ((label: string) => void) | null;
-  /** Whether a power loss takes all that is not synced, and not a random part of it. */
-  losesAll = false;
   /** Hears in words what a power loss takes, for explanations. */
   onLoss: ((what: string) => void) | null = null;
   /**

@@ -1,7 +1,7 @@
 import type { FaultClass } from '../ledger.ts';
 import type { DiskContext } from './context.ts';
 import { damageSector, detachPage, differs, evictPage, openDurable } from './device.ts';
-import type { Directory } from './directory.ts';
+import type { Metadata } from './directory.ts';
 import type { DamagedRange, DiskFile } from './file.ts';
 import type { Sector } from './sector.ts';
 import { copyRange, NO_BYTES } from './sector-pool.ts';
@@ -26,11 +26,11 @@ export interface FileImage {
  */
 export class DiskDamage {
   protected readonly context: DiskContext;
-  protected readonly directory: Directory;
+  directory: Metadata;
   private readonly historyPrefixes: string[];
   private readonly ghosts: Map<string, Map<number, DamagedRange>>;
 
-  constructor(context: DiskContext, directory: Directory) {
+  constructor(context: DiskContext, directory: Metadata) {
     this.context = context;
     this.directory = directory;
     this.historyPrefixes = [];

@@ -1,7 +1,27 @@
 import type { DiskContext } from './context.ts';
 import { clearDamage } from './device.ts';
 import { DiskFile } from './file.ts';
-import type { Sector } from './sector.ts';
+import type { Sector, SyncScope } from './sector.ts';
+
+/** The names and sizes of a disk's files. The models have a {@link Directory}, and hosts with programs a `Journal`. */
+export interface Metadata {
+  readonly cached: ReadonlyMap<string, DiskFile>;
+  readonly durable: ReadonlyMap<string, DiskFile>;
+  concerns(name: string): boolean;
+  create(name: string, sizeBytes: number): DiskFile;
+  remove(name: string): boolean;
+  rename(name: string, to: string): boolean;
+  resize(file: DiskFile, sizeBytes: number): void;
+  /** A range is about to be written. The file grows if it must. */
+  noteWrite(file: DiskFile, fromBytes: number, untilBytes: number): void;
+  beginSync(): number;
+  /** `file` is null where only the name is meant. */
+  finishSync(name: string, below: number, file: DiskFile | null, scope?: SyncScope): void;
+  finishAll(): void;
+  durableSector(file: DiskFile, index: number): Sector | null;
+  all(): DiskFile[];
+  clear(): void;
+}
 
 /** A directory operation that no fsync has made durable yet. */
 interface PendingOperation {
@@ -22,13 +42,11 @@ interface PendingOperation {
  * order (R2). An fsync of a name makes durable the pending operations on that name and those that they build on; of
  * the rest a power loss keeps a prefix.
  */
-export class Directory {
+export class Directory implements Metadata {
   readonly cached: Map<string, DiskFile>;
   readonly durable: Map<string, DiskFile>;
   /** Sequence of the next operation: an fsync covers those below the value at its issue. */
   nextSequence: number;
-  /** Whether an fsync covers the earlier operations on all names. */
-  isOrdered = false;
   private readonly context: DiskContext;
   /** How many files had a name so far. */
   private readonly generations: Map<string, number>;
@@ -101,6 +119,10 @@ export class Directory {
     else this.push('resize', file, file.name, '', sizeBytes, null, 0);
   }
 
+  noteWrite(file: DiskFile, _fromBytes: number, untilBytes: number): void {
+    if (untilBytes > file.sizeBytes) this.resize(file, untilBytes);
+  }
+
   private push(
     kind: PendingOperation['kind'],
     file: DiskFile,
@@ -121,7 +143,7 @@ export class Directory {
 
   /** Completes an fsync of `name` that was issued at `below`. */
   finishSync(name: string, below: number): void {
-    if (!this.isOrdered && !this.concerns(name)) return;
+    if (!this.concerns(name)) return;
     // The usual case of a file that is appended to.
     if (this.pending.every((operation) => operation.name === name && operation.sequence < below)) {
       this.finishAll();
@@ -133,7 +155,7 @@ export class Directory {
     for (let index = this.pending.length - 1; index >= 0; index--) {
       const operation = this.pending[index]!;
       const covered = names.has(operation.name) || (operation.to !== '' && names.has(operation.to));
-      if (operation.sequence < below && (covered || this.isOrdered)) {
+      if (operation.sequence < below && covered) {
         names.add(operation.name);
         if (operation.to !== '') names.add(operation.to);
         chosen.push(operation);
@@ -164,13 +186,7 @@ export class Directory {
 
   private replaceDurable(name: string, file: DiskFile | null): void {
     const former = this.durable.get(name);
-    // Whoever removed the file took the damage with it: what is missing from now on is not the fault's doing (R11).
-    if (former !== undefined && former !== file) {
-      for (const sector of former.sectors) {
-        if (sector !== null && sector.damageHigh > sector.damageLow) clearDamage(this.context, former, sector);
-      }
-      former.discard();
-    }
+    if (former !== undefined && former !== file) discardFile(former);
     if (file === null) this.durable.delete(name);
     else this.durable.set(name, file);
   }
@@ -217,6 +233,14 @@ export class Directory {
     this.durable.clear();
     this.pending = [];
   }
+}
+
+/** Whoever removed the file took the damage with it: what is missing from now on is not the fault's doing (R11). */
+export function discardFile(file: DiskFile): void {
+  for (const sector of file.sectors) {
+    if (sector !== null && sector.damageHigh > sector.damageLow) clearDamage(file.context, file, sector);
+  }
+  file.discard();
 }
 
 function touches(operation: PendingOperation, name: string): boolean {

@@ -1,8 +1,9 @@
 import type { DiskContext } from './context.ts';
 import { DiskDamage } from './damage.ts';
 import { damageSector } from './device.ts';
-import type { Directory } from './directory.ts';
+import type { Metadata } from './directory.ts';
 import type { DiskFile } from './file.ts';
+import { Journal } from './journal/journal.ts';
 import type { DiskRequest } from './request.ts';
 import type { DeviceMark } from './sector.ts';
 import { type FsyncFailure, failSync, lieSync } from './sync-faults.ts';
@@ -30,7 +31,7 @@ export class DiskFaults extends DiskDamage {
   armed: number;
   private list: ArmedFault[];
 
-  constructor(context: DiskContext, directory: Directory) {
+  constructor(context: DiskContext, directory: Metadata) {
     super(context, directory);
     this.armed = 0;
     this.list = [];
@@ -198,7 +199,10 @@ export class DiskFaults extends DiskDamage {
     const fault = this.find(file, ['sync-error', 'sync-lie']);
     if (fault === null) return false;
     if (fault.kind === 'sync-error') {
-      failSync(this.context, file, request.syncSequence, fault.label, fault.failure);
+      // ext4 and XFS never go back to the old bytes as btrfs does. They come closest when they evict the pages at once.
+      const evicts = fault.failure === 'btrfs' && this.directory instanceof Journal;
+      failSync(this.context, file, request.syncSequence, fault.label, evicts ? 'ext4' : fault.failure);
+      if (evicts) this.evictFile(file);
       request.error = 'EIO';
     } else {
       const names = this.directory.concerns(request.file);

@@ -2,7 +2,7 @@ import { DOMAIN, mixStem2, mixString } from '../mix.ts';
 import { type PaddedBytes, plainBytes } from '../padded.ts';
 import type { DiskContext } from './context.ts';
 import { commitBytes, widenPage, writeBackMarked } from './device.ts';
-import { type DeviceMark, Sector, SyncSet } from './sector.ts';
+import { type DeviceMark, Sector, type SyncScope, SyncSet, splitSet } from './sector.ts';
 import { copyRange, NO_BYTES } from './sector-pool.ts';
 
 /** A range of bytes within a sector that was damaged before the sector's record was built anew. */
@@ -209,12 +209,15 @@ export class DiskFile {
     return true;
   }
 
-  /** Issues an fsync: closes the open set and returns its sequence. */
-  beginSync(): number {
-    const set = this.open;
+  /** Issues an fsync: closes the open set, or its part in a range, and returns its sequence. */
+  beginSync(scope?: SyncScope): number {
+    const { sectorBytes } = this.context;
+    const range = scope?.range;
+    let set = this.open;
+    if (range === undefined) this.open = this.spare.pop() ?? new SyncSet();
+    else set = splitSet(set, Math.floor(range.fromBytes / sectorBytes), Math.ceil(range.untilBytes / sectorBytes));
     set.sequence = ++this.sequence;
     this.inFlight.push(set);
-    this.open = this.spare.pop() ?? new SyncSet();
     return set.sequence;
   }
 
@@ -264,9 +267,14 @@ export class DiskFile {
     for (let index = Math.floor(offsetBytes / sectorBytes); index * sectorBytes < offsetBytes + lengthBytes; index++) {
       const sector = this.sectors[index] ?? null;
       if (sector === null || sector.set === null) continue;
-      for (const set of this.inFlight) this.flushFrozen(set, sector);
+      this.awaitWriteBacks(sector);
       this.writeBackPage(sector);
     }
+  }
+
+  /** Writes the earlier states of a sector that syncs in flight have put aside. */
+  awaitWriteBacks(sector: Sector): void {
+    for (const set of this.inFlight) this.flushFrozen(set, sector);
   }
 
   private flushFrozen(set: SyncSet, sector: Sector): void {
@@ -355,6 +363,20 @@ export class DiskFile {
       this.sectors.push(sector);
       if (sector !== null) this.sectorCount++;
     }
+  }
+
+  /** Puts other sectors, or holes, in the place of a range, and returns what was there. */
+  exchangeSectors(from: number, until: number, others: readonly (Sector | null)[]): (Sector | null)[] {
+    const { sectors } = this;
+    const taken = sectors.slice(from, until);
+    if (until >= sectors.length) this.restoreSectors(from, others);
+    else {
+      for (const [at, sector] of taken.entries()) {
+        sectors[from + at] = others[at] ?? null;
+        this.sectorCount += Number(sectors[from + at] !== null) - Number(sector !== null);
+      }
+    }
+    return taken;
   }
 
   /** Un-synced pages, in flight ones included: how many sectors a power loss may decide about. */

@@ -1,9 +1,9 @@
-import type { Directory } from './directory.ts';
+import type { Metadata } from './directory.ts';
 import { copyRange, NO_BYTES } from './sector-pool.ts';
 
 /** See {@link Disk.peekDurableInto}: what a power loss right now would leave, without any un-synced write surviving. */
 export function readDurableInto(
-  directory: Directory,
+  directory: Metadata,
   sectorBytes: number,
   file: string,
   offsetBytes: number,

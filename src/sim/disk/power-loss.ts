@@ -4,7 +4,7 @@ import type { DiskContext } from './context.ts';
 import { commitBytes, damageSector, differs, evictPage, tearBytes } from './device.ts';
 import type { Directory } from './directory.ts';
 import type { DiskFile } from './file.ts';
-import type { Sector } from './sector.ts';
+import type { Frozen, Sector } from './sector.ts';
 
 /** How a power loss treats what was never synced. Probabilities are per 65536; the rest vanishes. */
 export interface PowerLossOptions {
@@ -12,6 +12,10 @@ export interface PowerLossOptions {
   readonly mode: 'mix' | 'unreadable';
   readonly survivePer65536: number;
   readonly tearPer65536: number;
+  /** Replaces a fate that the file system rules out. */
+  readonly possibleFate?: (sector: Sector, fate: SectorFate) => SectorFate;
+  /** Earlier contents of dirty pages, which may have been written back. */
+  readonly earlier?: readonly Frozen[];
 }
 
 /** A third: with equal chances for all three fates every subset of the un-synced sectors is possible. */
@@ -31,7 +35,7 @@ export function losePower(context: DiskContext, directory: Directory, label: str
     const { core, host } = context;
     const draw = mix4(core.seed, DOMAIN.powerLossFate, labelHash, host, DIRECTORY_KEY, directory.nextSequence);
     const pending = directory.pendingCount;
-    const kept = context.losesAll ? 0 : scale(context.drawn(draw), 0, pending);
+    const kept = scale(context.drawn(draw), 0, pending);
     const { decisions = null } = core;
     if (decisions === null) directory.lose(kept);
     else directory.lose(decisions.directory(core.nowUs, label, host, directory.nextSequence, kept, pending));
@@ -41,13 +45,15 @@ export function losePower(context: DiskContext, directory: Directory, label: str
   }
 }
 
-function loseFile(
+export function loseFile(
   context: DiskContext,
   file: DiskFile,
   label: string,
   labelHash: number,
   options: PowerLossOptions,
 ): void {
+  for (const { sector, buffer, low, high, version, exact } of options.earlier ?? [])
+    decide(context, file, sector, buffer, low, high, version, exact, label, labelHash, options);
   for (const set of [...file.inFlight, file.open]) {
     for (const page of set.frozen) {
       const { sector, buffer, low, high, version, exact } = page;
@@ -69,6 +75,11 @@ function loseFile(
   }
   file.inFlight.length = 0;
   for (const sector of file.sectors) if (sector !== null) finish(context, file, sector);
+  // Bytes past the end must not return when the file grows.
+  file.sectors[Math.floor(file.sizeBytes / context.sectorBytes)]?.durable?.fill(
+    0,
+    file.sizeBytes % context.sectorBytes,
+  );
 }
 
 /** The fate of one un-synced page, keyed by (label, host, file, sector, write version). */
@@ -86,15 +97,19 @@ function decide(
   options: PowerLossOptions,
 ): void {
   const { core, host } = context;
+  const { possibleFate } = options;
+  if (possibleFate !== undefined && file.sectors[sector.index] !== sector) return;
   sector.version++;
   const draw = mix5(core.seed, DOMAIN.powerLossFate, labelHash, host, file.hash, sector.index, version);
-  const part = context.losesAll ? Infinity : context.drawn(draw) >>> 16;
+  const part = context.drawn(draw) >>> 16;
   let fate: SectorFate = 'lost';
   if (part < options.survivePer65536) fate = 'written';
   else if (part < options.survivePer65536 + options.tearPer65536) fate = 'torn';
+  fate = possibleFate?.(sector, fate) ?? fate;
   const { decisions = null } = core;
   if (decisions !== null) {
     fate = decisions.sector(core.nowUs, 'power-loss', label, host, file.name, sector.index, version, fate);
+    fate = possibleFate?.(sector, fate) ?? fate;
   }
   if (fate !== 'written') context.onLoss?.(`${fate === 'torn' ? 'a part of ' : ''}a write to ${file.name}`);
   if (fate === 'written') commitBytes(context, file, sector, buffer, low, high, exact);

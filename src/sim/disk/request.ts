@@ -1,6 +1,7 @@
 import type { DiskOp } from '../api.ts';
 import type { Us } from '../time.ts';
 import type { DiskFile } from './file.ts';
+import type { SyncScope } from './sector.ts';
 
 /** A request in flight: the process's {@link DiskOp} and what the disk needs to complete it. */
 export class DiskRequest implements DiskOp {
@@ -22,6 +23,7 @@ export class DiskRequest implements DiskOp {
   /** Fsync only: which of the file's sync sets and directory operations it covers. */
   syncSequence: number;
   directoryBelow: number;
+  scope: SyncScope | undefined = undefined;
 
   constructor(
     kind: 'read' | 'write' | 'fsync',

@@ -85,3 +85,21 @@ export class SyncSet {
     this.frozen = [];
   }
 }
+
+/** What a sync covers, where that is less than `fsync` does. */
+export interface SyncScope {
+  /** As `fdatasync`: only the metadata without which the data cannot be read. */
+  readonly isDataOnly?: boolean;
+  readonly range?: { readonly fromBytes: number; readonly untilBytes: number };
+}
+
+/** Moves the pages of a range out of a set, into a new one. */
+export function splitSet(set: SyncSet, from: number, until: number): SyncSet {
+  const part = new SyncSet();
+  for (const sector of set.sectors.splice(0)) {
+    if (sector.set !== set) continue;
+    if (sector.index >= from && sector.index < until) sector.set = part;
+    sector.set.sectors.push(sector);
+  }
+  return part;
+}

@@ -15,8 +15,21 @@ import { type Definition, LYING_FSYNC, USUAL_FAULTS } from '../definition/defini
 import { sightingsOf } from '../planner/sightings.ts';
 import type { Step } from '../planner/strategy.ts';
 import { FIRST_AIMED_SEED } from '../run/aimed.ts';
+import { CRASH_POINT_FAULTS, CrashPoints } from './crash-points.ts';
 
-const CALLS = ['open', 'write', 'fsync', 'ftruncate', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink'];
+const CALLS = [
+  'open',
+  'write',
+  'fsync',
+  'ftruncate',
+  'rename',
+  'unlink',
+  'mkdir',
+  'rmdir',
+  'link',
+  'symlink',
+  'fallocate',
+];
 const [CRASH, POWER_LOSS] = ['process.crash-in-call', 'host.power-loss-in-call'];
 /** The outage and the boot, as `host.power-loss` has them by default. */
 const DOWN_US = 700 * MS;
@@ -50,6 +63,7 @@ export function killInCall(engine: Engine, kernel: Kernel, powerLoss?: string): 
 export class CallFaults implements CallWatcher {
   /** In a run without faults: by `host call`, when such calls were made. */
   readonly times = new Map<string, Us[]>();
+  readonly points: CrashPoints;
   afterSync: ((host: number) => void) | undefined;
   private readonly engine: Engine;
   private readonly kernelOf: (host: number) => Kernel;
@@ -58,6 +72,11 @@ export class CallFaults implements CallWatcher {
   constructor(engine: Engine, kernelOf: (host: number) => Kernel) {
     this.engine = engine;
     this.kernelOf = kernelOf;
+    this.points = new CrashPoints(engine, (host, line, powerLoss) => {
+      const kernel = kernelOf(host);
+      kernel.machine.traceLine(kernel.units[0]!.image.name, line);
+      killInCall(engine, kernel, powerLoss);
+    });
   }
 
   get meetsDiskErrors(): boolean {
@@ -121,7 +140,7 @@ const LIE = ownKind({
   },
 });
 
-export const CALL_FAULTS: readonly FaultKind[] = [...ENDING, LIE];
+export const CALL_FAULTS: readonly FaultKind[] = [...ENDING, LIE, ...CRASH_POINT_FAULTS];
 
 const withOwnLie = (fault: FaultPlan): FaultPlan =>
   fault.kind === LYING_FSYNC ? { ...fault, kind: LIE.kind, params: { count: fault.params['count'] ?? 1 } } : fault;

@@ -133,8 +133,10 @@ export interface SystemDefinition
   readonly shareBoots?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
   readonly writeBack?: boolean;
-  /** With `true`, every fsync also makes earlier renames, creations and removals of other files durable. */
+  /** With `true`, any sync commits all earlier changes of names. With `false`, it commits only its own. The default is up to `fileSystem`. */
   readonly orderedMetadata?: boolean;
+  /** Decides what a crash can leave. By default each seed has `ext4` or `xfs`. `posix` keeps only what a sync promises. */
+  readonly fileSystem?: 'ext4' | 'xfs' | 'posix';
   /**
    * Which uncaught errors of a service fail the run. `unexpected`, the default, ignores errors that a fault caused,
    * such as ENOSPC and ECONNRESET, and any error of a boot at which another host was down. An uncaught error of a client always fails the run, unless the client has `restart`.

@@ -91,6 +91,7 @@ export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodT
     shareBoots: z.boolean(),
     writeBack: z.boolean(),
     orderedMetadata: z.boolean(),
+    fileSystem: z.enum(['ext4', 'xfs', 'posix']),
     checks: CHECKS,
     outside: z.undefined(),
     failOnCrash: z.enum(['any', 'unexpected', 'none']),

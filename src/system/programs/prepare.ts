@@ -19,9 +19,11 @@ import { prepareServers, withGeneralFaults, withServers } from '../servers/prepa
 import { type Compile, databasesOf } from '../sqlite/prepare.ts';
 import { CALL_SETTINGS, diskErrorsInCalls, endingsInCalls } from './call-faults.ts';
 import { withColdReplays } from './cold-replays.ts';
+import { crashPointStep } from './crash-points.ts';
 import type { AnyProgram, SystemDefinition } from './definition.ts';
 import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
+import { withDiskSettings, withFileSystem } from './file-system.ts';
 import { givenFiles } from './files.ts';
 import { programsForm, programsOf } from './form.ts';
 import { environmentOf, Images } from './images.ts';
@@ -132,7 +134,7 @@ export async function systemOf<Run extends ProgramsSubject>(
     servers,
     outside?.hosts,
   );
-  return { ...faulty, ...plannerOf(await planningOf(faulty, parts, first!, planning)) };
+  return { ...withFileSystem(faulty, definition), ...plannerOf(await planningOf(faulty, parts, first!, planning)) };
 }
 
 /** What programs and real servers add to the planning that every system has. */
@@ -154,8 +156,9 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
     swarmSteps: [
       aimedEndings(definition, ofLinux, baseline),
       endingsInCalls(definition, first.faults.calls.times, baseline.fromUs),
+      crashPointStep(definition, first.faults.calls.points, baseline.fromUs),
     ],
-    steps: [diskErrorsInCalls(definition), codeFaults(definition, baseline, first.faults.code)],
+    steps: [(plan) => withDiskSettings(plan, definition), diskErrorsInCalls(definition), codeFaults(definition, baseline, first.faults.code)],
   };
 }
 

@@ -33,6 +33,7 @@ import { Crashes, ON_EXCUSED_NODE } from './crashes.ts';
 import type { AnyProgram, SystemDefinition } from './definition.ts';
 import { Fallbacks } from './fallbacks.ts';
 import { ProgramFaults } from './faults.ts';
+import { formatDisks, writesBack } from './file-system.ts';
 import { besideEntry, type GivenFile } from './files.ts';
 import { watchPackets } from './packets.ts';
 import { runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
@@ -90,8 +91,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.outside =
       outside?.beginRun(world, this.realServers.faults, (error) => this.evidence.abandon(error)) ?? new Map();
     Object.assign(this.view, this.realServers.queries, { requests: (name: string) => requestsTo(name, this.outside) });
-    this.faults = new ProgramFaults(engine, definition.writeBack ?? true);
-    if (definition.orderedMetadata) for (const { disk } of world.machines) disk.orderMetadata();
+    this.faults = new ProgramFaults(engine, writesBack(engine.plan, definition));
+    formatDisks(engine, world, definition);
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
     this.fallbacks = new Fallbacks(definition, engine.plan);
@@ -361,9 +362,9 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       inodes.claimed.add(path);
       if (content === 'absent') continue;
       disk.createFile(content === 'folder' ? `${path}/` : path, 0);
-      if (content === 'folder') disk.syncNames();
-      else disk.poke(path, 0, this.withSettings(content), true);
+      if (content !== 'folder') disk.poke(path, 0, this.withSettings(content), false);
     }
+    disk.syncAll();
     return inodes;
   }
 

@@ -2,6 +2,7 @@
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { type FailedRun, leaveNote, type Moment } from '../../engine/narrator.ts';
+import { LOSS } from '../../report/explain/on-ext4.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { OperationEvent } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -9,7 +10,6 @@ import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 
 const OPERATION = 'contradiction at ';
-const LOSS = 'never synced: ';
 export const NODE_NOTE = 'node: ';
 export const LAST_RESTART = 'at the end all services ';
 

@@ -140,6 +140,9 @@ export const CONTENTS = {
     if (checked(fd) <= 2) throw new Failure('EINVAL');
     yield* call('fsync', fd);
   },
-  fdatasync: (fd: number): Steps => CONTENTS.fsync(fd),
+  *fdatasync(fd: number): Steps {
+    if (checked(fd) <= 2) throw new Failure('EINVAL');
+    yield* call('fsync', fd, { isDataOnly: true });
+  },
   ftruncate: (fd: number, size: number) => call('ftruncate', checked(fd), size),
 };

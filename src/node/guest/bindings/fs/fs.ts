@@ -133,7 +133,8 @@ export function fsBinding(): object {
 
 export function folderBinding(): object {
   const opendir = formsOf('opendir', function* (path: Path) {
-    const entries = yield* entriesOf(absolute(path));
+    // libuv sorts the names for `readdir`, but not for `opendir`.
+    const entries = yield* entriesOf(absolute(path), true);
     const read = function* (encoding: unknown, count: number): Steps<unknown> {
       const next = [...entries.splice(0, count)].flatMap(([name, type]) => [encoded(name, encoding), type]);
       return next.length === 0 ? null : next;

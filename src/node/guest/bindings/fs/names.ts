@@ -35,7 +35,19 @@ export function fieldsOf(status: FileStatus): number[] {
     const seconds = Math.floor(ms / 1_000);
     return [seconds, Math.round((ms - seconds * 1_000) * 1_000) * 1_000];
   });
-  return [1, KINDS[kind][0] | mode, nlink, uid, gid, 0, 4_096, ino, size, 8 * Math.ceil(size / 4_096), ...times];
+  return [
+    1,
+    KINDS[kind][0] | mode,
+    nlink,
+    uid,
+    gid,
+    0,
+    4_096,
+    ino,
+    size,
+    8 * Math.ceil((status.allocatedBytes ?? size) / 4_096),
+    ...times,
+  ];
 }
 
 function* statusOf(steps: Steps<FileStatus>, isBig: boolean, mustExist = true): Steps<unknown> {
@@ -63,8 +75,8 @@ export function encoded(text: string, encoding: unknown): string | Buffer {
     : text;
 }
 
-export function* entriesOf(folder: string): Steps<[name: string, type: number][]> {
-  const names = yield* call('scandir', folder);
+export function* entriesOf(folder: string, inOwnOrder = false): Steps<[name: string, type: number][]> {
+  const names = yield* call('scandir', folder, inOwnOrder);
   // A real folder has the types beside the names, so they cost no further wait.
   return names.map((name) => {
     const status = life.host.fileNow(['lstat', posix.join(folder, name)]) as FileStatus | string;

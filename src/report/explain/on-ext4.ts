@@ -1,0 +1,49 @@
+import type { RunOptions, RunOutcome } from '../../engine/run.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding } from '../../plan/result.ts';
+import type { Recorded } from './explain.ts';
+
+/** Begins a note of the trace about something that a power loss has taken. */
+export const LOSS = 'never synced: ';
+
+/** How many other outcomes of the same power losses are tried before a failure counts as absent. */
+const OUTCOMES = 8;
+const FULL_DISK = /^disk\.(full|no-space)$/;
+
+/**
+ * Says whether a failure also comes on ext4 in its default mode, which decides how urgent it is. The plan runs again there.
+ * There is no note for a run in which the disk neither lost nor refused anything.
+ */
+export async function notesOnExt4(
+  { result: { plan }, records }: Recorded,
+  finding: Finding,
+  run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
+): Promise<string[]> {
+  const { fileSystem, metadata = 'usual', keepsReservations } = plan.settings ?? {};
+  const hasLost = records.some(({ text }) => text.startsWith(LOSS));
+  if (fileSystem === undefined || !(hasLost || plan.faults.some(({ kind }) => FULL_DISK.test(kind)))) return [];
+  const freedoms = [
+    ...(fileSystem === 'ext4' ? [] : [`the file system ${fileSystem}`]),
+    ...(metadata === 'unordered' ? ['`orderedMetadata: false`'] : []),
+    ...(plan.settings?.['writeBack'] === 0 ? ['`writeBack: false`'] : []),
+    ...(keepsReservations !== 1 && plan.faults.some(({ kind }) => kind === 'disk.no-space')
+      ? ['a full disk that ignores reserved space, as ZFS does']
+      : []),
+  ];
+  if (freedoms.length === 0) return ['This run had the rules of ext4 in its default mode.'];
+  const settings = { ...plan.settings, fileSystem: 'ext4', metadata: 'usual', keepsReservations: 1, writeBack: 1 };
+  const { decisions: _listed, ...undecided } = plan;
+  const plans: RunPlan[] = [{ ...plan, settings }];
+  for (let outcome = 1; hasLost && outcome <= OUTCOMES; outcome++)
+    plans.push({ ...undecided, settings: { ...settings, outcome } });
+  for (const each of plans) {
+    const { findings } = (await run(each, { recording: false })).result;
+    if (findings.some(({ property, site }) => property === finding.property && site === finding.site))
+      return ['The same failure also comes on ext4 in its default mode.'];
+  }
+  const runs = plans.length === 1 ? 'a run' : `${plans.length} runs`;
+  return [
+    `This failure seems to need more freedom than ext4 takes. It came with ${freedoms.join(' and ')}, ` +
+      `and not in ${runs} of the same faults on ext4 in its default mode.`,
+  ];
+}

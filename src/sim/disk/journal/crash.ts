@@ -1,0 +1,153 @@
+/** What a power loss leaves of a Linux file system. */
+import type { SectorFate } from '../../decisions.ts';
+import { DOMAIN, mix5, mixString, scale } from '../../mix.ts';
+import type { DiskContext } from '../context.ts';
+import { loseFile, type PowerLossOptions } from '../power-loss.ts';
+import type { Sector } from '../sector.ts';
+import { buildsOn, type Change } from './changes.ts';
+import type { FileState } from './file-state.ts';
+import type { DiskRules } from './file-systems.ts';
+import type { Journal } from './journal.ts';
+
+/** Keys that tell the random choices of one power loss apart. */
+const CHOICE = { extreme: 1, amount: 2, pages: 3, boundary: 4, change: 5 };
+
+/**
+ * The chances of a file's pages to be written and to tear, per 65536. With the same chances for every file, a long write
+ * would almost never arrive whole, not at all, or with a single gap.
+ */
+const PAGE_CHANCES = [
+  [65_536, 0],
+  [65_536, 0],
+  [0, 0],
+  [0, 0],
+  [57_344, 4_096],
+  [21_845, 21_845],
+  [21_845, 21_845],
+] as const;
+
+export class Crash {
+  private readonly context: DiskContext;
+  private readonly journal: Journal;
+  private readonly rules: DiskRules;
+  private readonly label: string;
+  private readonly key: number;
+
+  constructor(context: DiskContext, journal: Journal, label: string) {
+    this.context = context;
+    this.journal = journal;
+    this.rules = journal.rules();
+    this.label = label;
+    this.key = mixString(this.rules.outcome ?? 0, label);
+  }
+
+  apply(mode: PowerLossOptions['mode']): void {
+    const { journal, context, rules } = this;
+    const old = journal.pending.filter(({ atUs }) => atUs + rules.commitUs <= context.core.nowUs);
+    journal.commit(old, false);
+    journal.commit(rules.isOrdered ? this.anyPrefix() : this.anySubset(), false);
+    const lost = journal.pending;
+    for (const change of lost.toReversed()) {
+      if (change.text !== '') context.onLoss?.(change.text);
+      change.undo?.();
+    }
+    for (const file of new Set(journal.durable.values())) {
+      // A new size or block enters the journal behind the changes that came before its write.
+      const first = lost.find((change) => rules.isOrdered || (change.file === file && change.names.length === 0));
+      this.loseData(journal.stateOf(file), first?.sequence ?? Infinity, mode);
+    }
+    journal.boot();
+  }
+
+  private draw(choice: number, subject: number, most: number): number {
+    const { context, key, journal } = this;
+    const draw = mix5(
+      context.core.seed,
+      DOMAIN.powerLossFate,
+      key,
+      context.host,
+      journal.nextSequence,
+      choice,
+      subject,
+    );
+    return scale(context.drawn(draw), 0, most);
+  }
+
+  /** Lets a shrunk plan decide in the place of chance. Its default is 0. */
+  private decided(sequence: number, drawn: number, most: number, file?: string): number {
+    const { core, host } = this.context;
+    const kept = this.rules.losesAll ? 0 : drawn;
+    return core.decisions?.directory(core.nowUs, this.label, host, sequence, kept, most, file) ?? kept;
+  }
+
+  private anyPrefix(): Change[] {
+    const { pending, nextSequence } = this.journal;
+    if (pending.length === 0) return [];
+    const drawn = [0, pending.length][this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
+    return pending.slice(0, this.decided(nextSequence, drawn, pending.length));
+  }
+
+  private anySubset(): Change[] {
+    const lost: Change[] = [];
+    return this.journal.pending.filter((change) => {
+      const { sequence } = change;
+      const isPossible = !lost.some((earlier) => buildsOn(change, earlier));
+      const isKept = isPossible && this.decided(sequence, Math.min(1, this.draw(CHOICE.change, sequence, 2)), 1) > 0;
+      if (!isKept) lost.push(change);
+      return isKept;
+    });
+  }
+
+  /** The file ends where it did, at the end of an append, or at a page boundary inside one. */
+  private sizeOf({ file, appends }: FileState, below: number): number {
+    const { sectorBytes } = this.context;
+    const { durableSizeBytes, hash, name } = file;
+    const ends = [durableSizeBytes];
+    const inside: number[] = [];
+    for (const { sequence, fromBytes, untilBytes } of appends) {
+      if (sequence >= below) break;
+      ends.push(untilBytes);
+      const first = Math.floor(Math.max(fromBytes, durableSizeBytes) / sectorBytes) + 1;
+      for (let at = first * sectorBytes; at < untilBytes; at += sectorBytes) inside.push(at);
+    }
+    if (ends.length === 1) return durableSizeBytes;
+    const whole = ends.at(-1)!;
+    const sizes = inside.length > 0 && this.draw(CHOICE.boundary, hash, 3) > 0 ? inside : ends;
+    const extreme = [durableSizeBytes, whole][this.draw(CHOICE.extreme, hash, 3)];
+    const drawn = extreme ?? sizes[this.draw(CHOICE.amount, hash, sizes.length - 1)]!;
+    const kept = this.decided(appends[0]!.sequence, drawn - durableSizeBytes, whole - durableSizeBytes, name);
+    // A listed decision may come from a run with other writes, and must not give an impossible size here.
+    const possible = [...ends, ...inside].filter((size) => size <= durableSizeBytes + kept);
+    return possible.reduce((most, size) => Math.max(most, size));
+  }
+
+  private loseData(state: FileState, below: number, mode: PowerLossOptions['mode']): void {
+    const { context, rules } = this;
+    const { file, appends, newPages, earlierPages } = state;
+    const sizeBytes = this.sizeOf(state, below);
+    const cut = appends.find(({ sequence, untilBytes }) => sequence >= below || untilBytes > sizeBytes);
+    const isPartial = cut !== undefined && cut.sequence < below && cut.fromBytes < sizeBytes;
+    if (cut !== undefined) context.onLoss?.(`${isPartial ? 'the end of ' : ''}a write to ${file.name}`);
+    const lastPage = Math.ceil(sizeBytes / context.sectorBytes) - 1;
+    const hasLastPage = rules.sizeFollowsData && sizeBytes > file.durableSizeBytes;
+    const possibleFate = (sector: Sector, fate: SectorFate): SectorFate => {
+      if (hasLastPage && sector.index === lastPage) return 'written';
+      if (!rules.isOrdered || sector.durable !== null) return fate;
+      // A new block reads as zeros until the journal has recorded that all of it was written.
+      return fate === 'torn' || (newPages.get(sector) ?? 0) >= below ? 'lost' : fate;
+    };
+    const earlier = [...earlierPages.values()]
+      .filter(({ page: { sector }, durableVersion }) => sector.set !== null && sector.durableVersion === durableVersion)
+      .map(({ page }) => page);
+    const isDirty = file.open.sectors.length + file.inFlight.length > 0;
+    const [survivePer65536, tearPer65536] =
+      isDirty && !rules.losesAll ? PAGE_CHANCES[this.draw(CHOICE.pages, file.hash, PAGE_CHANCES.length - 1)]! : [0, 0];
+    file.sizeBytes = file.durableSizeBytes = sizeBytes;
+    file.cutSectors(lastPage + 1);
+    loseFile(context, file, this.label, this.key, { mode, survivePer65536, tearPer65536, possibleFate, earlier });
+    for (const sector of newPages.keys()) {
+      const isHole = sector.durable === null && !sector.unreadable && file.sectors[sector.index] === sector;
+      if (isHole) file.exchangeSectors(sector.index, sector.index + 1, []);
+    }
+  }
+}

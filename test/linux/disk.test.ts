@@ -1,0 +1,54 @@
+import { describe, expect, it } from 'vitest';
+import { defineSystem, replay } from '../../src/library/node.ts';
+import { compiled } from './kit.ts';
+
+const root = compiled({ calls: ['../storage/calls.c'] });
+
+/** The distinct lines that a case prints in so many seeds. */
+async function linesOf(name: string, seeds: number, more: object = {}): Promise<string[]> {
+  const system = defineSystem({
+    root,
+    services: { db: { command: ['./calls', name] } },
+    faults: [],
+    durationMs: 500,
+    finalRestart: false,
+    ...more,
+  });
+  const lines = [];
+  for (let seed = 1; seed <= seeds; seed++) lines.push(...(await replay(system, seed)).logs('db'));
+  return [...new Set(lines)];
+}
+
+const at = (atMs: number, fault: string) => ({ strikes: [{ fault, host: 'db', atMs }] });
+
+describe('the file calls of Linux programs', () => {
+  it('a synced write and msync cover only their range', async () => {
+    const expected = ['O_DSYNC', 'RWF_DSYNC', 'msync'].flatMap((way) => [`${way} nn`, `${way} on`]);
+    expect((await linesOf('ranges', 12, at(200, 'host.power-loss'))).sort()).toEqual(expected);
+  });
+
+  it('a store through a mapping is written back in time', async () => {
+    expect(await linesOf('mapping', 8, at(110_000, 'host.power-loss'))).toEqual(['n']);
+    expect(await linesOf('mapping', 8, { ...at(110_000, 'host.power-loss'), writeBack: false })).toContain('o');
+  });
+
+  it('O_DIRECT needs an aligned buffer', async () => {
+    expect(await linesOf('direct', 1)).toEqual(['aligned write ok', 'odd write EINVAL', 'odd read EINVAL']);
+  });
+
+  it('a full disk has room for reserved space, and none for a hole', async () => {
+    expect(await linesOf('full', 1, at(200, 'disk.full'))).toEqual(['reserved ok', 'sparse ENOSPC']);
+  });
+
+  it('each descriptor hears of a failed sync once', async () => {
+    expect(await linesOf('failed_sync', 1, at(200, 'disk.fsync-error'))).toEqual([
+      'flusher EIO',
+      'writer EIO',
+      'again ok',
+    ]);
+  });
+
+  it('the order of a folder depends on the seed', async () => {
+    expect((await linesOf('listing', 8)).length).toBeGreaterThan(2);
+  });
+});

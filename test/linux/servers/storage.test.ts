@@ -1,0 +1,89 @@
+/** The disk from both sides: it must show every planted crash bug, and must not make a sound engine fail. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { defineSystem, explore } from '../../../src/library/node.ts';
+import { BUGS, logWith, storeOf } from '../../fixtures/linux/storage/system.mjs';
+import { scratch } from '../../support/scratch.ts';
+import { sweep } from '../../support/sweep.ts';
+import { compiled, needs } from '../kit.ts';
+
+const FIXTURES = join(import.meta.dirname, '../../fixtures/linux/storage');
+const BROKEN = /fails: (BAD|an acknowledged \w+ is lost)/;
+const timeout = 1_800_000;
+
+const search = (definition: Parameters<typeof defineSystem>[0], seeds: number, shrinkRuns = 0) =>
+  explore(defineSystem(definition), { seeds, shrinkRuns, reports: false });
+
+async function expectToPass(definition: Parameters<typeof defineSystem>[0], seeds: number): Promise<void> {
+  const { passed, vacuous } = await search(definition, seeds);
+  expect(passed + vacuous).toBe(seeds);
+  expect(vacuous).toBeLessThanOrEqual(seeds / 5);
+}
+
+describe('a small log', { timeout }, () => {
+  const root = compiled({ log: ['-O1', '../storage/log.c'] });
+  const NEEDS_POSIX = 'unlink-before-folder-sync';
+
+  it.each(BUGS.filter((bug: string) => bug !== NEEDS_POSIX))('fails with the bug %s', async (bug) => {
+    await expect(search(logWith(bug, { root }), 300)).rejects.toThrow(BROKEN);
+  });
+
+  it('says whether a failure needs more freedom than ext4 takes', async () => {
+    const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 300, 10);
+    await expect(on('posix', NEEDS_POSIX)).rejects.toThrow(/fails: BAD.*more freedom than ext4 takes.*system posix/s);
+    await expect(on('xfs', 'no-folder-sync')).rejects.toThrow('also comes on ext4');
+  });
+
+  it('passes without a bug', async () => {
+    await expectToPass(logWith('', { root }), sweep(15, 500));
+    await expectToPass(logWith('', { root, fileSystem: 'posix' }), sweep(10, 200));
+  });
+});
+
+describe('a log in Node', { timeout }, () => {
+  const logOf = (BUG: string, ...faults: string[]) =>
+    storeOf({ entry: join(FIXTURES, 'log.mjs'), env: { BUG } }, { faults });
+
+  it.each([
+    ['short', 'process.crash'],
+    ['short', 'host.power-loss'],
+    ['order', 'process.crash'],
+  ])('fails with the bug %s under %s', async (bug, fault) => {
+    await expect(search(logOf(bug, fault), 100)).rejects.toThrow(/BAD/);
+  });
+
+  it('passes without a bug', () => expectToPass(logOf('', 'process.crash', 'host.power-loss'), 20));
+});
+
+describe.each([
+  { name: 'SQLite with a WAL', source: 'sqlite', library: 'sqlite3', needed: '/usr/include/sqlite3.h', JOURNAL: 'wal' },
+  {
+    name: 'SQLite with a journal',
+    source: 'sqlite',
+    library: 'sqlite3',
+    needed: '/usr/include/sqlite3.h',
+    JOURNAL: 'delete',
+  },
+  { name: 'LMDB', source: 'lmdb', library: 'lmdb', needed: '/usr/include/lmdb.h' },
+  // These need a large package and a Go module.
+  ...sweep(
+    [],
+    [
+      { name: 'RocksDB', source: 'rocksdb', library: 'rocksdb', needed: '/usr/include/rocksdb/c.h' },
+      { name: 'bbolt', source: 'bbolt', library: '', needed: 'go' },
+    ],
+  ),
+])('$name', { timeout }, ({ source, library, needed, JOURNAL = '' }) => {
+  needs(needed);
+
+  it('passes with syncing, and fails without', async () => {
+    const root = scratch();
+    const output = ['-o', join(root, 'store')];
+    if (needed === 'go') execFileSync('go', ['build', '-buildvcs=false', ...output], { cwd: join(FIXTURES, source) });
+    else execFileSync('cc', ['-w', ...output, `${source}.c`, `-l${library}`], { cwd: FIXTURES });
+    const withSync = (SYNC: string) => storeOf({ command: ['./store'], env: { SYNC, JOURNAL } }, { root });
+    await expectToPass(withSync('on'), sweep(8, 300));
+    await expect(search(withSync('off'), 20)).rejects.toThrow(/fails: (BAD|an acknowledged|crash)/);
+  });
+});
