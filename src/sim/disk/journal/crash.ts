@@ -1,6 +1,6 @@
 /** What a power loss leaves of a Linux file system. */
 import type { SectorFate } from '../../decisions.ts';
-import { DOMAIN, mix5, mixString, scale } from '../../mix.ts';
+import { DOMAIN, mix2, mix3, mixString, scale } from '../../mix.ts';
 import type { DiskContext } from '../context.ts';
 import { loseFile, type PowerLossOptions } from '../power-loss.ts';
 import type { Sector } from '../sector.ts';
@@ -32,6 +32,7 @@ export class Crash {
   private readonly rules: DiskRules;
   private readonly label: string;
   private readonly key: number;
+  private readonly choiceKey: number;
 
   constructor(context: DiskContext, journal: Journal, label: string) {
     this.context = context;
@@ -39,6 +40,9 @@ export class Crash {
     this.rules = journal.rules();
     this.label = label;
     this.key = mixString(this.rules.outcome ?? 0, label);
+    // Replicas hide a bug unless a majority is left in the same state, so in half of the cases all hosts fare alike.
+    const isAlike = mix2(context.core.seed, DOMAIN.powerLossFate, this.key, 0) >>> 31 === 0;
+    this.choiceKey = isAlike ? this.key : mix2(this.key, DOMAIN.powerLossFate, context.host, journal.nextSequence);
   }
 
   apply(mode: PowerLossOptions['mode']): void {
@@ -60,16 +64,8 @@ export class Crash {
   }
 
   private draw(choice: number, subject: number, most: number): number {
-    const { context, key, journal } = this;
-    const draw = mix5(
-      context.core.seed,
-      DOMAIN.powerLossFate,
-      key,
-      context.host,
-      journal.nextSequence,
-      choice,
-      subject,
-    );
+    const { context } = this;
+    const draw = mix3(context.core.seed, DOMAIN.powerLossFate, this.choiceKey, choice, subject);
     return scale(context.drawn(draw), 0, most);
   }
 
