@@ -4,8 +4,8 @@ title: A follower, the leader and then all nodes lose power during a write
 severity: P1
 why: Each node recovers from a half-written record, and serves no wrong data.
 fault_phase: 10m
-# A write that is lost as a whole is not torn.
-settings: {unsynced: random}
+# These power losses seldom keep or undo a write as a whole.
+settings: {unsynced: torn}
 inject:
   - label: follower
     fault: host.power-loss-in-write

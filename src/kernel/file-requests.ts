@@ -76,6 +76,9 @@ export class FileRequests {
 
   now(owner: Owner, call: FileCall): unknown {
     if (call[0] === 'lock') return this.lock(owner, call);
+    // The files of a killed program are closed even if the power has failed, when no write-back can start.
+    if (call[0] === 'close' && owner.isAlive)
+      this.files.journal.noteClose(this.files.descriptors.get(call[1])?.name ?? '');
     const [name, ...args] = call;
     const result: unknown = Reflect.apply(Reflect.get(this.files, name), this.files, args);
     if (name === 'write' || name === 'rename') this.host.reached('file-changed');

@@ -93,7 +93,6 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     const file = this.descriptors.get(fd);
     if (file === undefined) return 'EBADF';
     this.descriptors.delete(fd);
-    this.journal.noteClose(file.name);
     if (isOrphan(file.name) && this.holders(file.name).length === 0) this.disk.removeFile(file.name);
     return undefined;
   }

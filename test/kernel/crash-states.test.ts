@@ -174,6 +174,7 @@ class Trial {
       files.fsync(fd, { isDataOnly: true, range });
       allowed.sync(from, until);
     }
+    files.journal.noteClose(path);
     files.close(fd);
     if (`${this.cellsOf(path)}` !== `${allowed.cells}`) throw new Error(`a wrong read after ${this.calls.join('\n')}`);
   }

@@ -9,7 +9,7 @@ import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
 const FOLLOWS_US = 600 * MS;
 
 /** A file can end inside a write only where that crosses a page. A power loss waits so many further writes for one. */
-const PATIENCE_WRITES = 150;
+const PATIENCE_WRITES = 400;
 
 /** Faults that take effect only when they hit a write of a node. */
 export class WriteFaults {

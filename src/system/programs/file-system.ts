@@ -14,7 +14,7 @@ type Settings = NonNullable<RunPlan['settings']>;
 const CHOICES: Readonly<Record<string, readonly string[]>> = {
   fileSystem: Object.keys(FILE_SYSTEMS),
   metadata: ['usual', 'ordered', 'unordered'],
-  unsynced: ['random', 'lost'],
+  unsynced: ['random', 'lost', 'torn'],
 };
 
 /** The settings that the definition fixes. */
@@ -75,6 +75,7 @@ function rulesOf({ fileSystem, metadata, unsynced, keepsReservations, writeBack,
     ...(metadata === 'unordered' && fileSystem !== 'posix' && { fileSync: 'own', folderSync: 'own' }),
     ...(writeBack === 0 && { commitUs: Infinity }),
     losesAll: unsynced === 'lost',
+    prefersTears: unsynced === 'torn',
     keepsReservations: keepsReservations === 1,
     outcome: Number(outcome),
   };

@@ -158,7 +158,11 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
       endingsInCalls(definition, first.faults.calls.times, baseline.fromUs),
       crashPointStep(definition, first.faults.calls.points, baseline.fromUs),
     ],
-    steps: [(plan) => withDiskSettings(plan, definition), diskErrorsInCalls(definition), codeFaults(definition, baseline, first.faults.code)],
+    steps: [
+      (plan) => withDiskSettings(plan, definition),
+      diskErrorsInCalls(definition),
+      codeFaults(definition, baseline, first.faults.code),
+    ],
   };
 }
 

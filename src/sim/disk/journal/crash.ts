@@ -79,7 +79,8 @@ export class Crash {
   private anyPrefix(): Change[] {
     const { pending, nextSequence } = this.journal;
     if (pending.length === 0) return [];
-    const drawn = [0, pending.length][this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
+    const extremes = this.rules.prefersTears ? [pending.length, pending.length, pending.length] : [0, pending.length];
+    const drawn = extremes[this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
     return pending.slice(0, this.decided(nextSequence, drawn, pending.length));
   }
 
@@ -108,8 +109,9 @@ export class Crash {
     }
     if (ends.length === 1) return durableSizeBytes;
     const whole = ends.at(-1)!;
-    const sizes = inside.length > 0 && this.draw(CHOICE.boundary, hash, 3) > 0 ? inside : ends;
-    const extreme = [durableSizeBytes, whole][this.draw(CHOICE.extreme, hash, 3)];
+    const sizes = inside.length > 0 && this.draw(CHOICE.boundary, hash, 3) > 0 ? inside : ends.slice(0, -1);
+    const extremes = this.rules.prefersTears ? [whole] : [whole, whole, durableSizeBytes];
+    const extreme = extremes[this.draw(CHOICE.extreme, hash, 4)];
     const drawn = extreme ?? sizes[this.draw(CHOICE.amount, hash, sizes.length - 1)]!;
     const kept = this.decided(appends[0]!.sequence, drawn - durableSizeBytes, whole - durableSizeBytes, name);
     // A listed decision may come from a run with other writes, and must not give an impossible size here.
@@ -135,9 +137,11 @@ export class Crash {
     const earlier = [...earlierPages.values()]
       .filter(({ page: { sector }, durableVersion }) => sector.set !== null && sector.durableVersion === durableVersion)
       .map(({ page }) => page);
+    const mustTear = rules.prefersTears && cut === undefined;
+    const chances = PAGE_CHANCES.filter(([, tear]) => tear > 0 || !mustTear);
     const isDirty = file.open.sectors.length + file.inFlight.length > 0;
     const [survivePer65536, tearPer65536] =
-      isDirty && !rules.losesAll ? PAGE_CHANCES[this.draw(CHOICE.pages, file.hash, PAGE_CHANCES.length - 1)]! : [0, 0];
+      isDirty && !rules.losesAll ? chances[this.draw(CHOICE.pages, file.hash, chances.length - 1)]! : [0, 0];
     file.sizeBytes = file.durableSizeBytes = sizeBytes;
     file.cutSectors(lastPage + 1);
     loseFile(context, file, this.label, this.key, { mode, survivePer65536, tearPer65536, possibleFate, earlier });
