@@ -33,6 +33,8 @@ export class Sockets implements Wire {
   private readonly accepted: Set<number>;
   /** Packets that wait until the host is no longer busy. */
   private readonly held: [to: number, packet: Packet][] = [];
+  /** The names of coverage points are kept, because each write would otherwise join and hash one. */
+  private readonly marks = new Map<string | number, string>();
   private count = 0;
 
   constructor(world: World, host: Machine, agenda: Agenda, clock: TurnClock, accepted: Set<number>) {
@@ -183,7 +185,9 @@ export class Sockets implements Wire {
 
   /** The name begins with `IO_MARK` of the search. */
   passes(event: IoEvent): void {
-    this.host.reached(`io:${this.host.name} ${markOf(event)}`, event);
+    const key = event.type === 'send' && !event.isFirst ? event.peer : markOf(event);
+    if (!this.marks.has(key)) this.marks.set(key, `io:${this.host.name} ${markOf(event)}`);
+    this.host.reached(this.marks.get(key)!, event);
   }
 
   isPowered(host: number): boolean {

@@ -20,7 +20,7 @@ export const MEMORY_BYTES = 4 * 2 ** 30;
 export const KERNEL_RELEASE = '6.1.0-firedrill';
 
 /** The numbers enter keys. */
-const CHOICES = { thread: 0, preemption: 1, lateness: 2, spin: 3 } as const;
+const CHOICES = { thread: 0, preemption: 1, lateness: 2, spin: 3, work: 4 } as const;
 
 /** A segment of System V shared memory. */
 export interface Segment {

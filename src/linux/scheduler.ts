@@ -1,3 +1,5 @@
+import { Socket } from './net/socket.ts';
+import { BusyTime } from './busy-time.ts';
 import { RECORD } from '../sim/trace.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
 import { describeCall } from './call-log.ts';
@@ -36,6 +38,7 @@ export class Scheduler {
   private readonly queue: Thread[] = [];
   /** The unfinished lines of the calls that are under way, while somebody listens. */
   private readonly lines = new WeakMap<Thread, (result: number) => string>();
+  private readonly busy = new BusyTime();
   private isDue = false;
   private busyCalls = 0;
 
@@ -53,8 +56,8 @@ export class Scheduler {
     const { queue, host } = this;
     host.clock.update();
     while (queue.length > 0) {
-      if (host.clock.leadNs > LEAD_NS_MAX) {
-        host.clock.at(host.clock.nowNs, this.run);
+      if (host.clock.leadNs > LEAD_NS_MAX || host.clock.nowNs < this.busy.untilNs) {
+        host.clock.at(Math.max(host.clock.nowNs, this.busy.untilNs), this.run);
         return;
       }
       const thread = queue.length === 1 ? queue.pop()! : queue.splice(host.choose('thread', queue.length), 1)[0]!;
@@ -69,6 +72,7 @@ export class Scheduler {
     }
     this.isDue = false;
     this.busyCalls = 0;
+    this.busy.begin(host);
   };
 
   private runThread(thread: Thread): void {
@@ -132,6 +136,7 @@ export class Scheduler {
     thread.call = number;
     if (world.onSystemCall !== null) this.lines.set(thread, describeCall(thread));
     const file = kinds[0] === 'f' ? thread.process.descriptors.find(argumentOf(thread.tracee, kinds, 0)) : undefined;
+    if (file instanceof Socket) this.busy.socketCalls++;
     const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
     if (delayUs === 0) this.settle(thread, this.dispatch(thread));
     else {

@@ -10,7 +10,7 @@ import { simulatedPuts } from '../../assembly/bench/workloads.ts';
 import { watch } from './workloads.ts';
 
 export const AGAINST_REAL = 'linux-against-real';
-const PUTS = 3_000;
+const PUTS = 1_500;
 /** A simulated run also boots the cluster. The cost of a run with so few puts is taken off for that. */
 const FEW_PUTS = 16;
 const PAIRS = 3;
@@ -76,6 +76,8 @@ export async function compareWithReal(report: (line: string) => void): Promise<C
   const [short, long] = [await simulatedPuts(FEW_PUTS), await simulatedPuts(FEW_PUTS + PUTS)];
   const rounded = (value: number): number => Number(value.toFixed(3));
   const pairs: Comparison[] = [];
+  // The simulation is warm from its runs without faults, so the real client gets warm too.
+  await realSeconds();
   for (let seed = 1; seed <= PAIRS; seed++) {
     const simulated = (await cpuSecondsOf(() => long(seed))) - (await cpuSecondsOf(() => short(seed)));
     const real = await realSeconds();

@@ -12,6 +12,8 @@ import { type Message, SOCK, Socket, type SocketOwner } from './socket.ts';
 
 /** Linux's default for tcp_rmem. */
 const RECEIVE_BYTES = 131_072;
+/** How long a server may take to wake up for a new connection. A round figure of our own. */
+const WAKE_US_MAX = 2 * MS;
 
 /** What the TCP sockets of a host share. */
 export interface TcpTable {
@@ -226,10 +228,10 @@ export class TcpSocket extends Socket implements StreamEvents {
       for (const [name, value] of chosen.options) socket.options.set(name, value);
       // Linux offers a connection after the handshake, when the first request may be there too. Half of them wait for that.
       const { peer, flow } = socket.connection;
-      const { world, machine } = owner.surroundings;
-      const waits =
-        peer !== machine.id && scale(mix2(world.seed, DOMAIN.linuxThreads, peer, flow.connection), 0, 1) === 0;
-      if (waits) socket.connection.afterHandshake(() => chosen.offer(socket));
+      const { world, machine, agenda } = owner.surroundings;
+      const lateUs = scale(mix2(world.seed, DOMAIN.linuxThreads, peer, flow.connection), -WAKE_US_MAX, WAKE_US_MAX);
+      if (peer !== machine.id && lateUs > 0)
+        socket.connection.afterHandshake(() => agenda.after(lateUs, () => chosen.offer(socket)));
       else chosen.offer(socket);
       return socket;
     });
