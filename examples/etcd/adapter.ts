@@ -17,6 +17,8 @@ async function call({ node, signal }: Request, path: string, body: object = {}) 
 }
 
 const ALL_KEYS = { key: btoa('\0'), range_end: btoa('\0') };
+/** The keys of the workload are k1, k2 and so on. */
+const WATCHED_KEYS = { key: btoa('k'), range_end: btoa('l') };
 const FILL_CONNECTIONS = 40;
 
 const pair = (key: string, value: string) => ({ key: btoa(key), value: btoa(value) });
@@ -88,7 +90,7 @@ export default {
     const fail = (error: Error) => (watch.error = error);
     watches.set(watcher, watch);
     follow(watch).catch(fail);
-    stream.on('error', fail).end(JSON.stringify({ create_request: { ...ALL_KEYS, start_revision: from } }));
+    stream.on('error', fail).end(JSON.stringify({ create_request: { ...WATCHED_KEYS, start_revision: from } }));
   },
   async poll({ watcher }) {
     const { events, compacted, error } = watches.get(watcher)!;

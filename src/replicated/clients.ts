@@ -111,7 +111,7 @@ export class WorkloadClients {
       0,
       Math.min(Number(plan.settings?.['clients']) || Infinity, clientNames(workload).length),
     );
-    this.watchers = this.watching && new Watchers(workload, this.watching, nodes);
+    this.watchers = this.watching && new Watchers(workload, this.watching, nodes, isVaried);
     this.values = new Values(plan.seed, Number(plan.settings?.['valueBytes'] ?? 0));
     this.circumstances = new Circumstances(engine, nodes, () => this.clients.at(-1)!.open);
     this.pace = new Pace(world);

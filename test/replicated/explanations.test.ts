@@ -29,7 +29,7 @@ it('a headline names the action that the failure needs, and not the fault beside
   };
   const strikes = [SLOWED, { fault: 'action.compact', host: 'store', atMs: 2_000 }];
   const message = await messageOf(storeSystem(KEYS, '', { services: { store }, faults: [], strikes }));
-  expect(message).toMatch(/^After the action compact on store, .* the action compact begins/ms);
+  expect(message).toMatch(/^After the action compact on store, .* the action compact is requested/ms);
 });
 
 it('two bugs with one symptom are two findings, and an earlier waiver covers both', async () => {

@@ -26,11 +26,11 @@ export class Watchers {
   private readonly start: number;
   private opened = 0;
 
-  constructor(workload: WorkloadKind, client: Watchers['client'], nodes: readonly Machine[]) {
+  constructor(workload: WorkloadKind, client: Watchers['client'], nodes: readonly Machine[], hasRoaming: boolean) {
     this.client = client;
     this.nodes = nodes;
     this.start = workload.kind === 'log' ? 0 : 1;
-    this.watchers = [...nodes, nodes[0]!].map((node, at) => ({
+    this.watchers = [...nodes, ...(hasRoaming ? [nodes[0]!] : [])].map((node, at) => ({
       where: client.draw.pick(partitionsOf(workload)),
       isRoaming: at === nodes.length,
       node,

@@ -73,7 +73,7 @@ function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultM
   const { kind, label, params } = moment.fault;
   if (kind.startsWith('action.')) {
     const action = `the action ${kind.slice('action.'.length)}`;
-    return { ...moment, text: `${action} begins`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };
+    return { ...moment, text: `${action} is requested`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };
   }
   if (isOrdinary(kind) && ('writes' in params || 'forUs' in params)) {
     const cause =

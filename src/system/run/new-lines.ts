@@ -47,6 +47,8 @@ function newLines(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] 
   const usual = new Set(printed(run, [...calm, ...passing.flatMap(programLines)]).map(({ text }) => kindOfLine(text)));
   const seen = new Set<string>();
   return printed(run, lines).filter(({ host, text }) => {
+    // Where other runs were tried and none passed, a new line is no clue by itself.
+    if (run.passing?.length === 0 && levelOf(text) !== 'error') return false;
     const kind = kindOfLine(text);
     return kind !== '' && !usual.has(kind) && seen.size < seen.add(`${host} ${kind}`).size;
   });

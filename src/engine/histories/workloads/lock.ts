@@ -30,16 +30,18 @@ export function checkLock(history: readonly Attempt[], leaseMs = Infinity): Anom
       );
     holder = grant;
   }
-  return staleToken(grants.filter(({ output }) => typeof output === 'number'));
+  return staleToken(grants.filter(({ output }) => typeof output === 'number'), leaseMs);
 }
 
-function staleToken(grants: readonly Grant[]): Anomaly | null {
+function staleToken(grants: readonly Grant[], leaseMs: number): Anomaly | null {
   const twins = [...Map.groupBy(grants, ({ output }) => output).values()].find(({ length }) => length > 1);
   const [first, second] = twins ?? inversion(grants, ({ output }) => output as number) ?? [];
   if (first === undefined || second === undefined) return null;
+  const late = [first, second].find(({ callUs, returnUs }) => returnUs! - callUs > leaseMs * 1_000);
+  const hint = late ? `, and ${late.input.owner} had waited for the lock longer than its lease of ${leaseMs} ms` : '';
   return anomaly(
     'stale token',
-    `the fencing token ${second.output} was given out after ${first.output}`,
+    `the fencing token ${second.output} was given out after ${first.output}${hint}`,
     first,
     second,
   );
