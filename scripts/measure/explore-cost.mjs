@@ -9,15 +9,17 @@
 //
 // In CONFIG, 'firedrill/node' is the checkout that is measured. In its place may stand a test.mjs that calls
 // judge(import.meta, PACKAGE, EXPECTED, define) of a judge.mjs. Its system then gets the package that is installed as `buggy`.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { join, resolve } from 'node:path';
 import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { cpuSeconds } from './cpu-seconds.mjs';
 
 /** The speed of a shared machine changes within seconds, so the two sides take turns this often. */
 const SLICE_MS = 250;
@@ -28,18 +30,6 @@ const { values, positionals } = parseArgs({
   options: { seeds: text, turns: text, starts: text, find: flag, shrink: text, child: flag },
 });
 const [other, config] = positionals.map((path) => resolve(path));
-
-/** A process that has ended counts for the one that has waited for it. Linux gives hundredths of a second. */
-function cpuSeconds(pid = process.pid) {
-  try {
-    const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1).split(' ').slice(11, 15);
-    const lists = globSync(`/proc/${pid}/task/*/children`).map((file) => readFileSync(file, 'utf8'));
-    const children = lists.join(' ').split(' ').filter(Boolean);
-    return [...ticks.map((each) => each / 100), ...children.map(cpuSeconds)].reduce((sum, each) => sum + each);
-  } catch {
-    return 0;
-  }
-}
 
 const JUDGE = `import { defineSystem } from 'firedrill/node';
   export function judge(meta, name, expected, define) {

@@ -131,6 +131,8 @@ interface OwnScenarios {
   readonly replicated?: {
     /** The numbers of the hosts that make up the cluster. */
     readonly nodes: readonly number[];
+    /** Whether its `faults` list an action that may run at any time. */
+    readonly hasActions: boolean;
     /** What a scenario file can use as `$NAME`. */
     readonly tolerates: Readonly<Record<string, number>>;
     /** The tag of the release that runs at first, and those that all nodes have. */

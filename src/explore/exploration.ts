@@ -220,7 +220,7 @@ class Exploration {
     const { variations } = this;
     variations?.learn(latest);
     while (variations?.isDue && !this.mustStop && this.elapsedMs < this.budget.timeMs) {
-      const result = await variations.next();
+      const { result } = await variations.next();
       if (result.verdict === 'failed') await this.findings.add(result, {}, this.all);
     }
   }

@@ -27,10 +27,10 @@ export class Variations {
     this.branching.report(this.index++, result);
   }
 
-  async next(): Promise<RunResult> {
-    const { result } = await runOn(this.system, this.branching.plan(this.index), { recording: false });
+  async next(): ReturnType<typeof runOn> {
+    const run = await runOn(this.system, this.branching.plan(this.index), { recording: false });
     this.count++;
-    this.learn(result);
-    return result;
+    this.learn(run.result);
+    return run;
   }
 }

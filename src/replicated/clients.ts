@@ -26,6 +26,7 @@ import { RECORD } from '../sim/trace.ts';
 import type { Workload } from '../system/definition/cluster.ts';
 import { ADMIN, adapterName, clientNames, REMOVE, WATCHER } from '../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
+import { ACTION_TIMEOUT, PLANNER_SETTINGS } from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
 import { Circumstances } from './circumstances.ts';
@@ -39,7 +40,6 @@ import { Values } from './workloads/values.ts';
 import { Watchers } from './workloads/watchers.ts';
 
 const IDLE_MS = 50;
-const ACTION_MS = 20_000;
 /** `fill` may take so many times as long as one operation. */
 const FILL_TIMEOUTS = 4;
 const REMEDY = 'docs/reference/adapters.md and workloads.md say what an adapter takes and returns';
@@ -173,7 +173,8 @@ export class WorkloadClients {
     else if (input.name === REMOVE) this.removals.push(client.open);
     if (!isOfWatch(input)) this.engine.invokes();
     const usualMs = this.workload.timeoutMs ?? 2_000;
-    const timeoutMs = input.op === 'action' ? ACTION_MS : input.op === 'fill' ? FILL_TIMEOUTS * usualMs : usualMs;
+    const actionMs = Number(this.engine.plan.settings?.[ACTION_TIMEOUT] ?? PLANNER_SETTINGS[ACTION_TIMEOUT]);
+    const timeoutMs = input.op === 'action' ? actionMs : input.op === 'fill' ? FILL_TIMEOUTS * usualMs : usualMs;
     return { id: ++this.calls, node, input: this.values.sent(input), timeoutMs };
   }
 

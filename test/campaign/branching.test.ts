@@ -78,3 +78,17 @@ it('a campaign that branches stores the same with any workers, and when it is re
   expect(await rowsOf(30, [])).toEqual(rows);
   expect(await rowsOf(3, [50, 20])).toEqual(rows);
 });
+
+it('a later campaign branches off a rare run of an earlier one', () => {
+  const system = { ...systemOf('raftkv'), learning: 'digest' };
+  const [earlier, later] = [1, 1_001].map((seed) => branchingOf('portfolio', { system }, seed)!);
+  for (let index = 0; index < 12; index++)
+    earlier!.report(index, { verdict: 'passed', reached: [[index === 5 ? 'seldom' : 'often', 1]] });
+  later!.recall(JSON.parse(JSON.stringify(earlier!.finish())));
+  const triggers = Array.from({ length: 32 }, (_, index) => {
+    const { seed, faults } = later!.plan(index);
+    later!.report(index, { verdict: 'passed', reached: [['often', 1]] });
+    return seed === 6 ? faults.map(({ trigger }) => trigger) : [];
+  });
+  expect(triggers.flat()).toContainEqual(expect.objectContaining({ mark: 'seldom' }));
+});

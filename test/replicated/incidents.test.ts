@@ -43,6 +43,8 @@ describe('the standard incidents', { timeout }, () => {
     ['torn-writes', 'needs-whole-records', /INV-RECOVERS|INV-NO-EXCEPTION/],
     ['disk-full', 'ignores-enospc', /INV-WORKLOAD|INV-ALWAYS/],
     ['one-way-partition', 'no-quorum-check', /INV-QUORUM-SERVES/],
+    ['lagging-follower', 'cannot-catch-up', /INV-RECOVERS/],
+    ['crash-in-maintenance', 'compacts-in-place', /INV-RECOVERS|INV-NO-/],
   ])('%s finds the bug %s within ten seeds', async (id, bug, expected) => {
     let property = '';
     for (let seed = 1; seed <= 10 && property === ''; seed++)

@@ -39,7 +39,7 @@ export async function list(
     out.stdout(`${JSON.stringify(rows, null, 2)}\n`);
   } else {
     out.stdout(
-      `${listTable(plainTexts(entries), columnsOf(out))}\n\nincidents by name: firedrill run ${[...INCIDENTS.keys()].join(' ')}\ndrawn plans: firedrill run swarm --seeds 1..100\n`,
+      `${listTable(plainTexts(entries), columnsOf(out))}\n\nincidents by name: firedrill run ${[...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name)).join(' ')}\ndrawn plans: firedrill run swarm --seeds 1..100\n`,
     );
   }
   return EXIT.expected;

@@ -1,5 +1,7 @@
-/** The incidents that can be run by name, each with the scenario of the built-in log that rehearses it. */
-export const INCIDENTS: ReadonlyMap<string, string> = new Map([
+export const IN_MAINTENANCE = 'crash-in-maintenance';
+
+/** The incidents that can be run by name, each with the scenario of the built-in log that rehearses it, if any. */
+export const INCIDENTS: ReadonlyMap<string, string | undefined> = new Map([
   ['quorum-loss', 'ts1-cause3-quorum'],
   ['clock-skew', 'scn3-clock'],
   ['torn-writes', 'ts6-cause2-torn-write'],
@@ -7,6 +9,8 @@ export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   ['leader-loss', 'rec-corruption-leader'],
   ['one-way-partition', 'scn3-persistent'],
   ['slow-disk', 'ts2-cause1-slow-disk'],
+  ['lagging-follower', 'scn4-disk-kill-query'],
+  [IN_MAINTENANCE, undefined],
 ]);
 
 /** The scenario that a name stands for. A user's scenario that has the name of an incident keeps that name. */

@@ -2,11 +2,13 @@ import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
 import { type Incidents, loadAtOnce } from '../../runbooks/system.ts';
 import { nodeHostsOf } from '../../system/definition/hosts.ts';
+import { burstMaxOf } from '../load.ts';
+import { maintenanceOf } from '../search/repertoire.ts';
 import type { ClusterSubject } from './subject.ts';
-import { invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './terms.ts';
+import { CRASH_IN_MAINTENANCE, invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './terms.ts';
 
 export const CLUSTER_INCIDENTS: Incidents = {
-  faults: [POWER_LOSS_IN_WRITE, NO_SPACE],
+  faults: [POWER_LOSS_IN_WRITE, NO_SPACE, CRASH_IN_MAINTENANCE],
   generalFaults: ['clock.skew', 'disk.lost'],
   invariants: invariantsOf,
   describe: replicatedOf,
@@ -20,7 +22,8 @@ function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<Syst
   return {
     replicated: {
       nodes: nodeHostsOf(definition),
-      tolerates: tolerancesOf(definition),
+      hasActions: maintenanceOf(definition).length > 0,
+      tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, burstMaxOf(definition.workload!)) },
       release: firstReleaseOf(definition, nodes[0]!),
       releases: tags.filter((tag) => nodes.every((host) => releases.get(host)?.has(tag))),
     },

@@ -9,7 +9,9 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import type { Cluster } from '../cluster.ts';
+import { maintenanceOf } from '../search/repertoire.ts';
 import { Health } from './health.ts';
+import { MaintenanceFaults } from './maintenance-faults.ts';
 import { QuorumChecks } from './quorum.ts';
 import { CLUSTER_MARKS, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf } from './terms.ts';
 import { WriteFaults } from './write-faults.ts';
@@ -32,6 +34,7 @@ export class ClusterSubject extends ScenarioSubject {
   private health!: Health;
   private quorum!: QuorumChecks;
   private writeFaults!: WriteFaults;
+  private maintenance!: MaintenanceFaults;
   private hasResolved = false;
 
   override operate(log: IncidentLog): Operations {
@@ -59,6 +62,12 @@ export class ClusterSubject extends ScenarioSubject {
     this.health = new Health(engine, this.cluster);
     this.quorum = new QuorumChecks(engine, this.cluster, tolerancesOf(this.prepared.definition).outageMs * MS);
     this.writeFaults = new WriteFaults(engine, this.kernels);
+    this.maintenance = new MaintenanceFaults(
+      engine,
+      this.cluster,
+      this.kernels,
+      maintenanceOf(this.prepared.definition),
+    );
     this.faults.calls.afterSync = (host) => this.writeFaults.afterSync(host);
     const { onFire } = engine.nemesis;
     engine.nemesis.onFire = (fault, hosts) => {
@@ -86,6 +95,7 @@ export class ClusterSubject extends ScenarioSubject {
   override onMark(mark: string, host: number, event?: IoEvent): void {
     super.onMark(mark, host, event);
     if (this.isFinishing) return;
+    this.maintenance.onMark(mark, host);
     if (mark === 'file-changed') this.writeFaults.onWrite(host);
     if (mark !== MOMENTS.acknowledgement) return;
     const write = this.cluster.clients!.writes.at(-1)!;
@@ -131,6 +141,7 @@ export class ClusterSubject extends ScenarioSubject {
   }
 
   private observeNodes(): void {
+    this.maintenance.update();
     this.quorum.update();
     this.health.update();
   }

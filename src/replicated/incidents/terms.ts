@@ -1,8 +1,10 @@
 /** What scenarios of a system with a workload can name. This file is loaded with every system, so it stays small. */
-import { type FaultKind, number } from '../../faults/kind.ts';
+
+import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type Outcome, refused, type Strike } from '../../faults/strike.ts';
 import type { SystemDefinition, Tolerances } from '../../system/programs/definition.ts';
+import { BURST_DONE } from '../workloads/pace.ts';
 
 export const MARK = {
   healthy: 'cluster-healthy',
@@ -19,6 +21,7 @@ export const CLUSTER_MARKS = [
   [MARK.servedInFault, 'such a write is acknowledged while the fault is still in effect'],
   [MARK.allFaults, 'every fault of the scenario has taken effect'],
   [MARK.noQuorum, 'a client has sent a write to a running node while there was no quorum'],
+  [BURST_DONE, 'all writes of a load.burst have been acknowledged'],
   [MARK.slowWrite, 'a node writes to a disk that disk.slow has slowed'],
 ] as const;
 
@@ -58,4 +61,14 @@ export const NO_SPACE: FaultKind = ownKind({
   words: 'a write fails because the disk is full',
   lasts: 'lasting',
   strike,
+});
+
+export const MAINTENANCE_INJECTORS = new WeakMap<object, (strike: Strike) => Outcome>();
+
+export const CRASH_IN_MAINTENANCE: FaultKind = ownKind({
+  kind: 'host.crash-in-maintenance',
+  words: 'a node is killed or loses power at a file operation during maintenance',
+  lasts: 'instant',
+  params: [choice('ending', ['kill', 'power-loss'], 'kill'), number('nth', 1, 1_000_000, 1)],
+  strike: (given) => MAINTENANCE_INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario'),
 });

@@ -1,5 +1,5 @@
 /** Actions run often, and faults land inside them, or inside the maintenance that the nodes begin by themselves. */
-import { following, next } from '../../faults/script.ts';
+import { EVERYBODY, following, next } from '../../faults/script.ts';
 import type { Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
@@ -26,11 +26,23 @@ function fileOperations({ marks }: Baseline, host: number, fromUs: Us, untilUs: 
     .filter(({ count }) => count > 0);
 }
 
-function operationsOfAction(baseline: Baseline, name: string): Point[] {
+/** Where and when an action succeeded in the run without faults. */
+function trialOf(baseline: Baseline, name: string): { host: number; fromUs: Us; untilUs: Us } | undefined {
   const { begins, succeeds } = actionMarks(name);
   const end = baseline.marks.find(({ mark }) => mark === succeeds);
   const begin = baseline.marks.find(({ mark, host }) => mark === begins && host === end?.host);
-  return end && begin ? fileOperations(baseline, end.host, begin.timesUs[0]!, end.timesUs[0]! + AFTERMATH_US) : [];
+  return end && begin && { host: end.host, fromUs: begin.timesUs[0]!, untilUs: end.timesUs[0]! };
+}
+
+function operationsOfAction(baseline: Baseline, name: string): Point[] {
+  const trial = trialOf(baseline, name);
+  return trial ? fileOperations(baseline, trial.host, trial.fromUs, trial.untilUs + AFTERMATH_US) : [];
+}
+
+/** Several times as long as the slowest action took without faults. */
+export function actionTimeoutMs({ actions, ground }: Repertoire): number {
+  const trials = actions.flatMap((name) => trialOf(ground.baseline, name) ?? []);
+  return Math.ceil(Math.max(COMEBACK_US, ...trials.map(({ fromUs, untilUs }) => 4 * (untilUs - fromUs))) / MS);
 }
 
 export function maintenance(script: Script, repertoire: Repertoire): void {
@@ -59,6 +71,11 @@ function interruptAction(script: Script, repertoire: Repertoire, start: Trigger,
   const name = draw.pick(repertoire.actions);
   const trigger = draw.chance(1, 2) ? following(repertoire.idle(script, start, SECOND), draw.int(0, 300) * MS) : start;
   const action = repertoire.act(script, name, trigger, host);
+  // An action that is replicated may be finished on the node that answers, and half done on the others.
+  if (repertoire.endings.length > 0 && repertoire.moves.nodes.length > 1 && draw.chance(1, 4)) {
+    repertoire.hit(script, repertoire.endings, next(actionMarks(name).succeeds, action), EVERYBODY);
+    return;
+  }
   const begun = next(actionMarks(name).begins, action);
   const points = operationsOfAction(repertoire.ground.baseline, name);
   const place = { target: onHost(host), lastsUs: draw.int(10 * MS, SECOND) };

@@ -1,6 +1,6 @@
 /** What the strategies for replicated logs are made of. */
 import { RARE_MARK } from '../../faults/rare-points.ts';
-import { EVERYBODY, type Moment, next, REACHER } from '../../faults/script.ts';
+import { EVERYBODY, following, type Moment, next, REACHER } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
 import type { Move } from '../../faults/search/moves.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
@@ -90,6 +90,15 @@ export class Repertoire {
   /** Interrupts a node that is back from the fault `after`, while it replays its log or catches up. */
   interruptRecovery(script: Script, after: string, host: number): string {
     const { draw } = script;
+    // A program may recover in its first turn, so that only a fault which is waiting already can hit it.
+    if (this.calls.length > 0 && this.endings.length > 0 && draw.chance(1, 3))
+      return this.endInCall(
+        script,
+        following(after),
+        onHost(host),
+        draw.pick(this.calls),
+        draw.int(1, draw.pick([1, 6])),
+      );
     const steps: [mark: string, nthMax: number][] = [[RARE_MARK, 8]];
     if (this.calls.length > 0) steps.push([UNUSUAL.newFile, 6], [UNUSUAL.file, 12], [UNUSUAL.line, 48]);
     const [mark, nthMax] = draw.pick(steps);

@@ -33,7 +33,7 @@ const FAR_BEHIND: Situation = {
     const away = repertoire.hit(script, [kind], repertoire.early(script), onHost(host), moves.longestUs);
     // Nobody has told us how many entries the system keeps for its followers.
     const most = Math.ceil(burstMaxOf(ground.definition.workload!) / draw.pick([1, 1, 16]));
-    const writes = draw.int(Math.ceil(most / 2), most);
+    const writes = draw.int(Math.ceil(0.7 * most), most);
     const burst = repertoire.burst(script, next(MOMENTS.acknowledgement, away, 0, 2), writes);
     const chosen = draw.shuffle(actions).slice(0, draw.int(0, 2));
     for (const name of chosen) for (const other of others) repertoire.act(script, name, next(BURST_DONE, burst), other);

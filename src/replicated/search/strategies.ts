@@ -5,10 +5,10 @@ import { anyDurationUs } from '../../faults/search/mix.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { ROLES } from '../../system/definition/roles.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
-import type { ClusterSearch, Ground } from '../../system/planner/strategy.ts';
+import { ACTION_TIMEOUT, type ClusterSearch, type Ground } from '../../system/planner/strategy.ts';
 import { withLoad } from '../load.ts';
 import { forCluster, withLastingFaults } from '../plans.ts';
-import { maintenance } from './maintenance.ts';
+import { actionTimeoutMs, maintenance } from './maintenance.ts';
 import { Repertoire } from './repertoire.ts';
 import { situationsOf } from './situations.ts';
 
@@ -22,10 +22,11 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   const repertoire = new Repertoire(ground, moves);
   const { actions, interrupt, interruptSoon } = repertoire;
   const situations = situationsOf(repertoire);
+  const settings = { [ACTION_TIMEOUT]: actionTimeoutMs(repertoire) };
   return {
     ...common,
     strategies: [
-      moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire)),
+      moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire), settings),
       ...(situations ? [moves.strategy('storm', 3, situations)] : []),
       moves.strategy('ordeal', 1, (script) => ordeal(script, repertoire)),
       moves.mix(actions.map((name) => moves.of(ACTION + name))),

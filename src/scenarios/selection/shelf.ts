@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
-import { INCIDENTS, scenarioNamed } from '../../cluster/registry/incidents.ts';
+import { IN_MAINTENANCE, INCIDENTS, scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { addedSystems, findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
@@ -74,10 +74,13 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
       'name a folder with scenario files (docs/reference/scenarios.md)',
     );
   }
-  const system = replicatedSystem(places.system)?.id;
+  const system = replicatedSystem(places.system);
+  // Without actions a system may do no maintenance, and a run of all its scenarios would end inconclusive.
+  const hasMaintenance = named.includes(IN_MAINTENANCE) || system?.own?.replicated?.hasActions;
   for (const id of system === undefined ? [] : INCIDENTS.keys()) {
+    if (id === IN_MAINTENANCE && !hasMaintenance) continue;
     const file = join(SCENARIO_ROOT, STANDARD, `${id}.yaml`);
-    if (!found.has(id)) found.set(id, { scenario: reader.read(file, system).scenario });
+    if (!found.has(id)) found.set(id, { scenario: reader.read(file, system!.id).scenario });
   }
   refuseStandIn(places, found);
   const load = shippedLoader();

@@ -1,6 +1,6 @@
 /** Finds scenarios by what they are about, for `list` and for the error about an unknown name. */
 
-import { INCIDENTS } from '../../cluster/registry/incidents.ts';
+import { IN_MAINTENANCE, INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { ScenarioEntry } from './scenario-source.ts';
 
@@ -44,6 +44,8 @@ function related(name: string, entries: readonly Described[]): Described[] {
 
 /** What to try in the place of a name that no scenario has. */
 export function scenarioRemedy(name: string, entries: readonly Described[]): string {
+  if (name === IN_MAINTENANCE)
+    return 'this incident needs your own system, with a workload and an action under `faults`';
   const meant = nearest(name, [...INCIDENTS.keys(), ...entries.map(({ id }) => id)]);
   const lines = related(name, entries)
     .slice(0, SUGGESTIONS_MAX)

@@ -37,3 +37,8 @@ export interface ClusterSearch {
  * have been left alone for so many microseconds.
  */
 export const CALM = 'calmUs';
+
+/** The setting for how long an action may take. While one waits for a node that has lost power, no other can begin. */
+export const ACTION_TIMEOUT = 'actionMs';
+
+export const PLANNER_SETTINGS = { [CALM]: 0, [ACTION_TIMEOUT]: 20_000 };

@@ -12,7 +12,7 @@ import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { usualSettings } from '../definition/settings.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
-import { CALM } from '../planner/strategy.ts';
+import { PLANNER_SETTINGS } from '../planner/strategy.ts';
 import { judgedFirstRun } from '../work/first-run.ts';
 import type { Traffic } from './aimed.ts';
 import type { Baseline } from './draw.ts';
@@ -68,7 +68,7 @@ export async function systemFrom(
     draw: blank,
     faults: replication?.faults(definition) ?? [],
     hasWorkload: definition.workload !== undefined,
-    settings: { ...usualSettings(definition), [CALM]: 0 },
+    settings: { ...usualSettings(definition), ...PLANNER_SETTINGS },
     zones: [DATA_ZONE],
     history: () => historyOf(definition.workload),
     guards: [],

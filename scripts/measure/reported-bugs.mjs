@@ -1,0 +1,77 @@
+// Searches released packages for their reported bugs as `explore` does, and prints the CPU time to each finding. Build first.
+// Exits with 1 if a bug is missed, or if its cause shows in a release that has the fix.
+//   node scripts/measure/reported-bugs.mjs [OPTION...] [REPORT...]
+//     --packages DIR     has a folder for each release that is not Debian 12's (default: /opt; may be repeated), made by
+//                        micromamba create -p DIR/etcd-3.4.3 -c conda-forge etcd=3.4.3
+//     --set NAME         tuned (the default), hard or kept-back: see reported-bugs/table.mjs
+//     --first-seeds A,B  one search from each (default: 1,1001)
+//     --minutes N        CPU minutes of a search (default: 5, 20 or 10, by the set)
+//     --fixed            search the fixed releases instead
+//     --strategy NAME    only this strategy, and no variations
+//     --whole            use all the time, to count how often each strategy finds each bug
+//     --system NAME      another system of reported-bugs/systems.mjs than the table names
+//     --plans DIR        keep the plan of each failed run there
+//     --verbose          a line for each run
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { BUGS, MINUTES, VERSION_COMMANDS } from './reported-bugs/table.mjs';
+
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    packages: { ...text, multiple: true, default: ['/opt'] },
+    set: { ...text, default: 'tuned' },
+    'first-seeds': { ...text, default: '1,1001' },
+    minutes: text,
+    strategy: text,
+    system: text,
+    plans: text,
+    fixed: flag,
+    whole: flag,
+    verbose: flag,
+  },
+});
+
+/** The environment in which this release is the one in PATH, or undefined if it is not installed. */
+function environmentOf(release) {
+  const [product, version] = release.split('-');
+  const folders = values.packages.map((each) => join(each, release, 'bin')).filter(existsSync);
+  const env = { ...process.env, PATH: [...folders, process.env.PATH].join(delimiter) };
+  const [command, ...args] = VERSION_COMMANDS[product];
+  const printed = spawnSync(command, args, { env, encoding: 'utf8' }).stdout ?? '';
+  return printed.match(/\d+\.\d+\.\d+/)?.[0] === version ? env : undefined;
+}
+
+const chosen = BUGS.filter(({ report, set }) =>
+  positionals.length > 0 ? positionals.includes(report) : set === values.set,
+);
+if (chosen.length < Math.max(1, positionals.length)) {
+  console.error(
+    `The sets are ${Object.keys(MINUTES).join(', ')}, and the reports ${BUGS.map(({ report }) => report).join(', ')}.`,
+  );
+  process.exit(64);
+}
+
+const releaseOf = (bug) => (values.fixed ? bug.fixed : bug.release);
+// One search looks for all bugs of a release at once, and goes on after each failure.
+for (const bugs of Map.groupBy(chosen, (bug) => `${values.system ?? bug.system} ${releaseOf(bug)}`).values()) {
+  const [system, set] = [values.system ?? bugs[0].system, bugs[0].set];
+  const [release, reports] = [releaseOf(bugs[0]), bugs.map(({ report }) => report)];
+  const env = release && environmentOf(release);
+  if (env === undefined) {
+    console.log(
+      `\n${reports.join(', ')}: not run, because ${release ? `${release} is not installed` : 'the table has no fixed package'}`,
+    );
+    if (release) process.exitCode = 1;
+    continue;
+  }
+  for (const firstSeed of values['first-seeds'].split(',').map(Number)) {
+    console.log(`\n${system} on ${release}, from seed ${firstSeed}`);
+    const task = { ...values, system, reports, firstSeed, seconds: 60 * Number(values.minutes ?? MINUTES[set]) };
+    const args = [join(import.meta.dirname, 'reported-bugs/search.mjs'), JSON.stringify(task)];
+    if (spawnSync(process.execPath, args, { env, stdio: 'inherit' }).status !== 0) process.exitCode = 1;
+  }
+}

@@ -1,0 +1,86 @@
+// One search of reported-bugs.mjs, in a process of its own. Its times include the start and the run without faults.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { strategyOf } from '../../../dist/campaign/strategy.js';
+import { headline, runSeed, systemOf } from '../../../dist/explore/seeds.js';
+import { Variations } from '../../../dist/explore/variations.js';
+import { runOn } from '../../../dist/system/run/system.js';
+import { cpuSeconds } from '../cpu-seconds.mjs';
+import { SYSTEMS } from './systems.mjs';
+import { BUGS } from './table.mjs';
+
+const task = JSON.parse(process.argv[2]);
+const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
+const system = await systemOf(await SYSTEMS[task.system]());
+const variations = new Variations(system, task.firstSeed);
+let nextSeed = task.firstSeed;
+
+/** The plans of `storm` also depend on their turn, so they are those that no strategy gives for the seed alone. */
+function strategyBehind(seed, plan) {
+  if (plan.seed !== seed) return 'variation';
+  const gives = ({ name, draw }) => name !== 'portfolio' && isDeepStrictEqual(draw(seed), system.draw(seed));
+  return system.generators.find(gives)?.name ?? 'storm';
+}
+
+async function nextRun() {
+  if (variations.isDue) return { ...(await variations.next()), origin: 'variation' };
+  const seed = nextSeed++;
+  if (task.strategy !== undefined) {
+    const plan = strategyOf(task.strategy, { system })(seed);
+    return { ...(await runOn(system, plan, { recording: false })), origin: task.strategy };
+  }
+  const run = await runSeed(system, seed, false);
+  variations.learn(run.result);
+  return { ...run, origin: strategyBehind(seed, run.result.plan) };
+}
+
+function factsOf({ result: { findings, plan, faultsFired }, subject }) {
+  return {
+    failure: findings.map(headline).join('\n'),
+    faults: plan.faults.flatMap(({ label, kind }) => (faultsFired.includes(label) ? kind : [])).join(' '),
+    logs: subject.servers.map((host) => subject.evidence.logs(host).join('\n')),
+  };
+}
+
+function matches({ cause: { failure = /^/, faults = /^/, log = /^/ } }, facts) {
+  return failure.test(facts.failure) && faults.test(facts.faults) && facts.logs.some((each) => log.test(each));
+}
+
+function keep(plan, name) {
+  mkdirSync(task.plans, { recursive: true });
+  writeFileSync(`${task.plans}/${name.replace(/\W+/g, '-')}.json`, JSON.stringify(plan));
+}
+
+const runs = [];
+const firstWith = ({ report }) => runs.find(({ outcome, at }) => outcome === report && at <= task.seconds);
+for (
+  let before = cpuSeconds();
+  before < task.seconds && (task.whole || !bugs.every(firstWith));
+  before = runs.at(-1).at
+) {
+  const run = await nextRun();
+  const { verdict, reason, findings, plan } = run.result;
+  const facts = factsOf(run);
+  const other = findings[0]?.site ?? (reason || verdict);
+  const outcome = (verdict === 'failed' && bugs.find((bug) => matches(bug, facts))?.report) || other;
+  const at = cpuSeconds();
+  runs.push({ origin: run.origin, seed: plan.seed, outcome, at, cost: at - before });
+  if (task.plans !== undefined && verdict === 'failed') keep(plan, `${task.system} ${outcome} ${plan.seed}`);
+  if (task.verbose)
+    console.log(
+      `    seed ${plan.seed}, ${run.origin}, ${(at - before).toFixed(1)} s, ${outcome} [${facts.faults}] ${facts.failure}`,
+    );
+}
+
+for (const bug of bugs) {
+  const first = firstWith(bug);
+  const found = first && `found after ${Math.round(first.at)} CPU s (seed ${first.seed}, ${first.origin})`;
+  console.log(`  ${bug.report}: ${found ?? `not found in ${Math.round(cpuSeconds())} CPU s and ${runs.length} runs`}`);
+}
+for (const [origin, own] of Map.groupBy(runs, (run) => run.origin)) {
+  const outcomes = [...Map.groupBy(own, (run) => run.outcome)].map(([name, { length }]) => `${length} ${name}`);
+  console.log(
+    `    ${origin}, ${Math.round(own.reduce((sum, { cost }) => sum + cost, 0))} CPU s: ${outcomes.join(', ')}`,
+  );
+}
+process.exit((task.fixed ? bugs.some(firstWith) : !bugs.every(firstWith)) ? 1 : 0);

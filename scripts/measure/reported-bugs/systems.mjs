@@ -1,0 +1,45 @@
+// The systems of the table. They have ready workloads only, and no scheduled fault.
+import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../../dist/library/node.js';
+import { definitionOf } from '../../../dist/system/definition/defined.js';
+import nats from '../../../test/fixtures/linux/nats/system.mjs';
+import zookeeper from '../../../test/fixtures/linux/zookeeper/system.mjs';
+
+async function etcd(nodes) {
+  process.env.NODES = nodes;
+  return (await import('../../../examples/etcd/firedrill.config.ts')).default;
+}
+
+/** A definition has one workload. etcd's lock call blocks, so the timeout is longer than a lease. */
+async function etcdLock() {
+  const adapter = new URL('./etcd-lock.mjs', import.meta.url);
+  return defineSystem({
+    ...definitionOf(await etcd(3)),
+    root: new URL('.', import.meta.url),
+    workload: { kind: 'lock', leaseMs: 2_000, timeoutMs: 5_000, adapter },
+    faults: USUAL_FAULTS,
+  });
+}
+
+function natsCluster() {
+  const names = ['n1', 'n2', 'n3'];
+  const routes = names.map((name) => `nats://${name}:6222`).join();
+  const cluster = ['--cluster_name', 'log', '--cluster', 'nats://0.0.0.0:6222', '--routes', routes];
+  const node = (name) => ({ command: [...nats.services.n1.command, '--name', name, ...cluster] });
+  return defineSystem({
+    ...nats,
+    services: Object.fromEntries(names.map((name) => [name, node(name)])),
+    workload: { ...nats.workload, adapter: { entry: nats.workload.adapter, env: { REPLICAS: '3' } } },
+    // This release does not sync before it answers, so a power loss would hide every other bug.
+    faults: USUAL_FAULTS.filter((kind) => !kind.startsWith('host.')),
+    durationMs: 5_000,
+    timeoutMs: 90_000,
+  });
+}
+
+export const SYSTEMS = {
+  etcd: () => etcd(3),
+  'etcd with one node': () => etcd(1),
+  'etcd as a lock': etcdLock,
+  nats: natsCluster,
+  zookeeper: () => defineSystem({ ...zookeeper, faults: [...USUAL_FAULTS, ...DISK_ERRORS] }),
+};

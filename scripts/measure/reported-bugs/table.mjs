@@ -1,0 +1,163 @@
+// Publicly reported bugs. A failed run counts as one of them if it shows the `cause`: the failed check, the kinds of the
+// faults that took effect, and the log of some node must all match. `fixed` names a package with the fix, where Debian 12
+// or conda-forge has one.
+//
+// tuned      The planner and the workloads were written with these in mind.
+// hard       These were known too, and need much more luck.
+// kept-back  These were listed before the planner first ran on a real program. Run them once, and tune nothing to them.
+export const MINUTES = { tuned: 5, hard: 20, 'kept-back': 10 };
+
+export const VERSION_COMMANDS = {
+  etcd: ['etcd', '--version'],
+  nats: ['nats-server', '--version'],
+  zookeeper: ['dpkg-query', '--show', 'libzookeeper-java'],
+};
+
+const WITHOUT_RESUMED_COMPACTION = /^(?!.*resume scheduled compaction)/s;
+const INTERRUPTED_DEFRAGMENTATION = /starting to defragment((?!finished defragmenting).)*starting to defragment/s;
+
+export const BUGS = [
+  // A single node answers before its log is synced.
+  {
+    report: 'etcd#14370',
+    set: 'tuned',
+    system: 'etcd with one node',
+    release: 'etcd-3.4.16',
+    fixed: 'etcd-3.4.23',
+    cause: {
+      failure: /^(not linearizable|deleted key is back|revision (repeats|falls))/,
+      faults: /host\.|process\.crash/,
+      log: WITHOUT_RESUMED_COMPACTION,
+    },
+  },
+  // A lock is granted to a waiter whose lease has expired.
+  {
+    report: 'etcd#11456',
+    set: 'tuned',
+    system: 'etcd as a lock',
+    release: 'etcd-3.4.3',
+    fixed: 'etcd-3.4.23',
+    cause: { failure: /^(stale token|two holders)/ },
+  },
+  // A watch that starts at the compacted revision misses a delete there.
+  {
+    report: 'etcd#18089',
+    set: 'tuned',
+    system: 'etcd with one node',
+    release: 'etcd-3.4.23',
+    cause: { failure: /^watch skips a delete at its start/, faults: /action\.compact/ },
+  },
+  // The revision falls after a crash during a compaction.
+  {
+    report: 'etcd#17780',
+    set: 'tuned',
+    system: 'etcd with one node',
+    release: 'etcd-3.4.23',
+    cause: {
+      failure: /^(revision (repeats|falls)|replicas differ|watch diverges)/,
+      log: /resume scheduled compaction/,
+    },
+  },
+  // A defragmentation reuses the file of an interrupted one, which brings deleted keys back.
+  {
+    report: 'etcd#11613',
+    set: 'tuned',
+    system: 'etcd with one node',
+    release: 'etcd-3.4.3',
+    fixed: 'etcd-3.4.23',
+    cause: { failure: /^(deleted key is back|ended lease is back|replicas differ)/, log: INTERRUPTED_DEFRAGMENTATION },
+  },
+  // A defragmentation that runs out of space leaves the node to crash.
+  {
+    report: 'etcd#18810',
+    set: 'tuned',
+    system: 'etcd with one node',
+    release: 'etcd-3.4.23',
+    cause: { failure: /nil pointer/, faults: /disk\.full/, log: /defrag.*no space left|backend\)\.defrag/ },
+  },
+  // A watch goes back in time after its node has installed a snapshot.
+  {
+    report: 'etcd#15271',
+    set: 'tuned',
+    system: 'etcd',
+    release: 'etcd-3.4.23',
+    cause: { failure: /^watch goes back/, log: /applying snapshot/ },
+  },
+  // A node that crashes while it installs a snapshot never starts again.
+  {
+    report: 'etcd#10219',
+    set: 'hard',
+    system: 'etcd',
+    release: 'etcd-3.4.3',
+    fixed: 'etcd-3.4.23',
+    cause: { log: /state\.commit \d+ is out of range/ },
+  },
+  // A read is stale after a process was paused.
+  {
+    report: 'etcd#20418',
+    set: 'hard',
+    system: 'etcd',
+    release: 'etcd-3.4.23',
+    cause: {
+      failure: /^not linearizable.*get /,
+      faults: /process\.pause|thread\./,
+      log: /ReadIndex response took too long/,
+    },
+  },
+  // A follower acknowledges a new leader before it has stored the entries that it got from it.
+  {
+    report: 'ZOOKEEPER-4785',
+    set: 'hard',
+    system: 'zookeeper',
+    release: 'zookeeper-3.8.0',
+    cause: { failure: /^lost/, faults: /^(?!.*disk\.(full|\w+-error|short))/, log: /Getting a diff from the leader/ },
+  },
+  // A leader that is stuck in a sync revokes leases that were renewed.
+  {
+    report: 'etcd#15247',
+    set: 'kept-back',
+    system: 'etcd',
+    release: 'etcd-3.4.23',
+    cause: { failure: /^lease ends early/, faults: /disk\.(stall|slow)|thread\./ },
+  },
+  // A partly written last record of the log is not repaired.
+  {
+    report: 'etcd#15090',
+    set: 'kept-back',
+    system: 'etcd',
+    release: 'etcd-3.4.23',
+    cause: { log: /wal: max entry size limit exceeded/ },
+  },
+  // Streams are deleted as orphans after a restart with a short snapshot.
+  {
+    report: 'nats-server#4410',
+    set: 'kept-back',
+    system: 'nats',
+    release: 'nats-2.9.10',
+    cause: { log: /Snapshot corrupt, too short.*Detected orphaned stream/s },
+  },
+  // A stream is not recovered if its meta file was not written out before a restart.
+  {
+    report: 'nats-server#3752',
+    set: 'kept-back',
+    system: 'nats',
+    release: 'nats-2.9.10',
+    cause: { log: /stream metafile/i },
+  },
+  // A passing disk error leaves a hole in the log, and a later restart loses data.
+  {
+    report: 'ZOOKEEPER-4882',
+    set: 'kept-back',
+    system: 'zookeeper',
+    release: 'zookeeper-3.8.0',
+    cause: { failure: /^lost/, log: /Severe unrecoverable error, from thread : SyncThread/ },
+  },
+  // A commit that arrives during synchronisation makes a follower throw.
+  {
+    report: 'ZOOKEEPER-4394',
+    set: 'kept-back',
+    system: 'zookeeper',
+    release: 'zookeeper-3.8.0',
+    cause: { log: /NullPointerException.*\n.*Learner\.syncWithLeader/ },
+  },
+];

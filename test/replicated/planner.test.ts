@@ -1,0 +1,144 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import { missingStrategyNote, strategyOf } from '../../src/campaign/strategy.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import { validateFault } from '../../src/faults/kinds.ts';
+import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
+import { runOn } from '../../src/system/run/system.ts';
+import { program } from '../node/programs.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { sweep } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
+
+const entry = new URL('../fixtures/replicated/compacting-store.mjs', import.meta.url);
+const ADAPTER = `const call = async (path) => (await fetch('http://a/' + path)).json();
+  export const add = ({ value }) => call('add/' + value), list = () => call('list');
+  export const actions = { compact: () => call('compact') };`;
+
+function store(bug: string, more: Partial<SystemDefinition> = {}) {
+  return systemOf(
+    defineSystem({
+      services: { a: { entry, args: [bug] } },
+      workload: { kind: 'set', adapter: program(ADAPTER), clients: 1, burstMax: 8 },
+      faults: ['process.crash', 'action.compact'],
+      http: 'portable',
+      durationMs: 2_000,
+      timeoutMs: 5_000,
+      ...more,
+    }),
+  );
+}
+
+const seeds = (length: number): number[] => Array.from({ length }, (_, at) => at + 1);
+
+async function firstFailure(bug: string, strategy: string, count: number): Promise<string | undefined> {
+  const system = await store(bug);
+  for (const plan of seeds(count).map(strategyOf(strategy, { system }))) {
+    const [finding] = (await runOn(system, plan, { recording: false })).result.findings;
+    if (finding !== undefined) return finding.site;
+  }
+  return undefined;
+}
+
+it.each([
+  ['maintenance', 'compaction'],
+  ['ordeal', 'recovery'],
+])('the strategy %s ends a node in the middle of a %s', async (strategy, bug) => {
+  expect(await firstFailure(bug, strategy, 30)).toBe('lost');
+  expect(await firstFailure('none', strategy, sweep(3, 100))).toBeUndefined();
+});
+
+it.each<[NonNullable<SystemDefinition['faults']>]>([
+  [[...USUAL_FAULTS, 'action.compact', 'action.remove']],
+  [['process.pause']],
+  [['host.power-loss', 'disk.full']],
+  [['clock.step']],
+])('every strategy keeps to the faults and the longest time of definition %#', async (faults) => {
+  const system = await store('none', { services: { a: entry, b: entry, c: entry }, faults, faultMsMax: 700 });
+  const strategies = system.generators!.filter(({ name }) => !['portfolio', 'swarm', 'uniform'].includes(name));
+  expect(strategies.length).toBeGreaterThan(2);
+  for (const { draw } of strategies) {
+    expect(draw(7)).toEqual(draw(7));
+    for (const fault of seeds(60).flatMap((seed) => draw(seed).faults)) {
+      expect(validateFault(fault, system.faults)).toBeNull();
+      expect([...faults, 'load.burst', 'load.idle']).toContain(fault.kind.replace(/-(in|at)-\w+$/, ''));
+      expect(fault.durationUs).toBeLessThanOrEqual(700_000);
+    }
+  }
+});
+
+it('a system without a workload has strategies too, and its default is swarm', async () => {
+  const system = await systemOf(defineSystem({ services: { a: entry }, http: 'portable', durationMs: 500 }));
+  const plansOf = (name: string) => seeds(20).map(strategyOf(name, { system }));
+  expect(plansOf('portfolio')).toEqual(plansOf('swarm'));
+  expect(plansOf('mix')).not.toEqual(plansOf('swarm'));
+  expect((await runOn(system, plansOf('mix')[0]!, { recording: false })).result.faultsFired).not.toEqual([]);
+  expect(missingStrategyNote('mix', system)).toBeUndefined();
+  expect(missingStrategyNote('storm', system)).toMatch(/no strategy storm.*swarm, uniform, mix/);
+});
+
+describe('the search learns', { timeout: 300_000 }, () => {
+  // The node prints a line only after a long pause, and a crash within the next millisecond loses its data.
+  const config = `import { defineProtocol, message } from 'firedrill';
+    const disks = new WeakMap();
+    function node(host, { print }) {
+      if (!disks.has(host)) disks.set(host, new Set());
+      const values = disks.get(host);
+      let tickedMs = performance.now();
+      const tick = () => host.setTimer(0, 1e5, 1e5, 0);
+      return {
+        onStart: tick,
+        onTimer(slot) {
+          if (slot === 1) return void disks.set(host, values);
+          if (performance.now() - tickedMs > 2000) {
+            print('rebuilding after ' + tickedMs);
+            disks.delete(host);
+            host.setTimer(1, 1000, 1000, 0);
+          }
+          tickedMs = performance.now();
+          tick();
+        },
+        onMessage(from, { body: { id, input } }) {
+          if (input.op === 'add') values.add(input.value);
+          host.send(from, message('answer', { id, output: [...values] }));
+        },
+      };
+    }
+    export default defineProtocol({
+      services: { node },
+      workload: { kind: 'set', clients: 1, burstMax: 4, adapter: (await import('${new URL('./stores.ts', import.meta.url)}')).adapter },
+      faults: ['process.pause', 'process.crash'], durationMs: 2000, faultMsMax: 2500, timeoutMs: 5000,
+    });`;
+
+  it('explore varies a run from a new kind of line on, and the bundle replays', () => {
+    const folder = userProject({ 'firedrill.config.js': config });
+    const { out } = firedrillIn(
+      folder,
+      'explore',
+      '--seeds',
+      '200',
+      '--jobs',
+      '1',
+      '--shrink-for',
+      '1ms',
+      '--reports',
+      'reports',
+    );
+    expect(out).toContain('a run fails: lost');
+    expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
+  });
+
+  it('a campaign goes on from the last one, with the same plans for any workers', () => {
+    const folder = userProject({ 'firedrill.config.js': config });
+    const fuzz = (range: string, jobs: string) =>
+      firedrillIn(folder, 'fuzz', '--seeds', range, '--jobs', jobs, '--db', 'c.db').err;
+    expect(fuzz('1..16', '1')).not.toContain('goes on from');
+    expect(fuzz('101..116', '1')).toContain('goes on from');
+    fuzz('101..116', '2');
+    const stored = CampaignStore.read(join(folder, 'c.db'));
+    const [second, repeated] = [2, 3].map((id) => stored.runs(id, 0, 15).map(({ planHash }) => planHash));
+    stored.close();
+    expect([second!.length, repeated]).toEqual([16, second]);
+  });
+});
