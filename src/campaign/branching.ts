@@ -1,5 +1,5 @@
 import type { System } from '../engine/system.ts';
-import { isCoveragePoint } from '../faults/rare-points.ts';
+import { isCoveragePoint, isPointOfNode } from '../faults/rare-points.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type Stream, stream } from '../sim/random.ts';
 import { DEFAULT_NAMES, type StrategyOptions, strategyOf } from './strategy.ts';
@@ -156,7 +156,7 @@ export class Branching {
     this.lessons.delete(index);
     this.branches.delete(index);
     const met = reached
-      .filter(([mark]) => isCoveragePoint(mark))
+      .filter(([mark]) => (this.system.learning === undefined ? isCoveragePoint(mark) : isPointOfNode(mark)))
       .map((point) => ({ point, visits: this.visit(this.points, [point], stem) }));
     const rarest = met.sort((one, other) => one.visits - other.visits).slice(0, PAIRED);
     const byName = rarest.map(({ point }) => point).sort(([one], [other]) => (one < other ? -1 : 1));

@@ -68,13 +68,14 @@ export class Sightings {
 
   /** Returns how long ago the host was last there. */
   private see(host: number, mark: string): Us {
-    const { world } = this.engine;
+    const { world, subject } = this.engine;
     if (!this.seenUs.has(mark) && this.seenUs.size < KINDS_MAX) this.seenUs.set(mark, []);
     const byHost = this.seenUs.get(mark);
     if (byHost === undefined) return 0;
     const agoUs = world.nowUs - (byHost[host] ?? -Infinity);
     byHost[host] = world.nowUs;
-    world.mark(mark, host);
+    // Triggers count from the end of the first boot, and a branch must count as they do.
+    if (world.nowUs >= (subject.bootUs ?? 0)) world.mark(mark, host);
     return agoUs;
   }
 }

@@ -1,6 +1,6 @@
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
-import { CODE_MARK, isCoveragePoint } from '../../faults/rare-points.ts';
+import { CODE_MARK, isCoveragePoint, isPointOfNode } from '../../faults/rare-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { stream } from '../../sim/random.ts';
@@ -34,8 +34,9 @@ export function stemSeedOf(seed: number): number | undefined {
  * campaign. The point is one that the stem has met and the run without faults has not, such as a handler of errors.
  */
 export function branchOf(system: System, stem: RunResult, usual: ReadonlySet<string>, seed: number): RunPlan | null {
+  const isPoint = system.learning === undefined ? isCoveragePoint : isPointOfNode;
   // The end of an episode is no step of the system. After the last one no fault starts, so a branch would repeat its stem.
-  const rare = stem.reached.filter(([mark]) => isCoveragePoint(mark) && mark !== FAULT_EPISODE && !usual.has(mark));
+  const rare = stem.reached.filter(([mark]) => isPoint(mark) && mark !== FAULT_EPISODE && !usual.has(mark));
   if (stem.verdict !== 'passed' || rare.length === 0) return null;
   const draw = stream(seed, 'branch');
   const candidates = Array.from({ length: CANDIDATES }, () => draw.pick(rare));
