@@ -1,6 +1,7 @@
 /** The calls that size files and make them durable. */
 
 import { fail, unsupported } from '../abi.ts';
+import { flagNames } from '../constant-names.ts';
 import { AssertionFile } from '../debugging/assertion-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { FLAG, SeekableFile } from '../files/open-file.ts';
@@ -61,7 +62,7 @@ function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: nu
   if (punches && mode !== (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE)) fail('EOPNOTSUPP');
   if (!(file instanceof DiskFile) || !file.isWritable) fail('EBADF');
   if (mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE))
-    unsupported(`fallocate with the mode ${mode}`, 'EOPNOTSUPP');
+    unsupported(`fallocate with ${flagNames('FALLOC_FL_', mode)}`, 'EOPNOTSUPP');
   const clears = punches || (mode & FALLOC_FL_ZERO_RANGE) !== 0;
   return file.allocate(offset, length, { clears, reserves: !punches, grows: !(mode & FALLOC_FL_KEEP_SIZE) });
 }

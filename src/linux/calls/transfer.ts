@@ -2,6 +2,7 @@
 
 import { scopeOfWrite } from '../../kernel/file-requests.ts';
 import { ERRNO, fail, longBytes, SIGNAL, unsupported } from '../abi.ts';
+import { flagNames } from '../constant-names.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { FLAG, type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
@@ -102,7 +103,7 @@ export function writeWithFlags(
   flags: number,
 ): Outcome {
   const file = caller.descriptors.get(fd);
-  if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with the flags ${flags}`, 'EOPNOTSUPP');
+  if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with ${flagNames('RWF_', flags)}`, 'EOPNOTSUPP');
   if (file.isWritable) checkBuffers(file, ranges);
   const bytes = ranges.length === 1 ? caller.memory.read(...ranges[0]!) : caller.memory.gather(ranges);
   if (flags === 0 || !(file instanceof DiskFile)) return write(caller, fd, bytes, offset);
