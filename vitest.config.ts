@@ -26,6 +26,7 @@ const LONG = [
   'test/examples/*.test.ts',
   'test/linux/code/{commands,go}.test.ts',
   'test/linux/servers/*.test.ts',
+  'test/linux/spinning.test.ts',
   'test/node/{children,fallbacks,like-node}.test.ts',
   'test/node/loading/loose-forms.test.ts',
   'test/system/{false-alarms,shared-boots}.test.ts',
