@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import MarkdownIt from 'markdown-it';
 import { sweep } from '../../test/support/sweep.ts';
 
@@ -38,6 +38,9 @@ const OF_STORES = ['databases', 'mongodb', 'mysql', 'outside-apis', 'races', 're
   (name) => `docs/guides/${name}.md`,
 );
 
+/** This page installs the package of FIREDRILL_PACKAGE, or a fresh one, and builds a store in Go. That takes minutes. */
+const FROM_TARBALL = 'docs/guides/your-binary.md';
+
 export function guides() {
   return readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
 }
@@ -56,6 +59,14 @@ function freshFolder() {
   const git = (line) => execFileSync('git', line.split(' '), { cwd: folder, env, stdio: 'ignore' });
   git('init');
   git('-c user.name=reader -c user.email=reader@example.org -c commit.gpgsign=false commit --allow-empty -m start');
+  return folder;
+}
+
+function folderWithTarball() {
+  const folder = mkdtempSync(join(tmpdir(), 'firedrill-guide-'));
+  const packed = process.env.FIREDRILL_PACKAGE;
+  if (packed) cpSync(packed, join(folder, basename(packed)));
+  else execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', folder], { cwd: root });
   return folder;
 }
 
@@ -90,7 +101,7 @@ function passes(path) {
     throw new Error(
       `${path}: in a clone, npx and imports do not find firedrill from ${named}, which has a package.json`,
     );
-  const folder = freshFolder();
+  const folder = path === FROM_TARBALL ? folderWithTarball() : freshFolder();
   // Job control gives each background command a process group, as in the reader's terminal.
   const script = ['exec 2>&1', 'set -m', "trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT", ...commands];
   const env = { ...process.env, PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
@@ -104,7 +115,7 @@ function passes(path) {
 
 if (import.meta.main) {
   const named = process.argv.slice(2);
-  const leftOut = [...TESTED_ELSEWHERE, ...sweep(OF_STORES, [])];
+  const leftOut = [...TESTED_ELSEWHERE, ...sweep([...OF_STORES, FROM_TARBALL], [])];
   const pages = named.length > 0 ? named : guides().filter((path) => !leftOut.includes(path));
   process.exitCode = pages.map(passes).every(Boolean) ? 0 : 1;
 }

@@ -65,7 +65,8 @@ export class LinuxProgram implements Running {
       hasInput: input instanceof End,
       onOutput: (fd, bytes) => this.output(fd, bytes),
       note: (text, event) => this.note(text, '', event),
-      onUnsupported: (what, isProbe) => this.refuse(what, isProbe),
+      // Node tries io_uring at every start, whatever its settings are.
+      onUnsupported: (what, isProbe) => this.refuse(what, isProbe || (this.name === 'node' && /io_uring/.test(what))),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),

@@ -86,7 +86,7 @@ describe('a JavaScript adapter', () => {
     execFileSync('openssl', request.split(' '), { cwd: root, stdio: 'ignore' });
     const more = {
       root,
-      services: { n1: { command: 'openssl s_server -4 -www -key key.pem -cert cert.pem'.split(' ') } },
+      services: { n1: { command: 'openssl s_server -www -key key.pem -cert cert.pem'.split(' ') } },
       bootMs: 200,
     };
     const entry = join(root, 'adapter.mjs');

@@ -8,9 +8,15 @@ const YES_OR_NO = ['yes', 'no'];
 export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }> = {
   name: 'init',
   usage: 'init',
-  summary: 'set up firedrill for the Node service in this folder',
+  summary: 'set up firedrill for the cluster or Node service in this folder',
   positionals: [],
   options: [
+    value('language', 'write a config of three nodes, and an adapter in this language', [
+      'go',
+      'rust',
+      'java',
+      'python',
+    ]),
     value('entry', 'the file that starts the service (default: from the scripts of package.json)'),
     value('package', 'at the root of a workspace: the folder of the package that has the service'),
     value('name', 'the name of the system in reports (default: that of the package)'),
@@ -34,7 +40,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
   ],
   notes:
-    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that. With a config of Linux programs it writes only the policy and the CI files.',
+    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that. In a Go, Rust, Java or Python project it writes a config and an adapter to fill in. With a config of Linux programs it writes only the policy and the CI files.',
   read: (values) => ({ name: 'init', options: readInit(values) }),
 };
 
@@ -45,6 +51,7 @@ function readInit(values: Record<string, unknown>): InitOptions {
   const headers = pairsOf(values, 'header', /^([\w-]+):\s*((?!.*\{\{)[ -~]+)$/, "'Name: value'");
   return {
     name: text(values, 'name'),
+    language: text(values, 'language') as InitOptions['language'],
     package: text(values, 'package'),
     entry: text(values, 'entry'),
     port: port === undefined ? undefined : readInteger('--port', port, 1, 65_535),

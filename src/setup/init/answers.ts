@@ -15,6 +15,7 @@ import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, sto
 
 export interface InitOptions {
   readonly name: string | undefined;
+  readonly language?: 'go' | 'rust' | 'java' | 'python' | undefined;
   readonly package: string | undefined;
   readonly entry: string | undefined;
   readonly port: number | undefined;
@@ -73,7 +74,7 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
   if (!isFile('package.json'))
     throw new UserError(
       'there is no package.json here',
-      "run firedrill init in your project's folder, or npm init first",
+      "run firedrill init in your project's folder, or npm init first; for a cluster in another language, give --language",
     );
   const tooling = toolingOf(options.manager);
   const here = new Package('.');
@@ -108,7 +109,7 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     options,
     own,
     tooling,
-    name: nameOf(options.name, own),
+    name: nameOf(options.name, String(own.manifest.name ?? '')),
     service: { ...launch, env },
     otherServices: options.entry === undefined ? otherServicesOf(own, launch) : [],
     port,
@@ -179,10 +180,8 @@ async function launchFor(own: Package, options: InitOptions, ask: Ask): Promise<
   );
 }
 
-function nameOf(given: string | undefined, { manifest }: Package): string {
-  const own = String(manifest.name ?? '')
-    .toLowerCase()
-    .replace(/^@.*\//, '');
+export function nameOf(given: string | undefined, project: string): string {
+  const own = project.toLowerCase().replace(/^@.*\//, '');
   const name = given ?? own.replace(/[^a-z0-9]+/g, '-').replace(/^[^a-z]+|-$/g, '');
   if (/^[a-z][a-z0-9-]*$/.test(name) && !isBuiltIn(name)) return name;
   if (given === undefined) return 'app';

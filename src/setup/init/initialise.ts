@@ -11,6 +11,7 @@ import { type Boot, boot, Systems, serviceHostOf } from './boot.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
+import { languageOf, writeTemplates } from './languages.ts';
 import { executablesOf, initialiseLinux } from './linux-project.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
 import { neededChanges } from './repairs/rules.ts';
@@ -54,6 +55,12 @@ type Tell = (line: string) => void;
 export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Promise<InitReport> {
   const present = findConfig();
   const config = present !== undefined && dirname(present) === '.' ? present : CONFIG;
+  const hasConfig = config === present;
+  const language = languageOf(given);
+  if (language !== undefined && (!hasConfig || given.language !== undefined))
+    return writeTemplates(language, hasConfig ? config : undefined, given);
+  // Such a project's broken config is the error to report, not its lack of a Node service.
+  if (language !== undefined && !mayWrite(config)) await readConfig(config);
   const own = mayWrite(config) ? undefined : await definitionIn(config);
   if (own !== undefined && executablesOf(own).length > 0) return initialiseLinux(own, config, given);
   return initialiseNode(config, given, ask, tell);

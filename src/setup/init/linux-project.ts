@@ -7,7 +7,7 @@ import { firstRun } from './first-run.ts';
 import { toolingOf } from './project.ts';
 import { CONFIG, ciFiles, commandOf, example, POLICY } from './templates.ts';
 
-const BUILD_SCRIPT = 'firedrill.build.sh';
+export const BUILD_SCRIPT = 'firedrill.build.sh';
 
 /** The usual build command of a project that has this file. The first match counts. */
 const BUILDS = [
@@ -26,6 +26,14 @@ const INCIDENTS = `rehearsals:
 # upgrade: {from: last, rollback: true}
 `;
 
+/** `more` are the lines that follow the project's usual build. Go puts its binaries where `programs` are. */
+export function buildScript(more: readonly string[], programs: readonly string[]): string {
+  const about = '# CI runs this before firedrill. It must build or install the programs that the config names.';
+  const build = BUILDS.find(([sign]) => existsSync(sign))?.[1];
+  const usual = programs.some((path) => /^(\.\/)?bin\//.test(path)) ? build?.replace('-o . ', '-o bin/ ') : build;
+  return [about, 'set -e', ...(usual ? [usual] : []), ...more, ''].join('\n');
+}
+
 /** The executables that a definition names. There are none if one of its services is a Node program. */
 export function executablesOf({ services = {}, operations }: SystemDefinition): string[] {
   const programs = Object.values(services)
@@ -40,11 +48,9 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const tooling = toolingOf(options.manager);
   const ci = ciOf(options, tooling);
   const executables = executablesOf(definition).join(', ');
-  const build = BUILDS.find(([sign]) => existsSync(sign))?.[1];
   const files = new Files();
-  files.write(POLICY, example(POLICY) + (definition.workload && definition.state ? INCIDENTS : ''));
-  const about = '# CI runs this before firedrill. It must build or install the programs that the config names.';
-  if (ci !== 'none') files.write(BUILD_SCRIPT, [about, 'set -e', ...(build ? [build] : []), ''].join('\n'));
+  files.write(POLICY, example(POLICY) + (definition.workload ? INCIDENTS : ''));
+  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript([], executablesOf(definition)));
   for (const [path, text] of ciFiles({ ci, tooling }, [`sh ${BUILD_SCRIPT}`]))
     files.write(path, text.replaceAll(CONFIG, config));
   const run = await firstRun(config);

@@ -1,0 +1,46 @@
+//! Does firedrill's operations on your store. Print logs to stderr only.
+//! node_modules/firedrill/docs/reference/adapters.md describes the requests.
+mod lines;
+
+use lines::Error;
+use serde_json::{Value, json};
+use std::io::{self, Write};
+use std::{net::TcpStream, time::Duration};
+
+/// Runs in a thread of its own for each request. Returns None for an operation that the adapter does not have.
+fn perform(request: &Value) -> Result<Option<Value>, Error> {
+    // FILL IN: call your client library. You can also add "cas", "state" and "action".
+    Ok(match request["op"].as_str() {
+        // The value, or null if the key has none.
+        Some("get") => Some(call("GET", request)?),
+        Some("put") => Some(call("PUT", request)?),
+        _ => None,
+    })
+}
+
+/// FILL IN: the errors after which an operation certainly has had no effect, and never will. If in doubt, say false.
+fn not_done(error: &Error) -> bool {
+    error.downcast_ref().map(io::Error::kind) == Some(io::ErrorKind::ConnectionRefused)
+}
+
+/// Stands in for a client library.
+fn call(method: &str, request: &Value) -> Result<Value, Error> {
+    let [node, key, value] = ["node", "key", "value"].map(|name| request[name].as_str().unwrap_or_default());
+    let mut stream = TcpStream::connect((node, 8000))?;
+    stream.set_read_timeout(request["timeoutMs"].as_u64().map(Duration::from_millis))?;
+    let length = value.len();
+    stream.write_all(format!("{method} /kv/{key} HTTP/1.0\r\nContent-Length: {length}\r\n\r\n{value}").as_bytes())?;
+    let response = io::read_to_string(stream)?;
+    let (head, body) = response.split_once("\r\n\r\n").ok_or("the response is incomplete")?;
+    let announced = head.lines().find_map(|line| line.to_lowercase().strip_prefix("content-length: ")?.parse().ok());
+    match head.split(' ').nth(1) {
+        _ if announced > Some(body.len()) => Err("the response is incomplete".into()),
+        Some("200" | "201" | "204") => Ok(json!(body)),
+        Some("404") if method == "GET" => Ok(Value::Null),
+        _ => Err(response.into()),
+    }
+}
+
+fn main() -> Result<(), Error> {
+    lines::serve()
+}

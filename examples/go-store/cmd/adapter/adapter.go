@@ -1,0 +1,54 @@
+// Does firedrill's operations through the store's own client library.
+package main
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"example.com/store/api"
+)
+
+type request struct {
+	ID, TimeoutMs                        int
+	Op, Node, Key, Value, From, To, Name string
+}
+
+var clients sync.Map
+
+func clientOf(node string) (*api.Client, error) {
+	if client, found := clients.Load(node); found {
+		return client.(*api.Client), nil
+	}
+	client, err := api.NewClient(node + ":8000")
+	if err == nil {
+		clients.Store(node, client)
+	}
+	return client, err
+}
+
+func perform(ctx context.Context, r request) (any, error) {
+	client, err := clientOf(r.Node)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case r.Op == "get", r.Op == "put":
+		reply, err := client.Do(ctx, api.Command{Op: r.Op, Key: r.Key, Value: r.Value})
+		return reply.Value, err
+	case r.Op == "cas":
+		reply, err := client.Do(ctx, api.Command{Op: r.Op, Key: r.Key, From: r.From, Value: r.To})
+		return reply.Swapped, err
+	case r.Op == "state":
+		status, err := client.Status(ctx)
+		return map[string]any{"role": status.Role, "term": status.Term, "commit_number": status.Commit}, err
+	case r.Op == "action" && r.Name == "snapshot":
+		return nil, client.Snapshot(ctx)
+	}
+	return nil, errUnsupported
+}
+
+// After any other error, such as a timeout or a lost leadership, the command may still be committed.
+func notDone(err error) bool {
+	return errors.Is(err, api.ErrNotLeader)
+}

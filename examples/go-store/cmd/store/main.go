@@ -1,0 +1,96 @@
+// A node of a key-value store on hashicorp/raft. Peers reach it on port 7000, and clients on port 8000.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"log"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"example.com/store/api"
+	"github.com/hashicorp/raft"
+	boltdb "github.com/hashicorp/raft-boltdb/v2"
+)
+
+var (
+	name   = flag.String("name", "", "the host name of this node")
+	peers  = flag.String("peers", "", "the host names of all nodes, with commas")
+	folder = flag.String("data", ".", "an existing folder for the log and the snapshots")
+	ack    = flag.String("ack", "committed", "committed, or early for a deliberate bug: a put does not wait for its commit")
+)
+
+type node struct{ raft *raft.Raft }
+
+// Do sends reads through the log too, so that a deposed leader cannot answer them.
+func (n node) Do(_ context.Context, command api.Command) (api.Reply, error) {
+	future := n.raft.Apply(must(json.Marshal(command)), time.Second)
+	if *ack == "early" && command.Op == "put" && n.raft.State() == raft.Leader {
+		return api.Reply{}, nil
+	}
+	if err := future.Error(); errors.Is(err, raft.ErrNotLeader) {
+		return api.Reply{}, api.ErrNotLeader
+	} else if err != nil {
+		return api.Reply{}, err
+	}
+	return future.Response().(api.Reply), nil
+}
+
+func (n node) Status(context.Context, api.Empty) (api.Status, error) {
+	for {
+		// The role must belong to the term, and the library has no call that reads both.
+		term := n.raft.CurrentTerm()
+		status := api.Status{Role: strings.ToLower(n.raft.State().String()), Term: term, Commit: n.raft.CommitIndex()}
+		if n.raft.CurrentTerm() == term {
+			return status, nil
+		}
+	}
+}
+
+func (n node) Snapshot(context.Context, api.Empty) (api.Empty, error) {
+	return api.Empty{}, n.raft.Snapshot().Error()
+}
+
+func must[Value any](value Value, err error) Value {
+	check(err)
+	return value
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func main() {
+	flag.Parse()
+	config := raft.DefaultConfig()
+	config.LocalID = raft.ServerID(*name)
+	config.LogLevel = "INFO"
+	// With so short a log, a node that was away for a few seconds needs a snapshot.
+	config.SnapshotInterval, config.SnapshotThreshold, config.TrailingLogs = 2*time.Second, 20, 10
+
+	logs := must(boltdb.NewBoltStore(filepath.Join(*folder, "raft.db")))
+	snapshots := must(raft.NewFileSnapshotStore(*folder, 2, os.Stderr))
+	// Neither library syncs the folder in which it has created its files.
+	check(must(os.Open(*folder)).Sync())
+	address := must(net.ResolveTCPAddr("tcp", *name+":7000"))
+	transport := must(raft.NewTCPTransport(address.String(), address, 3, 2*time.Second, os.Stderr))
+
+	if !must(raft.HasExistingState(logs, logs, snapshots)) {
+		var members raft.Configuration
+		for _, peer := range strings.Split(*peers, ",") {
+			member := raft.Server{ID: raft.ServerID(peer), Address: raft.ServerAddress(peer + ":7000")}
+			members.Servers = append(members.Servers, member)
+		}
+		check(raft.BootstrapCluster(config, logs, logs, snapshots, transport, members))
+	}
+	state := &data{values: map[string]string{}}
+	server := api.NewServer(node{must(raft.NewRaft(config, state, logs, logs, snapshots, transport))})
+	check(server.Serve(must(net.Listen("tcp", *name+":8000"))))
+}

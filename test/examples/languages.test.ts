@@ -1,0 +1,101 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { readConfig } from '../../src/campaign/config.ts';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import type { DefinedSystem } from '../../src/library/firedrill.ts';
+import { needs } from '../linux/kit.ts';
+import { endings } from '../replicated/runs.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { sweep } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
+
+/** Go has such a cache of its own. The dependencies come from `go mod download` and `cargo fetch` in the two examples. */
+const TARGET = process.env['CARGO_TARGET_DIR'] ?? join(homedir(), '.cache/firedrill/cargo');
+const env = {
+  ...process.env,
+  CARGO_TARGET_DIR: TARGET,
+  CARGO_NET_OFFLINE: 'true',
+  GOPROXY: 'off',
+  CGO_ENABLED: '0',
+  GOFLAGS: '-trimpath -buildvcs=false',
+};
+const COLD_BUILD_MS = 1_200_000;
+
+const sh = (cwd: string, line: string) => execFileSync('sh', ['-c', line], { cwd, env, stdio: 'pipe' });
+const systemIn = async (folder: string) => (await readConfig(join(folder, 'firedrill.config.mjs')))[0] as DefinedSystem;
+
+function isFetched(example: string, fetch: string): boolean {
+  try {
+    sh(join(import.meta.dirname, '../../examples', example), fetch);
+    return true;
+  } catch (error) {
+    if (process.env['FIREDRILL_NEEDS_SERVERS']) throw error;
+    return false;
+  }
+}
+
+/** What the templates talk to before they are filled in. Only n1 serves, and it loses its data when it restarts. */
+const SERVER = `import { createServer } from 'node:http'; import { hostname } from 'node:os'; import { text } from 'node:stream/consumers';
+  const values = new Map();
+  createServer(async (request, response) => {
+    if (request.method === 'PUT') values.set(request.url, await text(request));
+    if (hostname() !== 'n1') return response.writeHead(503).end('not the "leader"\\n');
+    response.writeHead(values.has(request.url) ? 200 : 404).end(values.get(request.url));
+  }).listen(8000);`;
+
+describe.each([
+  ['go', 'go', 'go.mod', 'module example.com/own\n\ngo 1.21\n'],
+  ['rust', 'cargo', 'Cargo.toml', '[workspace]\n'],
+  ['java', 'javac', 'pom.xml', ''],
+  ['python', '/usr/bin/python3', 'pyproject.toml', ''],
+])('init in a project in %s', (language, tool, sign, text) => {
+  needs(tool);
+
+  it('writes a config and an adapter that find lost data', { timeout: COLD_BUILD_MS }, async ({ skip }) => {
+    skip(language === 'rust' && !isFetched('rust-log', 'cargo fetch'), 'run cargo fetch in examples/rust-log');
+    const folder = userProject({ [sign]: text, 'test/store.mjs': SERVER });
+    const { code, out } = firedrillIn(folder, 'init', '--json');
+    expect([code, JSON.parse(out).found]).toEqual([2, { language }]);
+    sh(folder, 'tail -n 1 firedrill.build.sh | sh');
+    const config = join(folder, 'firedrill.config.mjs');
+    const filledIn = readFileSync(config, 'utf8')
+      .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./test/store.mjs', import.meta.url),")
+      .replace('cas: false,', '$& clients: 1,')
+      .replace('ready:', 'faults: [], durationMs: 1000, $&');
+    writeFileSync(config, filledIn);
+    const { result, subject } = await runSeed(await systemOf(await systemIn(folder)), 1, false);
+    // The history is checked before the last restart too, so it was right until then.
+    expect([result.findings[0]?.site, subject.world.machines[0]!.incarnation]).toEqual([
+      'not linearizable',
+      subject.world.machine('workload-1')!.incarnation + 1,
+    ]);
+  });
+});
+
+it('init keeps an adapter that has been edited', () => {
+  const folder = userProject({ 'firedrill-adapter/adapter.py': 'mine' });
+  expect(firedrillIn(folder, 'init', '--language', 'python').out).toMatch(/kept +firedrill-adapter\/adapter.py/);
+  expect(readFileSync(join(folder, 'firedrill-adapter/adapter.py'), 'utf8')).toBe('mine');
+});
+
+describe.each([
+  ['go-store', 'go', 'go mod download', 'go build -o bin/ ./...'],
+  [
+    'rust-log',
+    'cargo',
+    'cargo fetch',
+    'cargo build --locked && mkdir -p target/debug && cp "$CARGO_TARGET_DIR"/debug/server "$CARGO_TARGET_DIR"/debug/adapter target/debug',
+  ],
+])('examples/%s', (example, tool, fetch, build) => {
+  needs(tool);
+
+  it('passes under faults', { timeout: COLD_BUILD_MS }, async ({ skip }) => {
+    skip(!isFetched(example, fetch), `run ${fetch} in examples/${example}`);
+    const folder = userProject({}, example);
+    sh(folder, build);
+    expect(await endings(await systemIn(folder), sweep(1, 20))).toEqual(['passed']);
+  });
+});
