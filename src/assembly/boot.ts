@@ -107,6 +107,7 @@ async function attempt(name: string, definition: SystemDefinition, forUs: Us, pr
   await requireLoadableAdapter(parts);
   let booted: Booted | undefined;
   const build: Builder = (engine, ...rest) => {
+    if (booted !== undefined) print(booted.atUs, 'firedrill', 'starting again, so that a spinning thread gives way');
     const subject = builderFor(parts)(engine, ...rest);
     const { world } = subject;
     subject.evidence.onPrint = (host, line) => print(world.nowUs, world.machines[host]!.name, line);

@@ -39,14 +39,15 @@ async function chosenSystem(wanted: string | undefined): Promise<[name: string, 
   throw new UserError(`${system.name} does not come from defineSystem`, 'try it with firedrill explore --seeds 1');
 }
 
-function hostLines({ host, listens, starts, exitCode, lastErrors, failedConnections }: HostDiagnosis): string[] {
+function hostLines({ host, isService, listens, starts, exitCode, lastErrors, failedConnections }: HostDiagnosis): string[] {
   const facts = [
     ...(starts > 1 ? [`has started ${starts} times`] : []),
     ...(exitCode === null ? [] : [`has exited with ${exitCode}`]),
-    `listens on ${listens.join(', ') || 'no TCP port'}`,
+    ...(isService ? [`listens on ${listens.join(', ') || 'no TCP port'}`] : []),
   ];
+  if (facts.length + lastErrors.length + Object.keys(failedConnections).length === 0) return [];
   return [
-    `${host} ${facts.join(', ')}`,
+    `${host} ${facts.join(', ')}`.trimEnd(),
     ...Object.entries(failedConnections).map(
       ([place, count]) => `  ${place} refused ${countText(count, 'connection')}`,
     ),

@@ -68,7 +68,12 @@ export async function blamingCertificates(
     const cause = certificateError(programs, lines, startUnixMs);
     if (cause !== undefined) throw new UserError(`${problem}\n${cause.problem}`, cause.remedy);
   };
-  const system = await make((...args) => (first ? build(...args) : (first = build(...args)))).catch((error) => {
+  const keepingFirst: Builder = (engine, options, baseline) => {
+    const subject = build(engine, options, baseline);
+    if (baseline === null) first = subject;
+    return subject;
+  };
+  const system = await make(keepingFirst).catch((error) => {
     if (isUserError(error)) blame((error as UserError).problem);
     throw error;
   });

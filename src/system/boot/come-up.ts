@@ -54,6 +54,7 @@ export function bringUp(run: Booting): void {
   // It may read the states that `ready` waits for.
   world.machine(ADMIN)?.scheduleStart(run.earliestUs);
   if (!engine.advance(run.earliestUs) || !waitUntilNone(run, () => startup.pending())) return;
+  startup.onSetUp?.();
   for (const host of run.clients) world.machines[host]!.scheduleStart(0);
   const noWrite = (): string => (workload?.writes.length === 0 ? `no write has succeeded: ${workload.lastError}` : '');
   if (!waitUntilNone(run, noWrite)) return;

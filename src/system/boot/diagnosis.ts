@@ -12,6 +12,7 @@ const LINE_LENGTH_MAX = 300;
 
 export interface HostDiagnosis {
   readonly host: string;
+  readonly isService: boolean;
   /** The addresses and TCP ports on which it listens. */
   readonly listens: readonly string[];
   /** How often its first program has started, and its exit code unless it runs. */
@@ -32,7 +33,7 @@ function lastErrorsIn(log: readonly string[]): string[] {
 }
 
 /** Begins to watch a run. The returned function must be called while its programs are still running. */
-export function watchHosts({ world, evidence, installations }: ProgramsSubject): () => HostDiagnosis[] {
+export function watchHosts({ world, evidence, installations, servers }: ProgramsSubject): () => HostDiagnosis[] {
   const { network, machines } = world;
   const refused = machines.map(() => new Map<string, number>());
   const attempts = new Set<string>();
@@ -54,6 +55,7 @@ export function watchHosts({ world, evidence, installations }: ProgramsSubject):
       if (kernel === undefined) return [];
       return {
         host: machines[id]!.name,
+        isService: servers.includes(id),
         listens: kernel.sockets.listeningAddresses,
         starts: unit?.lives ?? 1,
         exitCode: unit?.exitCode ?? null,

@@ -16,6 +16,8 @@ const POLL_US = 50 * MS;
 export class StartupRun {
   /** The run begins with saved disks, on which the setup has done its work. */
   isRestored = false;
+  /** Called just before the clients start, and when the faults may begin. */
+  onSetUp?: () => void;
   onReady?: () => void;
   private readonly engine: Engine;
   private readonly definition: SystemDefinition;

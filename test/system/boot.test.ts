@@ -1,0 +1,133 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { bootOnce } from '../../src/assembly/boot.ts';
+import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { MS, SECOND } from '../../src/sim/time.ts';
+import { RECORD } from '../../src/sim/trace.ts';
+import type { SystemDefinition } from '../../src/system/programs/definition.ts';
+import { runOn } from '../../src/system/run/system.ts';
+import { needs } from '../linux/kit.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { userProject } from '../support/user-project.ts';
+
+const root = new URL('../fixtures/boot/', import.meta.url);
+const step = new URL('step.mjs', root);
+const listeningOn = (ADDRESS: string) => ({ n1: { entry: new URL('server.mjs', root), env: { ADDRESS } } });
+const BARE: SystemDefinition = { root, services: listeningOn('{ip:n1}'), faults: [], durationMs: 500, timeoutMs: 9_000 };
+const SEALED: SystemDefinition = {
+  ...BARE,
+  setup: step,
+  afterStart: step,
+  workload: { kind: 'set', adapter: new URL('adapter.mjs', root), clients: 1 },
+};
+
+async function runOf(definition: SystemDefinition, seed: number) {
+  const system = await preparePrograms('app', definition);
+  const run = await runOn(system, system.draw(seed), { recording: true });
+  const { evidence } = run.subject;
+  return { ...run, logs: (host: string) => evidence.logs(evidence.machine(host).id) };
+}
+
+it('sets up once, unseals after every start, and counts the times of faults from the first write', async () => {
+  const strikes = [{ fault: 'process.crash', host: 'n1', atMs: 300 }] as const;
+  const { result, records, subject, logs } = await runOf({ ...SEALED, strikes }, 1);
+  expect(result.verdict).toBe('passed');
+  expect(logs('setup').filter((line) => line.startsWith('done'))).toEqual(['done: init', ...Array(3).fill('done: n1')]);
+  expect(subject.bootUs).toBeGreaterThan(subject.cluster!.clients!.writes[0]!.callUs);
+  const crash = records.find(({ kind, text }) => kind === RECORD.fault && text.includes('process.crash'));
+  expect(crash!.atUs).toBe(subject.bootUs + 300 * MS);
+});
+
+it('starts most seeds from saved disks, which every process makes alike', async () => {
+  const [one, again] = [await runOf(SEALED, 2), await runOf(SEALED, 2)];
+  expect(one.result).toMatchObject({ verdict: 'passed', traceHash: again.result.traceHash });
+  expect(one.logs('setup')).not.toContain('done: init');
+  expect((await runOf({ ...SEALED, saveDisks: false }, 2)).logs('setup')).toContain('done: init');
+});
+
+it.each<SystemDefinition['ready'] & {}>([{ port: 7000 }, { line: /listening/g }, ({ logs }) => logs('n1').length > 0])(
+  'waits for ready: %o',
+  async (ready) => {
+    const { subject } = await runOf({ ...BARE, ready }, 1);
+    expect(subject.bootUs / SECOND).toBeCloseTo(2, 1);
+  },
+);
+
+it.each<[object, RegExp]>([
+  [{ ready: { port: 7001 } }, /not ready after 9 s without faults: n1 does not listen on port 7001/],
+  [{ ready: step }, /ready \(step.mjs\) for n1 has exited with 1\nsetup printed: .*ENOENT/],
+  [{ ready: { port: 'http' } }, /ready\.port/],
+  [{ ready: 'healthy' }, /ready: expected 'first-write'/],
+  [{ ready: 'first-write' }, /needs a `workload`/],
+  [{ ready: async () => true }, /returns a promise/],
+  [{ setup: { command: 'init now' } }, /setup\.0\.command: expected a list/],
+  [{ setup: step, clients: { setup: step } }, /the host name setup is needed/],
+  [{ services: listeningOn('{ip:n9}') }, /services\.n1\.env\.ADDRESS: \{ip:n9\} names no service/],
+])('rejects %o', async (keys, message) => {
+  await expect(runOf({ ...BARE, ...keys }, 1)).rejects.toThrow(message);
+});
+
+it('waits for the first write from the end of bootMs on', async () => {
+  const services = { n1: { ...listeningOn('').n1, args: ['unsealed'], files: { set: '' } } };
+  const { result } = await runOf({ ...BARE, services, workload: SEALED.workload!, bootMs: 20_000 }, 1);
+  expect(result.verdict).toBe('passed');
+});
+
+it('boot tries each kind of operation, or else says who listens and connects where', async () => {
+  const up = await bootOnce('app', SEALED, 0, () => {});
+  expect([up.problem, ...up.operations.map((text) => text.split(' ')[0]).sort()]).toEqual(['', 'add', 'list']);
+  const down = await bootOnce('app', { ...SEALED, services: listeningOn('127.0.0.1') }, 0, () => {});
+  expect(down.problem).toContain('setup (step.mjs) has exited with 1');
+  expect(down.hosts).toMatchObject([
+    { host: 'n1', listens: ['127.0.0.1:7000'] },
+    { host: 'setup', failedConnections: { 'n1:7000': expect.any(Number) } },
+  ]);
+});
+
+describe('with Linux programs', () => {
+  needs('openssl');
+  const shell = (script: string) => ({ n1: { command: ['sh', '-c', script] } });
+  const configOf = (script: string, more = '') => ({
+    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+      import { appendFileSync } from 'node:fs';
+      export default defineSystem({ services: ${JSON.stringify(shell(script))}, requireWork: false, ${more} });`,
+  });
+
+  it('saved disks keep links, modes, holes, removals and the time', async () => {
+    const services = shell(`[ -e a ] || { sleep 5; echo x >a; ln a b; ln -s a c; chmod 600 a; truncate -s 9M a; rm step.mjs; echo made; }
+      echo $(stat -c '%h %a %s %b %i %Y' b) $(head -c1 c) $(ls) $(find . -newermt now); exec sleep 99`);
+    const definition = { ...BARE, services, ready: { line: /600/ }, saveDisks: true };
+    const [made, line] = (await runOf(definition, 1)).logs('n1');
+    expect([made, line]).toEqual(['made', expect.stringMatching(/^2 600 9437184 .* x a adapter.mjs b c server.mjs$/)]);
+    expect((await runOf(definition, 2)).logs('n1')[0]).toBe(line);
+  });
+
+  it('names a startTime at which a new certificate works', async () => {
+    const folder = userProject();
+    const words = 'req -x509 -newkey ed25519 -nodes -keyout key -out new.pem -subj /CN=n1'.split(' ');
+    execFileSync('openssl', words, { cwd: folder, stdio: 'ignore' });
+    const services = shell('openssl verify -CAfile new.pem new.pem 2>/dev/null; exec sleep 99');
+    const definition = { ...BARE, root: folder, services, ready: { line: /OK/ } };
+    const error = String(await runOf(definition, 1).catch((thrown) => thrown));
+    const [, startTime] = /\/app\/new\.pem is valid from .*startTime: '(.*)'/s.exec(error)!;
+    expect((await runOf({ ...definition, startTime: startTime! }, 1)).result.verdict).toBe('passed');
+  });
+
+  it('boot streams the output, and exits with 1 for a node that does not stay up', () => {
+    const { code, out } = firedrillIn(userProject(configOf('echo error: no licence; exit 3')), 'boot');
+    expect(out).toMatch(/^ +0\.\d{3} n1 \| error: no licence\n.*\n {2}printed: error: no licence\napp did not come up/s);
+    expect(code).toBe(1);
+  });
+
+  it('a replay makes one run, and a worker none without faults', () => {
+    const more = `faults: [], strikes: [{ fault: 'process.crash', host: 'n1', atMs: 200 }],
+      atEnd({ touched, fail }) { appendFileSync('runs', 'x'); if (touched('n1')) fail('hit'); }`;
+    const folder = userProject(configOf('exec sleep 99', more));
+    const runs = (): number => readFileSync(join(folder, 'runs')).length;
+    expect([firedrillIn(folder, 'run', 'app-swarm', '--seed', '1', '--jobs', '1').code, runs()]).toEqual([1, 2]);
+    expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
+    expect(runs()).toBe(3);
+  });
+});
