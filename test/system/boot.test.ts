@@ -1,7 +1,8 @@
+import { showRunProgress } from '../../src/campaign/run-progress.ts';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
@@ -15,7 +16,13 @@ import { userProject } from '../support/user-project.ts';
 const root = new URL('../fixtures/boot/', import.meta.url);
 const step = new URL('step.mjs', root);
 const listeningOn = (ADDRESS: string) => ({ n1: { entry: new URL('server.mjs', root), env: { ADDRESS } } });
-const BARE: SystemDefinition = { root, services: listeningOn('{ip:n1}'), faults: [], durationMs: 500, timeoutMs: 9_000 };
+const BARE: SystemDefinition = {
+  root,
+  services: listeningOn('{ip:n1}'),
+  faults: [],
+  durationMs: 500,
+  timeoutMs: 9_000,
+};
 const SEALED: SystemDefinition = {
   ...BARE,
   setup: step,
@@ -86,6 +93,17 @@ it('boot tries each kind of operation, or else says who listens and connects whe
   ]);
 });
 
+it('a long run tells its progress, which does not change it', async () => {
+  const quiet = await runOf(SEALED, 1);
+  const lines: string[] = [];
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 1_000));
+  onTestFinished(() => clock.mockRestore());
+  showRunProgress((line) => lines.push(line));
+  expect((await runOf(SEALED, 1)).result.traceHash).toBe(quiet.result.traceHash);
+  expect(lines.join('\n')).toMatch(/s simulated, not ready yet\n.*s simulated, \d+ operations acknowledged/);
+});
+
 describe('with Linux programs', () => {
   needs('openssl');
   const shell = (script: string) => ({ n1: { command: ['sh', '-c', script] } });
@@ -96,7 +114,8 @@ describe('with Linux programs', () => {
   });
 
   it('saved disks keep links, modes, holes, removals and the time', async () => {
-    const services = shell(`[ -e a ] || { sleep 5; echo x >a; ln a b; ln -s a c; chmod 600 a; truncate -s 9M a; rm step.mjs; echo made; }
+    const services =
+      shell(`[ -e a ] || { sleep 5; echo x >a; ln a b; ln -s a c; chmod 600 a; truncate -s 9M a; rm step.mjs; echo made; }
       echo $(stat -c '%h %a %s %b %i %Y' b) $(head -c1 c) $(ls) $(find . -newermt now); exec sleep 99`);
     const definition = { ...BARE, services, ready: { line: /600/ }, saveDisks: true };
     const [made, line] = (await runOf(definition, 1)).logs('n1');
@@ -117,7 +136,9 @@ describe('with Linux programs', () => {
 
   it('boot streams the output, and exits with 1 for a node that does not stay up', () => {
     const { code, out } = firedrillIn(userProject(configOf('echo error: no licence; exit 3')), 'boot');
-    expect(out).toMatch(/^ +0\.\d{3} n1 \| error: no licence\n.*\n {2}printed: error: no licence\napp did not come up/s);
+    expect(out).toMatch(
+      /^ +0\.\d{3} n1 \| error: no licence\n.*\n {2}printed: error: no licence\napp did not come up/s,
+    );
     expect(code).toBe(1);
   });
 

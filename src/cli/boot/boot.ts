@@ -39,7 +39,15 @@ async function chosenSystem(wanted: string | undefined): Promise<[name: string, 
   throw new UserError(`${system.name} does not come from defineSystem`, 'try it with firedrill explore --seeds 1');
 }
 
-function hostLines({ host, isService, listens, starts, exitCode, lastErrors, failedConnections }: HostDiagnosis): string[] {
+function hostLines({
+  host,
+  isService,
+  listens,
+  starts,
+  exitCode,
+  lastErrors,
+  failedConnections,
+}: HostDiagnosis): string[] {
   const facts = [
     ...(starts > 1 ? [`has started ${starts} times`] : []),
     ...(exitCode === null ? [] : [`has exited with ${exitCode}`]),

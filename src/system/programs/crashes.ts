@@ -63,8 +63,8 @@ export class Crashes implements CrashJudge {
     );
   }
 
-  disturb(): void {
-    this.disturbedUs = this.engine.world.nowUs;
+  disturb(atUs: Us = this.engine.world.nowUs): void {
+    this.disturbedUs = atUs;
   }
 
   isHarmless(line: string): boolean {

@@ -1,3 +1,4 @@
+import { fromSavedDisks, withSavedDisks } from '../boot/saved-disks.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
@@ -104,7 +105,8 @@ export async function systemOf<Run extends ProgramsSubject>(
   let first: Run | undefined;
   const keepingFirst: Builder = (engine, options, baseline) => {
     const subject = build(engine, options, baseline);
-    first ??= subject;
+    // A run in which a thread spins is begun again, and only the last attempt is complete.
+    if (baseline === null) first = subject;
     return subject;
   };
   const { planning, ...system } = await systemFrom(name, general, code, keepingFirst, replication);
@@ -134,7 +136,8 @@ export async function systemOf<Run extends ProgramsSubject>(
     servers,
     outside?.hosts,
   );
-  return { ...withFileSystem(faulty, definition), ...plannerOf(await planningOf(faulty, parts, first!, planning)) };
+  const whole = withSavedDisks(withFileSystem(faulty, definition), planning.blank(0), definition);
+  return { ...whole, ...plannerOf(await planningOf(faulty, parts, first!, planning)) };
 }
 
 /** What programs and real servers add to the planning that every system has. */
@@ -159,6 +162,7 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
       crashPointStep(definition, first.faults.calls.points, baseline.fromUs),
     ],
     steps: [
+      (plan) => fromSavedDisks(plan, definition),
       (plan) => withDiskSettings(plan, definition),
       diskErrorsInCalls(definition),
       codeFaults(definition, baseline, first.faults.code),

@@ -50,7 +50,7 @@ export interface Compiled extends AnyProgram {
 
 /** A run whose hosts run Node programs. */
 export class ProgramsSubject extends UserSubject implements RunContext {
-  readonly startUnixMs: number;
+  startUnixMs: number;
   readonly realServers: RunningServers;
   protected readonly outside: ReadonlyMap<number, OutsideRun>;
   readonly crashes: Crashes;

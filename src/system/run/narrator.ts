@@ -31,6 +31,9 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-RECOVERS not-healthy': 'the cluster was not healthy after {waitedUs} without a fault: {pending}',
   'INV-WRITE-NEEDS-QUORUM': '{on} acknowledged {write}, although there was no quorum from its call to its answer',
   'INV-QUORUM-SERVES': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
+  'INV-RECOVERS not-ready': 'the system did not come up, although no fault had come yet: {pending}',
+  'INV-RECOVERS not-ready-from-saved-disks':
+    'the system did not come up from the disks that were saved after its setup (`saveDisks`): {pending}',
   'INV-RECOVERS no-final-read': 'no node answered the final reads',
   'INV-RECOVERS nodes converge': 'the nodes did not converge after all faults had ended: {pending}',
   'INV-ALWAYS': 'the assertion "{site}" failed',

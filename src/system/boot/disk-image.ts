@@ -1,0 +1,66 @@
+/** A copy of all that a host's file system holds, from which other runs can begin. */
+import type { Inode, Inodes } from '../../kernel/inodes.ts';
+import type { Disk } from '../../sim/disk/disk.ts';
+import type { DiskFile } from '../../sim/disk/file.ts';
+import type { Extents } from '../../sim/disk/journal/extents.ts';
+
+interface SavedFile {
+  /** A file with hard links has several. */
+  readonly names: readonly string[];
+  readonly sizeBytes: number;
+  readonly inode: Inode | undefined;
+  readonly reserved: Extents;
+  /** Holes lie between these. */
+  readonly pieces: readonly (readonly [offsetBytes: number, bytes: Uint8Array])[];
+}
+
+export interface DiskImage {
+  readonly files: readonly SavedFile[];
+  /** Without the inodes of the files, whose keys belong to one run. */
+  readonly inodes: Inodes;
+}
+
+function piecesOf(disk: Disk, name: string, { sectors }: DiskFile): SavedFile['pieces'] {
+  const { sectorBytes } = disk.options;
+  const pieces: [number, Uint8Array][] = [];
+  for (let from = 0, until = 0; from < sectors.length; from = ++until) {
+    while (sectors[until]) until++;
+    if (until === from) continue;
+    const bytes = disk.peekCached(name, from * sectorBytes, (until - from) * sectorBytes)!;
+    pieces.push([from * sectorBytes, Uint8Array.from(bytes)]);
+  }
+  return pieces;
+}
+
+/** It holds what programs would read, whether or not that is synced. */
+export function saveDisk(disk: Disk, inodes: Inodes): DiskImage {
+  const journal = disk.journal!;
+  // A name that begins with # is that of a deleted file which is still open.
+  const visible = disk.files().filter((name) => !name.startsWith('#'));
+  const files = [...Map.groupBy(visible, (name) => journal.cached.get(name)!)].map(([file, names]) => ({
+    names,
+    sizeBytes: file.sizeBytes,
+    inode: inodes.byFile.get(file),
+    reserved: journal.stateOf(file).reserved,
+    pieces: piecesOf(disk, names[0]!, file),
+  }));
+  const byFile = new Map([...inodes.byFile].filter(([key]) => typeof key === 'string'));
+  return { files, inodes: { ...inodes, byFile } };
+}
+
+/** Replaces the contents of a disk whose host has not started yet. */
+export function restoreDisk(disk: Disk, inodes: Inodes, image: DiskImage): void {
+  const journal = disk.journal!;
+  for (const name of disk.files().reverse()) disk.removeFile(name);
+  Object.assign(inodes, structuredClone(image.inodes));
+  for (const { names, sizeBytes, inode, reserved, pieces } of image.files) {
+    const name = names[0]!;
+    disk.createFile(name, sizeBytes);
+    const file = journal.cached.get(name)!;
+    for (const [from, until] of reserved) journal.reserve(file, from, until);
+    for (const [offsetBytes, bytes] of pieces) disk.poke(name, offsetBytes, bytes, false);
+    for (const other of names.slice(1)) journal.link(name, other);
+    if (inode !== undefined) inodes.byFile.set(file, { ...inode });
+  }
+  disk.syncAll();
+}
