@@ -23,6 +23,7 @@ const LONG = [
   'test/campaign/{bullmq,corpus,fuzz,own-system}.test.ts',
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/users-bundles.test.ts',
+  'test/system/boot.test.ts',
   'test/examples/*.test.ts',
   'test/linux/code/{commands,go}.test.ts',
   'test/linux/servers/*.test.ts',
