@@ -9,6 +9,8 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
   /** It did no work and has no failure that is worth showing, so no seed needs to run. */
   readonly isFutile: boolean;
   readonly hasFailed: boolean;
+  /** Absent for a system with journeys, which has a run for each. */
+  readonly findings?: RunResult['findings'];
   /** The plans that show its failures again. Every search runs them, because no seed need have the same failure. */
   readonly failedPlans: readonly RunPlan[];
   /** Its failed requests, rejected statements and printed errors, a line each. */

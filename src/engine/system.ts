@@ -133,6 +133,8 @@ interface OwnScenarios {
     readonly nodes: readonly number[];
     /** Whether its `faults` list an action that may run at any time. */
     readonly hasActions: boolean;
+    /** What its incidents cannot aim at or check, in sentences. Empty if it has `state`. */
+    readonly caveats: readonly string[];
     /** What a scenario file can use as `$NAME`. */
     readonly tolerates: Readonly<Record<string, number>>;
     /** The tag of the release that runs at first, and those that all nodes have. */

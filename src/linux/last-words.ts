@@ -36,7 +36,7 @@ const NETWORK_ERROR =
   /connection (refused|reset|timed out|aborted|closed)|closed (the )?connection|network is unreachable|SocketTimeoutException|(TimeoutError:|urlopen error) timed out|broken pipe|no route to host|i\/o timeout|name resolution|server misbehaving/i;
 /** What else a fault can do to a node that then stops on purpose. */
 const HARDSHIP =
-  /time[d ]*out|deadline|unavailable|unreachable|connect|\bjoin|\bEOF\b|quorum|lost.*(leader|lease)|(leader|lease).*lost|no leader|expired|clock|already in use|\block(ed|file)?\b/i;
+  /time[d ]*out|deadline|unavailable|unreachable|connect|\bjoin|quorum|lost.*(leader|lease)|(leader|lease).*lost|no leader|expired|clock|already in use|\block(ed|file)?\b/i;
 /** How the C library and the runtimes word the errors of a refused call. */
 const LACK =
   /function not implemented|(operation|protocol|family|type) not supported|protocol not available|no locks available|\b(ENOSYS|ENOTSUP|EOPNOTSUPP)\b/i;

@@ -1,6 +1,8 @@
 /** After the faults, each node must answer a client. A quorum that works would otherwise hide a dead node. */
+
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
+import type { Kernel } from '../supervisor/kernel.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { NodeStates } from './states.ts';
 
@@ -20,6 +22,12 @@ interface Callers {
   readonly replies: ReadonlyMap<Machine, Reply>;
   readonly isIdle: boolean;
   ask(node: Machine): void;
+}
+
+/** An exit with 0 is no failure of a service, and by default no restart follows it. */
+function hasExited({ process }: Machine): boolean {
+  const units = (process as Partial<Kernel> | null)?.units ?? [];
+  return units.length > 0 && units.every(({ exitCode }) => exitCode === 0);
 }
 
 export class RollCall {
@@ -67,6 +75,7 @@ export class RollCall {
 
   private lackOf(node: Machine, error: string | undefined, followersServe: boolean): string {
     const { states } = this;
+    if (hasExited(node)) return `${node.name} has exited`;
     if (error === '' || states?.isLearner(node)) return '';
     const isThere = states?.current.has(node.name) || (error !== undefined && !UNREACHED.test(error));
     if (!isThere) return `${node.name} answers no client`;

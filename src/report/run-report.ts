@@ -1,5 +1,6 @@
 import type { LiteralFinding, Procedure } from '../plan/classified.ts';
 import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, ServiceTimes } from '../plan/result.ts';
+import { incidentNotes } from './incident-notes.ts';
 
 /** Version of the document of `firedrill run --json`. A field that is added leaves it as it is. */
 export const RUNS_VERSION = 1;
@@ -45,6 +46,8 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly commands: readonly CommandRecord[];
   /** Of a passed scenario of a user's system: the lines that failed and what the run assumed. */
   readonly restsOn?: readonly string[];
+  /** Of an incident that has not passed: whether the failure needs it, and what it could not aim at. */
+  readonly notes?: readonly string[];
   /** Of a scenario of a system with a workload. */
   readonly service?: ServiceTimes;
   readonly findings: readonly Finding[];
@@ -64,6 +67,7 @@ export interface Totals {
 }
 
 export function runReport({ result, expected, wallMs, bundle, again, finding, procedure }: JudgedRun): RunReport {
+  const notes = incidentNotes(result);
   return {
     system: result.plan.system,
     scenario: result.plan.scenario,
@@ -83,6 +87,7 @@ export function runReport({ result, expected, wallMs, bundle, again, finding, pr
     commands: result.commands,
     ...(result.restsOn && { restsOn: result.restsOn }),
     ...(result.course?.service && { service: result.course.service }),
+    ...(notes.length > 0 && { notes }),
     findings: result.findings,
     certificates: result.certificates,
     alertToRecoveryUs: result.alertToRecoveryUs,

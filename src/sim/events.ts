@@ -54,6 +54,11 @@ type ProgramStep =
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
   | { readonly type: 'delay'; readonly tid: number; readonly call: string; readonly path: string; readonly us: number };
 
+/** What the supervisor sees of a Linux program. */
+interface LifeEvent {
+  readonly type: 'restart' | 'print' | 'exit';
+}
+
 /** The end of everything that runs on a host. */
 interface HostStop {
   readonly type: 'stop';
@@ -79,4 +84,4 @@ interface Interruption {
   readonly action: string;
 }
 
-export type TraceEvent = OperationEvent | Interruption | ProgramEvent | HostStop;
+export type TraceEvent = OperationEvent | Interruption | ProgramEvent | LifeEvent | HostStop;

@@ -3,6 +3,7 @@ import type { TurnClock } from '../kernel/clock.ts';
 import type { Owner } from '../kernel/owner.ts';
 import type { Birth, Report } from '../node/processes.ts';
 import type { Syscalls } from '../node/syscalls.ts';
+import type { TraceEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { DOMAIN, mix3, scale } from '../sim/mix.ts';
 import { MS, type Us } from '../sim/time.ts';
@@ -24,7 +25,7 @@ export interface Running extends Owner {
   isAlive: boolean;
   begin(): void;
   signal(name: string): void;
-  note(text: string, site: string): void;
+  note(text: string, site: string, event?: TraceEvent): void;
   noteWaits(): void;
   vanish(): void;
   closeAll(): void;

@@ -268,7 +268,7 @@ export class Kernel implements Process, Facilities {
     unit.exitCode = null;
     const program = this.programOf(unit, this.units.indexOf(unit));
     this.running.set(unit, program);
-    if (unit.lives > 1) program.note('starts again', '');
+    if (unit.lives > 1) program.note('starts again', '', { type: 'restart' });
     program.begin();
   }
 }

@@ -5,6 +5,7 @@ import { type Failure, failureOf } from './failure.ts';
 import { guiltySteps } from './guilty-steps.ts';
 import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
 import { reduceOperations, reduceReplicas, tighten } from './load.ts';
+import { softenFaults } from './milder.ts';
 import { type Neighbour, nearestPassing } from './neighbours.ts';
 import { LONG, tryOtherSeeds } from './reseed.ts';
 import { shrinkScalars } from './scalars.ts';
@@ -98,12 +99,14 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     materialised = await materialise(search);
   });
   if (options.hasSlowRuns) await pass('faults', () => reduceFaults(search));
+  if (options.hasSlowRuns) await pass('milder faults', () => softenFaults(search));
   for (let round = 0; round < ROUNDS_MAX && search.over === ''; round++) {
     const before = search.best;
     const partsMax = LIST_PARTS[round] ?? Number.MAX_SAFE_INTEGER;
     if (round > 0) await pass('order of hosts', () => calmScheduling(search));
     await pass('decisions', () => reduceDecisions(search, partsMax));
     await pass('faults', () => reduceFaults(search));
+    await softenFaults(search);
     await pass('steps', () => reduceSteps(search));
     await pass('sizes', () => tighten(search));
     await pass('operations', () => reduceOperations(search));

@@ -37,10 +37,13 @@ function placeOf(system: string | undefined): string {
   return addedSystems().length === 0 ? place : `${place}, which says nothing about your system`;
 }
 
+export const foundText = (canaries: readonly Canary[]): string =>
+  `${canaries.filter(({ killed }) => killed).length} of ${canaries.length} canaries found`;
+
 /** A line for each system with canaries, and how each of the user's releases has failed. */
 export function canaryLines(canaries: readonly Canary[]): string[] {
   return [...Map.groupBy(canaries, ({ system }) => system)].flatMap(([system, own]) => [
-    `${own.filter(({ killed }) => killed).length} of ${own.length} canaries found ${placeOf(system)}`,
+    `${foundText(own)} ${placeOf(system)}`,
     ...own.flatMap(({ id, status, replay }) => (replay === undefined ? [] : [`  ${id}: ${status}`, `    ${replay}`])),
   ]);
 }

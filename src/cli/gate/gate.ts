@@ -21,7 +21,7 @@ import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { type Attestation, attestationText, readAccepted } from './attestation.ts';
 import { buildsOf, verify } from './builds.ts';
-import { canaryLines, withPlace } from './canaries.ts';
+import { canaryLines, foundText, withPlace } from './canaries.ts';
 import { type GateCoverage, withCoverage } from './code-coverage.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
@@ -234,6 +234,7 @@ function exitOf(reasons: readonly GateReason[]): number {
 
 function gateText(attestation: Attested, coverage: readonly string[], written: readonly string[]): string {
   const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
+  const isOfModels = activeConfig() === undefined;
   const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
   return [
     subject,
@@ -250,6 +251,7 @@ function gateText(attestation: Attested, coverage: readonly string[], written: r
             : `configuration ${config.file}: the product itself would reject it (switched off here): ${config.refusals.join('; ')}`,
         ]),
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
+      (isOfModels && canaries.length > 0 ? `${foundText(canaries)}; ` : '') +
       `seeds from ${seeds.from}, of commit ${seeds.commit}`,
     ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
     ...(seeds.repeated
@@ -257,7 +259,7 @@ function gateText(attestation: Attested, coverage: readonly string[], written: r
           `${seeds.repeated} more plans equal one of these, and were neither run nor counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
         ]
       : []),
-    ...canaryLines(canaries),
+    ...(isOfModels ? [] : canaryLines(canaries)),
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
     ...attestation.exercised!.lines,
     ...(attestation.restsOn ?? []),

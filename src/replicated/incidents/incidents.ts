@@ -5,7 +5,14 @@ import { nodeHostsOf } from '../../system/definition/hosts.ts';
 import { burstMaxOf } from '../load.ts';
 import { maintenanceOf } from '../search/repertoire.ts';
 import type { ClusterSubject } from './subject.ts';
-import { CRASH_IN_MAINTENANCE, invariantsOf, NO_SPACE, POWER_LOSS_IN_WRITE, tolerancesOf } from './terms.ts';
+import {
+  CRASH_IN_MAINTENANCE,
+  invariantsOf,
+  NO_SPACE,
+  POWER_LOSS_IN_WRITE,
+  tolerancesOf,
+  WITHOUT_STATE,
+} from './terms.ts';
 
 export const CLUSTER_INCIDENTS: Incidents = {
   faults: [POWER_LOSS_IN_WRITE, NO_SPACE, CRASH_IN_MAINTENANCE],
@@ -22,6 +29,7 @@ function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<Syst
   return {
     replicated: {
       nodes: nodeHostsOf(definition),
+      caveats: definition.state === undefined ? WITHOUT_STATE : [],
       hasActions: maintenanceOf(definition).length > 0,
       tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, burstMaxOf(definition.workload!)) },
       release: firstReleaseOf(definition, nodes[0]!),

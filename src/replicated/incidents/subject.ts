@@ -13,17 +13,12 @@ import { maintenanceOf } from '../search/repertoire.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
 import { QuorumChecks } from './quorum.ts';
-import { CLUSTER_MARKS, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf } from './terms.ts';
+import { CLUSTER_MARKS, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf, WITHOUT_STATE } from './terms.ts';
 import { WriteFaults } from './write-faults.ts';
 
 const LOOK_US = 50 * MS;
 /** A relapse shows in the workload at once, so a repaired cluster is watched only briefly. */
 const WATCH_US = 2 * SECOND;
-
-const WITHOUT_STATE = [
-  'Without `state` the leader is not known. Faults were aimed as if the node that had last acknowledged a write led.',
-  'Without `state`, terms, commit numbers and the agreement of the nodes were not checked.',
-];
 
 /** A run of a scenario on a system with a workload. The workload and the nodes' states say when it has recovered. */
 export class ClusterSubject extends ScenarioSubject {
@@ -125,6 +120,13 @@ export class ClusterSubject extends ScenarioSubject {
 
   protected override mayCrash(host: number): boolean {
     return !this.isUnattended && super.mayCrash(host);
+  }
+
+  /** The process of a node whose recovery fails again and again is up most of the time. */
+  protected override lacks(host: number): string {
+    const upUs = this.world.nowUs - this.machine(host).startedUs;
+    const isFlapping = this.installations[host]!.units.some((unit) => upUs < this.crashes.recoveryBoundUs(unit));
+    return this.isFinishing && isFlapping ? 'fails again and again' : super.lacks(host);
   }
 
   protected override lack(): string {

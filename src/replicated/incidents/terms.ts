@@ -28,6 +28,11 @@ export const CLUSTER_MARKS = [
 export const NEEDS_QUORUM = 'INV-WRITE-NEEDS-QUORUM';
 export const QUORUM_SERVES = 'INV-QUORUM-SERVES';
 
+export const WITHOUT_STATE = [
+  'Without `state` the leader is not known. Faults were aimed as if the node that had last acknowledged a write led.',
+  'Without `state`, terms, commit numbers and the agreement of the nodes were not checked.',
+];
+
 export function tolerancesOf({ operations }: SystemDefinition): Required<Tolerances> {
   const { outageMs = 15_000, recoveryMs = 60_000, driftPpm = 500, clockJumpMs = 60_000 } = operations?.tolerates ?? {};
   return { outageMs, recoveryMs, driftPpm, clockJumpMs };

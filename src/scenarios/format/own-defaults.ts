@@ -3,6 +3,7 @@
 import type { System } from '../../engine/system.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
 import { isRecord } from '../../plan/input/json.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 
 type Mapping = Record<string, unknown>;
 
@@ -50,10 +51,13 @@ function fillReplicated(scenario: Mapping, tolerates: Readonly<Record<string, nu
   }
 }
 
-/** `primary` may also be the name of a host. In a system without a workload it can be nothing else. */
+/** In a system without `state`, a host that is called `primary` keeps that name. */
 function isRole(target: string, system: string): boolean {
   if (/^(any-replica|all-replicas|reacher)$/.test(target)) return true;
-  return /^(primary|backup|majority|in-line)$/.test(target) && replicatedSystem(system) !== undefined;
+  const replicated = replicatedSystem(system);
+  if (replicated === undefined || !/^(primary|backup|majority|in-line)$/.test(target)) return false;
+  const hosts = replicated.hosts({ cluster: replicated.own!.cluster() as RunPlan['cluster'] });
+  return replicated.own!.replicated!.caveats.length === 0 || !hosts.some(({ name }) => name === target);
 }
 
 export const isUsers = (system: string): boolean =>

@@ -114,9 +114,14 @@ export class Crashes implements CrashJudge {
     else this.count(excuse);
   }
 
-  /** How long a service that has failed must stay up. It has to get well past the point at which its last recovery failed. */
+  /** How long a service that has failed must stay up. */
   steadyUs(unit: Unit): Us {
-    return STEADY_US + Math.min(2 * (this.recoveryUs.get(unit) ?? 0), Math.floor(this.engine.subject.restUsMax / 2));
+    return STEADY_US + this.recoveryBoundUs(unit);
+  }
+
+  /** A time well past that at which its last recovery failed, or 0 if none has. */
+  recoveryBoundUs(unit: Unit): Us {
+    return Math.min(2 * (this.recoveryUs.get(unit) ?? 0), Math.floor(this.engine.subject.restUsMax / 2));
   }
 
   /** Exits are reported when the services are back, because a service that stays down is the graver finding. */

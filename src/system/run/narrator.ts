@@ -4,6 +4,7 @@ import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { withCode } from '../code/moments.ts';
 import { earlyAnswers, isRoutine } from '../linux/moments.ts';
+import { endingMoments } from './ending-moments.ts';
 import { lastRestartCause, lossesOf, lossMoments } from './losses.ts';
 import { newLineMoments } from './new-lines.ts';
 import { notedMoments } from './notes.ts';
@@ -68,6 +69,8 @@ function moments(run: FailedRun, replication: Replication | undefined, source: N
   const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
+  const endings = endingMoments(run, lines);
+  if (endings !== undefined) return [...phaseMoments(run), ...endings, ...notedMoments(run)];
   const early = earlyAnswers(run, lines);
   const ofCluster = replication?.moments(run, lines);
   if (ofCluster !== undefined)

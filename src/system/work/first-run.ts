@@ -67,6 +67,7 @@ export function judgedFirstRun(
     hasFailed: result.verdict === 'failed',
     failedPlans: result.verdict === 'failed' ? [result.plan] : [],
     errors: [...errors, ...ending],
+    findings: result.findings,
     reached: result.reached,
     acknowledged: result.acknowledged,
   };

@@ -1,0 +1,20 @@
+/** What the reader of an incident that has not passed on a user's system should also know. */
+import { findSystem } from '../cluster/registry/registry.ts';
+import type { RunResult } from '../plan/result.ts';
+
+/** One bug that needs no fault fails every incident, and must not look like several bugs. */
+function needOf({ plan, findings: [finding], faultsFired }: RunResult): string[] {
+  const usual = findSystem(plan.system)?.firstRun?.findings;
+  if (finding === undefined || usual === undefined) return [];
+  if (faultsFired.length === 0) return ['It failed before any fault, so this failure does not need the incident.'];
+  if (usual.some(({ property, site }) => property === finding.property && site === finding.site))
+    return [`The run without faults also fails with "${finding.site}", so this failure does not need the incident.`];
+  if (usual.length === 0) return ['The run without faults does not have this failure.'];
+  return [`The run without faults fails too, with "${usual[0]!.site}". Both may have the same cause.`];
+}
+
+export function incidentNotes(result: RunResult): string[] {
+  const replicated = findSystem(result.plan.system)?.own?.replicated;
+  if (replicated === undefined || result.course === undefined || result.verdict === 'passed') return [];
+  return [...needOf(result), ...replicated.caveats];
+}
