@@ -54,7 +54,7 @@ type ProgramStep =
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
   | { readonly type: 'delay'; readonly tid: number; readonly call: string; readonly path: string; readonly us: number };
 
-/** What the supervisor sees of a Linux program. */
+/** What the supervisor sees of a Linux program. An `exit` is one with an error that nobody asked for. */
 interface LifeEvent {
   readonly type: 'restart' | 'print' | 'exit';
 }

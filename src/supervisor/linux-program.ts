@@ -6,7 +6,7 @@ import { type Crash, exitIn, refusalIn } from '../linux/last-words.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { digestBytes } from '../sim/disk/digest.ts';
-import type { ProgramEvent } from '../sim/events.ts';
+import type { TraceEvent } from '../sim/events.ts';
 import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import { takeAssertion } from './assertions.ts';
@@ -106,7 +106,7 @@ export class LinuxProgram implements Running {
     for (const each of this.opened) each.close();
   }
 
-  note(text: string, site: string, event?: ProgramEvent): void {
+  note(text: string, site: string, event?: TraceEvent): void {
     if (this.isAlive) this.host.machine.traceLine(site || this.name, text, event);
   }
 
@@ -129,7 +129,7 @@ export class LinuxProgram implements Running {
     const readable = readableLine(line);
     this.watch.print(readable);
     around.print(machine.id, line);
-    this.note(`prints ${readable}`, '');
+    this.note(`prints ${readable}`, '', { type: 'print' });
   }
 
   private refuse(what: string, isProbe: boolean): void {
@@ -153,7 +153,7 @@ export class LinuxProgram implements Running {
         `${this.name} has exited and left processes in the background, which end with it`,
         'keep the server in the foreground: turn its daemon mode off, or end the script with `exec` or `wait`',
       );
-    if (code !== 0) this.note(`exits with ${signal || code}`, '');
+    if (code !== 0) this.note(`exits with ${signal || code}`, '', this.wasSignalled ? undefined : { type: 'exit' });
     if (signal !== '') unit.birth?.reports.send({ signal });
     this.hasEnded = true;
     this.closeAll();

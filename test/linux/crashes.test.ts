@@ -118,3 +118,22 @@ it('a failure of the run without faults is reported with a bundle, although ever
     failures: [{ failure: 'only without faults', bundle: expect.stringMatching(/\.json$/) }],
   });
 });
+
+it('the steps of a node that stays down show the mildest fault, the restart, a readable error and the exit', async () => {
+  const fields = { message: 'cannot join', error: 'already a member' };
+  const line = `\u001b[2m${JSON.stringify({ timestamp: '10:00:00', target: 'raft', fields, level: 'error' })}\u001b[0m`;
+  const chatter = 'for word in a b c d e f g h i j k l; do echo n1 is down: $word; done';
+  const script = `[ -e once ] && { ${prints(line)}; exit 1; }; : >once; sync; ${chatter}; exec sleep 999`;
+  const defined = system('', {
+    services: { db: { command: ['sh', '-c', script], restartMs: 1_000 } },
+    strikes: [{ fault: 'host.power-loss', host: 'db', atMs: 500 }],
+    finalRestart: false,
+    durationMs: 2_000,
+    timeoutMs: 2_000,
+  });
+  const { message } = await explore(defined, { seeds: 1, shrinkRuns: 8, reports: scratch() }).catch((error) => error);
+  expect(message).toMatch(
+    /process.terminate.*starts again.*prints ERROR cannot join: already a member target=raft.*exits with 1/s,
+  );
+  expect(message).not.toMatch(/power|n1 is down|\[2m|timestamp/);
+});

@@ -70,7 +70,7 @@ function moments(run: FailedRun, replication: Replication | undefined, source: N
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
   const endings = endingMoments(run, lines);
-  if (endings !== undefined) return [...phaseMoments(run), ...endings, ...notedMoments(run)];
+  if (endings !== undefined) return [...phaseMoments(run, lines), ...endings, ...notedMoments(run)];
   const early = earlyAnswers(run, lines);
   const ofCluster = replication?.moments(run, lines);
   if (ofCluster !== undefined)
