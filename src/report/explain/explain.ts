@@ -45,6 +45,7 @@ export interface FaultCheck {
 
 /** The operations that contradict each other take several steps by themselves. */
 const WORKLOAD_STEPS_MAX = 14;
+const NEEDED_NOTE = 'The failure vanished when any kind of fault in the headline was left out. One may matter only by its effect on timing.';
 
 function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
   const run = { ...failedRun(system, recorded, finding), passing: check.passing };
@@ -113,6 +114,7 @@ export function explain(
       ...(odds === undefined ? [] : [odds.summary]),
       ...expectedNotes(recorded.result),
       ...weaknessNotes(system, run),
+      ...((check?.needed?.size ?? 0) > 1 ? [NEEDED_NOTE] : []),
       ...settingNotes(run),
       ...faultNotes(moments, chosen, run),
       ...(dropped.length === 0 ? [] : [`The same failure also comes without ${faultList(dropped, run)}.`]),

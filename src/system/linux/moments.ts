@@ -90,6 +90,20 @@ function lastPair({ records }: FailedRun, { writes, answers }: Life): Pair {
   return [write, answer && records[answer.place]!.atUs - records[write.line.place]!.atUs < SECOND ? answer : undefined];
 }
 
+/** The answer to a write that no node had even begun to store. That shows only where values are readable in the files. */
+function answerBeforeWrite(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const { client, callUs = 0, returnUs, value } = contradictionOf(run).findLast(({ isWrite }) => isWrite) ?? {};
+  if (client === undefined || value === undefined) return [];
+  const timeOf = ({ place }: ProgramLine): number => run.records[place]!.atUs;
+  const answer = lines.findLast((line) => line.event?.type === 'answer' && line.event.address === addressOf(client) && timeOf(line) <= returnUs!);
+  if (answer === undefined || timeOf(answer) < callUs) return [];
+  const stop = run.records.findIndex(({ event, host }, place) => event?.type === 'stop' && host === answer.host && place > answer.place);
+  const written = lines.flatMap(({ event, place }) => (event?.type === 'write' && place < stop ? event.values : []));
+  if (written.length === 0 || written.some((each) => each.startsWith(value))) return [];
+  const text = `answers ${run.nameOf(client)}, and stops before any write to a file has contained ${value}`;
+  return [{ place: answer.place, host: answer.host, kind: 'event', text, weight: 14 }];
+}
+
 /** For a failed check of the data: an acknowledgement whose write had not become durable when its host stopped. */
 export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const { property } = run.finding;
@@ -99,7 +113,7 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
     lines.map(({ event }) => (event?.type === 'sync-begin' || event?.type === 'lookup' ? event.path : '')),
   );
   const startedAt = new Map<number, number>();
-  return run.records.flatMap(({ kind, host, atUs, event: stop }, end): Moment[] => {
+  const moments = run.records.flatMap(({ kind, host, atUs, event: stop }, end): Moment[] => {
     if (kind === RECORD.start) startedAt.set(host, end);
     if (stop?.type !== 'stop' || atUs > (operations.at(-1)?.returnUs ?? Infinity)) return [];
     const own = lines.filter((line) => line.host === host && line.place > startedAt.get(host)! && line.place < end);
@@ -129,4 +143,5 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
       step(answer.place, `answers ${clients.get(answer.address)} before that write is synced: ${contentOf(answer)}`),
     ];
   });
+  return moments.length > 0 ? moments : answerBeforeWrite(run, lines);
 }

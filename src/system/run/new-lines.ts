@@ -57,10 +57,13 @@ function newLines(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] 
 export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const last = contradictionOf(run).at(-1);
   const named = `${last?.node} ${run.finding.args['on']} ${run.finding.args['pending']}`.split(/[^\w.-]+/);
+  // A crash has steps of its own, and its stack is no news.
+  const crash = lines.findLast(({ text }) => text.startsWith('crashes: '));
   const episodes: Episode[] = [];
   for (const { place, host, text } of newLines(run, lines)) {
     const { atUs } = run.records[place]!;
     if (atUs > (last?.returnUs ?? Infinity)) break;
+    if (host === crash?.host && Math.abs(run.records[crash.place]!.atUs - atUs) < MS) continue;
     const open = episodes.findLast((each) => each.host === host && atUs <= each.untilUs);
     open?.lines.push(text);
     if (open === undefined) episodes.push({ host, place, lines: [text], untilUs: atUs + EPISODE_US });
