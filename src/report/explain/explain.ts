@@ -45,7 +45,8 @@ export interface FaultCheck {
 
 /** The operations that contradict each other take several steps by themselves. */
 const WORKLOAD_STEPS_MAX = 14;
-const NEEDED_NOTE = 'The failure vanished when any kind of fault in the headline was left out. One may matter only by its effect on timing.';
+const NEEDED_NOTE =
+  'The failure vanished when any kind of fault in the headline was left out. One may matter only by its effect on timing.';
 
 function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
   const run = { ...failedRun(system, recorded, finding), passing: check.passing };

@@ -95,9 +95,13 @@ function answerBeforeWrite(run: FailedRun, lines: readonly ProgramLine[]): Momen
   const { client, callUs = 0, returnUs, value } = contradictionOf(run).findLast(({ isWrite }) => isWrite) ?? {};
   if (client === undefined || value === undefined) return [];
   const timeOf = ({ place }: ProgramLine): number => run.records[place]!.atUs;
-  const answer = lines.findLast((line) => line.event?.type === 'answer' && line.event.address === addressOf(client) && timeOf(line) <= returnUs!);
+  const answer = lines.findLast(
+    (line) => line.event?.type === 'answer' && line.event.address === addressOf(client) && timeOf(line) <= returnUs!,
+  );
   if (answer === undefined || timeOf(answer) < callUs) return [];
-  const stop = run.records.findIndex(({ event, host }, place) => event?.type === 'stop' && host === answer.host && place > answer.place);
+  const stop = run.records.findIndex(
+    ({ event, host }, place) => event?.type === 'stop' && host === answer.host && place > answer.place,
+  );
   const written = lines.flatMap(({ event, place }) => (event?.type === 'write' && place < stop ? event.values : []));
   if (written.length === 0 || written.some((each) => each.startsWith(value))) return [];
   const text = `answers ${run.nameOf(client)}, and stops before any write to a file has contained ${value}`;
