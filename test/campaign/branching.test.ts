@@ -83,12 +83,12 @@ it('a later campaign branches off a rare run of an earlier one', () => {
   const system = { ...systemOf('raftkv'), learning: 'digest' };
   const [earlier, later] = [1, 1_001].map((seed) => branchingOf('portfolio', { system }, seed)!);
   for (let index = 0; index < 12; index++)
-    earlier!.report(index, { verdict: 'passed', reached: [[index === 5 ? 'seldom' : 'often', 1]] });
+    earlier!.report(index, { verdict: 'passed', reached: [[index === 5 ? 'seen:rare' : 'seen:usual', 1]] });
   later!.recall(JSON.parse(JSON.stringify(earlier!.finish())));
   const triggers = Array.from({ length: 32 }, (_, index) => {
     const { seed, faults } = later!.plan(index);
-    later!.report(index, { verdict: 'passed', reached: [['often', 1]] });
+    later!.report(index, { verdict: 'passed', reached: [['seen:usual', 1]] });
     return seed === 6 ? faults.map(({ trigger }) => trigger) : [];
   });
-  expect(triggers.flat()).toContainEqual(expect.objectContaining({ mark: 'seldom' }));
+  expect(triggers.flat()).toContainEqual(expect.objectContaining({ mark: 'seen:rare' }));
 });

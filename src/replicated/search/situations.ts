@@ -42,8 +42,12 @@ const FAR_BEHIND: Situation = {
   },
 };
 
-const lastingKinds = ({ moves }: Repertoire): string[] =>
-  moves.kinds.filter((kind) => recipesOf([kind]).every(({ durationUs }) => durationUs !== 0));
+/** The network, the process, the disk and the others take turns, so that a short search gets to each. */
+function lastingKinds({ moves }: Repertoire): string[] {
+  const kinds = moves.kinds.filter((kind) => recipesOf([kind]).every(({ durationUs }) => durationUs !== 0));
+  const families = [...Map.groupBy(kinds, (kind) => kind.split('.')[0]).values()];
+  return kinds.flatMap((_, at) => families.flatMap((family) => family[at] ?? []));
+}
 
 /** Each kind of fault in turn stays on the leader for as long as it may, which should outlast every timeout. */
 const LONG_FAULT: Situation = {
@@ -111,13 +115,15 @@ const SUDDEN_END: Situation = {
     const { draw } = script;
     const { moves, endings } = repertoire;
     const brakes = moves.allowed('disk.slow', 'disk.stall', 'thread.delay');
+    // A kill leaves the page cache, so it shows less here.
+    const ends = [...endings, ...moves.allowed('host.power-loss', 'host.power-loss')];
     let trigger = repertoire.early(script);
-    for (let left = draw.int(1, 3); left > 0; left--) {
+    for (let left = draw.int(2, 3); left > 0; left--) {
       const kinds = draw.shuffle(brakes).slice(0, 1);
       const slowed = kinds.length > 0 ? moves.nodes : [];
       const slow = slowed.map((host) => repertoire.hit(script, kinds, trigger, onHost(host), SECOND));
-      if (slow.length > 0) trigger = next(MOMENTS.acknowledgement, slow[0]!, 0, draw.int(1, 2));
-      const end = repertoire.hit(script, endings, trigger, EVERYBODY);
+      if (slow.length > 0) trigger = next(MOMENTS.acknowledgement, slow[0]!, 0, draw.pick([1, 1, 2]));
+      const end = repertoire.hit(script, ends, trigger, EVERYBODY);
       script.end(slow, following(end));
       trigger = next(MOMENTS.acknowledgement, end, draw.int(0, 500) * MS, 3);
     }
@@ -160,6 +166,7 @@ const TABLE: readonly Situation[] = [
   LONG_FAULT,
   FAR_BEHIND,
   SHORT_TERMS,
+  SUDDEN_END,
   HALF_CONNECTED,
   LONG_FAULT,
   FAR_BEHIND,
