@@ -36,9 +36,9 @@ export function sentenceOf(event: ProgramEvent): string {
     case 'lookup':
       return `looks for ${event.path}`;
     case 'sync-begin':
-      return `begins to sync ${event.path}`;
+      return `begins to sync ${event.isRange ? 'a range of ' : ''}${event.path}`;
     case 'sync-end':
-      return `has synced ${event.path}`;
+      return `has synced ${event.isRange ? 'a range of ' : ''}${event.path}`;
     case 'rename':
       return `renames ${event.path} to ${event.to}`;
     case 'failure':
@@ -101,12 +101,12 @@ export class Steps {
     if (this.sought.size < this.sought.add(path).size) this.note({ type: 'lookup', path });
   }
 
-  beginsSync(path: string): void {
-    this.note({ type: 'sync-begin', path });
+  beginsSync(path: string, isRange: boolean): void {
+    this.note({ type: 'sync-begin', path, isRange });
   }
 
-  hasSynced(path: string): void {
-    this.note({ type: 'sync-end', path });
+  hasSynced(path: string, isRange: boolean): void {
+    this.note({ type: 'sync-end', path, isRange });
   }
 
   renames(path: string, to: string): void {

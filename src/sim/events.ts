@@ -49,7 +49,7 @@ type ProgramStep =
       readonly values: readonly string[];
     }
   | { readonly type: 'lookup'; readonly path: string }
-  | { readonly type: 'sync-begin' | 'sync-end'; readonly path: string }
+  | { readonly type: 'sync-begin' | 'sync-end'; readonly path: string; readonly isRange?: boolean }
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
   | { readonly type: 'delay'; readonly tid: number; readonly call: string; readonly path: string; readonly us: number };

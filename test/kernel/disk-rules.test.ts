@@ -174,6 +174,9 @@ it('a failed sync is reported once to each descriptor that was open, and its pag
     host.disk.atOnce('fsync', 1, '/app/f');
     expect([one, one, other, other].map((fd) => host.files.fsync(fd))).toEqual(['EIO', undefined, 'EIO', undefined]);
     expect([host.files.fsync(host.open('/app/f')), host.show('/app')]).toEqual([undefined, 'f=9x']);
+    // With no page to write, only the caller hears of an error.
+    host.disk.faults.failNextFsync('flush', '', 'ext4');
+    expect([host.disk.atOnce('fsync', 1, '/app/f'), host.files.fsync(other)]).toEqual(['EIO', undefined]);
     host.disk.processCrash();
     seen.add(host.show('/app'));
   }

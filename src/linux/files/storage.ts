@@ -52,6 +52,7 @@ export class Storage {
     const { host, owner } = this;
     const [name, file] = call;
     const path = typeof file === 'string' ? file : this.pathOf(file);
+    const isRange = call[0] === 'fsync' && call[2]?.range !== undefined;
     const done = new WaitQueue();
     let answer: { readonly result: unknown } | undefined;
     if (host.machine.disk.allocatedBytes > DISK_BYTES_MAX)
@@ -59,11 +60,11 @@ export class Storage {
     host.conditions.calls.passes(host.machine.id, 'before', name, path);
     if (!owner.isAlive) return 0;
     if (call[0] === 'write') owner.steps?.writes(path, call[2]);
-    if (name === 'fsync') owner.steps?.beginsSync(path);
+    if (name === 'fsync') owner.steps?.beginsSync(path, isRange);
     if (name === 'write' || name === 'fsync' || name === 'rename') host.sockets.passes({ type: 'file', call: name });
     const onDone = (result: unknown): void => {
       answer = { result };
-      if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path);
+      if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path, isRange);
       if (call[0] === 'rename' && result === undefined) owner.steps?.renames(path, call[2]);
       if (typeof result !== 'string') this.watches.used(call, path);
       done.notify();

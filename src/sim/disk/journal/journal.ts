@@ -124,11 +124,11 @@ export class Journal implements Metadata {
     const undo = (): void => {
       state.reserved = reserved;
     };
-    this.add({ file, text: `the space reserved for ${file.name}`, names: [], commit() {}, undo });
+    this.add({ file, text: `a reservation of ${file.name}`, names: [], commit() {}, undo });
   }
 
   punch(file: DiskFile, fromBytes: number, untilBytes: number): void {
-    this.add({ file, text: `a hole in ${file.name}`, names: [], ...this.stateOf(file).clear(fromBytes, untilBytes) });
+    this.add({ file, text: `a hole of ${file.name}`, names: [], ...this.stateOf(file).clear(fromBytes, untilBytes) });
   }
 
   noteWrite(file: DiskFile, fromBytes: number, untilBytes: number): void {
