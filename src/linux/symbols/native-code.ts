@@ -10,16 +10,18 @@ import type { Elf, Routine } from './elf.ts';
 const LIBRARY_FILE =
   /^\/(rustc|rust\/deps|usr\/(local\/)?(include|lib))\/|\/(registry\/src|git\/checkouts|rustlib|include\/c\+\+|sysdeps|libgcc|vendor|third[_-]party)\/|^library\//;
 const LIBRARY_NAME = /^(_|std::|(de)?register_tm_clones|frame_dummy)/;
+/** Rust places its destructors and serde's code at the user's lines. */
+const GENERATED = /^(core::ptr::)?drop_in_place|::_::/;
 /** binutils would need minutes for more. */
 const LINE_TABLE_BYTES_MAX = 24 << 20;
 const WITHOUT_LINES = 'so lines are unknown, and a function that also ran inlined may be listed as not reached';
 
-/** Without parameters, Rust's hashes, and the endings of the copies that a compiler makes. */
+/** Without parameters, Rust's hashes and traits, and the endings of the copies that a compiler makes. */
 function demangled(names: readonly string[]): Map<string, string> {
   const unique = [...new Set(names)];
   const plain = unique.map((name) => name.replace(/(\.(cold|part|isra|constprop|llvm|lto_priv|\d+))+$/, ''));
   const lines = binutil('c++filt', ['--no-params', '--no-verbose'], plain).split('\n');
-  return new Map(unique.map((name, index) => [name, lines[index]!]));
+  return new Map(unique.map((name, index) => [name, lines[index]!.replace(/^<([\w:]+)(<.*?>)? as .*>(?=::)/, '$1')]));
 }
 
 function framesAt(elf: Elf, addresses: readonly number[]): Map<number, Frame[]> {
@@ -101,7 +103,7 @@ export function mapNative(elf: Elf, routines: readonly Routine[], patterns: read
   const bytes = elf.sections.get('.debug_line')?.size ?? 0;
   if (bytes > LINE_TABLE_BYTES_MAX)
     return mapSymbols(elf, routines, patterns, `has more than 24 MiB of line tables, ${WITHOUT_LINES}`);
-  const isOwn = patterns ? matcherOf(patterns) : ({ file }: Frame) => !LIBRARY_FILE.test(file);
+  const isOwn = patterns ? matcherOf(patterns) : ({ name, file }: Frame) => !LIBRARY_FILE.test(file) && !GENERATED.test(name);
   const map = bytes > 0 ? mapLines(elf, routines, isOwn) : undefined;
   if (map !== undefined && map.functions.length > 0) return map;
   const remedy = "build it with -g, or with debug = 1 in Cargo's profile";

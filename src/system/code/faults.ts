@@ -37,6 +37,8 @@ interface Ground {
 }
 
 function drawHold(draw: Stream, { bootUs, fromUs, untilUs, code }: Ground): FaultPlan {
+  // There are many holds, and the program must still get its work done.
+  const delayUsMax = Math.ceil(Math.min(256 * MS, untilUs / 8) / draw.pick([1, 8]));
   return {
     label: 'h1',
     kind: THREAD_HOLD.kind,
@@ -44,7 +46,7 @@ function drawHold(draw: Stream, { bootUs, fromUs, untilUs, code }: Ground): Faul
     trigger: { kind: 'at', atUs: draw.pick([bootUs, draw.int(fromUs, Math.floor((fromUs + untilUs) / 2))]) },
     target: { kind: 'hosts', hosts: [draw.pick([...code.holdable])] },
     durationUs: untilUs,
-    params: { count: HOLDS_MAX, places: draw.pick([16, 64, 256]), delayUsMax: draw.pick([32, 256]) * MS },
+    params: { count: HOLDS_MAX, places: draw.pick([16, 64, 256]), delayUsMax },
   };
 }
 

@@ -96,7 +96,7 @@ function lackOf(files: readonly CodeFile[]): string {
 function binariesOf(images: readonly Image[]): UserBinary[] {
   const all = images.flatMap(({ commands }): UserBinary[] => {
     const files = commands?.code() ?? [];
-    const own = files.flatMap((file) => ownBinary(file) ?? []);
+    const own = files.flatMap((file) => ownBinary(file) ?? []).filter((each) => !LIBRARY.test(each.path) || each.code().functions.length > 0);
     if (own.length > 0 || files.length === 0 || commands!.argv === undefined) return own;
     return [
       { path: files[0]!.real, key: files[0]!.real, code: () => ({ functions: [], places: [], lack: lackOf(files) }) },
