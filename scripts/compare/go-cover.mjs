@@ -47,7 +47,7 @@ function saveCounters({ logs }) {
   }
 }
 
-const keyOf = (file, name) => `${basename(file)} ${name.replace(/[()*]/g, '')}`;
+const keyOf = (file, name) => `${basename(file)} ${name.replace(/[()*]|\[.*\]/g, '')}`;
 
 /** Whether each function was reached, by file and name. */
 async function byBreakpoints(program) {

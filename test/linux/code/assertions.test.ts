@@ -7,6 +7,7 @@ import { compiled, needs } from '../kit.ts';
 import { explanationOf, FIXTURES, lineOf } from './kit.ts';
 
 const root = compiled({});
+const TARGET = process.env['CARGO_TARGET_DIR'] ?? root;
 const CALM = { root, faults: [], durationMs: 200, finalRestart: false } as const;
 
 function writing(...lines: string[]) {
@@ -37,7 +38,7 @@ it('a sometimes must hold in some run', async () => {
 
 describe.each([
   ['go', 'sdk-go', 'main.go', ['build', '-buildvcs=false', '-o', join(root, 'in-go')], './in-go'],
-  ['cargo', 'sdk-rust', 'src/main.rs', ['build', '--locked', '--target-dir', root], './debug/assertions'],
+  ['cargo', 'sdk-rust', 'src/main.rs', ['build', '--locked', '--target-dir', TARGET], join(TARGET, 'debug/assertions')],
 ])('the real SDK, built with %s', (tool, folder, file, args, program) => {
   if (sweep(false, true)) needs(tool);
 
