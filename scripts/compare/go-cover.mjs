@@ -5,13 +5,13 @@
 // It builds the store twice, stripped and with Go's counters, and gives both the same workload. The two builds do not take
 // the same path through a run, so the breakpoints are also compared with the counters within the second build.
 
-import { prepared } from '../../dist/engine/systems/defined.js';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { BinaryFolder } from '../../dist/campaign/code-coverage/binary-folder.js';
 import { collectReached } from '../../dist/campaign/code-coverage/reached.js';
+import { prepared } from '../../dist/engine/systems/defined.js';
 import { defineSystem } from '../../dist/library/node.js';
 import { runOn } from '../../dist/system/run/system.js';
 
@@ -51,16 +51,21 @@ const keyOf = (file, name) => `${basename(file)} ${name.replace(/[()*]|\[.*\]/g,
 
 /** Whether each function was reached, by file and name. */
 async function byBreakpoints(program) {
-  const node = (name) => ({ command: [program, `-name=${name}`, `-peers=${NODES.join()}`], packages: ['main', `${RAFT}.`] });
-  const system = await prepared(defineSystem({
-    root,
-    services: Object.fromEntries(NODES.map((name) => [name, node(name)])),
-    workload: { kind: 'key-value', adapter: { command: ['./adapter'] } },
-    faults: [],
-    strikes: [{ fault: 'action.snapshot', host: 'n1', atMs: 3_000 }],
-    durationMs: 3_000,
-    atEnd: saveCounters,
-  }));
+  const node = (name) => ({
+    command: [program, `-name=${name}`, `-peers=${NODES.join()}`],
+    packages: ['main', `${RAFT}.`],
+  });
+  const system = await prepared(
+    defineSystem({
+      root,
+      services: Object.fromEntries(NODES.map((name) => [name, node(name)])),
+      workload: { kind: 'key-value', adapter: { command: ['./adapter'] } },
+      faults: [],
+      strikes: [{ fault: 'action.snapshot', host: 'n1', atMs: 3_000 }],
+      durationMs: 3_000,
+      atEnd: saveCounters,
+    }),
+  );
   const folder = new BinaryFolder([system]);
   const report = collectReached();
   report((await runOn(system, system.draw(1), { recording: false })).result.traceHash);
@@ -83,7 +88,9 @@ function compare(title, ours, counted) {
   };
   console.log(title);
   for (const [kind, rows] of Map.groupBy(counted, kindOf))
-    console.log(`  ${rows.length} ${kind}${kind.startsWith('agree') ? '' : `: ${rows.map(([key]) => key).join(', ')}`}`);
+    console.log(
+      `  ${rows.length} ${kind}${kind.startsWith('agree') ? '' : `: ${rows.map(([key]) => key).join(', ')}`}`,
+    );
 }
 
 cpSync(join(import.meta.dirname, '../../examples/go-store'), root, { recursive: true });

@@ -4,13 +4,13 @@
 //
 // Two processes take turns, so that a change in the machine's load meets both. The cost is that of the second half of the seeds.
 
-import { prepared } from '../../dist/engine/systems/defined.js';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { collectReached, FOLDER_VARIABLE } from '../../dist/campaign/code-coverage/reached.js';
+import { prepared } from '../../dist/engine/systems/defined.js';
 
 const [config, seeds = 20] = process.argv.slice(2);
 
@@ -45,7 +45,9 @@ async function compare() {
   let [equal, plainSeconds, coveredSeconds] = [0, 0, 0];
   for (let seed = 1; seed <= seeds; seed++) {
     const [plain, covered] = [await run(workers[0], seed), await run(workers[1], seed)];
-    console.log(`seed ${seed}: ${[plain, covered].map(({ hash, seconds }) => `${hash} ${seconds.toFixed(2)} s`).join(', ')}`);
+    console.log(
+      `seed ${seed}: ${[plain, covered].map(({ hash, seconds }) => `${hash} ${seconds.toFixed(2)} s`).join(', ')}`,
+    );
     if (plain.hash === covered.hash) equal++;
     if (seed <= seeds / 2) continue;
     plainSeconds += plain.seconds;
@@ -53,7 +55,9 @@ async function compare() {
   }
   for (const worker of workers) worker.kill();
   rmSync(folder, { recursive: true });
-  console.log(`${equal} of ${seeds} hashes are equal, and coverage adds ${(100 * (coveredSeconds / plainSeconds - 1)).toFixed(1)} %`);
+  console.log(
+    `${equal} of ${seeds} hashes are equal, and coverage adds ${(100 * (coveredSeconds / plainSeconds - 1)).toFixed(1)} %`,
+  );
   process.exitCode = equal < seeds ? 1 : 0;
 }
 

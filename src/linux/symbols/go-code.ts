@@ -10,6 +10,7 @@ const REPOSITORY =
 /** The compiler makes these functions. */
 const WRAPPER = /^(type|go)(:|\.\.)|-fm$|\.(defer|go)wrap\d+$|·dwrap·/;
 const GENERATED_OR_VENDORED = /\.pb(\.gw)?\.go$|\/vendor\//;
+const WITHOUT_INLINING = 'has a table of inlined calls that cannot be read, so inlined functions may look untested';
 
 const packageIn = (name: string): string => /^([^([]*\/)?[^.]*/.exec(name)![0];
 
@@ -58,5 +59,5 @@ export function mapGo(elf: Elf, table: GoTable, patterns: readonly string[] | un
     if (isChosen(routine.name) || table.inlinedIn(routine).some(isChosen))
       builder.add({ routine, entry: table.entryOf(routine), lines: table.lines(routine) });
   }
-  return builder.finish('');
+  return builder.finish(table.gofunc === undefined ? WITHOUT_INLINING : '');
 }

@@ -37,7 +37,8 @@ export class GoTable {
   private readonly layout: number;
   private readonly offsets: Readonly<Record<'names' | 'units' | 'files' | 'steps', number>>;
   private readonly texts = new Map<number, string>();
-  private readonly gofunc: number;
+  /** Undefined if the trees of inlined calls were not found, as in a release of Go that has changed them. */
+  readonly gofunc: number | undefined;
 
   /** Undefined for a binary in another language, or of a release of Go whose layout is not known here. */
   static of(elf: Elf): GoTable | undefined {
@@ -162,9 +163,9 @@ export class GoTable {
   }
 
   /** The `inlinedCall` entries of a function. */
-  private tree(routine: GoRoutine, gofunc: number): { nameAt: number; parentPc: number }[] {
+  private tree(routine: GoRoutine, gofunc: number | undefined): { nameAt: number; parentPc: number }[] {
     const count = this.treeIndexes(routine).values.reduce((most, index) => Math.max(most, index + 1), 0);
-    if (count === 0) return [];
+    if (count === 0 || gofunc === undefined) return [];
     const { layout, table } = this;
     const funcdata = routine.at + 4 * (this.pcdata + this.field(routine, FUNC.npcdata));
     const slot = layout < 16 ? 4 : 3;
@@ -181,15 +182,13 @@ export class GoTable {
   }
 
   /** The right base is the one with which the trees of some functions make sense. */
-  private gofuncAmong(candidates: readonly number[]): number {
+  private gofuncAmong(candidates: readonly number[]): number | undefined {
     const samples = this.routines.slice(0, 500).filter((each) => this.treeIndexes(each).starts.length > 1);
     const fits = (base: number, routine: GoRoutine): boolean => {
       const [{ nameAt = 0, parentPc = 0 } = {}] = this.tree(routine, base);
       return nameAt > 0 && this.table[this.offsets.names + nameAt - 1] === 0 && parentPc < routine.to - routine.from;
     };
-    const found = candidates.find((base) => samples.filter((each) => fits(base, each)).length >= 0.9 * samples.length);
-    if (found === undefined) throw damaged(this.elf.path, "Go's table of inlined calls cannot be read");
-    return found;
+    return candidates.find((base) => samples.filter((each) => fits(base, each)).length >= 0.9 * samples.length);
   }
 
   /** It begins with the addresses of the table and of the names in it. */

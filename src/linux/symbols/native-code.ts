@@ -103,7 +103,9 @@ export function mapNative(elf: Elf, routines: readonly Routine[], patterns: read
   const bytes = elf.sections.get('.debug_line')?.size ?? 0;
   if (bytes > LINE_TABLE_BYTES_MAX)
     return mapSymbols(elf, routines, patterns, `has more than 24 MiB of line tables, ${WITHOUT_LINES}`);
-  const isOwn = patterns ? matcherOf(patterns) : ({ name, file }: Frame) => !LIBRARY_FILE.test(file) && !GENERATED.test(name);
+  const isOwn = patterns
+    ? matcherOf(patterns)
+    : ({ name, file }: Frame) => !LIBRARY_FILE.test(file) && !GENERATED.test(name);
   const map = bytes > 0 ? mapLines(elf, routines, isOwn) : undefined;
   if (map !== undefined && map.functions.length > 0) return map;
   const remedy = "build it with -g, or with debug = 1 in Cargo's profile";

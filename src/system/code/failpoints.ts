@@ -77,12 +77,12 @@ export class Failpoints {
   }
 
   private onFirstCall(thread: Thread, name: string): ReturnType<OnHit> {
-    const { nemesis } = this.engine;
+    const { nemesis, world } = this.engine;
     if (nemesis.hasStopped) return 'remove';
     const point = codePoint(machineOf(thread).name, shortName(name));
     // What runs before any fault is the same in most runs, and would only crowd out the rest.
     if (isGuidedByCode() && nemesis.fired.length > 0 && !this.named.some(({ mark }) => mark === point))
-      machineOf(thread).reached(point);
+      world.mark(point, machineOf(thread).id);
     return this.ofNewCode.filter((call) => this.triggers(thread, call, name)).length > 0 ? UNTIL_FAULT_NS : 'remove';
   }
 
@@ -91,7 +91,7 @@ export class Failpoints {
     const { nemesis, world } = this.engine;
     if (world.nowUs < Math.max(this.engine.subject.bootUs ?? 0, nemesis.originUs + fromMs * MS)) return false;
     const before = nemesis.triggers.awaiting(mark);
-    machineOf(thread).reached(mark);
+    world.mark(mark, machineOf(thread).id);
     if (nemesis.triggers.awaiting(mark) === before) return false;
     thread.process.job.steps?.reachesFailpoint(shortName(name));
     return true;

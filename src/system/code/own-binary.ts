@@ -1,6 +1,6 @@
 /** The binaries that hold a user's own code. Reading one takes seconds, so the results are cached between processes. */
 
-import { statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { CodeFile } from '../../linux/surroundings.ts';
@@ -17,6 +17,7 @@ import type { Definition } from '../definition/definition.ts';
 
 const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
 const LIBRARY = /\.so[.\d]*$/;
+const READERS = new URL('../../linux/symbols/', import.meta.url);
 
 export class OwnBinary implements UserBinary {
   readonly binary: Binary;
@@ -55,7 +56,8 @@ export class OwnBinary implements UserBinary {
 
   private cached<Value>(kind: string, read: () => Value): Value {
     // Another build of firedrill may read binaries differently.
-    const key = `${statSync(import.meta.filename).ctimeMs} ${this.key}`;
+    const build = readdirSync(READERS).map((name) => statSync(new URL(name, READERS)).ctimeMs);
+    const key = `${Math.max(...build)} ${this.key}`;
     const known = readCached<Value>(kind, key);
     if (known !== undefined) return known;
     const value = read();
@@ -96,7 +98,9 @@ function lackOf(files: readonly CodeFile[]): string {
 function binariesOf(images: readonly Image[]): UserBinary[] {
   const all = images.flatMap(({ commands }): UserBinary[] => {
     const files = commands?.code() ?? [];
-    const own = files.flatMap((file) => ownBinary(file) ?? []).filter((each) => !LIBRARY.test(each.path) || each.code().functions.length > 0);
+    const own = files
+      .flatMap((file) => ownBinary(file) ?? [])
+      .filter((each) => !LIBRARY.test(each.path) || each.code().functions.length > 0);
     if (own.length > 0 || files.length === 0 || commands!.argv === undefined) return own;
     return [
       { path: files[0]!.real, key: files[0]!.real, code: () => ({ functions: [], places: [], lack: lackOf(files) }) },

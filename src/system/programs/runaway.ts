@@ -4,6 +4,7 @@ import { getHeapStatistics } from 'node:v8';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
 import type { Image } from '../../node/realm/image.ts';
+import type { Finding } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 /** The processor time that one turn of a program may take, unless FIREDRILL_TURN_SECONDS says otherwise. */
@@ -208,3 +209,6 @@ export function runawayError({ cause }: Runaway, place: string, host: string, se
     { code: 'long-turn' },
   );
 }
+
+/** Whether what the programs wait for may explain a finding. */
+export const mayBeHang = ({ property }: Finding): boolean => property === 'INV-RECOVERS' || property === 'INV-CHECK';

@@ -36,7 +36,7 @@ import { ProgramFaults } from './faults.ts';
 import { formatDisks, writesBack } from './file-system.ts';
 import { besideEntry, type GivenFile } from './files.ts';
 import { watchPackets } from './packets.ts';
-import { runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
+import { mayBeHang, runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
 import { UnsupportedUses } from './unsupported-uses.ts';
 import { type Upgrade, upgradeInTurn } from './upgrades.ts';
 
@@ -209,8 +209,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     try {
       const ending = this.watched(drive, looping);
       if (this.engine.findings.length > 0 && this.servers.some((host) => this.isServer(host))) requireSpace();
-      if (this.engine.findings.some(({ property }) => property === 'INV-RECOVERS' || property === 'INV-CHECK'))
-        for (const kernel of this.kernels) kernel?.noteWaits();
+      if (this.engine.findings.some(mayBeHang)) for (const kernel of this.kernels) kernel?.noteWaits();
       this.faults.code.end();
       if (this.isStrict && this.uses.list.length > 0) throw this.uses.error();
       return ending;

@@ -52,9 +52,7 @@ it('a policy can demand functions', () => {
     return firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
   };
   const { code, out, err } = gate('append, install_snapshot');
-  expect(out.match(/coverage-too-low: .*/g), err).toEqual([
-    'coverage-too-low: no run reached install_snapshot',
-  ]);
+  expect(out.match(/coverage-too-low: .*/g), err).toEqual(['coverage-too-low: no run reached install_snapshot']);
   expect([code, out]).toEqual([1, expect.stringContaining('The largest untested functions')]);
   expect(gate('apend')).toMatchObject({
     code: 64,
@@ -91,7 +89,12 @@ it("JaCoCo's data is fetched from a JVM that never exits in order", { timeout: 6
   skip(jacoco === undefined, 'FIREDRILL_JACOCO does not name a folder with jacocoagent.jar and jacococli.jar');
   execFileSync('javac', ['-d', root, join(FIXTURES, 'java/Ledger.java')]);
   const command = ['java', `-javaagent:${jacoco}/jacocoagent.jar=output=tcpserver`, 'Ledger'];
-  const folder = project({ services: { db: { command, mounts: [jacoco] } }, faults: [], durationMs: 2_000, finalRestart: false });
+  const folder = project({
+    services: { db: { command, mounts: [jacoco] } },
+    faults: [],
+    durationMs: 2_000,
+    finalRestart: false,
+  });
   const { out, err } = firedrillIn(folder, 'fuzz', '--seeds', '1..1', '--jobs', '1', '--reports', '.', '--coverage');
   expect(out, err).toContain('report jacoco.exec');
   const report = ['report', 'jacoco.exec', '--classfiles', join(root, 'Ledger.class'), '--xml', 'report.xml'];
