@@ -77,6 +77,7 @@ const BEGINS = [
   'src/assembly/bench/large.ts',
   'src/assembly/bench/buyer.ts',
   'src/assembly/bench/counter.ts',
+  'src/assembly/bench/writers.ts',
   'src/setup/record/hook/hook.ts',
   'src/setup/record/hook/mongodb-dump.ts',
   'src/setup/record/hook/mysql-dump.ts',
