@@ -17,6 +17,9 @@ const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
   'process.pause': { jump: 1 },
   // Space that a compaction frees must not end the fault.
   'disk.full': { percent: 100, greedy: 1 },
+  // A sync must take far longer than an answer, or than a runtime needs to notice that a thread is blocked.
+  'disk.slow': { factorPermille: 200_000 },
+  'thread.delay': { calls: 'disk', oneIn: 1, delayUsMax: 200 * MS },
   // Time in which nothing runs shows nothing.
   'host.power-loss': { outageUs: 100 * MS, bootUs: 50 * MS },
 };

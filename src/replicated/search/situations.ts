@@ -122,7 +122,7 @@ const SUDDEN_END: Situation = {
       const kinds = draw.shuffle(brakes).slice(0, 1);
       const slowed = kinds.length > 0 ? moves.nodes : [];
       const slow = slowed.map((host) => repertoire.hit(script, kinds, trigger, onHost(host), SECOND));
-      if (slow.length > 0) trigger = next(MOMENTS.acknowledgement, slow[0]!, 0, draw.pick([1, 1, 2]));
+      if (slow.length > 0) trigger = next(MOMENTS.acknowledgement, slow[0]!, 0, draw.int(1, 2));
       const end = repertoire.hit(script, ends, trigger, EVERYBODY);
       script.end(slow, following(end));
       trigger = next(MOMENTS.acknowledgement, end, draw.int(0, 500) * MS, 3);
