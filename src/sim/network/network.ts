@@ -6,6 +6,7 @@ import { chance, DOMAIN, mix1, mixOn4, scale } from '../mix.ts';
 import type { Scheduling } from '../scheduling.ts';
 import { TIME_US_MAX, type Us } from '../time.ts';
 import { RECORD } from '../trace.ts';
+import { DamagedMessage } from './damaged-message.ts';
 import { checkLinkOptions, type DirectedLink, Link, type LinkOptions, linkAt, linkIndex } from './link.ts';
 import type { Tape } from './tape.ts';
 
@@ -26,25 +27,6 @@ export type FateRule = (from: number, to: number, message: Message, attempt: num
  * packet. Null: the checksum catches it after all.
  */
 export type Alter = (from: number, to: number, message: Message, draw: number) => Message | null;
-
-/** Stands in the queue for a message that will fail its checksum on arrival. */
-class DamagedMessage implements Message {
-  readonly kind: string;
-  readonly tag: number;
-  readonly id0: number;
-  readonly id1: number;
-  readonly digest: number;
-  readonly sizeBytes: number;
-
-  constructor(message: Message) {
-    this.kind = message.kind;
-    this.tag = message.tag;
-    this.id0 = message.id0;
-    this.id1 = message.id1;
-    this.digest = message.digest;
-    this.sizeBytes = message.sizeBytes;
-  }
-}
 
 interface Degradation {
   readonly label: string;
