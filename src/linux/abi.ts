@@ -8,6 +8,7 @@ export const { errno: ERRNO, signals: SIGNAL } = constants;
 export type ErrorName = keyof typeof ERRNO;
 
 export const PAGE_BYTES = 4_096;
+export const PROT = { NONE: 0, READ: 1, WRITE: 2, EXEC: 4 };
 /** The one user and group of a host. */
 export const USER_ID = 1_000;
 

@@ -1,12 +1,12 @@
-import { Socket } from './net/socket.ts';
-import { BusyTime } from './busy-time.ts';
 import { RECORD } from '../sim/trace.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
+import { BusyTime } from './busy-time.ts';
 import { describeCall } from './call-log.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, PROBED, systemCall } from './calls/table.ts';
 import { DiskFile } from './files/disk-file.ts';
 import { LinuxHost } from './host.ts';
+import { Socket } from './net/socket.ts';
 import type { Surroundings } from './surroundings.ts';
 import { resume } from './tasks/code.ts';
 import { deliverFault, deliverSignals, restartsCall } from './tasks/delivery.ts';

@@ -1,6 +1,6 @@
 /** Linux's own asynchronous I/O on files, which libaio wraps. */
 
-import { CallFailure, fail, longBytes, PAGE_BYTES, unsupported } from '../abi.ts';
+import { CallFailure, fail, longBytes, PAGE_BYTES, PROT, unsupported } from '../abi.ts';
 import { constantName } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
 import { type OpenFile, SeekableFile } from '../files/open-file.ts';
@@ -9,7 +9,7 @@ import type { Range } from '../tracing/memory.ts';
 import { type Listener, type Outcome, WaitQueue } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { fsync } from './durability.ts';
-import { MAP, PROT } from './memory.ts';
+import { MAP } from './memory.ts';
 import { read, writeWithFlags } from './transfer.ts';
 
 const IOCB_CMD = { PREAD: 0, PWRITE: 1, FSYNC: 2, FDSYNC: 3, PREADV: 7, PWRITEV: 8 };

@@ -1,6 +1,6 @@
 /** Mappings of files, and shared memory. Anonymous mappings never get here. */
 
-import { fail, PAGE_BYTES, USER_ID } from '../abi.ts';
+import { fail, PAGE_BYTES, PROT, USER_ID } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { MemoryFile } from '../files/mapped-files.ts';
 import { FLAG } from '../files/open-file.ts';
@@ -12,7 +12,6 @@ import { replaceRandomDevice } from '../tracing/random-device.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
-export const PROT = { NONE: 0, READ: 1, WRITE: 2, EXEC: 4 };
 export const MAP = { SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, HUGETLB: 0x4_0000 };
 const MS_SYNC = 4;
 const IPC = { PRIVATE: 0, CREAT: 0o1000, EXCL: 0o2000, RMID: 0, STAT: 2 };

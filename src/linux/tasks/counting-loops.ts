@@ -2,7 +2,7 @@
  * Loops that wait for another thread and change something meanwhile, such as a counter. Once real time has interrupted such
  * a loop, its state cannot be reproduced. So the run is made again, with a breakpoint from the start of that turn on.
  */
-import { PROT } from '../calls/memory.ts';
+import { PROT } from '../abi.ts';
 import type { LinuxHost } from '../host.ts';
 import { Stepper } from '../tracing/loops.ts';
 import { STOP, type Tracee } from '../tracing/tracee.ts';
@@ -97,7 +97,8 @@ export class CountingLoops {
       passesLeft.delete(address);
       return 'remove';
     }
-    if (this.stepsLeft < 0 && this.passes >= PASSES_PER_TURN) this.stepsLeft = this.host.choose('spin', STEPS_AFTER_MAX);
+    if (this.stepsLeft < 0 && this.passes >= PASSES_PER_TURN)
+      this.stepsLeft = this.host.choose('spin', STEPS_AFTER_MAX);
     return 'pass';
   }
 

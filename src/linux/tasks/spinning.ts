@@ -12,7 +12,7 @@ import { STOP } from '../tracing/tracee.ts';
 import { CountingLoops } from './counting-loops.ts';
 import type { Thread } from './tasks.ts';
 
-/** This makes a long computation about a tenth slower. */
+/** Few, because a step costs as much as a system call, and most long turns are ordinary computations. */
 const STEPS_PER_MS = 2;
 /** A thread that spins again and again stays away twice as long each time. */
 const [HOLD_NS, CYCLE_DOUBLINGS_MAX, BREAKPOINT_DOUBLINGS_MAX] = [100_000, 10, 7];
