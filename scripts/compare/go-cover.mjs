@@ -9,11 +9,13 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { BinaryFolder } from '../../dist/campaign/code-coverage/binary-folder.js';
-import { collectReached } from '../../dist/campaign/code-coverage/reached.js';
-import { prepared } from '../../dist/engine/systems/defined.js';
-import { defineSystem } from '../../dist/library/node.js';
-import { runOn } from '../../dist/system/run/system.js';
+
+const built = new URL('../../dist/', import.meta.url).href;
+const { BinaryFolder } = await import(`${built}campaign/code-coverage/binary-folder.js`);
+const { collectReached } = await import(`${built}campaign/code-coverage/reached.js`);
+const { prepared } = await import(`${built}engine/systems/defined.js`);
+const { defineSystem } = await import(`${built}library/node.js`);
+const { runOn } = await import(`${built}system/run/system.js`);
 
 const RAFT = 'github.com/hashicorp/raft';
 const NODES = ['n1', 'n2', 'n3'];

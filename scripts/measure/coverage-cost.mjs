@@ -9,8 +9,10 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { collectReached, FOLDER_VARIABLE } from '../../dist/campaign/code-coverage/reached.js';
-import { prepared } from '../../dist/engine/systems/defined.js';
+
+const built = new URL('../../dist/', import.meta.url).href;
+const { collectReached, FOLDER_VARIABLE } = await import(`${built}campaign/code-coverage/reached.js`);
+const { prepared } = await import(`${built}engine/systems/defined.js`);
 
 const [config, seeds = 20] = process.argv.slice(2);
 
@@ -21,7 +23,7 @@ function cpuSeconds() {
 }
 
 async function serve() {
-  const { runOn } = await import('../../dist/system/run/system.js');
+  const { runOn } = await import(`${built}system/run/system.js`);
   const system = await prepared((await import(resolve(config))).default);
   const report = collectReached();
   process.on('message', async (seed) => {
