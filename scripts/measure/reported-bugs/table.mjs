@@ -37,7 +37,7 @@ export const BUGS = [
     system: 'etcd as a lock',
     release: 'etcd-3.4.3',
     fixed: 'etcd-3.4.23',
-    cause: { failure: /^(stale token|two holders)/ },
+    cause: { failure: /^(stale token|two holders).*longer than its lease/ },
   },
   // A watch that starts at the compacted revision misses a delete there.
   {

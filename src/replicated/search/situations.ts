@@ -37,8 +37,10 @@ const FAR_BEHIND: Situation = {
     const burst = repertoire.burst(script, next(MOMENTS.acknowledgement, away, 0, 2), writes);
     const chosen = draw.shuffle(actions).slice(0, draw.int(0, 2));
     for (const name of chosen) for (const other of others) repertoire.act(script, name, next(BURST_DONE, burst), other);
-    script.end([away], next(BURST_DONE, burst, draw.int(500, 1_500) * MS));
-    if (draw.chance(1, 2)) repertoire.interruptRecovery(script, burst, host);
+    const comeback = next(BURST_DONE, burst, draw.int(500, 1_500) * MS);
+    script.end([away], comeback);
+    // A trigger can follow only the start of a fault, so a moment's idleness marks the end of the absence.
+    if (draw.chance(1, 2)) repertoire.interruptRecovery(script, repertoire.idle(script, comeback, 1), host);
   },
 };
 
