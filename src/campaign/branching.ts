@@ -2,7 +2,6 @@ import type { System } from '../engine/system.ts';
 import { isCoveragePoint, isPointOfNode } from '../faults/rare-points.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { type Stream, stream } from '../sim/random.ts';
-import { DEFAULT_NAMES, type StrategyOptions, strategyOf } from './strategy.ts';
 
 /** What a campaign stores of each run, as far as branching needs it. */
 export interface Lesson {
@@ -176,16 +175,6 @@ export class Branching {
     if (stem !== null) Object.assign(place, { stem, marks });
     return ++place.visits;
   }
-}
-
-/** null where the campaign takes its plans from the seeds alone: with a named generator, or a system that cannot branch. */
-export function branchingOf(
-  strategy: string,
-  options: StrategyOptions & { system: System },
-  seedFrom: number,
-): Branching | null {
-  if (options.system.branch === undefined || !DEFAULT_NAMES.includes(strategy)) return null;
-  return new Branching(options.system, strategyOf(strategy, options), seedFrom);
 }
 
 function leastVisited(draw: Stream, places: readonly Place[]): Place | undefined {

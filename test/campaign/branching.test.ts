@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { branchingOf } from '../../src/campaign/branching.ts';
+import { branchingOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';

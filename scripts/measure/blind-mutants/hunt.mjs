@@ -17,7 +17,7 @@ export async function campaignOf(root, id) {
   const registry = existsSync(`${root}/src/systems`) ? 'systems/registry' : 'cluster/registry/registry';
   const system = (await load(registry)).systemOf(id);
   const { runPlan } = await load('scenarios/run');
-  const { strategyOf } = await load('campaign/strategy');
+  const { strategyOf, branchingOf } = await load('campaign/strategy');
   const branches = existsSync(`${root}/src/campaign/branching.ts`) ? await load('campaign/branching') : null;
   return {
     runPlan,
@@ -26,7 +26,7 @@ export async function campaignOf(root, id) {
     plans(strategy, seedFrom) {
       const draw = strategyOf(strategy, { system });
       const plain = { plan: (index) => draw(seedFrom + index), report() {}, isBranch: () => false };
-      return branches?.branchingOf(strategy, { system }, seedFrom) ?? plain;
+      return (branchingOf ?? branches?.branchingOf)?.(strategy, { system }, seedFrom) ?? plain;
     },
   };
 }

@@ -1,13 +1,15 @@
 // One search of reported-bugs.mjs, in a process of its own. Its times include the start and the run without faults.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { strategyOf } from '../../../dist/campaign/strategy.js';
-import { headline, runSeed, systemOf } from '../../../dist/explore/seeds.js';
-import { Variations } from '../../../dist/explore/variations.js';
-import { runOn } from '../../../dist/system/run/system.js';
 import { cpuSeconds } from '../cpu-seconds.mjs';
+import { built } from './built.mjs';
 import { SYSTEMS } from './systems.mjs';
 import { BUGS } from './table.mjs';
+
+const { strategyOf } = await built('campaign/strategy');
+const { headline, runSeed, systemOf } = await built('explore/seeds');
+const { Variations } = await built('explore/variations');
+const { runOn } = await built('system/run/system');
 
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));

@@ -1,8 +1,10 @@
 // The systems of the table. They have ready workloads only, and no scheduled fault.
-import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../../dist/library/node.js';
-import { definitionOf } from '../../../dist/system/definition/defined.js';
 import nats from '../../../test/fixtures/linux/nats/system.mjs';
 import zookeeper from '../../../test/fixtures/linux/zookeeper/system.mjs';
+import { built } from './built.mjs';
+
+const { DISK_ERRORS, defineSystem, USUAL_FAULTS } = await built('library/node');
+const { definitionOf } = await built('system/definition/defined');
 
 async function etcd(nodes) {
   process.env.NODES = nodes;

@@ -3,7 +3,7 @@ import { Pool } from '../../campaign/pool.ts';
 import { compareStrategies } from '../../campaign/selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../campaign/selfcheck/harness-mutants.ts';
 import { killingProperty, type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
-import { STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
+import { MODEL_STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
 import { plantedBugs, systemOf } from '../../cluster/registry/registry.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -66,10 +66,7 @@ export async function mutants(
   try {
     if (compareEvents !== null) {
       const duels = await compareStrategies(
-        STRATEGIES.filter((name) => name !== 'guided' && name !== 'maintenance').map((name) => ({
-          name,
-          planOf: planOfSeed(name),
-        })),
+        MODEL_STRATEGIES.map((name) => ({ name, planOf: planOfSeed(name) })),
         { ids, repetitions: starts, eventsMax: compareEvents, batch },
         execute,
         ({ mutant, strategy, killed, trials, medianRuns }) => {

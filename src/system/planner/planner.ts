@@ -15,7 +15,7 @@ import { Moves } from './moves.ts';
 import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
 
 /** How the faults of one episode come about. */
-export interface Stage extends Ground {
+interface Stage extends Ground {
   readonly replication?: Replication | undefined;
   /** Adds the faults of real servers. */
   readonly withServerFaults?: Step | undefined;

@@ -97,12 +97,6 @@ export async function systemFrom(
   const texts = [result.traceHash, definition.atEnd, ...code()];
   const digest = createHash('sha256').update(texts.join()).digest('hex').slice(0, 8);
   const heads = subject.cluster?.states?.heads;
-  return {
-    ...system,
-    ...plannerOf(planning),
-    planning,
-    heads,
-    digest,
-    firstRun: judgedFirstRun(result, subject.observe(), definition),
-  };
+  const firstRun = judgedFirstRun(result, subject.observe(), definition);
+  return { ...system, ...plannerOf(planning), planning, heads, digest, firstRun };
 }
