@@ -1,4 +1,4 @@
-# The reported bugs of etcd 3.4.23 that this example finds. Remove an entry to see its failure, or when your release has the fix.
+# Reported bugs of etcd 3.4.23. Remove an entry to let it fail a search, or when your release has the fix.
 version: 1
 waivers:
   - scenario: etcd-swarm
@@ -7,3 +7,11 @@ waivers:
   - scenario: etcd-swarm
     signature: INV-WORKLOAD @ watch goes back
     reason: etcd-io/etcd#15271, a node that installs a snapshot repeats events
+  - scenario: etcd-swarm
+    signature: INV-NO-EXCEPTION @ crash at bbolt/tx.go:101
+    detail: "panic: runtime error: invalid memory address or nil pointer dereference"
+    reason: etcd-io/etcd#18810, a node crashes after a full disk has stopped a defragmentation
+  - scenario: etcd-swarm
+    signature: INV-WORKLOAD @ revision repeats
+    circumstance: across a restart during compact
+    reason: etcd-io/etcd#17780, a crash in a compaction after a delete lowers the revision

@@ -8,6 +8,7 @@ import { type KeyedFailure, keyText } from '../campaign/waivers.ts';
 import type { RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
+import { UserError } from '../plan/user-error.ts';
 import { explain, failedRun } from '../report/explain/explain.ts';
 import { checkKinds, type Run } from '../report/explain/needed-kinds.ts';
 import { notesOnExt4 } from '../report/explain/on-ext4.ts';
@@ -80,7 +81,12 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
-  const run: Run = (each, how) => runOn(system, each, how);
+  const run: Run = async (each, how) => {
+    if (watcher.signal !== undefined) await setImmediate();
+    // The check takes a run that is refused as one that shows nothing.
+    if (watcher.signal?.aborted) throw new UserError('the search was interrupted', 'run it again');
+    return runOn(system, each, how);
+  };
   const isChecked =
     system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
   const check = isChecked

@@ -55,6 +55,12 @@ interface Client {
   isIdle: boolean;
 }
 
+/** A history has a dump as pairs of a name and a value. They are sorted, because an adapter's map may have any order. */
+function recorded({ op }: WorkloadInput, output: unknown): unknown {
+  if (op !== 'dump' || Object.prototype.toString.call(output) !== '[object Object]') return output;
+  return Object.entries(output!).sort(([one], [other]) => (one < other ? -1 : 1));
+}
+
 /** The clients of a workload in one run. They work from their start until `isWorking` is unset. */
 export class WorkloadClients {
   isWorking = true;
@@ -269,7 +275,7 @@ export class WorkloadClients {
     if (!isOfWatch(input))
       this.replies.set(node, { callUs: attempt.callUs, error: 'error' in result ? result.error || 'it failed' : '' });
     if (result.outcome === 'ok') {
-      const output = hasOutput(this.workload, input) ? result.output : null;
+      const output = hasOutput(this.workload, input) ? recorded(input, result.output) : null;
       const expected = expectedOutput(this.workload, input, output);
       const shown = (): string => cut(inspect(output, { breakLength: Infinity, compact: true }), 200);
       if (expected !== '') {

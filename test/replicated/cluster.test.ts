@@ -52,7 +52,7 @@ function raftSystem(checksQuorum: boolean, more: object = {}, size = 3) {
 }
 
 it.each([3, 5])('a correct Raft of %d nodes passes with only a quorum healed', async (size) => {
-  expect(await endings(raftSystem(true, { healQuorum: true }, size), sweep(10, 100))).toEqual(['passed']);
+  expect(await endings(raftSystem(true, { healQuorum: true }, size), sweep(10, 300))).toEqual(['passed']);
 });
 
 it('a leader that cannot hear stalls the cluster, which only the healed quorum shows', async () => {

@@ -93,7 +93,7 @@ export function explain(
   if (given !== undefined) return given;
   const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check ?? {}, odds);
   const leading = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
-  const faults = system.hasWorkload && run.plan.alerts === null ? neededPhrases(moments, check?.needed) : leading;
+  const faults = system.hasWorkload && run.plan.alerts === null ? neededPhrases(run, moments, check?.needed) : leading;
   const [sentence, facts] = violationOf(system, finding, run.nameOf);
   const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
   const named = finding.args['replica'] ?? finding.args['host'] ?? on;

@@ -16,9 +16,19 @@ export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<st
   return moments.map((moment) => (last.has(moment) ? { ...moment, weight: KEY_WEIGHT } : moment));
 }
 
-/** A phrase for each needed kind, in the order of time. */
-export function neededPhrases(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): string[] {
-  const faults = moments.filter(isFault).filter(({ fault }) => needed?.has(fault.kind));
+/**
+ * A phrase for each needed kind, in the order of time. A fault that was over before the contradicting operations began
+ * has mostly just set the timing, so it is named only if no other is nearer.
+ */
+export function neededPhrases(
+  { records }: FailedRun,
+  moments: readonly Moment[],
+  needed: ReadonlySet<string> | undefined,
+): string[] {
+  const all = moments.filter(isFault).filter(({ fault }) => needed?.has(fault.kind));
+  const [fromUs = 0] = records.flatMap(({ event }) => (event?.type === 'operation' ? event.callUs : []));
+  const near = all.filter(({ fault, during, endUs }) => isOrdinary(fault.kind) || during || endUs >= fromUs);
+  const faults = near.some(({ fault }) => !isOrdinary(fault.kind)) ? near : all;
   return [...Map.groupBy(faults, ({ fault }) => fault.kind)].flatMap(([kind, same]) => {
     const action = kind.replace(/^action\./, '');
     if (same.length === 1) return faults.some(({ during }) => during === action) ? [] : same[0]!.cause!;

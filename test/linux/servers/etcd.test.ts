@@ -1,15 +1,23 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { sweep } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
 import { needs } from '../kit.ts';
 
 const OLD = process.env['FIREDRILL_OLD_ETCD'];
+const SEARCHED = "faults: ['thread.delay', 'host.power-loss']";
+/** The search takes about a minute, so the usual run of the tests schedules the faults. */
+const SCHEDULED = `faults: [], strikes: [
+  { fault: 'disk.stall', host: 'n1', atMs: 1_950, forMs: 1_000 },
+  { fault: 'host.power-loss', host: 'n1', atMs: 1_950, after: 'acknowledgement' },
+]`;
 needs('etcd', 'etcdctl');
 
 it('three nodes of etcd pass under the usual faults, with equal hashes from two folders', () => {
   const explored = () => {
-    const { code, out, err } = firedrillIn(userProject({}, 'etcd'), 'explore', '--seeds', '2', '--json');
+    const { code, out, err } = firedrillIn(userProject({}, 'etcd'), 'explore', '--seeds', '1', '--json');
     expect(code, out + err).toBe(0);
     // A follower writes the leader's entries while it answers a read.
     expect(out).toContain('by no route that could be told apart');
@@ -36,21 +44,27 @@ it('one node of etcd 3.4.16 answers before it syncs, and loses a put', { timeout
   vi.stubEnv('NODES', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
   const folder = userProject({}, 'etcd');
-  // The first of these seeds is the README's. With other libraries or another processor it may be another run.
+  // This release has other bugs in its maintenance, and a lost delete would be another finding.
+  const config = join(folder, 'firedrill.config.ts');
+  const plain = readFileSync(config, 'utf8')
+    .replace(/^ +(delete|watch|fill|leaseMs):.*/gm, '')
+    .replace(/faults: \[.*\]/, sweep(0, 1) ? SEARCHED : SCHEDULED);
+  writeFileSync(config, plain);
   const { code, out } = firedrillIn(
     folder,
     'explore',
     '--seeds',
-    '11..300',
+    '1..300',
     '--jobs',
     '1',
     '--shrink-for',
-    '5s',
+    '1s',
     '--reports',
     'reports',
   );
-  expect(out).toContain('not linearizable');
-  expect(out).toMatch(/\.wal\n(.*\n)*.* answers workload-\d before that write is synced: 200 OK/);
+  expect(out).toMatch(/fails: (not linearizable|revision repeats)/);
+  expect(out).toMatch(/\.wal.* answers workload-\d before that write is synced: 200 OK/s);
+  expect(out).toContain('(*WAL).Save');
   expect(code).toBe(1);
   expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
 });

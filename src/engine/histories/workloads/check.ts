@@ -128,7 +128,7 @@ const isRevision = (value: unknown): boolean => isOffset(value) && value !== 0;
 const isValue = (value: unknown): boolean => value === null || typeof value === 'string';
 const isEvent = (event: WatchEvent): boolean =>
   isRevision(event?.revision) && typeof event.key === 'string' && isValue(event.value);
-const isTable = (value: unknown): boolean => Object.prototype.toString.call(value) === '[object Object]';
+const isPair = (value: unknown[]): boolean => isStrings(value) && value.length === 2;
 
 const WITHOUT_OUTPUT: readonly Op[] = [
   'add',
@@ -174,7 +174,7 @@ export function expectedOutput(workload: WorkloadKind, input: WorkloadInput, out
         ? ''
         : 'an array of { revision: number, key: string, value: string or null }, or { compacted: number }';
     case 'dump':
-      return isTable(output) && isStrings(Object.values(output!)) ? '' : 'an object whose values are strings';
+      return Array.isArray(output) && output.every(isPair) ? '' : 'an object whose values are strings';
     case 'list':
       return isStrings(output) ? '' : 'an array of strings';
     case 'acquire':

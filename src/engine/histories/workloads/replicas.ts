@@ -4,7 +4,7 @@ const SHOWN_MAX = 60;
 
 const isFinalDump = (attempt: Attempt): boolean =>
   attempt.input.op === 'dump' && isOk(attempt) && attempt.isFinal === true;
-const dataOf = ({ output }: Attempt): Map<string, string> => new Map(Object.entries(output as object));
+const dataOf = ({ output }: Attempt): Map<string, string> => new Map(output as [string, string][]);
 
 /** Final dumps with no other operation between them must be equal. */
 export function checkReplicas(history: readonly Attempt[]): Anomaly | null {

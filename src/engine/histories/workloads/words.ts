@@ -84,7 +84,7 @@ function outcomeText(attempt: Attempt): string {
   if (outcome !== 'ok') return outcome === 'unknown' ? 'has an unknown outcome' : 'is reported as not done';
   if (input.op === 'transact') return 'commits';
   if (input.op === 'list') return `returns ${listText(output as string[])}`;
-  if (input.op === 'dump') return `returns ${Object.keys(output!).length} items`;
+  if (input.op === 'dump') return `returns ${(output as unknown[]).length} items`;
   if (compactionOf(attempt) !== undefined) return `reports that history before ${compactionOf(attempt)} is compacted`;
   if (Array.isArray(output)) return `returns ${listText(itemsOf(attempt).map((item) => itemText(item, attempt)))}`;
   if (output === null && input.op !== 'get' && input.op !== 'committed') return 'is acknowledged';
