@@ -6,7 +6,8 @@ const jars = resolve(process.env.KAFKA_JARS);
 const names = ['n1', 'n2', 'n3'];
 
 // Each JVM lives for seconds, so these options favour a cheap start.
-const JDK_JAVA_OPTIONS = '-Xmx512m -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote';
+const JDK_JAVA_OPTIONS =
+  '-Xmx512m -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote';
 const java = { mounts: [jars], tools: ['java'], env: { CLASSPATH: `${jars}/*:classes`, JDK_JAVA_OPTIONS } };
 
 const properties = (name) => `

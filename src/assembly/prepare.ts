@@ -87,10 +87,13 @@ export function preparePrograms(
   );
 }
 
-function plainSystemOf(parts: Parts, isKnown: boolean): Promise<System> {
+async function plainSystemOf(parts: Parts, isKnown: boolean): Promise<System> {
   const make = (build: Builder): Promise<System> => systemOf(parts, build, REPLICATION);
   const build = builderFor(parts);
-  return isKnown ? make(skippingFirstRun(build)) : blamingCertificates(parts.hosts.flat(), build, make);
+  if (!isKnown) return blamingCertificates(parts.hosts.flat(), build, make);
+  // No report may speak of a run that has not happened.
+  const { firstRun: _, ...system } = await make(skippingFirstRun(build));
+  return system;
 }
 
 async function prepare(name: string, given: SystemDefinition, isKnown: boolean): Promise<System> {

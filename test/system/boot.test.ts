@@ -1,10 +1,10 @@
-import { showRunProgress } from '../../src/campaign/run-progress.ts';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { showRunProgress } from '../../src/campaign/run-progress.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import type { SystemDefinition } from '../../src/system/programs/definition.ts';

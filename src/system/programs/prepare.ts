@@ -1,10 +1,10 @@
-import { fromSavedDisks, withSavedDisks } from '../boot/saved-disks.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { failSchemaOf } from '../../plan/user-error.ts';
+import { fromSavedDisks, withSavedDisks } from '../boot/saved-disks.ts';
 import { codeFaults } from '../code/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { checkForm } from '../definition/form.ts';
