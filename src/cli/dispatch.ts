@@ -35,6 +35,8 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
             if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
             throw error;
           });
+        const doing = SILENT.get(command.name);
+        if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
         return await runCommand(line.command, out, ownEngine(versions, line.places, tell));
       }
     }
@@ -62,8 +64,6 @@ const SILENT: ReadonlyMap<Command['name'], string> = new Map([
 ]);
 
 async function runCommand(command: Command, out: CommandOutput, engine: ReturnType<typeof ownEngine>): Promise<number> {
-  const doing = SILENT.get(command.name);
-  if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
   switch (command.name) {
     case 'init':
       return (await import('./init/init.ts')).init(command.options, out);
