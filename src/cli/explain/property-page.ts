@@ -28,7 +28,7 @@ const ABOUT: Readonly<Record<string, string>> = {
   'INV-NO-FALSE-ALERT': 'Only the alerts under `signals.must_fire` and `signals.may_fire` may fire, and those that must fire may not do so before the first fault.',
   'INV-STEP-AS-EXPECTED': 'Each step of the operator has an expected exit code, 0 by default, and may have patterns for its output. `replay --kind operator` prints every command with its output.',
   'INV-GATES-MET': 'A scenario may give deadlines for people under `gates`, such as an escalation within 15 minutes of the alert.',
-  'INV-NO-EXCEPTION': 'A process must not die of an uncaught exception. For Node services, `failOnCrash` says whether errors that an injected fault causes count, too.',
+  'INV-NO-EXCEPTION': 'A process must not die of an uncaught exception. In a Linux service, a panic of any thread and an exit that no fault explains count as well, unless `logLines` calls them harmless. `failOnCrash` says whether errors that an injected fault causes count, too.',
   'INV-ALWAYS': 'This is one of your own assertions: `always(name, condition)` in a program, or an invariant of a protocol. The finding has its name.',
   'INV-CHECK': 'These are the checks that `checks` turns on in a definition. They need no invariant of yours, and docs/guides/checks.md lists them.',
   'INV-AT-END': 'Your `atEnd` function called `fail`, threw, or found a history that is not linearizable. It runs after all faults have ended and all services have restarted. Pass the ids of the affected data to `fail`, and the explanation follows them.',
