@@ -1,25 +1,21 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { exampleProject, folder } from './node/programs.ts';
+import { folder } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
 
 const README = join(import.meta.dirname, '../README.md');
 const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
 
 // When the run changes: npx vitest run test/readme.test.ts --update, and read whether the words still fit.
-it.skipIf(!process.version.startsWith('v24.'))(
-  'a guide shows the failure that the command prints (skipped on another Node than 24, where a seed is another run)',
-  { timeout: 300_000 },
-  async () => {
-    const { code, out, err } = firedrillIn(exampleProject('shop'), 'explore', '--config', 'firedrill.config.ts');
-    // The lines before and after these name a file of this run.
-    const [shown] = /^shop: seed .*\nAfter [\s\S]*?^Shrunk .*\n/m.exec(out + err) ?? [];
-    expect([code, shown]).toEqual([1, expect.stringContaining('charged twice')]);
-    const steps = /^After the [\s\S]*?^10\. .*\n/m;
-    await expect(readFileSync(GUIDE, 'utf8').replace(steps, () => steps.exec(shown!)![0])).toMatchFileSnapshot(GUIDE);
-  },
-);
+it('a guide shows the failure that the command prints', { timeout: 300_000 }, async () => {
+  const [cwd, guide] = [folder(), readFileSync(GUIDE, 'utf8')];
+  firedrillIn(cwd, ...'run scn2-a-restart-all --variant literal --seed 1 --bundle'.split(' '));
+  const { code, out } = firedrillIn(cwd, 'replay');
+  const [shown] = /^After [\s\S]*?^10\. .*\n/m.exec(out) ?? [];
+  expect([code, shown]).toEqual([0, expect.stringContaining('without op 93')]);
+  await expect(guide.replace(/(?<=```console\n)[^`]*/, () => shown!)).toMatchFileSnapshot(GUIDE);
+});
 
 // Other commands need a server, and the test of their example runs them.
 const ON_THE_MODEL = /^```console\n\$ (npx firedrill (?:run|fuzz|gate) (?!.*--config).*)\n([\s\S]*?)^```/gm;

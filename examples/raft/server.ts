@@ -1,5 +1,5 @@
 // A key-value store on Raft, as an ordinary Node program. Nodes talk over UDP, and clients over HTTP.
-// The variable BUG plants a bug: early-ack, local-reads, no-fsync or no-quorum-check.
+// The variable BUG plants a bug: local-reads, no-fsync or no-quorum-check.
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
@@ -42,6 +42,5 @@ createServer((request, response) => {
     answer({ role: raft.role, term: raft.term, commit: raft.commit, length: raft.log.length });
   else if (!['get', 'put', 'cas'].includes(command.op)) response.writeHead(404).end();
   else if (BUG === 'local-reads' && command.op === 'get' && raft.role === 'leader') answer(apply(command));
-  else if (BUG === 'early-ack' && command.op === 'put' && raft.propose(command, () => {})) answer(null);
   else if (!raft.propose(command, answer)) response.writeHead(421).end('not the leader');
 }).listen(8080);
