@@ -15,3 +15,6 @@ waivers:
     signature: INV-WORKLOAD @ revision repeats
     circumstance: across a restart during compact
     reason: etcd-io/etcd#17780, a crash in a compaction after a delete lowers the revision
+  - scenario: lagging-follower
+    signature: INV-WORKLOAD @ watch goes back
+    reason: etcd-io/etcd#15271, a node that installs a snapshot repeats events

@@ -30,7 +30,10 @@ export function checkLock(history: readonly Attempt[], leaseMs = Infinity): Anom
       );
     holder = grant;
   }
-  return staleToken(grants.filter(({ output }) => typeof output === 'number'), leaseMs);
+  return staleToken(
+    grants.filter(({ output }) => typeof output === 'number'),
+    leaseMs,
+  );
 }
 
 function staleToken(grants: readonly Grant[], leaseMs: number): Anomaly | null {
