@@ -7,6 +7,7 @@ import { MS, SECOND } from '../../sim/time.ts';
 import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS, ROLES } from '../../system/definition/roles.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
+import { hitsOf } from '../../system/programs/fault-kinds.ts';
 import { recipesOf } from '../../system/run/draw.ts';
 import { burstMaxOf } from '../load.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
@@ -46,7 +47,9 @@ const FAR_BEHIND: Situation = {
 
 /** The network, the process, the disk and the others take turns, so that a short search gets to each. */
 function lastingKinds({ moves }: Repertoire): string[] {
-  const kinds = moves.kinds.filter((kind) => recipesOf([kind]).every(({ durationUs }) => durationUs !== 0));
+  // A run whose only fault waits in vain for its occasion proves nothing.
+  const sure = moves.kinds.filter((kind) => hitsOf(kind) === 'always');
+  const kinds = sure.filter((kind) => recipesOf([kind]).every(({ durationUs }) => durationUs !== 0));
   const families = [...Map.groupBy(kinds, (kind) => kind.split('.')[0]).values()];
   return kinds.flatMap((_, at) => families.flatMap((family) => family[at] ?? []));
 }
