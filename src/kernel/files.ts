@@ -295,6 +295,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   private checkParent(path: string): undefined | string {
     const parent = this.nameOf(parentOf(path));
     if (parent === null) return this.absent(parentOf(path));
+    if (isOrphan(parent)) return 'ENOENT';
     return isFolder(parent) ? undefined : 'ENOTDIR';
   }
 

@@ -182,3 +182,12 @@ it('a failed sync is reported once to each descriptor that was open, and its pag
   }
   expect([...seen].sort()).toEqual(['f=9_', 'f=9x']);
 });
+
+it('the descriptor of a removed folder does not lead to its successor', () => {
+  const { files } = new Host('xfs');
+  files.mkdir('/a');
+  const fd = files.open('/a', OPEN.O_RDONLY) as number;
+  files.rmdir('/a');
+  files.mkdir('/a');
+  expect(files.mkdir(`${files.descriptors.get(fd)!.name}b`)).toBe('ENOENT');
+});
