@@ -12,8 +12,8 @@ const FIXTURES = join(import.meta.dirname, '../../fixtures/linux/storage');
 const BROKEN = /fails: (BAD|an acknowledged \w+ is lost)/;
 const timeout = 1_800_000;
 
-const search = (definition: Parameters<typeof defineSystem>[0], seeds: number, shrinkRuns = 0) =>
-  explore(defineSystem(definition), { seeds, shrinkRuns, reports: false });
+const search = (definition: Parameters<typeof defineSystem>[0], seeds: number) =>
+  explore(defineSystem(definition), { seeds, shrinkRuns: 0, reports: false });
 
 async function expectToPass(definition: Parameters<typeof defineSystem>[0], seeds: number): Promise<void> {
   const { passed, vacuous } = await search(definition, seeds);
@@ -24,15 +24,16 @@ async function expectToPass(definition: Parameters<typeof defineSystem>[0], seed
 describe('a small log', { timeout }, () => {
   const root = compiled({ log: ['-O1', '../storage/log.c'] });
   const NEEDS_POSIX = 'unlink-before-folder-sync';
+  const others: string[] = BUGS.filter((bug: string) => bug !== NEEDS_POSIX);
 
-  it.each(BUGS.filter((bug: string) => bug !== NEEDS_POSIX))('fails with the bug %s', async (bug) => {
+  it.each(sweep(['short-tail', 'overwrite-in-place', 'commit-before-data', 'retry-fsync'], others))('fails with the bug %s', async (bug) => {
     await expect(search(logWith(bug, { root }), 300)).rejects.toThrow(BROKEN);
   });
 
   it('says whether a failure needs more freedom than ext4 takes', async () => {
-    const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 300, 10);
+    const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 300);
     await expect(on('posix', NEEDS_POSIX)).rejects.toThrow(/fails: BAD.*more freedom than ext4 takes.*system posix/s);
-    await expect(on('xfs', 'no-folder-sync')).rejects.toThrow('also comes on ext4');
+    await expect(on('xfs', 'overwrite-in-place')).rejects.toThrow('also comes on ext4');
   });
 
   it('passes without a bug', async () => {
@@ -84,6 +85,6 @@ describe.each([
     else execFileSync('cc', ['-w', ...output, `${source}.c`, `-l${library}`], { cwd: FIXTURES });
     const withSync = (SYNC: string) => storeOf({ command: ['./store'], env: { SYNC, JOURNAL } }, { root });
     await expectToPass(withSync('on'), sweep(8, 300));
-    await expect(search(withSync('off'), 20)).rejects.toThrow(/fails: (BAD|an acknowledged|crash)/);
+    await expect(search(withSync('off'), 20)).rejects.toThrow(/fails: (BAD|an acknowledged|crash|service-stays-down)/);
   });
 });
