@@ -11,15 +11,17 @@ export interface GateCoverage {
   readonly reasons: readonly GateReason[];
 }
 
-/** `run` must start its own workers. */
+/** `run` must start its own workers. What they reach after it has called `endCounting` is left out. */
 export async function withCoverage<Ran>(
   { coverage }: GatePolicy,
-  run: () => Promise<Ran>,
+  run: (endCounting: () => void) => Promise<Ran>,
 ): Promise<Ran & { readonly code: GateCoverage }> {
   const folder = new BinaryFolder(addedSystems());
   try {
-    const ran = await run();
-    const tallies = folder.read();
+    let tallies: ReturnType<BinaryFolder['read']> = [];
+    const ran = await run(() => {
+      tallies = folder.read();
+    });
     const reasons = (coverage?.functions ?? [])
       .filter((name) => !tallies.some((tally) => tally.hasReached(name)))
       .map((name): GateReason => ({ rule: 'coverage-too-low', text: `no run reached ${name}`, replay: null }));

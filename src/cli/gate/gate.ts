@@ -97,8 +97,9 @@ async function judge(
   const ledger = new GateLedger(context, inputs);
   const { races, plans } = await searchRaces(inputs, out);
   const progress = await progressOn(out, options.json);
+  const from = gateSeed(commit, SEEDS_ROOM);
   const trial = { inputs, context, builds, ledger, progress, jobs: options.jobs };
-  const ran = await withCoverage(inputs.policy, () => tryAll(trial, gateSeed(commit, SEEDS_ROOM), plans));
+  const ran = await withCoverage(inputs.policy, (endCounting) => tryAll({ ...trial, endCounting }, from, plans));
   const evidence = {
     ...ledger.evidence(),
     today: surroundings.today,

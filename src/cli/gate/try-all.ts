@@ -26,6 +26,7 @@ interface Setting {
   readonly ledger: GateLedger;
   readonly progress: Progress;
   readonly jobs: number | null;
+  endCounting(): void;
 }
 
 interface Tried {
@@ -115,6 +116,8 @@ export async function tryAll(setting: Setting, from: number, found: readonly Run
     if (drawn !== undefined && systems.length > 0)
       seeds = await runDrawn({ drawn, systems, from, planOf: config?.planOf ?? null }, (part) => distinct.run(part));
     for (const probe of config?.probes(from) ?? []) ledger.add(await probe(await context.engine.runPlan()));
+    // A canary may be the candidate's own binary, and what only it has reached was not tested.
+    setting.endCounting();
     const { repeated } = distinct;
     return {
       canaries: await huntCanaries(policy, { pool, jobs, context, passed: ledger.passed, waivers: ledger.waivers }),
