@@ -92,7 +92,9 @@ describe('files', () => {
   it('meet a full disk and a failing fsync', async () => {
     const service = `import fs from 'node:fs';
       setInterval(() => fs.appendFile('f', 'x'.repeat(4_096), { flush: true }, (error) => error && console.log(error.syscall, error.code)), 500)`;
-    expect(await seen('s', ['disk.full', 'disk.fsync-error'], service, waiting)).toEqual(['fsync EIO', 'write ENOSPC']);
+    // On XFS even an empty file needs room.
+    const errors = ['fsync EIO', 'open ENOSPC', 'write ENOSPC'];
+    expect(await seen('s', ['disk.full', 'disk.fsync-error'], service, waiting)).toEqual(errors);
   });
 });
 

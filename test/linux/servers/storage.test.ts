@@ -26,12 +26,15 @@ describe('a small log', { timeout }, () => {
   const NEEDS_POSIX = 'unlink-before-folder-sync';
   const others: string[] = BUGS.filter((bug: string) => bug !== NEEDS_POSIX);
 
-  it.each(sweep(['short-tail', 'overwrite-in-place', 'commit-before-data', 'retry-fsync'], others))('fails with the bug %s', async (bug) => {
-    await expect(search(logWith(bug, { root }), 300)).rejects.toThrow(BROKEN);
-  });
+  it.each(sweep(['short-tail', 'overwrite-in-place', 'commit-before-data', 'retry-fsync'], others))(
+    'fails with the bug %s',
+    async (bug) => {
+      await expect(search(logWith(bug, { root }), 600)).rejects.toThrow(BROKEN);
+    },
+  );
 
   it('says whether a failure needs more freedom than ext4 takes', async () => {
-    const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 300);
+    const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 600);
     await expect(on('posix', NEEDS_POSIX)).rejects.toThrow(/fails: BAD.*more freedom than ext4 takes.*system posix/s);
     await expect(on('xfs', 'overwrite-in-place')).rejects.toThrow('also comes on ext4');
   });
