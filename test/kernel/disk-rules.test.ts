@@ -46,6 +46,17 @@ describe('names', () => {
     }
   });
 
+  it('the sync of a folder commits its entries after its parent has moved', () => {
+    const states = statesAfter('xfs', (host) => {
+      host.files.mkdir('/b/sub');
+      host.disk.syncAll();
+      host.files.rename('/a/f', '/b/sub/f');
+      host.files.rename('/b', '/c');
+      host.sync('/c/sub');
+    });
+    expect(states).toEqual(['']);
+  });
+
   it('only posix reorders changes of names', () => {
     const calls = (host: Host) => [host.open('/a/n'), host.files.unlink('/a/f')];
     expect(statesAfter('xfs', calls)).toEqual([OLD, `${OLD} n=`, 'n=']);

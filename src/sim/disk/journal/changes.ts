@@ -36,6 +36,18 @@ export function changesEntryOf({ names }: Change, folder: string): boolean {
   return names.some((name) => name.slice(0, name.lastIndexOf('/', name.length - 2) + 1) === folder);
 }
 
+/** The changes of a folder's entries, also from before it or a folder above it was renamed. */
+export function changesIn(changes: readonly Change[], folder: string): Set<Change> {
+  const found = new Set<Change>();
+  let path = folder;
+  for (const change of changes.toReversed()) {
+    if (changesEntryOf(change, path)) found.add(change);
+    const [from, to] = change.names;
+    if (to?.endsWith('/') && path.startsWith(to)) path = from + path.slice(to.length);
+  }
+  return found;
+}
+
 /** The wanted changes and those on which they build, in their order. */
 export function withFoundations(changes: readonly Change[], isWanted: (change: Change) => boolean): Change[] {
   const chosen: Change[] = [];

@@ -2,7 +2,7 @@ import type { DiskContext } from '../context.ts';
 import { discardFile, type Metadata } from '../directory.ts';
 import { DiskFile } from '../file.ts';
 import type { Sector, SyncScope } from '../sector.ts';
-import { type Change, changesEntryOf, type Entry, withFoundations } from './changes.ts';
+import { type Change, changesEntryOf, changesIn, type Entry, withFoundations } from './changes.ts';
 import { withPages } from './extents.ts';
 import { FileState } from './file-state.ts';
 import type { DiskRules } from './file-systems.ts';
@@ -184,9 +184,10 @@ export class Journal implements Metadata {
     const isFolder = name.endsWith('/');
     const covers = isFolder ? this.rules().folderSync : this.rules().fileSync;
     const issued = this.pending.filter(({ sequence }) => sequence < below);
+    const ofEntries = isFolder ? changesIn(issued, name) : undefined;
     const isOwn = (change: Change): boolean => {
       if (file === null && change.names.includes(name)) return true;
-      if (isFolder && changesEntryOf(change, name)) return true;
+      if (ofEntries?.has(change)) return true;
       return change.file === file && (covers !== 'size' || change.names.length === 0);
     };
     let count = issued.length;
