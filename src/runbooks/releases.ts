@@ -4,6 +4,7 @@ import { hash } from 'node:crypto';
 import type { Subject } from '../engine/subject.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
+import { SETUP_HOST, stepsOf } from '../system/boot/definition.ts';
 import type { AnyProgram, Release, SystemDefinition } from '../system/programs/definition.ts';
 import { isEntry, pathOf } from '../system/programs/images.ts';
 import type { Compiled, ProgramsSubject } from '../system/programs/subject.ts';
@@ -64,15 +65,19 @@ export function onItsRelease(subject: Subject, { releases }: Prepared, { setting
   return subject;
 }
 
-function partsOf(name: string, { image, command, args, env, given }: Compiled): [string, string][] {
+function settingsOf(name: string, { command, args, env, given }: Compiled): [string, string] {
   const files = given.map(([path, content]) => [path, hash('sha256', content)]);
   const settings = hash('sha256', JSON.stringify([command, args ?? [], env ?? {}, files]));
+  return [`the arguments, variables and files of ${name}`, `sha256:${settings}`];
+}
+
+function partsOf(name: string, program: Compiled): [string, string][] {
+  const { image, command } = program;
   const parts = {
-    [`the arguments, variables and files of ${name}`]: `sha256:${settings}`,
     ...(command === undefined && { [`the code of ${name}`]: `sha256:${image.code.digest()}` }),
     ...image.commands?.files(),
   };
-  return Object.entries(parts);
+  return [settingsOf(name, program), ...Object.entries(parts)];
 }
 
 /** What the services are made of in a release, as far as runs in this process have loaded it. */
@@ -82,5 +87,10 @@ export function digestsOf({ definition, programs, releases }: Prepared, tag: str
     const others = programs.get(host)!.slice(1);
     return [partsOf(host, main), ...others.map((each, at) => partsOf(`program ${at + 2} on ${host}`, each))].flat();
   });
+  // The steps and the values of `settings` configure the services as much as their own arguments do.
+  for (const [at, [key]] of stepsOf(definition).entries())
+    parts.push(settingsOf(`step ${at + 1} (${key})`, programs.get(SETUP_HOST)![at]!));
+  for (const [name, values] of Object.entries(definition.settings ?? {}))
+    parts.push([`the setting ${name}`, `sha256:${hash('sha256', JSON.stringify(values))}`]);
   return Object.fromEntries(parts.sort());
 }

@@ -81,7 +81,11 @@ export class RealTree implements Project {
   }
 
   bytes(file: string): Uint8Array | null {
-    return attempt(() => readFileSync(this.entry(file)!.real!));
+    const real = this.entry(file)?.real;
+    if (real === undefined) return null;
+    // A rename or a change of mode copies a file to the simulated disk, where programs then read it.
+    this.opened.set(file, real);
+    return attempt(() => readFileSync(real));
   }
 
   private isMounted(path: string): boolean {

@@ -68,6 +68,27 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
   ]);
 });
 
+it('an attestation covers the values of settings, the steps of the setup, and a file that a node moves', async () => {
+  const projectWith = (sync: string) =>
+    userProject({
+      conf: sync,
+      'gate.yaml': 'version: 1\nname: test\ndrawn: {seeds: 1}',
+      'firedrill.config.js': `${SHARED}
+        const a = { command: ['sh', '-c', 'mv conf used; exec sleep 999', '{{sync}}'] };
+        const [settings, setup] = [{ sync: ['${sync}'] }, { command: ['echo', '${sync}'] }];
+        export default defineSystem({ ...shared, services: { a }, strikes, settings, setup });`,
+    });
+  const folder = projectWith('always');
+  await gateIn(folder);
+  const attestation = join(folder, 'reports/attestation.json');
+  const { out } = await inProject(projectWith('never'), 'gate', '--verify', attestation, '--json');
+  expect(JSON.parse(out).problems).toEqual([
+    'app: /app/conf on a: changed',
+    'app: the arguments, variables and files of step 1 (setup): changed',
+    'app: the setting sync: changed',
+  ]);
+});
+
 it("a gate fails with a surviving canary or a failed run without faults, and sets a model's canary apart", async () => {
   const folder = gatedProject(
     'drawn: {system: log, seeds: 1}\ncanaries: {releases: [sound]}',
