@@ -1,5 +1,5 @@
 import { MS, SECOND, type Us } from '../sim/time.ts';
-import { CRASH_SIGNALS, type Crash, complaintIn, crashIn, type LastMoment, REPORT } from './last-words.ts';
+import { ACCIDENT, CRASH_SIGNALS, type Crash, complaintIn, crashIn, type LastMoment, REPORT } from './last-words.ts';
 import type { Ending, Surroundings } from './surroundings.ts';
 
 /** What a program has printed, or has been refused, so shortly before its end may be the cause. */
@@ -18,13 +18,15 @@ export class CrashWatch {
   private readonly host: Pick<Surroundings, 'world' | 'agenda'>;
   /** Absent for a program of which only the end counts. */
   private readonly onCrash: ((crash: Crash) => void) | undefined;
+  private readonly isHarmless: (error: string) => boolean;
   private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
   private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
   private diskError = { errno: '', atUs: -Infinity };
   /** A crash whose report may not be complete. */
-  private open: { readonly atUs: Us; signal: string } | undefined;
+  private open: { readonly atUs: Us; signal: string; isHarmful?: boolean } | undefined;
 
-  constructor(host: CrashWatch['host'], onCrash: CrashWatch['onCrash']) {
+  constructor(host: CrashWatch['host'], onCrash: CrashWatch['onCrash'], isHarmless: CrashWatch['isHarmless']) {
+    this.isHarmless = isHarmless;
     this.host = host;
     this.onCrash = onCrash;
   }
@@ -34,11 +36,14 @@ export class CrashWatch {
   }
 
   print(line: string): void {
+    const isReport = REPORT.test(line);
+    if (isReport) this.closeHarmless('');
     if (this.printed.push({ atUs: this.nowUs, line }) > 2 * RECENT_LINES_MAX) this.printed.splice(0, RECENT_LINES_MAX);
-    if (REPORT.test(line)) this.begin('');
+    if (isReport) this.begin('');
   }
 
   onChildKilled(signal: string): void {
+    if (signal === 'SIGSEGV') this.closeHarmless(signal);
     if (CRASH_SIGNALS.test(signal)) this.begin(signal);
   }
 
@@ -59,6 +64,7 @@ export class CrashWatch {
 
   /** The crash with which the program ends. Without an ending, it is being killed. */
   crashAt(ending?: Ending): Crash | undefined {
+    if (ending?.signal === 'SIGSEGV') this.closeHarmless(ending.signal);
     const isOwn = ending !== undefined && (this.open === undefined || CRASH_SIGNALS.test(ending.signal));
     return isOwn ? crashIn(this.recentLines, this.momentOf(ending)) : this.openCrash(true);
   }
@@ -106,15 +112,29 @@ export class CrashWatch {
     return crashIn(this.recentLines, hasStopped ? moment : { ...moment, followsDiskError: false });
   }
 
+  /** A crash that the user accepts must not hide the next one, which would otherwise count as its consequence. */
+  private closeHarmless(signal: string): void {
+    if (this.open === undefined || this.open.isHarmful) return;
+    const crash = this.openCrash(false);
+    // The report of an accident may be about this very signal.
+    if (crash === undefined || (signal !== '' && crash.code === ACCIDENT)) return;
+    this.open.isHarmful = !this.isHarmless(crash.error);
+    if (this.open.isHarmful) return;
+    this.onCrash!(crash);
+    this.forget();
+  }
+
   private begin(signal: string): void {
     if (this.onCrash === undefined) return;
     if (this.open !== undefined) {
       this.open.signal ||= signal;
       return;
     }
-    this.open = { atUs: this.nowUs, signal };
+    const open = { atUs: this.nowUs, signal };
+    this.open = open;
     this.host.agenda.after(this.followsDiskError ? STOP_US : REPORT_US, () => {
-      const crash = this.openCrash(this.open?.signal !== '');
+      if (this.open !== open) return;
+      const crash = this.openCrash(open.signal !== '');
       if (crash !== undefined) this.onCrash!(crash);
       this.forget();
     });

@@ -8,13 +8,16 @@ export const ACCIDENT = 'accident';
 const anyOf = (...patterns: RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'));
 
 const SANITIZER = /(ERROR|WARNING): \w+Sanitizer: |^\S+:\d+(:\d+)?: runtime error: |^WARNING: DATA RACE/;
+const BROKEN_HEAP =
+  /(^|\n)((free|malloc|realloc|munmap_chunk)\(\): |double free or corruption|corrupted (size vs|double-linked))/;
 /** How Go, Rust, Zig, Java, Python, C and C++ begin the report of an uncaught error in any thread. */
 export const REPORT = anyOf(
   /^(panic: |fatal error: |SIGSEGV: )|\bhttp2?: panic serving /,
   /\bthread '.*' .*(panicked at |has overflowed its stack)|\bpanicked at \S+\.rs:\d|^thread \d+ panic: /,
   /^Exception in thread |^# +SIG[A-Z]+ \(0x/,
   /^terminate called |: Assertion .* failed\.$/,
-  /^\*\*\* .* \*\*\*: terminated|^((free|malloc|realloc)\(\): |double free or corruption)/,
+  /^\*\*\* .* \*\*\*: terminated/,
+  BROKEN_HEAP,
   SANITIZER,
 );
 /** Python also prints this for errors that a program has handled, so it counts only before a failing exit. */
@@ -22,10 +25,15 @@ const TRACEBACK = /^Traceback \(most recent/;
 const ACCIDENTS = anyOf(
   /SIG(SEGV|FPE)|runtime error: |NullPointerException|IndexOutOfBounds|'NoneType' object/,
   /on a `None` value|index out of bounds|null pointer|overflowed its stack|\*\*\*: terminated|(free|alloc)\(\): |double free/,
+  /entry in nil map|concurrent map |attempt to .*(with overflow|by zero)/,
+  BROKEN_HEAP,
   SANITIZER,
 );
+/** What a server's own handler prints before it turns a segmentation fault into an exit. */
+const CAUGHT_SEGFAULT = /\b(got|caught|received|fatal|by) (signal:? 11|(signal:? )?SIGSEGV)\b|segmentation fault/i;
 /** The highest level of the usual loggers. glog and capnslog write only a letter. */
-const FATAL = /\b(FATAL|PANIC|CRIT(ICAL)?|FTL)\b|(^|[["=\t])([Ff]atal|panic|critical)\b|^F\d{4} |\d C \| /;
+const FATAL =
+  /\b(FATAL|PANIC|CRIT(ICAL)?|FTL)\b|(^|[["=\t])([Ff]atal|panic|critical)\b|^F(\d{4}|\d{6}|\d{8}) |\d C \| /;
 const DISK_ERROR = /no space left|disk (is )?full|(input\/output|i\/o) error|\b(ENOSPC|EIO)\b/i;
 /** A frame of a stack: `file.go:12`, `(File.java:12)` or `File "file.py", line 12`. */
 const FRAME = /([\w./@+-]+\.(?:go|rs|java|scala|kt|py|c|cc|cpp|h|zig))(?::|", line )(\d+)/;
@@ -131,6 +139,9 @@ export function refusalIn(lines: readonly string[], { code, signal }: Ending, is
 }
 
 export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
+  const segfault = lines.find((line) => CAUGHT_SEGFAULT.test(line));
+  if (segfault !== undefined)
+    return { code: ending.code, printed: segfault, excuse: ACCIDENT, isFatal: true, namesHardship: false };
   const last = lines.filter((line) => /^\S/.test(line)).slice(-LAST_LINES);
   const fatal = last.findLast((line) => FATAL.test(line));
   const printed = fatal ?? last.at(-1) ?? '';

@@ -42,7 +42,8 @@ export class LinuxProgram implements Running {
     this.name = posix.basename(this.argv[0]!);
     this.startedUs = host.world.nowUs;
     // A client may print the panic of a server, and a child is for its parent to handle.
-    this.watch = new CrashWatch(host, unit.isService && !unit.birth ? (crash) => this.report(crash) : undefined);
+    const onCrash = unit.isService && !unit.birth ? (crash: Crash) => this.report(crash) : undefined;
+    this.watch = new CrashWatch(host, onCrash, (error) => host.around.crashes.isHarmless(error));
   }
 
   get isAlive(): boolean {

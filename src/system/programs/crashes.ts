@@ -76,11 +76,13 @@ export class Crashes implements CrashJudge {
   }
 
   /** Why an uncaught error is no failure, in the words of the summary. '' if it is one. */
-  excuseOf(code: string, error: string): string {
+  excuseOf(code: string, error: string, unit: Unit): string {
     if (this.isHarmless(error)) return 'by logLines.harmless';
     if (this.failOnCrash !== 'unexpected') return this.failOnCrash === 'none' ? 'by failOnCrash' : '';
     if (code === ACCIDENT) return '';
-    if (code === 'EIO' || code === 'ENOSPC' || FROM_DISK.test(error)) return 'after a disk error';
+    // The code of a Linux service already says whether one of its calls has failed, so its words alone do not count.
+    const isWatched = unit.isService && unit.image.commands?.argv !== undefined;
+    if (code === 'EIO' || code === 'ENOSPC' || (!isWatched && FROM_DISK.test(error))) return 'after a disk error';
     if (FROM_FAULTS.test(code)) return 'after a network error';
     const { disturbedUs, world } = this.engine;
     const calmFromUs = Math.max(disturbedUs, ...this.faults.map(({ untilUs }) => untilUs));
@@ -108,7 +110,7 @@ export class Crashes implements CrashJudge {
     const livedUs = world.nowUs - startedUs;
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
     const excuse =
-      this.excuseOf(this.credible(exit.excuse, startedUs), exit.printed) || this.hardshipOf(exit, startedUs);
+      this.excuseOf(this.credible(exit.excuse, startedUs), exit.printed, unit) || this.hardshipOf(exit, startedUs);
     const args = { on: world.machines[host]!.name, code: exit.code, error: exit.printed, exitedUs: world.nowUs };
     if (excuse === '') this.unexplained.push({ host, site: `fatal-exit: ${unit.image.name}`, args });
     else this.count(excuse);

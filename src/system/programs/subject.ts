@@ -267,7 +267,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
-    const excuse = this.cluster?.isExcused(host) ? ON_EXCUSED_NODE : this.crashes.excuseOf(code, error);
+    const excuse = this.cluster?.isExcused(host) ? ON_EXCUSED_NODE : this.crashes.excuseOf(code, error, unit);
     const isBorne = excuse !== '';
     if (isBorne) this.crashes.count(excuse);
     if (!isBorne) this.deaths?.push(error);
