@@ -69,7 +69,7 @@ export class OwnBinary implements UserBinary {
 const known = new Map<string, OwnBinary>();
 
 /** Undefined for a file without symbols, an interpreter, and an installed library that `packages` cannot mean. */
-export function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
+function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
   if (INTERPRETER.test(basename(path))) return undefined;
   if (LIBRARY.test(path) && !path.startsWith(`${HOME}/`) && packages === undefined) return undefined;
   const binary = binaryAt(real);
