@@ -72,6 +72,13 @@ function isAlive(group: number): boolean {
 }
 
 describe('bisect', () => {
+  it('refuses a good revision that is later than the bad one', async () => {
+    const folder = testFolder();
+    repository(folder, [1, 0]);
+    const options = { repository: folder, good: 'HEAD', bad: 'HEAD~1', command: FAKE, say: () => {} };
+    await expect(bisect(options)).rejects.toThrow('the good revision HEAD is later than the bad revision HEAD~1');
+  });
+
   it('finds the first bad commit beside some that cannot be replayed, and leaves the repository as it was', async () => {
     const { outcome, commits } = await searched([0, 125, 0, 0, 1, 125, 1]);
     expect(outcome).toEqual({ kind: 'found', commit: commits[4], subject: 'commit 4' });

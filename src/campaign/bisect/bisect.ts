@@ -35,6 +35,11 @@ export type BisectOutcome =
 export async function bisect(options: BisectOptions): Promise<BisectOutcome> {
   const good = commitOf(options.repository, options.good);
   const bad = commitOf(options.repository, options.bad);
+  if (good !== bad && git(options.repository, 'rev-list', '-1', `${good}..${bad}`) === '')
+    throw new UserError(
+      `the good revision ${options.good} is later than the bad revision ${options.bad}`,
+      'name an earlier revision with --good; bisect finds where a failure began, and not where it was fixed',
+    );
   const folder = mkdtempSync(join(tmpdir(), 'firedrill-bisect-'));
   const search = new Search(options, join(folder, 'tree'));
   const stop = (signal: NodeJS.Signals): void => {
