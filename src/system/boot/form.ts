@@ -11,7 +11,10 @@ import { hasStartup, isReadiness, SETUP_HOST, stepsOf } from './definition.ts';
 /** No text lies deeper in a definition. It is not validated yet, and may have a cycle. */
 const DEPTH_MAX = 8;
 const STEP = z.preprocess((step) => (isEntry(step) ? { entry: step } : step), PROGRAM);
-const CONDITION = z.strictObject({ port: z.int().min(1).max(65_535), line: z.instanceof(RegExp) }).partial();
+const CONDITION = z
+  .strictObject({ port: z.int().min(1).max(65_535), line: z.instanceof(RegExp) })
+  .partial()
+  .refine(({ port, line }) => port !== undefined || line !== undefined, 'expected a port or a line');
 
 /** The form of `ready` depends on its kind, so {@link withStartup} checks it. */
 export const STARTUP_KEYS = {
