@@ -1,5 +1,15 @@
 import { MS, SECOND, type Us } from '../sim/time.ts';
-import { ACCIDENT, CRASH_SIGNALS, type Crash, complaintIn, crashIn, type LastMoment, REPORT } from './last-words.ts';
+import {
+  ACCIDENT,
+  CRASH_SIGNALS,
+  type Crash,
+  complaintIn,
+  crashIn,
+  type Exit,
+  exitIn,
+  type LastMoment,
+  REPORT,
+} from './last-words.ts';
 import type { Ending, Surroundings } from './surroundings.ts';
 
 /** What a program has printed, or has been refused, so shortly before its end may be the cause. */
@@ -67,6 +77,13 @@ export class CrashWatch {
     if (ending?.signal === 'SIGSEGV') this.closeHarmless(ending.signal);
     const isOwn = ending !== undefined && (this.open === undefined || CRASH_SIGNALS.test(ending.signal));
     return isOwn ? crashIn(this.recentLines, this.momentOf(ending)) : this.openCrash(true);
+  }
+
+  /** A server that stops in order prints its fatal line some seconds before it exits. */
+  exitAt(ending: Ending): Exit {
+    const moment = this.momentOf(ending);
+    const slow = exitIn(this.linesSince(this.crashedUs - STOP_US), moment);
+    return slow.isFatal ? slow : exitIn(this.recentLines, moment);
   }
 
   /** The refused call that the program itself gives as the reason for this crash or exit. */

@@ -53,6 +53,8 @@ const FALLS_BACK = /fall(ing|s)? ?back|instead|\bwarn|continuing|ignor|disabl|\b
 const NOT_FOUND = /error while loading shared libraries|not found|No such file|Permission denied/;
 const BAD_USAGE =
   /^\s*usage( of \S+)?:|(unrecognized|unknown|invalid|illegal|unexpected) (option|flag|argument)|flag provided but not defined|not found \(required by/i;
+/** Many programs log their orderly end at the highest level, as in `http: Server closed`. */
+const SHUTDOWN = /signal|SIG(TERM|INT|HUP|QUIT)|terminat|shut|clos(ed|ing)|cancel|stop|interrupt|exiting/i;
 const FRAMES_SHOWN = 4;
 const LAST_LINES = 10;
 
@@ -152,6 +154,12 @@ export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
     isFatal: fatal !== undefined,
     namesHardship: HARDSHIP.test(printed),
   };
+}
+
+/** Whether an exit has a fatal error of its own, apart from a panic before it and from a request to stop. */
+export function hasOwnReason({ isFatal, printed }: Exit): boolean {
+  // Go's stacks have a frame that is called `panic`.
+  return isFatal && !REPORT.test(printed) && !printed.startsWith('panic(') && !SHUTDOWN.test(printed);
 }
 
 /** The line in which a program gives a refused call as the reason for its end. That it has tried the call is no evidence. */

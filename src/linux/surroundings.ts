@@ -64,7 +64,7 @@ export interface Launch {
   onUnsupported(what: string, isProbe: boolean): void;
   /** A call has got EIO or ENOSPC. */
   onDiskError?(errno: string): void;
-  /** A signal has killed a process other than the first. */
+  /** A signal has killed a process other than the first, or any process exits from its handler of SIGSEGV. */
   onChildKilled?(signal: string): void;
   onEnd(ending: Ending): void;
 }

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import type { Closable } from '../kernel/calls.ts';
 import { CrashWatch } from '../linux/crash-watch.ts';
-import { type Crash, exitIn, refusalIn } from '../linux/last-words.ts';
+import { type Crash, hasOwnReason, refusalIn } from '../linux/last-words.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { digestBytes } from '../sim/disk/digest.ts';
@@ -192,9 +192,12 @@ export class LinuxProgram implements Running {
     const { around, machine } = this.host;
     const crash = watch.crashAt(ending);
     if (crash !== undefined) this.report(crash);
-    if (crash !== undefined || ending.code === 0 || (ending.signal === '' && this.blamesRefusal())) return;
+    const exit = watch.exitAt(ending);
+    const isSeparate = ending.signal === '' && hasOwnReason(exit);
+    // A crash that the user accepts must not hide a fatal error after it.
+    if (crash !== undefined && !(isSeparate && around.crashes.isHarmless(crash.error))) return;
+    if (ending.code === 0 || (ending.signal === '' && this.blamesRefusal())) return;
     const refusal = this.isUndisturbed ? refusalIn(watch.recentLines, ending, unit.isService === true) : undefined;
-    const exit = exitIn(watch.recentLines, watch.momentOf(ending));
     if (refusal !== undefined)
       around.diedOf(
         machine.id,
@@ -202,7 +205,8 @@ export class LinuxProgram implements Running {
         'check `command`; name further executables under `tools`, and folders with libraries under `mounts`',
       );
     // Many programs pass SIGTERM on in their exit code.
-    else if (unit.isService && !this.wasSignalled) around.crashes.exited(machine.id, unit, exit, this.startedUs);
+    else if (unit.isService && (!this.wasSignalled || isSeparate))
+      around.crashes.exited(machine.id, unit, exit, this.startedUs);
   }
 
   private fold(kind: number, value: number): void {

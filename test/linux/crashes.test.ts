@@ -48,6 +48,7 @@ it.each([
   [`echo panic: known; ${RUST_PANIC}`, { logLines: { harmless: [/known/] } }, failedWith('gap')],
   ['echo panic: known; exec ./cases crash', { logLines: { harmless: [/known/] } }, failedWith('SIGSEGV')],
   [`${RUST_PANIC}; ${RUST_PANIC}; kill -ABRT $$`, { logLines: { harmless: [/gap/] } }, PASSED],
+  ['echo panic: known; echo FATAL gap; exit 1', { logLines: { harmless: [/known/] } }, failedWith('gap')],
   ['echo reloading; exit 1', { logLines: { harmless: [/reloading/] } }, PASSED],
   [RUST_PANIC, { failOnCrash: 'none' }, PASSED],
   ['exit 1', { failOnCrash: 'none' }, PASSED],
@@ -64,11 +65,21 @@ describe('an exit with an error code, after which the service stays up', () => {
     ['disk I/O error', {}, failedWith('disk I/O error')],
     ['F20260206 10:00:01 log.cc:3] gap', paused, failedWith('gap')],
     ['giving up', paused, PASSED],
+    ['FATAL gap; sleep 3', paused, failedWith('gap')],
     ['FATAL lost the lease', paused, PASSED],
     ['FATAL commit 9 is past the log', paused, failedWith('past the log')],
   ])('after the line %j with %j', async (line, settings, expected) => {
     expect(await replay(system(`sleep 1; echo ${line}; exit 1`, settings), 1)).toMatchObject(expected);
   });
+});
+
+it.each([
+  ['FATAL the index is corrupt', failedWith('corrupt')],
+  ['FATAL http: Server closed', PASSED],
+])('an exit after SIGTERM with the line %j', async (line, expected) => {
+  const strikes = [{ fault: 'process.terminate', host: 'db', atMs: 500 }];
+  const script = `trap 'echo ${line}; exit 1' TERM; sleep 9 & wait`;
+  expect(await replay(system(script, { strikes }), 1)).toMatchObject(expected);
 });
 
 describe('after a disk error', () => {
@@ -86,6 +97,7 @@ describe('after a disk error', () => {
     ['echo db got signal 11; echo please report this; exit 2', failedWith('signal 11')],
     ['echo panic: assignment to entry in nil map; exit 2', failedWith('nil map')],
     ['echo corrupted double-linked list; kill -ABRT $$', failedWith('corrupted')],
+    ['exec ./cases quiet_crash', failedWith('SIGSEGV')],
     ['exec ./cases crash', failedWith('SIGSEGV')],
     ['echo panic: runtime error: invalid memory address or nil pointer dereference; exit 2', failedWith('nil')],
   ])('%j', async (script, expected) => {

@@ -1,4 +1,5 @@
 /** A user's canaries: releases of their system that the gate's own plans must fail. */
+
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import type { Canary } from '../../campaign/gate/evidence.ts';
 import { onRelease } from '../../campaign/gate/upgrade-plans.ts';
@@ -8,6 +9,7 @@ import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { withoutFaults } from '../../plan/without.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { ReportContext } from '../report/context.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -61,6 +63,13 @@ function hasWorked({ firstRun }: System, { acknowledged }: RunResult): boolean {
   return acknowledged > 0 || firstRun?.acknowledged === 0;
 }
 
+/** Where no operations are recorded, only a run without faults can show whether the release works at all. */
+async function isBroken({ acknowledged, plan }: RunResult, pool: Pool): Promise<boolean> {
+  if (acknowledged > 0) return false;
+  const [calm] = await pool.run([withoutFaults(plan)]);
+  return calm!.result.property === 'INV-RECOVERS' || calm!.result.property === 'INV-NO-EXCEPTION';
+}
+
 export async function huntRelease(system: System, release: string, runsMax: number, hunt: Hunt): Promise<CanaryRow> {
   const { pool, jobs, waivers, context } = hunt;
   // The scenarios take turns, because often only one of them can show the bug.
@@ -75,6 +84,13 @@ export async function huntRelease(system: System, release: string, runsMax: numb
       const failure = failuresOf(system, result).find((each) => !waivers.some((waiver) => waives(waiver, each)));
       if (!hasWorked(system, result)) idle++;
       else if (result.verdict === 'failed' && failure !== undefined) {
+        if (await isBroken(result, pool))
+          return rowOf(
+            system,
+            release,
+            runs,
+            'it crashes or stays down even without faults, so it says nothing about the tests',
+          );
         const status = `${system.id} failed ${result.plan.scenario} in run ${runs}: ${failure.exact}`;
         return { ...rowOf(system, release, runs, status, result), ...replayOf(result, context) };
       }

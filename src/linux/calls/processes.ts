@@ -4,6 +4,7 @@ import { fail, ints, SIGNAL, TIMEVAL_NS, unsupported } from '../abi.ts';
 import { flagNames } from '../constant-names.ts';
 import { findExisting } from '../files/paths.ts';
 import { long, pointer, struct } from '../struct.ts';
+import { reportExitInHandler } from '../tasks/delivery.ts';
 import { execute } from '../tasks/exec.ts';
 import { addProcess, addThread, childrenOf, endProcess, endThread } from '../tasks/lifetime.ts';
 import { CONTINUED, childSignal, SIGINFO } from '../tasks/signals.ts';
@@ -140,6 +141,11 @@ function setsid({ process }: Caller): number {
   return process.pid;
 }
 
+function exit_group(caller: Caller, code: number): ReturnType<typeof exit> {
+  reportExitInHandler(caller.thread);
+  return exit(caller, code, true);
+}
+
 export const PROCESS_CALLS: Calls = {
   clone: ['xpppp', clone],
   fork: ['', (caller) => clone(caller, SIGNAL.SIGCHLD)],
@@ -147,7 +153,7 @@ export const PROCESS_CALLS: Calls = {
   execve: ['spp', (caller, pathAt, argvAt, envAt) => execve(caller, caller.memory.text(pathAt), argvAt, envAt)],
   execveat: ['fsppx', execveat],
   exit: ['i', (caller, code) => exit(caller, code, false)],
-  exit_group: ['i', (caller, code) => exit(caller, code, true)],
+  exit_group: ['i', exit_group],
   wait4: ['ipxp', wait4],
   waitid: ['iipx', waitid],
   getpid: ['', ({ process }) => process.pid],

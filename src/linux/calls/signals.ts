@@ -181,6 +181,7 @@ function signalfd4(
 
 function rt_sigreturn({ thread }: Caller): number {
   leaveHandler(thread);
+  thread.isHandlingFault = false;
   return NO_RESULT;
 }
 

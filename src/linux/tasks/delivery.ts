@@ -45,7 +45,13 @@ function deliver(host: LinuxHost, thread: Thread, signal: PendingSignal): void {
 
 /** A signal that the thread's own instruction has caused can be neither blocked nor ignored. */
 export function deliverFault(host: LinuxHost, thread: Thread, number: number): void {
+  if (number === SIGNAL.SIGSEGV) thread.isHandlingFault = true;
   if (handlerOf(thread, number) === undefined || thread.blocked & bitOf(number))
     endProcess(host, thread.process, number);
   else deliver(host, thread, { number, info: thread.tracee.signalInfo });
+}
+
+/** A process that exits from its handler of a segmentation fault has crashed. A long jump out of the handler unblocks the signal. */
+export function reportExitInHandler({ isHandlingFault, blocked, process }: Thread): void {
+  if (isHandlingFault && blocked & bitOf(SIGNAL.SIGSEGV)) process.job.launch.onChildKilled?.('SIGSEGV');
 }

@@ -137,6 +137,8 @@ export class Thread implements Listener {
   blocked = 0n;
   /** The mask to put back when a call such as `ppoll` is over. */
   blockedBefore: bigint | null = null;
+  /** Whether it has entered its handler of a segmentation fault, and has not returned from it. */
+  isHandlingFault = false;
   pending: PendingSignal[] = [];
   signalStack: { readonly address: number; readonly size: number } | null = null;
   /** The addresses that `set_tid_address` and `set_robust_list` were given. */

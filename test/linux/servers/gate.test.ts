@@ -42,7 +42,7 @@ function gatedProject(policy: string, more = ''): string {
     'firedrill.config.js': `${SHARED}
       const from = (folder) => ({ root: new URL(folder, import.meta.url), command: ['sh', 'server.sh'] });
       const services = { a: from('a'), b: from('b') };
-      const operations = { releases: { buggy: { env: { BUG: '1' } }, sound: { args: ['--verbose'] } } };
+      const operations = { releases: { buggy: { env: { BUG: '1' } }, sound: { args: ['--verbose'] }, dead: { command: ['false'] } } };
       export const log = defineSystem({ ...shared, name: 'log', services, strikes, operations, ${more} });
       export const other = defineSystem({ ...shared, name: 'other', services });`,
   });
@@ -66,6 +66,12 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
     'log: /app/recover.sh on a: changed',
     'log: /app/server.sh on b: changed',
   ]);
+});
+
+it('a canary that cannot start is not found', async () => {
+  const policy = 'drawn: {system: log, seeds: 1}\ncanaries: {releases: [dead]}';
+  const { code, out } = await gateIn(gatedProject(policy, 'timeoutMs: 2000'));
+  expect([code, out]).toEqual([1, expect.stringContaining('even without faults')]);
 });
 
 it('an attestation covers the values of settings, the steps of the setup, and a file that a node moves', async () => {
