@@ -117,6 +117,11 @@ describe('the pages', () => {
     expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
+  it('no message sends its reader to a page that only points to another', () => {
+    const namesPointer = (text: string): boolean => POINTERS.some((pointer) => text.includes(pointer));
+    expect(filesUnder('src').filter((path) => namesPointer(pageText(path)))).toEqual([]);
+  });
+
   it.each([...new Set(typed)])('%s can be typed', async (line) => {
     expect(await lineMistake(line)).toBe('');
   });

@@ -108,7 +108,7 @@ describe('the report of a campaign', () => {
     const text = fuzzText(fuzzReport(parts), painter(false), Infinity, true);
     expect(fuzzText(fuzzReport(parts), painter(false))).toMatch(/of the runs: \d+ \(--rare lists them\)\n$/);
     expect(text.split('\n').slice(0, 8)).toEqual([
-      "Subject: firedrill's model of Kimberlite, profile intended, at commit 221c1b3; not the shipped binary (docs/fidelity.md)",
+      "Subject: firedrill's model of Kimberlite, profile intended, at commit 221c1b3; not the shipped binary (scenarios/kimberlite/README.md)",
       'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
       'inconclusive: 1 vacuous = 0.1 % of at most 0.5 %; 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model',

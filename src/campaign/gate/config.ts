@@ -89,7 +89,7 @@ export function readConfig(content: string, file: string): ClusterConfig {
 function notModelled(diagnostic: Diagnostic): Diagnostic {
   const key = NOT_MODELLED.find((name) => diagnostic.path === name);
   if (key === undefined) return diagnostic;
-  const remedy = 'leave it out: no verdict about it would mean anything (docs/fidelity.md)';
+  const remedy = 'leave it out: no verdict about it would mean anything (scenarios/kimberlite/README.md)';
   return { ...diagnostic, problem: `the model does not implement the setting ${key}`, remedy };
 }
 

@@ -26,7 +26,7 @@ export const KIMBERLITE: System = {
   id: 'kimberlite',
   about: 'a replicated database',
   subject: (profiles) =>
-    `firedrill's model of Kimberlite, ${profiles}, at commit 221c1b3; not the shipped binary (docs/fidelity.md)`,
+    `firedrill's model of Kimberlite, ${profiles}, at commit 221c1b3; not the shipped binary (scenarios/kimberlite/README.md)`,
   promise:
     'nothing acknowledged is lost, nothing wrong is served, one leader at a time, and the rest of docs/internals/fault-model.md',
   invariants: ({ faults }) => ({

@@ -78,7 +78,7 @@ export function planLimits(plan: RunPlan): PlanMistake[] {
       isKnown,
       'settings',
       `${name} is not one of the defects that can be switched off`,
-      'take one of the table in docs/models/raftkv.md',
+      'take one of the table in scenarios/raftkv/README.md',
     );
   }
   const problem = configProblem(configOf(plan, settings, 0));

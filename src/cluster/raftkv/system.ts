@@ -22,7 +22,7 @@ export const RAFTKV: System = {
   id: 'raftkv',
   about: 'a key-value store on Raft',
   subject: (profiles) =>
-    `firedrill's model of RaftKV, ${profiles}, at commit 44cdac2; not the shipped binary (docs/models/raftkv.md)`,
+    `firedrill's model of RaftKV, ${profiles}, at commit 44cdac2; not the shipped binary (scenarios/raftkv/README.md)`,
   promise: 'the five properties of Raft hold, keys are linearizable, and nothing acknowledged is lost',
   profiles: PROFILES,
   hosts: hostsOf,

@@ -33,13 +33,13 @@ export const AS_BUILT: readonly AsBuilt[] = [
   },
   {
     id: 'no-replication-after-view-change',
-    source: 'docs/models/kimberlite.md',
+    source: 'scenarios/kimberlite/README.md',
     what: "a new primary commits up to the highest op of any vote's tail, before anybody acknowledged it in the new view",
     rules: { newViewResetsOks: () => false },
   },
   {
     id: 'replay-dropped',
-    source: 'docs/models/kimberlite.md',
+    source: 'scenarios/kimberlite/README.md',
     what: 'a retransmitted prepare is dropped as a replay and not acknowledged again',
     rules: { reacksDuplicate: () => false },
   },
