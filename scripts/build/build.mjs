@@ -9,6 +9,9 @@ import { bundleInk, withBundledInk } from './bundle-ink.mjs';
 import { withYoungClosures } from './young-closures.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
+// The first `npx firedrill` in a clone runs `prepare` again. That would take the build away from commands that are running.
+const isForNpx = process.env.npm_command === 'exec' && process.env.npm_lifecycle_event === 'prepare';
+if (isForNpx && existsSync(`${root}dist/report/page/parts.json`)) process.exit();
 rmSync(`${root}dist`, { recursive: true, force: true });
 // Every installation builds; types are the business of `npm run typecheck`.
 execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', `${root}tsconfig.json`, '--noCheck'], {
