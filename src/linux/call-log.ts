@@ -1,8 +1,8 @@
 /** System calls as text, in the manner of `strace -f -y`. */
 
 import { isUtf8 } from 'node:buffer';
-import { getSystemErrorName } from 'node:util';
 import { maySplitSecret } from '../plan/secrets/masking.ts';
+import { ERRNO } from './abi.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, systemCall } from './calls/table.ts';
 import { AT_FDCWD } from './files/paths.ts';
@@ -14,6 +14,8 @@ import type { Thread } from './tasks/tasks.ts';
 const DATA_BYTES_MAX = 1_024;
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
 
+const errorName = (errno: number): string =>
+  Object.entries(ERRNO).find(([, each]) => each === errno)?.[0] ?? `${errno}`;
 const hex = (value: number): string => `0x${value.toString(16)}`;
 
 /** Letters in UTF-8 stay as they are, so that a secret which has some is still recognised and masked. */
@@ -57,20 +59,15 @@ function argumentText(thread: Thread, kind: string, value: number, next: number)
 
 /** Reads the arguments of the call that a thread is making. Returns what completes the line when the call has ended. */
 export function describeCall(thread: Thread): (result: number) => string {
-  const { name, kinds } = systemCall(thread.call);
-  const values = [...kinds].map((_, index) => argumentOf(thread.tracee, kinds, index));
+  const call = systemCall(thread.call);
+  const { name, kinds } = call;
+  const values = [...kinds].map((_, index) => argumentOf(thread.tracee, call, index));
   const texts = values.map((value, index) => argumentText(thread, kinds[index]!, value, values[index + 1] ?? 0));
   return (result) => {
     const output = kinds.indexOf('o');
     if (output >= 0) texts[output] = dataText(thread, values[output]!, result);
     const ending =
-      result === NO_RESULT
-        ? '?'
-        : result < 0
-          ? `-1 ${getSystemErrorName(result)}`
-          : name === 'mmap'
-            ? hex(result)
-            : result;
+      result === NO_RESULT ? '?' : result < 0 ? `-1 ${errorName(-result)}` : name === 'mmap' ? hex(result) : result;
     return `[${thread.tid}] ${name}(${texts.join(', ')}) = ${ending}`;
   };
 }

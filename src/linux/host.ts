@@ -36,6 +36,8 @@ export class LinuxHost implements TcpTable, UnixTable {
   readonly clock: FineClock;
   readonly mapped: MappedFiles;
   readonly unlocked = new WaitQueue();
+  /** Notified when a thread begins a wait that no signal ends, such as one for the disk. */
+  readonly held = new WaitQueue();
   readonly watches = new Watches();
   readonly futexes = new Futexes();
   /** With those that have ended and wait for their parents. */

@@ -3,7 +3,7 @@ import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
 import { BusyTime } from './busy-time.ts';
 import { describeCall } from './call-log.ts';
 import { NO_RESULT } from './calls/call.ts';
-import { argumentOf, PROBED, systemCall } from './calls/table.ts';
+import { argumentOf, PROBED, type SystemCall, systemCall } from './calls/table.ts';
 import { DiskFile } from './files/disk-file.ts';
 import { LinuxHost } from './host.ts';
 import { Socket } from './net/socket.ts';
@@ -131,32 +131,32 @@ export class Scheduler {
   private beginCall(thread: Thread): void {
     const { conditions, machine, world } = this.surroundings;
     const number = thread.tracee.getInt(REGISTER.call);
-    const { name, kinds } = systemCall(number);
+    const call = systemCall(number);
     thread.repeats = number === thread.call ? thread.repeats + 1 : 0;
+    thread.callBefore = thread.call;
     thread.call = number;
     if (world.onSystemCall !== null) this.lines.set(thread, describeCall(thread));
-    const file = kinds[0] === 'f' ? thread.process.descriptors.find(argumentOf(thread.tracee, kinds, 0)) : undefined;
+    const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
     if (file instanceof Socket) this.busy.socketCalls++;
     const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
-    if (delayUs === 0) this.settle(thread, this.dispatch(thread));
+    if (delayUs === 0) this.settle(thread, this.dispatch(thread, call));
     else {
-      thread.process.job.steps?.isDelayed(thread.tid, name, file instanceof DiskFile ? file.name : '', delayUs);
+      thread.process.job.steps?.isDelayed(thread.tid, call.name, file instanceof DiskFile ? file.name : '', delayUs);
       this.settle(thread, {
         deadlineNs: this.host.clock.nowNs + delayUs * 1_000,
-        onTimeout: () => this.dispatch(thread),
+        onTimeout: () => this.dispatch(thread, call),
         signals: 'wait',
       });
     }
   }
 
-  private dispatch(thread: Thread): Outcome {
+  private dispatch(thread: Thread, call: SystemCall): Outcome {
     const { tracee, process } = thread;
-    const { kinds, handler } = systemCall(thread.call);
     const caller = { host: this.host, thread, process, memory: tracee.memory, descriptors: process.descriptors };
-    const at = (index: number): number => argumentOf(tracee, kinds, index);
+    const at = (index: number): number => argumentOf(tracee, call, index);
     try {
-      const outcome = handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
-      if (typeof outcome !== 'number' && kinds[0] === 'f') thread.file = process.descriptors.find(at(0));
+      const outcome = call.handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
+      if (typeof outcome !== 'number' && call.takesDescriptor) thread.file = process.descriptors.find(at(0));
       return outcome;
     } catch (error) {
       return resultOf(thread, error);
@@ -188,6 +188,7 @@ export class Scheduler {
       return;
     }
     thread.wait = outcome;
+    if (outcome.signals === 'wait') this.host.held.notify();
     // A sync that a power loss cuts short would otherwise leave no line.
     if (outcome.signals === 'wait' && outcome.on !== undefined)
       world.onSystemCall?.(machine.id, this.lines.get(thread)!(NO_RESULT).replace(/= \?$/, '<unfinished ...>'));

@@ -6,11 +6,11 @@ import { DESCRIPTORS_MAX } from '../files/descriptors.ts';
 import { ENDLESS_READ_BYTES } from '../files/plain-files.ts';
 import { RESIDENT_BYTES, TICK_NS } from '../files/process-folder.ts';
 import { KERNEL_RELEASE, MEMORY_BYTES } from '../host.ts';
+import { TIMER_SLACK_NS } from '../lateness.ts';
 import { array, chars, int, long, struct, u16, u64 } from '../struct.ts';
 import { checkedSignal } from '../tasks/signals.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { processOf, RUSAGE } from './processes.ts';
-import { TIMER_SLACK_NS } from './time.ts';
 
 const [RLIMIT_STACK, RLIMIT_CORE, RLIMIT_NOFILE, RLIM_NLIMITS] = [3, 4, 7, 16];
 const RLIM_INFINITY = 2n ** 64n - 1n;

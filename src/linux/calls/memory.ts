@@ -1,4 +1,4 @@
-/** Mappings of files, and shared memory. Anonymous mappings never get here. */
+/** Mappings of files, and shared memory. Of anonymous mappings, only large parts of a heap get here. */
 
 import { fail, PAGE_BYTES, PROT, USER_ID } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
@@ -13,7 +13,7 @@ import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 export const MAP = { SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, HUGETLB: 0x4_0000 };
-const MS_SYNC = 4;
+const [MS_SYNC, MADV_HUGEPAGE] = [4, 14];
 const IPC = { PRIVATE: 0, CREAT: 0o1000, EXCL: 0o2000, RMID: 0, STAT: 2 };
 const SHM_RDONLY = 0o10000;
 const [MEMBARRIER_CMD_QUERY, ALL_MEMBARRIER_COMMANDS] = [0, 0x7f];
@@ -36,6 +36,12 @@ function mmap(
   const { host, process, thread } = caller;
   // The host has reserved no huge pages.
   if (flags & MAP.HUGETLB) fail('ENOMEM');
+  if (flags & MAP.ANONYMOUS) {
+    const address = thread.tracee.perform('mmap', at, length, rights, flags, -1, offset);
+    // A process lives for only a moment of real time, in which the page faults of its heap are a large cost.
+    if (address >= 0) thread.tracee.perform('madvise', address, length, MADV_HUGEPAGE);
+    return address;
+  }
   const file = caller.descriptors.get(fd);
   const mapReal = (path: string, mode: number): number =>
     thread.tracee.withFile(path, mode, (real) =>

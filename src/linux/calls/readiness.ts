@@ -3,6 +3,7 @@
 import { fail, TIMESPEC_NS, TIMEVAL_NS, timeBytes } from '../abi.ts';
 import { Epoll, EVENT_BYTES } from '../files/epoll.ts';
 import { type OpenFile, POLL } from '../files/open-file.ts';
+import { pollDeadline } from '../lateness.ts';
 import { array, type CType, int, roundUp, struct, u16 } from '../struct.ts';
 import { blockDuringCall } from '../tasks/signals.ts';
 import { type Outcome, then } from '../waiting.ts';
@@ -28,11 +29,10 @@ function untilAny(
   if (ready > 0) return ready;
   blockDuringCall(thread, maskAt);
   if (timeoutNs === 0) return 0;
-  const deadlineNs = host.clock.nowNs + timeoutNs;
   return {
     on: files.map(({ changes }) => changes),
     retry: () => count() || undefined,
-    deadlineNs,
+    deadlineNs: pollDeadline(host, timeoutNs),
     signals: 'interrupt',
   };
 }

@@ -58,13 +58,17 @@ export interface SystemCall {
   readonly name: string;
   readonly treatment: 'simulated' | 'harmless' | 'refused';
   readonly kinds: string;
+  /** For each argument, whether it has only 32 bits. */
+  readonly isInt: readonly boolean[];
+  readonly takesDescriptor: boolean;
   readonly handler: Handler;
 }
 
 function rowOf(name: string): SystemCall {
   const [kinds, handler] = SIMULATED[name] ?? ['', () => unsupported(`the system call ${name}`)];
   const treatment = name in SIMULATED ? 'simulated' : HARMLESS_CALLS.includes(name) ? 'harmless' : 'refused';
-  return { name, treatment, kinds, handler };
+  const isInt = [...kinds].map((kind) => 'fix'.includes(kind));
+  return { name, treatment, kinds, isInt, takesDescriptor: kinds[0] === 'f', handler };
 }
 
 /** @public */
@@ -76,10 +80,7 @@ export const systemCall = (number: number): SystemCall => SYSTEM_CALLS.get(numbe
 
 const ARGUMENTS = [REGISTER.rdi, REGISTER.rsi, REGISTER.rdx, REGISTER.r10, REGISTER.r8, REGISTER.r9];
 
-export function argumentOf(tracee: Tracee, kinds: string, index: number): number {
-  if (index >= kinds.length) return 0;
-  const kind = kinds[index];
-  return kind === 'f' || kind === 'i' || kind === 'x'
-    ? tracee.getInt(ARGUMENTS[index]!)
-    : tracee.get(ARGUMENTS[index]!);
+export function argumentOf(tracee: Tracee, { isInt }: SystemCall, index: number): number {
+  if (index >= isInt.length) return 0;
+  return isInt[index] ? tracee.getInt(ARGUMENTS[index]!) : tracee.get(ARGUMENTS[index]!);
 }

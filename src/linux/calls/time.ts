@@ -3,6 +3,7 @@
 import { fail, ints, longBytes, SIGNAL, TIMESPEC_NS, TIMEVAL, TIMEVAL_NS, timeBytes, unsupported } from '../abi.ts';
 import { CLOCK, IntervalTimer, isWallClock } from '../clock.ts';
 import { TimerFile } from '../files/counters.ts';
+import { sleepUntil } from '../lateness.ts';
 import { int, long, struct } from '../struct.ts';
 import { checkedSignal, SI, send, signalOf } from '../tasks/signals.ts';
 import { ALARM_TIMER } from '../tasks/tasks.ts';
@@ -11,10 +12,6 @@ import type { Caller, Calls } from './call.ts';
 
 const [ITIMER_REAL, ITIMER_VIRTUAL, ITIMER_PROF] = [0, 1, 2];
 const TIMER_ABSTIME = 1;
-/** Linux lets a sleep end so much later, to wake several threads together. */
-export const TIMER_SLACK_NS = 50_000;
-/** A busy machine wakes a sleeper later still. This also spares most of the stops of runtimes that poll with short sleeps. */
-const LATE_NS_MAX = 600_000;
 const [SIGEV_SIGNAL, SIGEV_NONE, SIGEV_THREAD_ID] = [0, 1, 4];
 const SIGEVENT = struct({ sigev_value: long, sigev_signo: int, sigev_notify: int, sigev_notify_thread_id: int });
 const ITIMERSPEC = struct({ it_interval: TIMESPEC_NS, it_value: TIMESPEC_NS });
@@ -51,13 +48,19 @@ function time({ host, memory }: Caller, at: number): number {
   return now;
 }
 
-function clock_nanosleep({ host, memory }: Caller, id: number, flags: number, at: number, leftAt: number): Outcome {
+function clock_nanosleep(
+  { host, thread, memory }: Caller,
+  id: number,
+  flags: number,
+  at: number,
+  leftAt: number,
+): Outcome {
   const { clock } = host;
   const ns = at === 0 ? fail('EFAULT') : memory.time(at);
   const endNs = flags & TIMER_ABSTIME ? clock.whenShows(timerClock(id), ns) : clock.nowNs + ns;
   const onSignal = (): undefined =>
     void memory.writeIfAsked(flags & TIMER_ABSTIME ? 0 : leftAt, timeBytes(Math.max(0, endNs - clock.nowNs)));
-  return { deadlineNs: endNs + TIMER_SLACK_NS + host.choose('lateness', LATE_NS_MAX), signals: 'interrupt', onSignal };
+  return sleepUntil(host, thread, endNs, onSignal);
 }
 
 function timer_gettime({ memory }: Caller, timer: IntervalTimer, at: number, type = ITIMERSPEC): number {

@@ -121,6 +121,7 @@ export class Thread implements Listener {
   name = '';
   /** The number of its latest system call. */
   call = -1;
+  callBefore = -1;
   /** What that call waits for. */
   wait: Wait | null = null;
   /** The file on which that call waits. It stays open even if another thread closes its descriptor. */

@@ -4,12 +4,14 @@ import { CALL_NUMBERS } from './call-names.ts';
 export const HARMLESS_CALLS: readonly string[] = ['brk', 'munmap', 'mprotect', 'mremap', 'madvise', 'arch_prctl'];
 
 /** Instructions of classic BPF, and the verdicts of seccomp. */
-const [LOAD, AND, IF_EQUAL, RETURN] = [0x20, 0x54, 0x15, 0x06];
+const [LOAD, AND, IF_EQUAL, IF_AT_LEAST, RETURN] = [0x20, 0x54, 0x15, 0x35, 0x06];
 const [ALLOW, STOP, TRAP] = [0x7fff_0000, 0x7ff0_0000, 0x0003_0000];
 /** Offsets in `struct seccomp_data`. */
-const [NUMBER, ARCHITECTURE, ADDRESS_LOW, ADDRESS_HIGH, FOURTH_ARGUMENT] = [0, 4, 8, 12, 40];
+const [NUMBER, ARCHITECTURE, ADDRESS_LOW, ADDRESS_HIGH, SECOND_ARGUMENT, FOURTH_ARGUMENT] = [0, 4, 8, 12, 24, 40];
 const X86_64 = 0xc000_003e;
 const [MAP_ANONYMOUS, MAP_HUGETLB] = [0x20, 0x4_0000];
+/** MAP_PRIVATE, MAP_FIXED and MAP_ANONYMOUS, with which runtimes begin to use a part of the heap that they have reserved. */
+const [HEAP_FLAGS, HEAP_BYTES_MIN] = [0x32, 4 << 20];
 
 type Instruction = readonly [code: number, value: number, skipIfTrue?: number, skipIfFalse?: number];
 
@@ -29,8 +31,11 @@ export function filterBytes(gateEnd: number): Buffer {
     ...allowIf(gateEnd >>> 0),
     [LOAD, NUMBER],
     ...HARMLESS_CALLS.flatMap((name) => allowIf(CALL_NUMBERS.get(name)!)),
-    [IF_EQUAL, CALL_NUMBERS.get('mmap')!, 0, 4],
+    [IF_EQUAL, CALL_NUMBERS.get('mmap')!, 0, 7],
     [LOAD, FOURTH_ARGUMENT],
+    [IF_EQUAL, HEAP_FLAGS, 0, 2],
+    [LOAD, SECOND_ARGUMENT],
+    [IF_AT_LEAST, HEAP_BYTES_MIN, 3, 2],
     [AND, MAP_ANONYMOUS | MAP_HUGETLB],
     ...allowIf(MAP_ANONYMOUS),
     [RETURN, STOP],
