@@ -11,13 +11,18 @@ const bash = (text) => ({ command: ['bash', '-c', text] });
 const system = (db, more = {}) => defineSystem({ root, services: { db }, faults: [], durationMs: 100, ...more });
 const asClient = (test) => replay(system(IDLE, { clients: { test } }), 1);
 
-it.each(['watches', 'splices', 'datagrams', 'listed', 'destroyed_context'])(
+it.each(['watches', 'splices', 'datagrams', 'listed', 'destroyed_context', 'heap'])(
   '%s prints the same on real Linux and in the simulation',
   async (name) => {
     const real = execFileSync(join(root, 'facilities'), [name], { cwd: scratch(), encoding: 'utf8' });
     expect((await asClient(inC(name))).logs('test')).toEqual(real.trimEnd().split('\n'));
   },
 );
+
+it('a sleep is very late only in a thread that watches the others, and only while none waits for the disk', async () => {
+  const simulatedUs = (await asClient(inC('sleeps'))).logs('test').map(Number);
+  expect(simulatedUs.map((us) => us > 2_000)).toEqual([true, false, false, false]);
+});
 
 it('what is refused is given by its name', async () => {
   expect((await asClient(inC('refused'))).unsupported.map(({ what }) => what).sort()).toEqual([
