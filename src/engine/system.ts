@@ -28,6 +28,15 @@ export interface HostEntry {
   readonly isSpare?: boolean;
 }
 
+/** How a program of a user's service is started, without its secrets. */
+export interface Launch {
+  readonly host: string;
+  readonly words: readonly string[];
+  readonly variables: readonly (readonly [name: string, value: string])[];
+  /** The text is null unless the file is short, holds settings and mentions no secret. */
+  readonly files: readonly { readonly path: string; readonly text: string | null }[];
+}
+
 /**
  * What a system is to firedrill: faults, alerts, the operator's shell, campaigns, shrinking, screens and reports ask here
  * and know no system by name. `src/cluster/registry/registry.ts` lists all.
@@ -40,6 +49,7 @@ export interface System {
   readonly digest?: string;
   /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
   readonly environment?: Readonly<Record<string, string>>;
+  launches?(plan: RunPlan): readonly Launch[];
   readonly firstRun?: FirstRun;
   /** Whether a user's definition has one of the ready workloads. */
   readonly hasWorkload?: boolean;

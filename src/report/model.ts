@@ -30,6 +30,8 @@ export interface ReportModel {
   readonly races?: readonly string[];
   /** Of a gate with an upgrade: how the two releases compare, in lines. */
   readonly upgrade?: readonly string[];
+  /** Of a bundle of a user's programs: their versions, command lines, settings and logs. */
+  readonly listings?: readonly ReportListing[];
   /** Scenario, variant and profile together, in the order of the scenarios; all runs count in them. */
   readonly groups: readonly ReportGroup[];
   /** Single runs, worst first; at most `RUN_ROWS_MAX` of them. */
@@ -57,6 +59,11 @@ export interface ReportModel {
   readonly gate: ReportGate | null;
   /** What could not be had, in words; a reader must see them. */
   readonly problems: readonly string[];
+}
+
+export interface ReportListing {
+  readonly title: string;
+  readonly lines: readonly string[];
 }
 
 /** Single runs that a report lists. */

@@ -2,6 +2,7 @@ import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
@@ -10,6 +11,7 @@ import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
 import { checkedDetail } from './detail.ts';
+import { listingsOf } from './for-maintainers.ts';
 import { runOfResult } from './run.ts';
 
 /** Reads a bundle and makes its run again, with its whole trace. */
@@ -46,7 +48,8 @@ export async function bundleModel(
         : []),
     ],
   } as const;
-  return assembly.model(parts, () => checkedDetail(traced, run, context));
+  const listings = maskedData(listingsOf(traced));
+  return { ...(await assembly.model(parts, () => checkedDetail(traced, run, context))), ...(listings && { listings }) };
 }
 
 function runOfBundle(path: string, { result }: TracedRun): ReportRun {

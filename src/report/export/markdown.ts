@@ -1,6 +1,6 @@
 import { binaryCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
-import { comparisonLines, secondsText } from '../explanation.ts';
+import { comparisonLines, type Explanation, secondsText } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
@@ -14,7 +14,33 @@ const CELL_CHARACTERS_MAX = 300;
 
 /** A report as GitHub-flavoured Markdown, below 1 MiB: what is left out is counted. All text is escaped. */
 export function markdownReport(model: ReportModel): string {
-  const parts = [
+  const parts = (bugReportParts(model) ?? summaryParts(model)).filter((part) => part !== '');
+  // CI prints this file, and not every text in it has passed through `safe`.
+  return fitting(parts.map((part) => withoutOrders(plainText(part))));
+}
+
+/** One failure of a user's programs, for a maintainer who does not know firedrill. */
+function bugReportParts(model: ReportModel): string[] | undefined {
+  const { listings, made, signatures } = model;
+  const [failure] = signatures;
+  const explanation = failure?.detail?.explanation;
+  if (listings === undefined || failure === undefined || explanation === undefined) return undefined;
+  return [
+    `# ${safe(explanation.headline)}`,
+    `firedrill ${safe(made.firedrill)} on Node ${safe(made.node)} ran these programs on a simulated network, disks and clocks. ` +
+      'All times are simulated. This report does not show that the failure also comes on real machines.',
+    problemsPart(model),
+    '## Steps',
+    ...explanationParts(explanation),
+    ...listings.map(({ title, lines }) => `## ${safe(title)}\n\n${verbatim(lines)}`),
+    '## Repeating the run',
+    `The run is ${safe(model.title)}, and its failure is ${code(failure.signature)}. With the bundle, the config and the same programs, this command repeats it:`,
+    verbatim([failure.replay]),
+  ];
+}
+
+function summaryParts(model: ReportModel): string[] {
+  return [
     headPart(model),
     gatePart(model),
     problemsPart(model),
@@ -33,9 +59,7 @@ export function markdownReport(model: ReportModel): string {
     drillsPart(model),
     mutantsPart(model),
     marksPart(model),
-  ].filter((part) => part !== '');
-  // CI prints this file, and not every text in it has passed through `safe`.
-  return fitting(parts.map((part) => withoutOrders(plainText(part))));
+  ];
 }
 
 /** Parts in their order, as long as they fit. */
@@ -103,23 +127,23 @@ function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
 
 function stepsPart({ signature, detail }: ReportSignature): string {
   if (detail?.explanation === undefined) return '';
-  const { headline, comparison, steps, notes } = detail.explanation;
-  // An indented block shows its text as it is, whatever signs the data has.
-  const compared =
-    comparison === undefined
-      ? []
-      : [
-          comparisonLines(comparison)
-            .map((line) => `    ${line}`)
-            .join('\n'),
-        ];
+  const { scenario, seed } = detail.run;
+  const title = `## ${safe(signature)} (${safe(scenario)}, seed ${seed})`;
+  return [title, safe(detail.explanation.headline), ...explanationParts(detail.explanation)].join('\n\n');
+}
+
+/** An indented block shows its text as it is, whatever signs the data has. */
+function verbatim(lines: readonly string[]): string {
+  return `    ${plainText(lines.join('\n')).replaceAll('\n', '\n    ')}`;
+}
+
+function explanationParts({ comparison, steps, notes }: Explanation): string[] {
+  const compared = comparison === undefined ? [] : [verbatim(comparisonLines(comparison))];
   const items = steps.map(({ atUs, actor, text, source, details, jump }, index) => {
     const first = `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
     return [first, ...details.map(code), ...(jump === undefined ? [] : [`**${safe(jump)}**`])].join('<br>');
   });
-  const { scenario, seed } = detail.run;
-  const title = `## ${safe(signature)} (${safe(scenario)}, seed ${seed})`;
-  return [title, safe(headline), ...compared, items.join('\n'), ...notes.map(safe)].join('\n\n');
+  return [...compared, items.join('\n'), ...notes.map(safe)];
 }
 
 function signaturesPart({ signatures }: ReportModel): string {

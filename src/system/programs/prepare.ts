@@ -28,6 +28,7 @@ import { withDiskSettings, withFileSystem } from './file-system.ts';
 import { givenFiles } from './files.ts';
 import { programsForm, programsOf } from './form.ts';
 import { environmentOf, Images } from './images.ts';
+import { launchesOf } from './launches.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
@@ -126,6 +127,7 @@ export async function systemOf<Run extends ProgramsSubject>(
     {
       ...withSources(system, hosts, replication),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
+      launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
       binaries: binariesFor(definition, hosts, first!.world.nowUs > 0),
       faults: [...PROGRAM_FAULTS, ...system.faults!],

@@ -12,6 +12,7 @@ type Variable = readonly [name: string, value: string];
 const DEPTH_MAX = 8;
 /** A longer file holds data rather than settings. */
 const SETTINGS_LENGTH_MAX = 200_000;
+export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
   declarePublic([name, ...Object.keys({ ...definition?.services, ...definition?.clients, ...definition?.outside })]);
@@ -34,7 +35,7 @@ function variablesIn(part: unknown, key: string, depth: number): Variable[] {
 }
 
 /** Each value goes by the name of its option, as in `--token VALUE`, `-token VALUE` and `--token=VALUE`. */
-function optionsIn(words: readonly string[], key: string): Variable[] {
+export function optionsIn(words: readonly string[], key: string): Variable[] {
   return words.map((word, at): Variable => {
     const text = /^-[\w.-]+$/.test(words[at - 1] ?? '') && !word.startsWith('-') ? `${words[at - 1]}=${word}` : word;
     const [, name = key, value = word] = /^--?([\w.-]+)=(.*)/s.exec(text) ?? [];
@@ -43,7 +44,7 @@ function optionsIn(words: readonly string[], key: string): Variable[] {
 }
 
 function settingsIn(file: string, content: unknown): Variable[] {
-  if (!/\.env\b|\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/.test(file)) return [];
+  if (!/\.env\b/.test(file) && !SETTINGS_FILE.test(file)) return [];
   const isFile = content instanceof URL && existsSync(content) && statSync(content).isFile();
   const text = String(isFile ? readFileSync(content) : content);
   if (/\.env\b/.test(file)) return Object.entries(parseDotenv(text));

@@ -1,0 +1,85 @@
+/** What the maintainer of a program needs beside the steps of a failure, to repeat it without firedrill. */
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { Launch } from '../../engine/system.ts';
+import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { shellWord } from '../../plan/shell-word.ts';
+import { cut } from '../../report/explain/words.ts';
+import { secondsText } from '../../report/explanation.ts';
+import type { ReportListing } from '../../report/model.ts';
+import type { TracedRun } from '../../report/recording/trace-of-run.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { programLines } from '../../system/run/story.ts';
+
+/** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
+const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
+const VERSION = /version\b\W{1,4}(v|go)?\d+\.\d+/i;
+const CRASH = /^(panic:|fatal error:|thread .* panicked|Exception in thread|Traceback)/;
+
+interface Printed {
+  readonly place: number;
+  readonly atUs: number;
+  readonly text: string;
+}
+
+/** Undefined for a built-in model, which has no programs. */
+export function listingsOf({ result: { plan }, recorded: { records } }: TracedRun): ReportListing[] | undefined {
+  const system = systemOf(plan.system);
+  const launches = system.launches?.(plan);
+  if (launches === undefined) return undefined;
+  const printed = programLines(records).filter(({ text }) => text.startsWith('prints '));
+  const logs = system.hosts(plan).flatMap(({ name, role }, index) => {
+    const lines = printed
+      .filter(({ host }) => host === index)
+      .map(({ place, text }) => ({ place, atUs: records[place]!.atUs, text: text.slice('prints '.length) }));
+    return role === 'replica' ? [{ name, lines }] : [];
+  });
+  const firstFault = records.findIndex(({ kind }) => kind === RECORD.fault);
+  const versions = firstOfEachKind(logs.flatMap(({ lines }) => lines.filter(({ text }) => VERSION.test(text))));
+  return [
+    { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
+    { title: 'Binaries and machine', lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')) },
+    { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
+    ...fileListings(launches),
+    ...logs.map(({ name, lines }) => logListing(name, lines, firstFault)),
+  ].filter(({ lines }) => lines.length > 0);
+}
+
+const shortened = ({ text }: Printed): string => cut(masked(withoutTime(text)), LENGTH_MAX);
+
+function firstOfEachKind(lines: readonly Printed[]): Printed[] {
+  return [...Map.groupBy(lines, ({ text }) => kindOfLine(text)).values()].map(([first]) => first!);
+}
+
+function commandLines({ host, words, variables, files }: Launch): string[] {
+  const assignments = variables.map(([name, value]) => `${name}=${shellWord(value)}`);
+  const hidden = files.filter(({ text }) => text === null).map(({ path }) => path);
+  return [
+    `${host}$ ${[...assignments, ...words.map(shellWord)].join(' ')}`,
+    ...(hidden.length === 0 ? [] : [cut(`# Given files that are not shown: ${hidden.join(', ')}`, LENGTH_MAX)]),
+  ];
+}
+
+function fileListings(launches: readonly Launch[]): ReportListing[] {
+  const files = launches.flatMap(({ host, files }) => files.map((file) => ({ host, ...file })));
+  return [...Map.groupBy(files, ({ path, text }) => `${path} ${text}`).values()].map((same) => ({
+    title: `${same[0]!.path} on ${same.map(({ host }) => host).join(', ')}`,
+    lines: same[0]!.text?.trim().split('\n') ?? [],
+  }));
+}
+
+/** Each kind of error and warning since the first fault, the beginning of the first crash, and the end. */
+function logListing(host: string, lines: readonly Printed[], firstFault: number): ReportListing {
+  const kinds = firstOfEachKind(lines.filter(({ place }) => place > firstFault));
+  const warnings = ['error', 'warning'].flatMap((level) => kinds.filter(({ text }) => levelOf(text) === level));
+  const crash = lines.findIndex(({ text }) => CRASH.test(text));
+  const chosen = new Set([
+    ...warnings.slice(0, WARNINGS_MAX),
+    ...(crash < 0 ? [] : lines.slice(crash, crash + CRASH_LINES)),
+    ...lines.slice(-LAST_LINES),
+  ]);
+  return {
+    title: `The log of ${host}: ${chosen.size} of ${lines.length} lines`,
+    lines: lines.filter((line) => chosen.has(line)).map((line) => `${secondsText(line.atUs)}  ${shortened(line)}`),
+  };
+}
