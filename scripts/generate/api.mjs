@@ -26,10 +26,18 @@ function exportsOf(file) {
     const comment = comments.find(({ end }) => end === start - 1)?.value ?? '';
     const { name } = declaration.id ?? declaration.declarations[0].id;
     const about = comment.replace(/^ *\* ?/gm, '').trim();
-    const signature = signatureOf(declaration, text).replaceAll('readonly ', '');
+    const signature = forReaders(signatureOf(declaration, text));
     found.set(name, [`### ${name}`, about, `\`\`\`ts\n${signature}\n\`\`\``].filter(Boolean).join('\n\n'));
   }
   return found;
+}
+
+/** Leaves out what only the compiler, the linter and an editor need. */
+function forReaders(signature) {
+  return signature
+    .replaceAll('readonly ', '')
+    .replace(/^ *(\/\/ biome-ignore.*|\/\*\*|\*\/)\n/gm, '')
+    .replace(/^( *)(?:\/\*\*| \*) (.*?)(?: \*\/)?$/gm, '$1// $2');
 }
 
 function signatureOf(node, text) {

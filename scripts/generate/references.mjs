@@ -21,10 +21,7 @@ const plain = (text) =>
   text.replace(/\s*\n\s*/g, ' ').replace(/`[^`]*`|[<*[]/g, (found) => (found.length > 1 ? found : `\\${found}`));
 const sentence = (text) => `${plain(text).replace(/^[a-z]+(?= )/, (word) => word[0].toUpperCase() + word.slice(1))}.`;
 
-function table(heads, rows) {
-  const line = (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return [line(heads), `|${'---|'.repeat(heads.length)}`, ...rows.map(line)].join('\n');
-}
+const definitions = (rows) => rows.map(([term, meaning]) => `- ${term}: ${meaning}`).join('\n');
 
 const optionRow = ({ name, flag, text, choices }) => [
   code(`--${name}${flag ? '' : ` ${choices?.join('|') ?? 'VALUE'}`}`),
@@ -42,14 +39,14 @@ function command({ name, usage, summary, positionals, options, notes }) {
   return [
     `## ${name}`,
     `${code(['firedrill', usage, ...common].join(' '))}: ${plain(summary)}.`,
-    table(['argument', 'meaning'], rows),
+    definitions(rows),
     ...(notes === '' ? [] : [plain(notes)]),
   ];
 }
 
 function commands() {
   const common = new Map(COMMANDS.flatMap(({ options }) => options.filter(isCommon).map(optionRow)));
-  return [table(['common option', 'meaning'], [...common]), ...COMMANDS.flatMap(command)];
+  return ['Several commands have these options:', definitions([...common]), ...COMMANDS.flatMap(command)];
 }
 
 function systemCalls() {
@@ -102,7 +99,7 @@ function properties() {
     Object.keys(meanings)
       .sort()
       .map((id) => [code(id), sentence(meanings[id])]);
-  return groups.flatMap(([title, meanings]) => [`## ${title}`, table(['property', 'it fails when'], rows(meanings))]);
+  return groups.flatMap(([title, meanings]) => [`## ${title}`, definitions(rows(meanings))]);
 }
 
 export const REFERENCES = {
