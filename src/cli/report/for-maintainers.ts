@@ -68,9 +68,10 @@ function fileListings(launches: readonly Launch[]): ReportListing[] {
   }));
 }
 
-/** Each kind of error and warning since the first fault, the beginning of the first crash, and the end. */
+/** Each kind of error and warning, the beginning of the first crash, and the end. */
 function logListing(host: string, lines: readonly Printed[], firstFault: number): ReportListing {
-  const kinds = firstOfEachKind(lines.filter(({ place }) => place > firstFault));
+  // Many servers complain at every boot, so the lines since the first fault are preferred.
+  const kinds = firstOfEachKind([...lines.filter(({ place }) => place > firstFault), ...lines]);
   const warnings = ['error', 'warning'].flatMap((level) => kinds.filter(({ text }) => levelOf(text) === level));
   const crash = lines.findIndex(({ text }) => CRASH.test(text));
   const chosen = new Set([

@@ -15,7 +15,8 @@ function withoutSecrets(name: string, value: string): string {
   if (isSecretSetting(name, value)) return `<secret:${name}>`;
   const text = masked(value);
   return secretSpans(text).reduceRight(
-    (rest, [from, to]) => (text.startsWith('<secret:', from) ? rest : `${rest.slice(0, from)}<secret:>${rest.slice(to)}`),
+    (rest, [from, to]) =>
+      text.startsWith('<secret:', from) ? rest : `${rest.slice(0, from)}<secret:>${rest.slice(to)}`,
     text,
   );
 }
