@@ -14,16 +14,16 @@ const CHOICE = { extreme: 1, amount: 2, pages: 3, boundary: 4, change: 5 };
 
 /**
  * The chances of a file's pages to be written and to tear, per 65536. With the same chances for every file, a long write
- * would almost never arrive whole, not at all, or with a single gap.
+ * would almost never arrive whole, not at all, or with a single gap. An overwritten page tears in 29 % of the cases.
  */
 const PAGE_CHANCES = [
   [65_536, 0],
   [65_536, 0],
   [0, 0],
-  [0, 0],
+  [0, 65_536],
   [57_344, 4_096],
-  [21_845, 21_845],
-  [21_845, 21_845],
+  [21_845, 32_768],
+  [21_845, 32_768],
 ] as const;
 
 export class Crash {
@@ -138,7 +138,7 @@ export class Crash {
       .filter(({ page: { sector }, durableVersion }) => sector.set !== null && sector.durableVersion === durableVersion)
       .map(({ page }) => page);
     const mustTear = rules.prefersTears && cut === undefined;
-    const chances = PAGE_CHANCES.filter(([, tear]) => tear > 0 || !mustTear);
+    const chances = PAGE_CHANCES.filter(([survive, tear]) => (survive > 0 && tear > 0) || !mustTear);
     const isDirty = file.open.sectors.length + file.inFlight.length > 0;
     const [survivePer65536, tearPer65536] =
       isDirty && !rules.losesAll ? chances[this.draw(CHOICE.pages, file.hash, chances.length - 1)]! : [0, 0];
