@@ -5,9 +5,10 @@ import { planHash } from './expand.ts';
 import type { Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
 import { sameOutcome } from './second-run.ts';
-import { signatureOf, siteOf } from './signature.ts';
+import { siteOf } from './signature.ts';
 import type { RunRow } from './store/rows.ts';
 import { GENERATION } from './strategy.ts';
+import { narrowSignatureOf } from './waivers.ts';
 
 /** Stored as the reason of a run whose repetition ended otherwise: no verdict about the system (R28). */
 export const NONDETERMINISM = 'nondeterminism';
@@ -39,7 +40,7 @@ export function rowOf(slot: Slot, origin: string, run: PoolRun, second: PoolRun 
     reason: differs.reason,
     property: differs.property,
     site: drifts ? '' : siteOf(judged),
-    signature: drifts ? '' : signatureOf(judged),
+    signature: drifts ? '' : narrowSignatureOf(judged),
     traceHash: result.traceHash,
     events: result.events,
     virtualUs: result.virtualUs,

@@ -42,7 +42,8 @@ export class Triage {
   }
 
   private seen({ signature, known, note }: SignatureRow): Seen {
-    const kept = this.entries.get(signature);
+    const kept =
+      this.entries.get(signature) ?? [...this.entries].find(([each]) => signature.startsWith(`${each}: `))?.[1];
     if (kept !== undefined) return { seen: 'corpus', entry: kept.name, note: kept.entry.note };
     if (known) return { seen: 'noted', note };
     const campaign = this.earlier.get(signature);

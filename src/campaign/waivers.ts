@@ -4,9 +4,9 @@ import type { System } from '../engine/system.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { Finding } from '../plan/result.ts';
+import type { Finding, RunResult } from '../plan/result.ts';
 import { MASK, masked } from '../plan/secrets/masking.ts';
-import { covers, failureSignature } from './signature.ts';
+import { covers, failureSignature, signatureOf } from './signature.ts';
 
 /** A day that the calendar has. */
 export const DAY = z
@@ -85,6 +85,16 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
   return [...failures.values()];
 }
 
+/** A campaign groups its failures by this, so that two bugs with one symptom each get a row and a bundle. */
+export function narrowSignatureOf(result: RunResult): string {
+  const finding = result.findings.find(({ property }) => property === result.property);
+  const isOfUser = result.verdict === 'failed' && finding !== undefined && !isBuiltIn(result.plan.system);
+  return narrowed(signatureOf(result), isOfUser ? circumstanceOf(finding) : '');
+}
+
+const narrowed = (signature: string, circumstance = ''): string =>
+  circumstance === '' ? signature : `${signature}: ${circumstance}`;
+
 /** The key in one line. Two keys of one scenario are equal if their texts are. */
 export function keyText({ signature, code, detail, circumstance }: FailureKey): string {
   const symptom = `${signature}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
@@ -97,7 +107,9 @@ export function waives(waiver: FailureKey, { key, exact, former }: Omit<KeyedFai
   const signature = masked(waiver.signature);
   return (
     waiver.scenario === key.scenario &&
-    (covers(signature, exact) || covers(signature, key.signature) || signature === former) &&
+    (covers(signature, narrowed(exact, key.circumstance)) ||
+      covers(signature, key.signature) ||
+      signature === former) &&
     (waiver.circumstance === undefined || waiver.circumstance === key.circumstance) &&
     (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
     (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { rowOf } from '../../src/campaign/run-row.ts';
 import { failuresOf, waives } from '../../src/campaign/waivers.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { type DefinedSystem, explore, type Host } from '../../src/library/firedrill.ts';
@@ -36,8 +37,10 @@ it('two bugs with one symptom are two findings, and an earlier waiver covers bot
   const failureOf = async (bug: string, strikes: object[]) => {
     const system = await systemOf(storeSystem(KEYS, bug, { faults: [], strikes }));
     for (let seed = 1; seed < 20; seed++) {
-      const [failure] = failuresOf(system, (await runSeed(system, seed, false)).result);
-      if (failure !== undefined) return failure;
+      const { result } = await runSeed(system, seed, false);
+      const [failure] = failuresOf(system, result);
+      const slot = { index: 0, seed, scenario: '', variant: 'safe' } as const;
+      if (failure !== undefined) return { ...failure, row: rowOf(slot, 'drawn', { result, wallMs: 0 }, null) };
     }
     throw new Error('no seed fails');
   };
@@ -47,6 +50,12 @@ it('two bugs with one symptom are two findings, and an earlier waiver covers bot
   expect([circumstance, lost.key]).toEqual(['without a restart', { ...earlier, circumstance: 'across a restart' }]);
   expect([stale, lost].map((each) => waives(stale.key, each))).toEqual([true, false]);
   expect([stale, lost].map((each) => waives(earlier, each))).toEqual([true, true]);
+  // A campaign keeps them apart too, under names that a waiver can use.
+  expect(lost.row.signature).toBe(`${earlier.signature}: across a restart`);
+  expect([stale, lost].map((each) => waives({ ...earlier, signature: lost.row.signature }, each))).toEqual([
+    false,
+    true,
+  ]);
 });
 
 it.each([

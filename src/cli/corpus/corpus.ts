@@ -82,7 +82,10 @@ function markKnown(path: string, entry: CorpusEntry): void {
   if (!existsSync(path)) throw new UserError(`there is no database ${path}`, 'name the --db of the campaign');
   const store = CampaignStore.open(path);
   try {
-    store.setKnown(entrySignature(entry), entry.note);
+    const own = entrySignature(entry);
+    // An entry has no circumstance, so it stands for those that were met so far.
+    const narrower = store.signatures(null).filter(({ signature }) => signature.startsWith(`${own}: `));
+    for (const { signature } of [{ signature: own }, ...narrower]) store.setKnown(signature, entry.note);
   } finally {
     store.close();
   }
