@@ -120,7 +120,7 @@ export default {
   actions: {
     async compact(request) {
       const revision = revisionOf(await call(request, 'kv/range', { key: btoa('any') }));
-      await call(request, 'kv/compaction', { revision, physical: true });
+      await call(request, 'kv/compaction', { revision });
     },
     defrag: (request) => call(request, 'maintenance/defragment'),
   },

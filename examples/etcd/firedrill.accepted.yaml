@@ -11,6 +11,22 @@ waivers:
     signature: INV-NO-EXCEPTION @ crash at bbolt/tx.go:101
     detail: "panic: runtime error: invalid memory address or nil pointer dereference"
     reason: etcd-io/etcd#18810, a node crashes after a full disk has stopped a defragmentation
+  - scenario: etcd-swarm
+    signature: INV-WORKLOAD @ revision repeats
+    circumstance: across a restart during compact
+    reason: etcd-io/etcd#17780, a crash in a compaction that follows a delete lets the revision fall
+  - scenario: etcd-swarm
+    signature: INV-WORKLOAD @ revision repeats
+    circumstance: across a restart just after compact
+    reason: etcd-io/etcd#17780, a crash in a compaction that follows a delete lets the revision fall
+  - scenario: etcd-swarm
+    signature: INV-WORKLOAD @ watch diverges
+    circumstance: across a restart during compact
+    reason: etcd-io/etcd#17780, a crash in a compaction that follows a delete lets the revision fall
+  - scenario: etcd-swarm
+    signature: INV-WORKLOAD @ watch diverges
+    circumstance: across a restart just after compact
+    reason: etcd-io/etcd#17780, a crash in a compaction that follows a delete lets the revision fall
   - scenario: lagging-follower
     signature: INV-WORKLOAD @ watch goes back
     reason: etcd-io/etcd#15271, a node that installs a snapshot repeats events

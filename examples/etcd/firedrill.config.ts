@@ -26,7 +26,7 @@ export default defineSystem({
   root: new URL('.', import.meta.url),
   services: Object.fromEntries(names.map((name) => [name, node(name)])),
   // With etcd's defaults, which are the last values, a short run never takes a snapshot.
-  settings: { snapshotCount: [20, 200, 1_000, 100_000], compactionBatch: [10, 2, 1_000] },
+  settings: { snapshotCount: [20, 200, 1_000, 100_000], compactionBatch: [2, 1, 1_000] },
   workload: {
     kind: 'key-value',
     adapter: new URL('./adapter.ts', import.meta.url),

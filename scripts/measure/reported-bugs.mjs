@@ -3,14 +3,14 @@
 //   node scripts/measure/reported-bugs.mjs [OPTION...] [REPORT...]
 //     --packages DIR     has a folder for each release that is not Debian 12's (default: /opt; may be repeated), made by
 //                        micromamba create -p DIR/etcd-3.4.3 -c conda-forge etcd=3.4.3
-//     --set NAME         tuned (the default), hard or kept-back: see reported-bugs/table.mjs
+//     --set A,B          tuned (the default), hard and kept-back: see reported-bugs/table.mjs
 //     --first-seeds A,B  one search from each (default: 1,1001)
-//     --minutes N        CPU minutes of a search (default: 5, 20 or 10, by the set)
+//     --minutes N        CPU minutes for each bug (default: 5, 20 or 10, by the set)
 //     --fixed            search the fixed releases instead
 //     --strategy NAME    only this strategy, and no variations
 //     --whole            use all the time, to count how often each strategy finds each bug
 //     --system NAME      another system of reported-bugs/systems.mjs than the table names
-//     --plans DIR        keep the plan of each failed run there
+//     --plans DIR        keep the plan and the logs of each failed run there
 //     --verbose          a line for each run
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -46,7 +46,7 @@ function environmentOf(release) {
 }
 
 const chosen = BUGS.filter(({ report, set }) =>
-  positionals.length > 0 ? positionals.includes(report) : set === values.set,
+  positionals.length > 0 ? positionals.includes(report) : values.set.split(',').includes(set),
 );
 if (chosen.length < Math.max(1, positionals.length)) {
   console.error(
@@ -58,7 +58,7 @@ if (chosen.length < Math.max(1, positionals.length)) {
 const releaseOf = (bug) => (values.fixed ? bug.fixed : bug.release);
 // One search looks for all bugs of a release at once, and goes on after each failure.
 for (const bugs of Map.groupBy(chosen, (bug) => `${values.system ?? bug.system} ${releaseOf(bug)}`).values()) {
-  const [system, set] = [values.system ?? bugs[0].system, bugs[0].set];
+  const system = values.system ?? bugs[0].system;
   const [release, reports] = [releaseOf(bugs[0]), bugs.map(({ report }) => report)];
   const env = release && environmentOf(release);
   if (env === undefined) {
@@ -70,7 +70,7 @@ for (const bugs of Map.groupBy(chosen, (bug) => `${values.system ?? bug.system} 
   }
   for (const firstSeed of values['first-seeds'].split(',').map(Number)) {
     console.log(`\n${system} on ${release}, from seed ${firstSeed}`);
-    const task = { ...values, system, reports, firstSeed, seconds: 60 * Number(values.minutes ?? MINUTES[set]) };
+    const task = { ...values, system, release, reports, firstSeed };
     const args = [join(import.meta.dirname, 'reported-bugs/search.mjs'), JSON.stringify(task)];
     if (spawnSync(process.execPath, args, { env, stdio: 'inherit' }).status !== 0) process.exitCode = 1;
   }

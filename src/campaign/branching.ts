@@ -6,6 +6,7 @@ import { type Stream, stream } from '../sim/random.ts';
 /** What a campaign stores of each run, as far as branching needs it. */
 export interface Lesson {
   readonly verdict: string;
+  readonly property?: string;
   readonly reached: readonly (readonly [mark: string, count: number])[];
   /** Given where the run may have had another plan than that of its seed. */
   readonly plan?: RunPlan;
@@ -31,7 +32,7 @@ const CANDIDATES = 12;
 /** The limits of a memory. */
 const [STEMS_KEPT, POINTS_KEPT] = [128, 20_000];
 
-/** A run that has passed, from which others can branch. Its plan is made again when it is needed. */
+/** A run from which others can branch. Its plan is made again when it is needed. */
 interface Stem {
   readonly plan: () => RunPlan;
   readonly depth: number;
@@ -87,8 +88,8 @@ export class Branching {
   }
 
   /** Results may come in any order. */
-  report(index: number, { verdict, reached, plan }: Lesson): void {
-    this.lessons.set(index, { verdict, reached, ...(plan && { plan }) });
+  report(index: number, { verdict, property = '', reached, plan }: Lesson): void {
+    this.lessons.set(index, { verdict, property, reached, ...(plan && { plan }) });
   }
 
   /** Branches must be asked for in ascending order, when they are ready. Other runs have the plan of their seed. */
@@ -149,9 +150,11 @@ export class Branching {
   }
 
   private learn(index: number): void {
-    const { verdict, reached, plan } = this.lessons.get(index) as Lesson;
+    const { verdict, property, reached, plan } = this.lessons.get(index) as Lesson;
     const run = this.branches.get(index) ?? (plan ? { plan: () => plan, depth: 0 } : this.fresh(index));
-    const stem = verdict === 'passed' && run.depth < DEPTH_MAX ? run : null;
+    // A history is judged late, and one known bug may fail every run that gets to a rare place.
+    const isWhole = verdict === 'passed' || property === 'INV-WORKLOAD';
+    const stem = isWhole && run.depth < DEPTH_MAX ? run : null;
     this.lessons.delete(index);
     this.branches.delete(index);
     const met = reached

@@ -27,7 +27,9 @@ const stems = new WeakMap<System, RunResult>();
 
 async function planOf(system: System, seed: number): Promise<RunPlan> {
   const stemSeed = stemSeedOf(seed);
-  if (stemSeed === undefined) return system.draw(seed);
+  // Runs of a Linux cluster are few, and a quarter of them are variations already.
+  if (stemSeed === undefined || (system.learning !== undefined && system.environment !== undefined))
+    return system.draw(seed);
   if (!usualMarks.has(system)) {
     const { result } = await runOn(system, { ...system.draw(0), faults: [] }, { recording: false });
     usualMarks.set(system, new Set(result.reached.map(([mark]) => mark)));

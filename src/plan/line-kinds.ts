@@ -1,7 +1,7 @@
 /** Sorts the lines that programs print, without knowing their loggers. */
 
 const WORDS_MAX = 10;
-const DATE_WORD = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|UTC)$/;
+export const DATE_WORD = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|UTC)$/;
 const LEADING_TIME = /^.{0,30}?\d\d:\d\d:\d\d[\d.,:+Z-]*[\]"]?\s*/;
 
 /** A level as a word, as glog's first letter, or as a letter before a bar. The first level in a line counts. */

@@ -1,12 +1,12 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
 import type { Engine } from '../engine/engine.ts';
-import type { Anomaly, Attempt } from '../engine/histories/workloads/attempt.ts';
+import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import type { Us } from '../sim/time.ts';
+import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 
@@ -15,21 +15,33 @@ const KILLS = /^process\.(crash|terminate)|^release\.deploy/;
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
 
-export class Circumstances {
-  private readonly endings: { readonly atUs: Us; readonly losesPower: boolean; readonly action: string | undefined }[] =
-    [];
+/** A node may answer first, and do the work of an action afterwards. */
+export const AFTERMATH_US: Us = 400 * MS;
 
-  /** `open` gives the operation that the client for actions is waiting for. */
-  constructor({ world, nemesis }: Engine, nodes: readonly Machine[], open: () => Attempt | undefined) {
-    const actionOn = (hosts: readonly number[]): string | undefined => {
-      const { input, node } = open() ?? {};
-      return input?.op === 'action' && hosts.some((host) => world.machines[host]?.name === node)
-        ? input.name
-        : undefined;
+export interface Action {
+  readonly name: string;
+  readonly node: string;
+  readonly answeredUs?: Us;
+}
+
+interface Interrupted {
+  readonly action: string;
+  readonly when: 'during' | 'just after';
+}
+
+export class Circumstances {
+  private readonly endings: ({ readonly atUs: Us; readonly losesPower: boolean } & Partial<Interrupted>)[] = [];
+
+  constructor({ world, nemesis }: Engine, nodes: readonly Machine[], latest: () => Action | undefined) {
+    const actionOn = (hosts: readonly number[]): Interrupted | undefined => {
+      const { name, node, answeredUs } = latest() ?? {};
+      if (name === undefined || !hosts.some((host) => world.machines[host]?.name === node)) return undefined;
+      if (answeredUs === undefined) return { action: name, when: 'during' };
+      return world.nowUs - answeredUs <= AFTERMATH_US ? { action: name, when: 'just after' } : undefined;
     };
     const ends = (hosts: readonly number[], losesPower: boolean): void => {
       if (nodes.some(({ id }) => hosts.includes(id)))
-        this.endings.push({ atUs: world.nowUs, losesPower, action: actionOn(hosts) });
+        this.endings.push({ atUs: world.nowUs, losesPower, ...actionOn(hosts) });
     };
     const [{ onStop }, { onFire }] = [world, nemesis];
     world.onStop = (machine, cause, ...rest) => {
@@ -37,20 +49,15 @@ export class Circumstances {
       onStop?.(machine, cause, ...rest);
     };
     nemesis.onFire = (fault, hosts) => {
-      const action = actionOn(hosts);
+      const hit = actionOn(hosts);
       if (KILLS.test(fault.kind)) ends(hosts, false);
-      if (action !== undefined && world.trace.recording) {
-        const event = { type: 'interruption', label: fault.label, action } as const;
-        world.trace.record(
-          world.nowUs,
-          RECORD.note,
-          -1,
-          0,
-          0,
-          0,
-          `${fault.label} comes during the action ${action}`,
-          event,
-        );
+      if (hit !== undefined && world.trace.recording) {
+        const text = `${fault.label} comes ${hit.when} the action ${hit.action}`;
+        world.trace.record(world.nowUs, RECORD.note, -1, 0, 0, 0, text, {
+          type: 'interruption',
+          label: fault.label,
+          ...hit,
+        });
       }
       onFire?.(fault, hosts);
     };
@@ -61,8 +68,8 @@ export class Circumstances {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
     const between = this.endings.filter(({ atUs }) => atUs >= before.callUs && atUs <= (last.returnUs ?? Infinity));
-    const action = between.find((each) => each.action !== undefined)?.action;
-    if (action !== undefined) return { circumstance: `across a restart during ${action}` };
+    const { action, when } = between.find((each) => each.action !== undefined) ?? {};
+    if (action !== undefined) return { circumstance: `across a restart ${when} ${action}` };
     if (between.length === 0) return { circumstance: 'without a restart' };
     return { circumstance: between.some(({ losesPower }) => losesPower) ? 'across a power loss' : 'across a restart' };
   }

@@ -29,7 +29,7 @@ import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import { ACTION_TIMEOUT, PLANNER_SETTINGS } from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import { noteAnomaly } from '../system/run/notes.ts';
-import { Circumstances } from './circumstances.ts';
+import { type Action, Circumstances } from './circumstances.ts';
 import type { Order, Result } from './messages.ts';
 import type { Reply } from './roll-call.ts';
 import { scriptOf, WHEN_UNVARIED } from './scripts.ts';
@@ -86,6 +86,8 @@ export class WorkloadClients {
   /** A client turns to another node before one in so many operations, and after each that fails. */
   private readonly loyalty: number;
   private calls = 0;
+  /** The latest action of the adapter. */
+  private action: Action | undefined;
 
   constructor(engine: Engine, evidence: Evidence, workload: Workload<unknown>, nodes: readonly Machine[]) {
     const { plan, world } = engine;
@@ -119,7 +121,7 @@ export class WorkloadClients {
     );
     this.watchers = this.watching && new Watchers(workload, this.watching, nodes, isVaried);
     this.values = new Values(plan.seed, Number(plan.settings?.['valueBytes'] ?? 0));
-    this.circumstances = new Circumstances(engine, nodes, () => this.clients.at(-1)!.open);
+    this.circumstances = new Circumstances(engine, nodes, () => this.action);
     this.pace = new Pace(world);
     if (isFirst && workload.fill) this.pace.burst(10);
   }
@@ -177,6 +179,7 @@ export class WorkloadClients {
     client.open = this.evidence.attempt(host, input, node);
     if (input.op !== 'action') this.history.push(client.open);
     else if (input.name === REMOVE) this.removals.push(client.open);
+    if (input.op === 'action') this.action = { name: input.name, node };
     if (!isOfWatch(input)) this.engine.invokes();
     const usualMs = this.workload.timeoutMs ?? 2_000;
     const actionMs = Number(this.engine.plan.settings?.[ACTION_TIMEOUT] ?? PLANNER_SETTINGS[ACTION_TIMEOUT]);
@@ -198,6 +201,17 @@ export class WorkloadClients {
     }
     admin.tasks.push(steps());
     return true;
+  }
+
+  /** The administrator does it where there is one, so that the next action waits for it. */
+  remove(): void {
+    const client = this.clients.find(({ machine }) => machine.name === ADMIN) ?? this.clients[0]!;
+    const { script, nodes, writes } = this;
+    function* steps(): Steps {
+      client.node = nodes.find(({ name }) => name === writes.at(-1)?.node) ?? client.node;
+      if (script.remove !== undefined) yield* script.remove(client.draw);
+    }
+    client.tasks.push(steps());
   }
 
   /** Lets a client send one node a read, or else whatever the workload has. */
@@ -272,6 +286,8 @@ export class WorkloadClients {
     const { world } = this.engine;
     const { machine, node, draw } = client;
     const { input } = attempt;
+    if (input.op === 'action')
+      this.action = result.outcome === 'ok' ? { ...this.action!, answeredUs: world.nowUs } : undefined;
     if (!isOfWatch(input))
       this.replies.set(node, { callUs: attempt.callUs, error: 'error' in result ? result.error || 'it failed' : '' });
     if (result.outcome === 'ok') {

@@ -35,6 +35,15 @@ export const LOAD_KINDS: readonly FaultKind[] = [
       return fired();
     },
   }),
+  ownKind({
+    kind: 'load.remove',
+    words: 'a client deletes a key for good, or trims a whole log',
+    lasts: 'instant',
+    strike(strike) {
+      clusterOf(strike.world).clients?.remove();
+      return fired();
+    },
+  }),
 ];
 
 /** Without `fill` each write is recorded and read back, which an adapter may not be built for. */

@@ -77,11 +77,12 @@ export interface OperationEvent {
   readonly value: string | undefined;
 }
 
-/** A fault hits a node on which an action of the adapter is under way. */
+/** A fault hits a node on which an action of the adapter is under way, or has just been answered. */
 interface Interruption {
   readonly type: 'interruption';
   readonly label: string;
   readonly action: string;
+  readonly when: 'during' | 'just after';
 }
 
 export type TraceEvent = OperationEvent | Interruption | ProgramEvent | LifeEvent | HostStop;

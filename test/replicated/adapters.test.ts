@@ -66,6 +66,30 @@ describe('an adapter that is a Linux program', () => {
     await expect(replay(withAdapter(inBash(third), { durationMs: 2_500 }), 1)).rejects.toMatchObject(badInput(text));
   });
 
+  describe('with the optional functions', () => {
+    needs('/usr/bin/python3');
+    const KEYS = { kind: 'key-value', cas: false, delete: true, revisions: true, dump: true, leaseMs: 200 } as const;
+    const LOG = { kind: 'log', partitions: 2, commit: true, trim: true } as const;
+
+    it.each([
+      [KEYS, 'none', 'passed'],
+      [KEYS, 'redelivers', 'watch goes back'],
+      [LOG, 'none', 'passed'],
+    ])('case %#', async (kind, bug, ending) => {
+      const adapter = { command: ['/usr/bin/python3', '-S', 'json-lines.py', 'adapter'] };
+      const system = withAdapter(adapter, {
+        root: new URL('../fixtures/replicated', import.meta.url),
+        services: { n1: { command: ['/usr/bin/python3', '-S', 'json-lines.py', bug] } },
+        workload: { ...kind, watch: true, fill: true, adapter, clients: 1, everyMs: 30 },
+      });
+      const { result, subject } = await runSeed(await systemOf(system), 0, false);
+      expect(result.findings[0]?.site ?? result.verdict).toBe(ending);
+      const done = subject.evidence.attempts.filter(({ outcome }) => outcome === 'ok').map(({ input }) => input.op);
+      const own = kind === LOG ? ['commit', 'committed', 'trim', 'unwatch'] : ['delete', 'dump', 'lease', 'renew'];
+      expect(done).toEqual(expect.arrayContaining([...own, 'watch', 'poll', 'fill']));
+    });
+  });
+
   it('is asked to flush if it never answers', async () => {
     await expect(replay(withAdapter(IDLE), 1)).rejects.toMatchObject(badInput(/flushes stdout/));
   });

@@ -132,6 +132,20 @@ it('a node that was removed need not catch up, and a majority is never removed',
   expect(result).toMatchObject({ verdict: 'passed', faultsFired: ['s1'] });
 });
 
+it('the search removes a member under load, runs the other actions on it and hits the leader', async () => {
+  const system = await systemOf(raftSystem(true, { faults: ['action.remove', 'action.snapshot', 'process.crash'] }));
+  const { draw } = system.generators!.find(({ name }) => name === 'storm')!;
+  const plans = Array.from({ length: 300 }, (_, at) => draw(at + 1));
+  const removing = plans.filter(({ faults }) => faults[0]!.kind === 'action.remove');
+  for (let at = 0; at < sweep(2, 30); at++) {
+    const { verdict, faultsFired } = (await runOn(system, removing[at]!, { recording: false })).result;
+    expect(verdict).toBe('passed');
+    expect(faultsFired).toEqual(
+      expect.arrayContaining(['1-action.remove', 'setting-2-action.snapshot', '3-process.crash']),
+    );
+  }
+});
+
 /** Two nodes whose state is a function of their number, and of how long their process has lived. */
 function ticking(state: (id: number, ticks: number) => NodeState, more: object = {}) {
   const node = (host: Host) => ({

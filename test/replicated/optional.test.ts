@@ -99,6 +99,20 @@ it('no client sends anything in an idle stretch', async () => {
   expect([...new Set(attempts.map(({ callUs }) => Math.floor(callUs / 1e6)))].slice(0, 2)).toEqual([0, 3]);
 });
 
+it.each<[Name, string]>([
+  ['keys', 'delete'],
+  ['log', 'trim'],
+])('%s: a plan can let the work before an idle stretch end with a %s', async (name, op) => {
+  const system = await systemOf(richSystem({ ...KINDS[name], watch: false }));
+  const faults = ['load.idle', 'load.remove'].map((kind, at): FaultPlan => {
+    const trigger = { kind: 'at', atUs: (at + 1) * 1e6 } as const;
+    return { label: kind, kind, trigger, target: { kind: 'hosts', hosts: [0] }, durationUs: 0, params: {} };
+  });
+  const { subject } = await runOn(system, { ...system.draw(0), faults }, { recording: false });
+  const last = subject.evidence.attempts.findLast(({ callUs }) => callUs >= 2e6 && callUs < 3e6);
+  expect(last).toMatchObject({ input: { op }, outcome: 'ok' });
+});
+
 it('the seeds vary the load', async () => {
   const system = await systemOf(richSystem(KINDS.keys));
   const plans = Array.from({ length: 100 }, (_, at) => system.draw(at + 1));

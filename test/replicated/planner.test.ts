@@ -49,6 +49,16 @@ it.each([
   expect(await firstFailure('none', strategy, sweep(3, 100))).toBeUndefined();
 });
 
+it('a node is ended before a write that it has put off until after its answer', async () => {
+  const system = await store('deferred compaction');
+  const plans = seeds(40).map(strategyOf('maintenance', { system }));
+  const plan = plans.find(({ faults }) => faults[2]?.params['pauseUs'] !== undefined)!;
+  const { result } = await runOn(system, { ...plan, faults: plan.faults.slice(0, 3) }, { recording: false });
+  expect(result.findings).toMatchObject([
+    { site: 'lost', args: { circumstance: 'across a restart just after compact' } },
+  ]);
+});
+
 it.each<[NonNullable<SystemDefinition['faults']>]>([
   [[...USUAL_FAULTS, 'action.compact', 'action.remove']],
   [['process.pause']],

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { cpuSeconds } from '../cpu-seconds.mjs';
 import { built } from './built.mjs';
 import { SYSTEMS } from './systems.mjs';
-import { BUGS } from './table.mjs';
+import { BUGS, MINUTES } from './table.mjs';
 
 const { strategyOf } = await built('campaign/strategy');
 const { headline, runSeed, systemOf } = await built('explore/seeds');
@@ -13,6 +13,9 @@ const { runOn } = await built('system/run/system');
 
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
+const isUnfixed = ({ set, release, fixed }) =>
+  set === 'tuned' && release.split('-')[0] === task.release.split('-')[0] && fixed === undefined;
+const known = BUGS.filter((bug) => bugs.includes(bug) || isUnfixed(bug));
 const system = await systemOf(await SYSTEMS[task.system]());
 const variations = new Variations(system, task.firstSeed);
 let nextSeed = task.firstSeed;
@@ -48,26 +51,30 @@ function matches({ cause: { failure = /^/, faults = /^/, log = /^/ } }, facts) {
   return failure.test(facts.failure) && faults.test(facts.faults) && facts.logs.some((each) => log.test(each));
 }
 
-function keep(plan, name) {
+function keep(plan, { logs }, name) {
+  const path = `${task.plans}/${name.replace(/\W+/g, '-')}`;
   mkdirSync(task.plans, { recursive: true });
-  writeFileSync(`${task.plans}/${name.replace(/\W+/g, '-')}.json`, JSON.stringify(plan));
+  writeFileSync(`${path}.json`, JSON.stringify(plan));
+  writeFileSync(`${path}.log`, logs.join('\n\nThe next node:\n'));
 }
 
 const runs = [];
-const firstWith = ({ report }) => runs.find(({ outcome, at }) => outcome === report && at <= task.seconds);
-for (
-  let before = cpuSeconds();
-  before < task.seconds && (task.whole || !bugs.every(firstWith));
-  before = runs.at(-1).at
-) {
+const limitOf = ({ set }) => 60 * Number(task.minutes ?? MINUTES[set]);
+const firstWith = ({ report }) => runs.find(({ reports }) => reports.includes(report));
+const isFound = (bug) => firstWith(bug)?.at <= limitOf(bug);
+const isSought = (bug) => cpuSeconds() < limitOf(bug) && (task.whole || !isFound(bug));
+for (let before = cpuSeconds(); bugs.some(isSought); before = runs.at(-1).at) {
   const run = await nextRun();
   const { verdict, reason, findings, plan } = run.result;
   const facts = factsOf(run);
   const other = findings[0]?.site ?? (reason || verdict);
-  const outcome = (verdict === 'failed' && bugs.find((bug) => matches(bug, facts))?.report) || other;
+  // The causes of the release's other bugs are known too, so that only unexplained failures go by their symptom.
+  const reports = known.flatMap((bug) => (verdict === 'failed' && matches(bug, facts) ? bug.report : []));
+  const outcome = reports.join(' or ') || other;
   const at = cpuSeconds();
-  runs.push({ origin: run.origin, seed: plan.seed, outcome, at, cost: at - before });
-  if (task.plans !== undefined && verdict === 'failed') keep(plan, `${task.system} ${outcome} ${plan.seed}`);
+  runs.push({ origin: run.origin, seed: plan.seed, reports, outcome, at, cost: at - before });
+  if (task.plans !== undefined && verdict === 'failed')
+    keep(plan, facts, `${task.system} ${task.release} ${outcome} ${plan.seed} run ${runs.length}`);
   if (task.verbose)
     console.log(
       `    seed ${plan.seed}, ${run.origin}, ${(at - before).toFixed(1)} s, ${outcome} [${facts.faults}] ${facts.failure}`,
@@ -76,8 +83,9 @@ for (
 
 for (const bug of bugs) {
   const first = firstWith(bug);
-  const found = first && `found after ${Math.round(first.at)} CPU s (seed ${first.seed}, ${first.origin})`;
-  console.log(`  ${bug.report}: ${found ?? `not found in ${Math.round(cpuSeconds())} CPU s and ${runs.length} runs`}`);
+  const when = first && `after ${Math.round(first.at)} CPU s (seed ${first.seed}, ${first.origin})`;
+  const missed = `not found in ${limitOf(bug)} CPU s and ${runs.filter(({ at }) => at <= limitOf(bug)).length} runs`;
+  console.log(`  ${bug.report}: ${isFound(bug) ? `found ${when}` : missed + (first ? `, but ${when}` : '')}`);
 }
 for (const [origin, own] of Map.groupBy(runs, (run) => run.origin)) {
   const outcomes = [...Map.groupBy(own, (run) => run.outcome)].map(([name, { length }]) => `${length} ${name}`);
@@ -85,4 +93,4 @@ for (const [origin, own] of Map.groupBy(runs, (run) => run.origin)) {
     `    ${origin}, ${Math.round(own.reduce((sum, { cost }) => sum + cost, 0))} CPU s: ${outcomes.join(', ')}`,
   );
 }
-process.exit((task.fixed ? bugs.some(firstWith) : !bugs.every(firstWith)) ? 1 : 0);
+process.exit((task.fixed ? bugs.some(firstWith) : !bugs.every(isFound)) ? 1 : 0);

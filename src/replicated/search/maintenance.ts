@@ -1,15 +1,14 @@
 /** Actions run often, and faults land inside them, or inside the maintenance that the nodes begin by themselves. */
-import { EVERYBODY, following, next } from '../../faults/script.ts';
+import { EVERYBODY, next } from '../../faults/script.ts';
 import type { Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
 import { fileCallOf } from '../../system/planner/sightings.ts';
 import type { Baseline, Reached } from '../../system/run/draw.ts';
+import { AFTERMATH_US } from '../circumstances.ts';
 import type { Repertoire } from './repertoire.ts';
 
-/** A node may answer first, and do the work afterwards. */
-export const AFTERMATH_US: Us = 150 * MS;
 /** What a node gets to come back from a fault, before the next action begins. */
 const COMEBACK_US: Us = 1_500 * MS;
 
@@ -50,30 +49,37 @@ export function maintenance(script: Script, repertoire: Repertoire): void {
   const { moves, actions, workUs } = repertoire;
   // What one interrupted action leaves behind often does harm only in a later one on the same node.
   const favourite = draw.pick(moves.nodes);
-  let hasFault = false;
   // The boot and the final checks cost the same in a longer run.
-  for (let atUs = draw.int(200, 1_000) * MS; atUs < 2 * workUs || !hasFault; atUs += draw.int(200, 800) * MS) {
+  const untilUs = Math.max(2 * workUs, SECOND);
+  for (let atUs = draw.int(200, 999) * MS; atUs < untilUs; atUs += draw.int(0, 300) * MS) {
     const host = draw.chance(3, 4) ? favourite : draw.pick(moves.nodes);
-    const trigger = moves.after(atUs);
-    if (actions.length > 0 && draw.chance(1, 2)) {
-      repertoire.act(script, draw.pick(actions), trigger, host);
-      continue;
-    }
-    if (actions.length > 0 && draw.chance(5, 6)) interruptAction(script, repertoire, trigger, host);
-    else interruptOwnWork(script, repertoire, trigger, host);
-    hasFault = true;
+    const order = draw.shuffle(actions);
+    const name = draw.chance(7, 8) ? order.at(-1) : undefined;
+    if (name === undefined) interruptOwnWork(script, repertoire, moves.after(atUs), host);
+    else interruptAction(script, repertoire, name, atUs, host);
     atUs += COMEBACK_US;
+    if (order.length === 0 || draw.chance(1, 3)) continue;
+    // The data moves on, so that what was left behind is stale when the interrupted action runs again.
+    repertoire.remove(script, moves.after(atUs));
+    for (const each of order.slice(-3)) {
+      repertoire.act(script, each, moves.after(atUs + 20 * MS), host);
+      atUs += draw.int(AFTERMATH_US / 2, 1.5 * AFTERMATH_US);
+    }
   }
 }
 
-function interruptAction(script: Script, repertoire: Repertoire, start: Trigger, host: number): void {
+/** Its parts do not wait for one another, so that shrinking can drop each of them. */
+function interruptAction(script: Script, repertoire: Repertoire, name: string, atUs: Us, host: number): void {
   const { draw } = script;
-  const name = draw.pick(repertoire.actions);
-  const trigger = draw.chance(1, 2) ? following(repertoire.idle(script, start, SECOND), draw.int(0, 300) * MS) : start;
-  const action = repertoire.act(script, name, trigger, host);
+  const { moves, endings } = repertoire;
+  const isIdle = draw.chance(2, 3);
+  if (isIdle) repertoire.idle(script, moves.after(atUs), SECOND);
+  // A log that ends with a removal must remember a position that none of its data has.
+  if (isIdle && draw.chance(2, 3)) repertoire.remove(script, moves.after(atUs + 20 * MS));
+  const action = repertoire.act(script, name, moves.after(atUs + draw.int(30, 200) * MS), host);
   // An action that is replicated may be finished on the node that answers, and half done on the others.
-  if (repertoire.endings.length > 0 && repertoire.moves.nodes.length > 1 && draw.chance(1, 4)) {
-    repertoire.hit(script, repertoire.endings, next(actionMarks(name).succeeds, action), EVERYBODY);
+  if (endings.length > 0 && moves.nodes.length > 1 && draw.chance(1, 4)) {
+    repertoire.hit(script, endings, next(actionMarks(name).succeeds, action), EVERYBODY);
     return;
   }
   const begun = next(actionMarks(name).begins, action);
@@ -83,12 +89,18 @@ function interruptAction(script: Script, repertoire: Repertoire, start: Trigger,
     repertoire.interruptSoon(script, { ...place, trigger: { ...begun, delayUs: script.soon() } });
     return;
   }
+  if (isIdle && endings.length > 0 && countOf(points, 'write') > 0 && draw.chance(1, 3)) {
+    repertoire.endBeforeLateWrite(script, begun, place.target);
+    return;
+  }
   // Each kind of operation is as likely as any other, so the one rename is hit as often as all the writes.
   const { mark, count } = draw.pick(points);
   const call = fileCallOf(mark);
-  if (call !== undefined && repertoire.endings.length > 0 && draw.chance(1, 3))
-    repertoire.endInCall(script, begun, place.target, call, draw.int(1, countOf(points, call)));
-  else repertoire.interrupt(script, { ...place, trigger: { ...next(mark, action, 0, draw.int(1, count)), host } });
+  // The last operation of a kind is often the one that commits.
+  const nthOf = (last: number): number => draw.pick([last, draw.int(1, last)]);
+  if (call !== undefined && endings.length > 0 && draw.chance(1, 3))
+    repertoire.endInCall(script, begun, place.target, call, nthOf(countOf(points, call)));
+  else repertoire.interrupt(script, { ...place, trigger: { ...next(mark, action, 0, nthOf(count)), host } });
 }
 
 const countOf = (points: readonly Point[], call: string): number =>

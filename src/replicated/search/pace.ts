@@ -3,18 +3,20 @@ import type { Us } from '../../sim/time.ts';
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { CALM } from '../../system/planner/strategy.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
-import { AFTERMATH_US } from './maintenance.ts';
+import { AFTERMATH_US } from '../circumstances.ts';
 import { maintenanceOf } from './repertoire.ts';
 
 interface Acting<Node> {
   readonly nodes: readonly Node[];
-  readonly clients: { readonly isActing: boolean } | undefined;
+  readonly clients: { readonly isActing: boolean; isWorking: boolean } | undefined;
   act(name: string, node: Node): boolean;
 }
 
 /** The run without faults shows which files each action touches. Some actions work only on some nodes. */
 export function tryActions<Node>({ engine, definition, waitFor }: ClusterRun, cluster: Acting<Node>): void {
   const { world, subject } = engine;
+  // The writes of clients would be taken for steps of the action.
+  cluster.clients!.isWorking = false;
   for (const name of maintenanceOf(definition)) {
     for (const node of cluster.nodes) {
       if (!engine.running || world.marks.has(actionMarks(name).succeeds)) break;
@@ -23,6 +25,7 @@ export function tryActions<Node>({ engine, definition, waitFor }: ClusterRun, cl
       engine.advance(world.nowUs + AFTERMATH_US);
     }
   }
+  cluster.clients!.isWorking = true;
 }
 
 /** Lets the workload go on until the faults of a plan with the setting `calmUs` are over. It began at `beganUs`. */

@@ -1,4 +1,5 @@
 /** What the strategies for replicated logs are made of. */
+import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { RARE_MARK } from '../../faults/rare-points.ts';
 import { EVERYBODY, following, type Moment, next, REACHER } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
@@ -81,6 +82,12 @@ export class Repertoire {
     return script.add(`${draw.pick(this.endings)}-in-call`, trigger, target, params);
   }
 
+  /** Ends a node before a write that it has put off. Few calls lie in that state, but much of the time does. */
+  endBeforeLateWrite(script: Script, trigger: Trigger, target: Target): string {
+    const params = { call: 'write', pauseUs: script.draw.pick([15, 30]) * MS };
+    return script.add(`${script.draw.pick(this.endings)}-in-call`, trigger, target, params);
+  }
+
   /** Interrupts a node at once, or a few writes or syncs later. */
   readonly interruptSoon: Move<Script> = (script, place) => {
     const { draw } = script;
@@ -122,6 +129,13 @@ export class Repertoire {
   /** No client writes for a while. A busy log hides what has happened to its end behind newer entries. */
   idle(script: Script, trigger: Trigger, forUs: Us = 2 * SECOND): string {
     return script.setting('load.idle', trigger, this.client, { forUs });
+  }
+
+  /** Adds nothing if the workload neither deletes nor trims. */
+  remove(script: Script, trigger: Trigger): void {
+    const operations = operationsOf(this.ground.definition.workload!);
+    if (operations.includes('delete') || operations.includes('trim'))
+      script.setting('load.remove', trigger, this.client, {});
   }
 
   burst(script: Script, trigger: Trigger, writes: number): string {

@@ -33,8 +33,8 @@ const FAR_BEHIND: Situation = {
     const kind = absences[visit % absences.length]!;
     const away = repertoire.hit(script, [kind], repertoire.early(script), onHost(host), moves.longestUs);
     // Nobody has told us how many entries the system keeps for its followers.
-    const most = Math.ceil(burstMaxOf(ground.definition.workload!) / draw.pick([1, 1, 16]));
-    const writes = draw.int(Math.ceil(0.7 * most), most);
+    const most = Math.ceil(burstMaxOf(ground.definition.workload!) / (visit % 4 === 3 ? 16 : 1));
+    const writes = draw.int(Math.ceil(0.6 * most), most);
     const burst = repertoire.burst(script, next(MOMENTS.acknowledgement, away, 0, 2), writes);
     const chosen = draw.shuffle(actions).slice(0, draw.int(0, 2));
     for (const name of chosen) for (const other of others) repertoire.act(script, name, next(BURST_DONE, burst), other);
@@ -161,6 +161,42 @@ const HASTY_RESTARTS: Situation = {
   },
 };
 
+/** One kind of fault comes and goes, each time for about as long as a timeout. Jepsen and TigerBeetle's VOPR work so. */
+const ON_AND_OFF: Situation = {
+  isPossible: canLoseNode,
+  write(script, repertoire, visit) {
+    const { draw } = script;
+    const { moves, absences, workUs } = repertoire;
+    const kind = absences[visit % absences.length]!;
+    for (let atUs = 0; atUs < 2 * workUs; atUs += draw.int(100, 1_000) * MS) {
+      const lastsUs = draw.int(300, 2_500) * MS;
+      repertoire.hit(script, [kind], moves.after(atUs), inLine(draw.pick([0, 0, 1])), lastsUs);
+      atUs += lastsUs;
+    }
+  },
+};
+
+/**
+ * A node catches up while its disk lags, as with the sleeping failpoints of etcd's robustness tests. The leader goes
+ * meanwhile, so the node is needed for a quorum. Then it ends, and may have promised more than it has stored.
+ */
+const SLOW_CATCH_UP: Situation = {
+  isPossible: (repertoire) => IGNORANT_QUORUM.isPossible(repertoire) && canRestart(repertoire),
+  write(script, repertoire) {
+    const { draw } = script;
+    const { moves, absences } = repertoire;
+    const host = draw.pick(moves.nodes);
+    const lastsUs = Math.min(moves.longestUs, draw.int(1_500, 3_000) * MS);
+    const back = following(repertoire.hit(script, absences, repertoire.early(script), onHost(host), lastsUs), lastsUs);
+    const brakes = moves.allowed('disk.slow', 'thread.delay');
+    if (brakes.length > 0) repertoire.hit(script, brakes, back, onHost(host), 3 * SECOND);
+    const gone = repertoire.hit(script, absences, back, ROLES.leader, draw.int(2, 4) * SECOND);
+    const end = repertoire.interruptRecovery(script, gone, host);
+    script.end([gone], following(end));
+    repertoire.hit(script, absences, following(end), ROLES.leader, 2 * SECOND);
+  },
+};
+
 /** In the order in which a search takes them. Those with many variants stand here more than once. */
 const TABLE: readonly Situation[] = [
   SUDDEN_END,
@@ -172,10 +208,15 @@ const TABLE: readonly Situation[] = [
   FAR_BEHIND,
   SHORT_TERMS,
   SUDDEN_END,
+  FAR_BEHIND,
   HALF_CONNECTED,
   LONG_FAULT,
   FAR_BEHIND,
   HASTY_RESTARTS,
+  ON_AND_OFF,
+  FAR_BEHIND,
+  SLOW_CATCH_UP,
+  LONG_FAULT,
 ];
 
 /** Returns what writes the situations in turn, or undefined if the definition allows none. */

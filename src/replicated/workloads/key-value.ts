@@ -12,7 +12,7 @@ const LIVE_LEASES_MAX = 2;
 export class KeyValueScript implements Script {
   private readonly fresh: () => string;
   private readonly keys: string[];
-  /** Keys that are never written again, so that nothing hides what a snapshot or a compaction does to old data. */
+  /** Keys that get no further value, so that nothing hides what a snapshot or a compaction does to old data. */
   private readonly retired: string[] = [];
   private readonly retiredMax: number;
   private readonly mix: readonly string[];
@@ -49,9 +49,15 @@ export class KeyValueScript implements Script {
     }
     const input = this.inputOf(op, key, draw);
     const write = yield* this.change(input);
-    if (this.retired.length >= this.retiredMax || !isOk(write) || !this.keys.includes(key)) return;
-    if (draw.chance(1, input.op === 'delete' ? 2 : 12))
-      this.keys[this.keys.indexOf(key)] = `k${this.keys.length + this.retired.push(key)}`;
+    if (isOk(write) && draw.chance(1, input.op === 'delete' ? 2 : 12)) this.retire(key);
+  }
+
+  *remove(draw: Stream): Steps {
+    if (!this.mix.includes('delete')) return;
+    const stored = [...this.recent].flatMap(([key, values]) => (values.length > 0 ? key : []));
+    if (stored.length === 0) yield* this.write(draw);
+    const key = stored.length > 0 ? draw.pick(stored) : this.lastWritten;
+    if (isOk(yield* this.change({ op: 'delete', key }))) this.retire(key);
   }
 
   write(draw: Stream): Steps<Attempt> {
@@ -73,6 +79,11 @@ export class KeyValueScript implements Script {
   isProgress({ input: { op }, output }: Attempt): boolean {
     // Without a revision, a delete does not say whether it has changed anything.
     return op === 'put' || ((op === 'cas' || op === 'delete') && Boolean(output));
+  }
+
+  private retire(key: string): void {
+    if (this.retired.length < this.retiredMax && this.keys.includes(key))
+      this.keys[this.keys.indexOf(key)] = `k${this.keys.length + this.retired.push(key)}`;
   }
 
   /** A key without a value gets a put. */

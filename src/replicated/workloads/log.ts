@@ -63,6 +63,13 @@ export class LogScript implements Script {
     return append;
   }
 
+  *remove(draw: Stream): Steps {
+    const { where, end } = this.pick(draw);
+    if (!this.trims) return;
+    const last = itemsOf<LogEntry>(yield { op: 'read', from: end, ...where }).at(-1);
+    if (last !== undefined) yield { op: 'trim', before: last.offset + 1, ...where };
+  }
+
   *readAll(): Steps<Attempt[]> {
     const reads: Attempt[] = [];
     for (const { where, hasCommit } of this.partitions) {

@@ -16,12 +16,12 @@ export interface FaultMoment extends Moment {
   readonly hosts: readonly number[];
   /** Infinity while it lasts at the failure. */
   readonly endUs: number;
-  /** The action of a workload's adapter that was under way on a host that it hit. */
+  /** The action of a workload's adapter that was under way, or just answered, on a host that it hit. */
   readonly during?: string;
 }
 
 /** Actions and changes of a workload's load are planned like faults, but break nothing. */
-export const isOrdinary = (kind: string): boolean => /^action\.|^load\.(burst|idle)$/.test(kind);
+export const isOrdinary = (kind: string): boolean => /^action\.|^load\.(burst|idle|remove)$/.test(kind);
 
 /** A fault that lasts no longer than this is over before anything but one event can meet it. */
 const BRIEF_US = MS;
@@ -75,6 +75,8 @@ function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultM
     const action = `the action ${kind.slice('action.'.length)}`;
     return { ...moment, text: `${action} is requested`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };
   }
+  if (kind === 'load.remove')
+    return { ...moment, host: -1, hosts: [], text: 'a client is told to delete data', cause: 'a deletion' };
   if (isOrdinary(kind) && ('writes' in params || 'forUs' in params)) {
     const cause =
       'writes' in params
@@ -84,7 +86,7 @@ function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultM
   }
   const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
   if (event?.type !== 'interruption') return moment;
-  const during = ` during the action ${event.action}`;
+  const during = ` ${event.when} the action ${event.action}`;
   return {
     ...moment,
     during: event.action,

@@ -19,7 +19,7 @@ const reachesLastRestart = ({ records }: Pick<FailedRun, 'records'>): boolean =>
   records.some(({ kind }) => kind === RECORD.operator);
 
 /** A variant that meets something unsupported shows nothing, and must not cost the user the explanation. */
-function ignoreUserError(error: unknown): undefined {
+export function ignoreUserError(error: unknown): undefined {
   if (!isUserError(error)) throw error;
 }
 

@@ -2,6 +2,7 @@ import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import type { Recorded } from './explain.ts';
+import { ignoreUserError } from './needed-kinds.ts';
 
 /** Begins a note of the trace about something that a power loss has taken. */
 export const LOSS = 'never synced: ';
@@ -37,7 +38,9 @@ export async function notesOnExt4(
   for (let outcome = 1; hasLost && outcome <= OUTCOMES; outcome++)
     plans.push({ ...undecided, settings: { ...settings, outcome } });
   for (const each of plans) {
-    const { findings } = (await run(each, { recording: false })).result;
+    const outcome = await run(each, { recording: false }).catch(ignoreUserError);
+    if (outcome === undefined) return [];
+    const { findings } = outcome.result;
     if (findings.some(({ property, site }) => property === finding.property && site === finding.site))
       return ['The same failure also comes on ext4 in its default mode.'];
   }

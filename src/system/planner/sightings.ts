@@ -4,6 +4,7 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import { ROUTINE_US, SEEN_MARK } from '../../faults/rare-points.ts';
+import { DATE_WORD } from '../../plan/line-kinds.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 
@@ -28,7 +29,15 @@ export const fileCallOf = (mark: string): string | undefined =>
 /** Words with digits are times, counters and ids. The rest is hashed, because marks are stored and a line may hold a secret. */
 function kindOf(text: string): string {
   const words = text.slice(0, LENGTH_MAX).match(/\b[A-Za-z_]{2,}\b/g) ?? [];
-  return (mixString(0, words.slice(0, WORDS_MAX).join(' ')) >>> 0).toString(36);
+  return (
+    mixString(
+      0,
+      words
+        .filter((word) => !DATE_WORD.test(word))
+        .slice(0, WORDS_MAX)
+        .join(' '),
+    ) >>> 0
+  ).toString(36);
 }
 
 export class Sightings {

@@ -3,7 +3,7 @@
  * two `writeSync` calls, or the steps of a commit in SQLite.
  */
 import type { Engine } from '../../engine/engine.ts';
-import { choice, type FaultKind, number } from '../../faults/kind.ts';
+import { choice, type FaultKind, HOUR_US, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
 import type { CallWatcher } from '../../kernel/file-requests.ts';
@@ -43,6 +43,9 @@ interface Armed {
   readonly host: number;
   readonly call: string;
   readonly when: string;
+  /** Only calls count before which the host has left its files alone for so long. */
+  readonly pauseUs: Us;
+  lastCallUs?: Us;
   left: number;
 }
 
@@ -94,7 +97,11 @@ export class CallFaults implements CallWatcher {
     if (when === 'before') sightingsOf(engine)?.file(host, call, path);
     if (when === 'after' && call === 'fsync') this.afterSync?.(host);
     for (const each of this.armed) {
-      if (each.host !== host || each.call !== call || each.when !== when || --each.left > 0) continue;
+      if (each.host !== host) continue;
+      const { nowUs } = engine.world;
+      const hasPaused = nowUs - (each.lastCallUs ?? nowUs) >= each.pauseUs;
+      each.lastCallUs = nowUs;
+      if (!hasPaused || each.call !== call || each.when !== when || --each.left > 0) continue;
       const { label, kind } = each.fault;
       const kernel = this.kernelOf(host);
       this.armed.delete(each);
@@ -108,7 +115,7 @@ export class CallFaults implements CallWatcher {
   arm(strike: Strike): Outcome {
     const { fault, hosts } = strike;
     const [call, when, left] = [strike.choice('call'), strike.choice('when'), strike.number('nth')];
-    const armed = { fault, host: hosts[0]!, call, when, left };
+    const armed = { fault, host: hosts[0]!, call, when, left, pauseUs: strike.number('pauseUs') };
     this.armed.add(armed);
     return { kind: 'armed', end: () => void this.armed.delete(armed) };
   }
@@ -122,7 +129,12 @@ const ENDING: readonly FaultKind[] = [
     kind: kind!,
     words: words!,
     lasts: 'instant',
-    params: [choice('call', CALLS, 'write'), choice('when', ['before', 'after'], 'before'), number('nth', 1, 1e9, 1)],
+    params: [
+      choice('call', CALLS, 'write'),
+      choice('when', ['before', 'after'], 'before'),
+      number('nth', 1, 1e9, 1),
+      number('pauseUs', 0, HOUR_US, 0),
+    ],
     strike: (strike, own) => own.calls.arm(strike),
   }),
 );
