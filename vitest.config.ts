@@ -25,7 +25,7 @@ const LONG = [
   'test/cli/users-bundles.test.ts',
   'test/system/boot.test.ts',
   'test/examples/*.test.ts',
-  'test/linux/code/{commands,go}.test.ts',
+  'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
   'test/linux/spinning.test.ts',
   'test/node/{children,fallbacks,like-node}.test.ts',

@@ -97,6 +97,8 @@ export interface Commands {
   start(host: Surroundings, launch: Launch): Started;
   /** What has been loaded so far. The command comes first. */
   code(): CodeFile[];
+  /** The real paths of the files that have been opened so far, by the paths that programs use. */
+  readonly opened: ReadonlyMap<string, string>;
   /** The digests of the executables and libraries that have been loaded so far, and what matters of the machine. */
   environment(): Record<string, string>;
   /** The digests of all real files that have been loaded or opened so far. */

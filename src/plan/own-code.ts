@@ -22,6 +22,8 @@ export interface OwnCode {
   readonly places: readonly (readonly CodeLine[])[];
   /** What the binary lacks and how to add that, as a sentence without its subject; or ''. */
   readonly lack: string;
+  /** Whether even the smallest function is sure to show that it has run. */
+  readonly hasNoInlining?: boolean;
 }
 
 /** An executable or library of a user's service. */
@@ -30,6 +32,8 @@ export interface UserBinary {
   /** The same in all processes, as long as the file does not change. */
   readonly key: string;
   code(): OwnCode;
+  /** Only for a JVM, which has no breakpoints: the places that each of JaCoCo's files adds to those before it. */
+  placesIn?(execFiles: readonly string[]): number[][];
 }
 
 /** What the runs of a campaign or gate have reached in one binary. */
@@ -55,9 +59,12 @@ export const shortName = (name: string): string => name.replace(/^[\w.~%/-]*\/(?
 /** A file with the folder that it is in. */
 export const shortFile = (file: string): string => file.split('/').slice(-2).join('/');
 
-/** A user may leave out the beginning of a name, as in `(*WAL).Save` or `Save`. */
-export const isNamed = (name: string, typed: string): boolean =>
-  name.endsWith(typed) && /(^|[./: ])$/.test(name.slice(0, -typed.length));
+/** A user may leave out the beginning of a name, as in `(*WAL).Save` or `Save`, and its type arguments. */
+export function isNamed(name: string, typed: string): boolean {
+  if (name.endsWith(typed) && /(^|[./: ])$/.test(name.slice(0, -typed.length))) return true;
+  const plainer = name.replace(/(?<=\w)(<[^<>]*>|\[[^[\]]*\])/g, '');
+  return plainer !== name && isNamed(plainer, typed);
+}
 
 /** What is wrong with a name that a user has typed; nothing if one of the binaries has such a function. */
 export function functionMistakes(
@@ -76,6 +83,19 @@ export function functionMistakes(
     'for a function of a library, list its package under `packages` of the service',
   ];
   return [{ problem, remedy: remedies.join('; ') }];
+}
+
+/** The same for a function at whose call a fault is to come. */
+export function callMistakes(typed: string, binaries: readonly UserBinary[] = []): ReturnType<typeof functionMistakes> {
+  const lack = 'runs on the JVM, whose methods cannot trigger faults';
+  return functionMistakes(
+    typed,
+    binaries.map((each) => (each.placesIn ? withoutCode(each.path, lack) : each)),
+  );
+}
+
+export function withoutCode(path: string, lack: string): UserBinary {
+  return { path, key: path, code: () => ({ functions: [], places: [], lack }) };
 }
 
 function nearestNames(typed: string, names: readonly string[]): string[] {

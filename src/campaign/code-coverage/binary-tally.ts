@@ -130,6 +130,8 @@ export class BinaryTally {
   }
 
   private known(): Tallied[] {
-    return [...new Set(this.functions)].filter(({ isReached, bytes }) => isReached || bytes > VANISHING_BYTES);
+    return [...new Set(this.functions)].filter(
+      ({ isReached, bytes }) => isReached || this.code.hasNoInlining || bytes > VANISHING_BYTES,
+    );
   }
 }

@@ -1,6 +1,7 @@
 /** In a worker: the places of binaries that its runs have reached. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeWhole } from '../../plan/input/write-file.ts';
 
 /** Names the folder in which each worker leaves a file, with a {@link RunNews} on each line. */
 export const FOLDER_VARIABLE = 'FIREDRILL_BINARY_COVERAGE';
@@ -14,6 +15,7 @@ export interface RunNews {
 }
 
 let binaries: Map<string, { readonly places: Set<number>; reported: number }> | undefined;
+const jacocoData = new Map<object, Uint8Array>();
 
 /** Begins to collect if the parent has asked for that. Returns what to call after each run. */
 export function collectReached(): (traceHash: string) => void {
@@ -26,6 +28,9 @@ export function collectReached(): (traceHash: string) => void {
       places[key] = [...binary.places].slice(binary.reported);
       binary.reported = binary.places.size;
     }
+    // Pieces of JaCoCo's format can simply be joined.
+    if (jacocoData.size > 0) writeWhole(join(folder, `${traceHash}.exec`), Buffer.concat([...jacocoData.values()]));
+    jacocoData.clear();
     const news: RunNews = { atMs: Date.now(), traceHash, places };
     appendFileSync(join(folder, `${process.pid}.jsonl`), `${JSON.stringify(news)}\n`);
   };
@@ -37,7 +42,7 @@ export function reachedIn(key: string): Set<number> | undefined {
   return binaries?.get(key)?.places;
 }
 
-/** Pieces of JaCoCo's format can simply be joined. */
-export function keepJacocoData(bytes: Uint8Array): void {
-  if (binaries !== undefined) appendFileSync(join(process.env[FOLDER_VARIABLE]!, `${process.pid}.exec`), bytes);
+/** Each answer of a JVM's agent includes its earlier ones. */
+export function keepJacocoData(jvm: object, bytes: Uint8Array): void {
+  if (binaries !== undefined) jacocoData.set(jvm, bytes);
 }

@@ -7,7 +7,7 @@ import { systemReason, UserError } from '../user-error.ts';
  * what was there before stays until the new text is whole. A pipe or a device is written to as it is. Throws what the
  * file system says.
  */
-export function writeWhole(path: string, text: string): void {
+export function writeWhole(path: string, text: string | Uint8Array): void {
   const place = ordinaryPlace(path);
   if (place === null) {
     writeFileSync(path, text);

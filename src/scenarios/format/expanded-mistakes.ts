@@ -9,7 +9,7 @@ import { faultKindNames } from '../../faults/kinds.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { DISK_OPTIONS, LINK_OPTIONS } from '../../plan/form/hardware.ts';
 import { type Mistake, type Path, pathOf } from '../../plan/input/diagnostics.ts';
-import { functionMistakes } from '../../plan/own-code.ts';
+import { callMistakes } from '../../plan/own-code.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { groupsOf, toPlan } from './expand.ts';
@@ -111,7 +111,7 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
   ]);
   const ofMarks = marksOf(plan).flatMap(({ path, mark }) => {
     const { name = NEW_FUNCTION } = awaitedCall(mark) ?? {};
-    if (name !== NEW_FUNCTION) return functionMistakes(name, system?.binaries?.()).map((each) => ({ path, ...each }));
+    if (name !== NEW_FUNCTION) return callMistakes(name, system?.binaries?.()).map((each) => ({ path, ...each }));
     const [head = '', ...rest] = mark.split(':');
     const family = families.get(head);
     if (family !== undefined) return unknownName(path, family.what, rest.join(':'), family.names);

@@ -11,9 +11,10 @@ import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
 import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
 import { readCached, writeCached } from '../../node/cache-file.ts';
 import type { Image } from '../../node/realm/image.ts';
-import { functionMistakes, type UserBinary } from '../../plan/own-code.ts';
+import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Definition } from '../definition/definition.ts';
+import { classesOf } from './jacoco.ts';
 
 const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
 const LIBRARY = /\.so[.\d]*$/;
@@ -68,7 +69,7 @@ export class OwnBinary implements UserBinary {
 
 const known = new Map<string, OwnBinary>();
 
-/** Undefined for a file without symbols, an interpreter, and an installed library that `packages` cannot mean. */
+/** Undefined for a file without symbols, an interpreter, and a library without any of the user's code. */
 function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
   if (INTERPRETER.test(basename(path))) return undefined;
   if (LIBRARY.test(path) && !path.startsWith(`${HOME}/`) && packages === undefined) return undefined;
@@ -76,7 +77,8 @@ function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
   if (!binary?.hasSymbols) return undefined;
   const key = JSON.stringify([binary.key, packages]);
   if (!known.has(key)) known.set(key, new OwnBinary(binary, key, packages));
-  return known.get(key);
+  const own = known.get(key)!;
+  return LIBRARY.test(path) && own.code().functions.length === 0 ? undefined : own;
 }
 
 const ofMappings = new WeakMap<CodeMapping, OwnBinary | undefined>();
@@ -88,7 +90,7 @@ export function ownBinaryIn({ process }: Thread, code: CodeMapping): OwnBinary |
 
 function lackOf(files: readonly CodeFile[]): string {
   if (files.some(({ path }) => basename(path) === 'java'))
-    return 'runs on the JVM, for which `fuzz --coverage` writes jacoco.exec if the command has -javaagent:jacocoagent.jar=output=tcpserver';
+    return 'runs on the JVM, whose coverage needs -javaagent:jacocoagent.jar=output=tcpserver in the command';
   if (binaryAt(files[0]!.real) === undefined || INTERPRETER.test(basename(files[0]!.path)))
     return 'is a script or an interpreter, and has started no binary with symbols';
   return 'has no symbols; use a build with -g that is not stripped';
@@ -96,15 +98,12 @@ function lackOf(files: readonly CodeFile[]): string {
 
 /** What these programs have loaded so far. A command without any own binary is listed with what it lacks. */
 function binariesOf(images: readonly Image[]): UserBinary[] {
-  const all = images.flatMap(({ commands }): UserBinary[] => {
-    const files = commands?.code() ?? [];
-    const own = files
-      .flatMap((file) => ownBinary(file) ?? [])
-      .filter((each) => !LIBRARY.test(each.path) || each.code().functions.length > 0);
-    if (own.length > 0 || files.length === 0 || commands!.argv === undefined) return own;
-    return [
-      { path: files[0]!.real, key: files[0]!.real, code: () => ({ functions: [], places: [], lack: lackOf(files) }) },
-    ];
+  const programs = images.flatMap(({ commands }) => commands ?? []);
+  const all = programs.flatMap((program): UserBinary[] => {
+    const files = program.code();
+    const own = [...classesOf(program, programs), ...files.flatMap((file) => ownBinary(file) ?? [])];
+    if (own.length > 0 || files.length === 0 || program.argv === undefined) return own;
+    return [withoutCode(files[0]!.real, lackOf(files))];
   });
   return [...new Map(all.map((each) => [each.key, each])).values()];
 }
@@ -121,7 +120,7 @@ export function binariesFor(
   );
   // Without a first run it is unknown what a script starts. Another process has checked the names then.
   for (const { call, host } of hasRun ? strikes : []) {
-    const [mistake] = call === undefined ? [] : functionMistakes(call, binariesOf(images[names.indexOf(host)]!));
+    const [mistake] = call === undefined ? [] : callMistakes(call, binariesOf(images[names.indexOf(host)]!));
     if (mistake !== undefined) throw new UserError(`strikes: ${mistake.problem} on ${host}`, mistake.remedy);
   }
   return () => binariesOf(images.flat());

@@ -115,6 +115,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
   return {
     argv,
     code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages })),
+    opened: tree.opened,
     has: (name) => located.has(name),
     start: (host, launch) =>
       start(

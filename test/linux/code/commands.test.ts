@@ -1,12 +1,11 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
-import { userProject } from '../../support/user-project.ts';
 import { IDLE, needs } from '../kit.ts';
-import { FIXTURES, ledgerFolder, lineOf } from './kit.ts';
+import { ledgerFolder, lineOf, projectOf } from './kit.ts';
 
 const root = ledgerFolder();
 const line = (comment: string): number => lineOf('c/ledger.c', `// ${comment}`);
@@ -15,12 +14,7 @@ const APPENDING = {
   faults: ['process.crash', 'thread.delay'],
 };
 
-function project(definition: object): string {
-  return userProject({
-    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
-      export default defineSystem(${JSON.stringify({ root, durationMs: 1_000, ...definition })});`,
-  });
-}
+const project = (definition: object): string => projectOf({ root, ...definition });
 
 it('coverage follows exec, fork and libraries, survives crashes, and does not change a run', () => {
   const folder = project(APPENDING);
@@ -82,24 +76,4 @@ describe('a core file', () => {
     expect(stdout.match(new RegExp(`in cross .*ledger.c:${line('deadlock')}`, 'g')), stdout).toHaveLength(2);
     expect(stdout).toContain('$1 = 42');
   });
-});
-
-it("JaCoCo's data is fetched from a JVM that never exits in order", { timeout: 600_000 }, ({ skip }) => {
-  const jacoco = process.env['FIREDRILL_JACOCO'];
-  skip(jacoco === undefined, 'FIREDRILL_JACOCO does not name a folder with jacocoagent.jar and jacococli.jar');
-  execFileSync('javac', ['-d', root, join(FIXTURES, 'java/Ledger.java')]);
-  const command = ['java', `-javaagent:${jacoco}/jacocoagent.jar=output=tcpserver`, 'Ledger'];
-  const folder = project({
-    services: { db: { command, mounts: [jacoco] } },
-    faults: [],
-    durationMs: 2_000,
-    finalRestart: false,
-  });
-  const { out, err } = firedrillIn(folder, 'fuzz', '--seeds', '1..1', '--jobs', '1', '--reports', '.', '--coverage');
-  expect(out, err).toContain('report jacoco.exec');
-  const report = ['report', 'jacoco.exec', '--classfiles', join(root, 'Ledger.class'), '--xml', 'report.xml'];
-  execFileSync('java', ['-jar', `${jacoco}/jacococli.jar`, ...report], { cwd: folder });
-  const xml = readFileSync(join(folder, 'report.xml'), 'utf8');
-  expect(xml).toMatch(/name="append"[^>]*><counter type="INSTRUCTION" missed="0"/);
-  expect(xml).toMatch(/name="restore"[^>]*><counter type="INSTRUCTION" missed="\d+" covered="0"/);
 });

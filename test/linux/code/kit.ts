@@ -5,6 +5,7 @@ import { beforeAll } from 'vitest';
 import { explore } from '../../../src/library/node.ts';
 import type { DefinedSystem } from '../../../src/system/definition/definition.ts';
 import type { ExploreOptions } from '../../../src/system/results.ts';
+import { userProject } from '../../support/user-project.ts';
 import { compiled, needs } from '../kit.ts';
 
 export const FIXTURES = join(import.meta.dirname, '../../fixtures/linux');
@@ -24,6 +25,14 @@ export function ledgerFolder(): string {
   if (needs())
     beforeAll(() => void execFileSync('cc', ['-o', 'ledger', join(FIXTURES, 'c/ledger.c'), ...flags], { cwd: folder }));
   return folder;
+}
+
+export function projectOf(definition: object, files: Record<string, string> = {}): string {
+  return userProject({
+    ...files,
+    'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem(${JSON.stringify({ durationMs: 1_000, ...definition })});`,
+  });
 }
 
 /** The message with which an exploration fails, or 'passed'. */
