@@ -1,50 +1,35 @@
 /** The own code of a binary in Rust, C or C++. binutils reads its DWARF and demangles its names. */
-import { basename, normalize } from 'node:path';
+import { basename } from 'node:path';
 import { shortFile } from '../../plan/own-code.ts';
 import { lastAtMost } from '../tracing/breakpoints.ts';
 import { binutil } from './binutils.ts';
 import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
 import { instructionsOf } from './decoding.ts';
 import type { Elf, Routine } from './elf.ts';
+import { demangled, framesAt, LIBRARY_NAME } from './source-frames.ts';
 
 const LIBRARY_FILE =
   /^\/(rustc|rust\/deps|usr\/(local\/)?(include|lib))\/|\/(registry\/src|git\/checkouts|rustlib|include\/c\+\+|sysdeps|libgcc|vendor|third[_-]party)\/|^library\//;
-const LIBRARY_NAME = /^(_|std::|(de)?register_tm_clones|frame_dummy)/;
 /** Rust places its destructors and serde's code at the user's lines. */
 const GENERATED = /^(core::ptr::)?drop_in_place|::_::/;
 /** binutils would need minutes for more. */
 const LINE_TABLE_BYTES_MAX = 24 << 20;
 const WITHOUT_LINES = 'so lines are unknown, and a function that also ran inlined may be listed as not reached';
 
-/** Without parameters, Rust's hashes and traits, and the endings of the copies that a compiler makes. */
-function demangled(names: readonly string[]): Map<string, string> {
-  const unique = [...new Set(names)];
-  const plain = unique.map((name) => name.replace(/(\.(cold|part|isra|constprop|llvm|lto_priv|\d+))+$/, ''));
-  const lines = binutil('c++filt', ['--no-params', '--no-verbose'], plain).split('\n');
-  return new Map(unique.map((name, index) => [name, lines[index]!.replace(/^<([\w:]+)(<.*?>)? as .*>(?=::)/, '$1')]));
-}
-
-function framesAt(elf: Elf, addresses: readonly number[]): Map<number, Frame[]> {
-  const input = addresses.map((address) => address.toString(16));
-  const output = binutil('addr2line', ['--addresses', '--functions', '--inlines', '-e', elf.path], input);
-  const blocks = output.split(/^0x[\da-f]+\n/m).slice(1);
-  const found = blocks.map((block) => [...block.matchAll(/(.*)\n(.*):(\d+|\?).*\n/g)]);
-  const names = demangled(found.flatMap((frames) => frames.map(([, name]) => name!)));
-  const frameOf = ([, name, file, line]: RegExpExecArray): Frame[] =>
-    Number(line) > 0 ? [{ name: names.get(name!)!, file: normalize(file!), line: Number(line) }] : [];
-  return new Map(found.map((frames, index) => [addresses[index]!, frames.flatMap(frameOf)]));
-}
-
-/** For each function, the addresses of the line table, and one of them for each file that has code there. */
+/** For each function, the addresses of the line table with their files' names, and one of them for each file that has code there. */
 function rowsIn(elf: Elf, routines: readonly Routine[]) {
   const starts = routines.map(({ from }) => from);
-  const all = routines.map((routine) => ({ routine, rows: new Set<number>(), samples: new Map<string, number>() }));
+  const all = routines.map((routine) => ({
+    routine,
+    rows: new Map<number, string>(),
+    samples: new Map<string, number>(),
+  }));
   const table = binutil('readelf', ['--wide', '--debug-dump=decodedline,no-follow-links', elf.path]);
   for (const [, file, line, digits] of table.matchAll(/^(\S.*?) +(\d+) +(0x[\da-f]+)/gm)) {
     const address = Number(digits);
     const found = all[lastAtMost(starts, address)];
     if (found === undefined || address >= found.routine.to) continue;
-    found.rows.add(address);
+    found.rows.set(address, file!);
     if (line !== '0') found.samples.set(file!, address);
   }
   return all.filter(({ rows }) => rows.size > 0);
@@ -52,18 +37,21 @@ function rowsIn(elf: Elf, routines: readonly Routine[]) {
 
 function mapLines(elf: Elf, routines: readonly Routine[], isOwn: (frame: Frame) => boolean): CodeMap {
   const all = rowsIn(elf, routines);
-  const sampled = framesAt(
-    elf,
-    all.flatMap(({ samples }) => [...samples.values()]),
-  );
+  const framesIn = (chosen: readonly { rows: Map<number, string>; starts: number[] }[]): Map<number, Frame[]> =>
+    framesAt(
+      elf,
+      chosen.flatMap(({ rows, starts }) => starts.map((address) => ({ address, file: rows.get(address)! }))),
+    );
+  const sampled = framesIn(all.map(({ rows, samples }) => ({ rows, starts: [...new Set(samples.values())] })));
   const own = all
     .filter(({ samples }) => [...samples.values()].some((address) => sampled.get(address)!.some(isOwn)))
     // The rows of code that the linker has dropped can point into the middle of other instructions.
-    .map(({ routine, rows }) => ({ routine, starts: instructionsOf(elf, routine, (_, address) => rows.has(address)) }));
-  const frames = framesAt(
-    elf,
-    own.flatMap(({ starts }) => starts),
-  );
+    .map(({ routine, rows }) => ({
+      routine,
+      rows,
+      starts: instructionsOf(elf, routine, (_, address) => rows.has(address)),
+    }));
+  const frames = framesIn(own);
   const builder = new CodeMapBuilder((frame) => (isOwn(frame) ? shortFile(frame.file) : undefined));
   for (const { routine, starts } of own) {
     const lines = starts.map((address) => ({ address, frames: frames.get(address)! }));
