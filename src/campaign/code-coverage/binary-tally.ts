@@ -17,6 +17,7 @@ const UNTESTED_PER_TOPIC = 25;
 const BARELY_REACHED = 0.1;
 /** An inlined copy of a function that is so small may leave no instruction, so nothing shows whether it has run. */
 const VANISHING_BYTES = 32;
+const RUST_CLOSURES = /(::\{+closure[#\d]*\}+)+$/;
 
 interface Tallied extends CodeFunction {
   /** Whether each of its lines was reached. */
@@ -99,7 +100,12 @@ export class BinaryTally {
       .sort(
         (one, other) => other.lines - other.linesReached - (one.lines - one.linesReached) || other.bytes - one.bytes,
       );
-    const byTopic = Map.groupBy(missed, topicOf);
+    // The body of an async function in Rust is a closure, which would list each such function twice.
+    const parts = Map.groupBy(missed, ({ file, name }) => `${file} ${name.replace(RUST_CLOSURES, '')}`);
+    const byTopic = Map.groupBy(
+      [...parts.values()].map(([largest]) => largest!),
+      topicOf,
+    );
     const untested = [...Object.keys(TOPICS), ''].flatMap((topic) =>
       (byTopic.get(topic) ?? [])
         .slice(0, UNTESTED_PER_TOPIC)

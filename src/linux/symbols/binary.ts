@@ -36,6 +36,8 @@ export class Binary {
   map(patterns: readonly string[] | undefined): CodeMap {
     const { go, routines } = this.table();
     const map = this.checked(() => (go ? mapGo(this.elf, go, patterns) : mapNative(this.elf, routines, patterns)));
+    if (this.isGo && routines.length === 0)
+      return { ...map, lack: 'has a table of functions that is damaged, or from an unknown release of Go' };
     if (map.functions.length > 0 || routines.length === 0) return map;
     const lack = patterns ? `has no function in ${patterns.join(', ')}` : 'has only functions that look like libraries';
     return { ...map, lack: `${lack}; name its code under \`packages\` of the service` };

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
+import { instructionsOf } from './decoding.ts';
 import type { Elf } from './elf.ts';
 import type { GoTable } from './go-table.ts';
 
@@ -9,7 +10,7 @@ const REPOSITORY =
   /^((github\.com|gitlab\.com|bitbucket\.org|codeberg\.org|golang\.org)\/[^/]+\/|[^/]*\.[^/]*\/)?[^/]+/;
 /** The compiler makes these functions. */
 const WRAPPER = /^(type|go)(:|\.\.)|-fm$|\.(defer|go)wrap\d+$|·dwrap·/;
-const GENERATED_OR_VENDORED = /\.pb(\.gw)?\.go$|\/vendor\//;
+const GENERATED_OR_VENDORED = /\.pb(\.gw)?\.go$|_cgo_\w+\.go$|\/vendor\//;
 const WITHOUT_INLINING = 'has a table of inlined calls that cannot be read, so inlined functions may look untested';
 
 const packageIn = (name: string): string => /^([^([]*\/)?[^.]*/.exec(name)![0];
@@ -56,8 +57,11 @@ export function mapGo(elf: Elf, table: GoTable, patterns: readonly string[] | un
     return isChosen(name) && !isLeftOut ? packageIn(name) : undefined;
   });
   for (const routine of table.routines) {
-    if (isChosen(routine.name) || table.inlinedIn(routine).some(isChosen))
-      builder.add({ routine, entry: table.entryOf(routine), lines: table.lines(routine) });
+    if (!isChosen(routine.name) && !table.inlinedIn(routine).some(isChosen)) continue;
+    // A damaged table could put a breakpoint into the middle of an instruction, and so crash a program that works.
+    const starts = new Set(instructionsOf(elf, routine, () => true));
+    const [entry, lines] = [table.entryOf(routine), table.lines(routine).filter(({ address }) => starts.has(address))];
+    builder.add({ routine, entry: starts.has(entry) ? entry : routine.from, lines });
   }
   return builder.finish(table.gofunc === undefined ? WITHOUT_INLINING : '');
 }

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { shortFile } from '../../plan/own-code.ts';
 import { lastAtMost } from '../tracing/breakpoints.ts';
-import { binutil } from './binutils.ts';
+import { binutil, UnreadableDwarf } from './binutils.ts';
 import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
 import { instructionsOf } from './decoding.ts';
 import type { Elf, Routine } from './elf.ts';
@@ -94,8 +94,14 @@ export function mapNative(elf: Elf, routines: readonly Routine[], patterns: read
   const isOwn = patterns
     ? matcherOf(patterns)
     : ({ name, file }: Frame) => !LIBRARY_FILE.test(file) && !GENERATED.test(name);
-  const map = bytes > 0 ? mapLines(elf, routines, isOwn) : undefined;
-  if (map !== undefined && map.functions.length > 0) return map;
+  try {
+    const map = bytes > 0 ? mapLines(elf, routines, isOwn) : undefined;
+    if (map !== undefined && map.functions.length > 0) return map;
+  } catch (error) {
+    if (!(error instanceof UnreadableDwarf)) throw error;
+    const lack = `has debug information that is damaged or too new for binutils (${error.message}), ${WITHOUT_LINES}`;
+    return mapSymbols(elf, routines, patterns, lack);
+  }
   const remedy = "build it with -g, or with debug = 1 in Cargo's profile";
   return mapSymbols(elf, routines, patterns, `has no debug information for its own code, ${WITHOUT_LINES}; ${remedy}`);
 }

@@ -54,6 +54,18 @@ it('a policy can demand functions', () => {
   });
 });
 
+it('a scenario triggers a fault at a call, and rejects an unknown function', () => {
+  const run = (call: string) => {
+    const inject = [{ label: 'crash', fault: 'process.crash', target: 'db', on: { mark: `call:${call}`, nth: 3 } }];
+    const scenario = { id: 'at-call', system: 'app', inject, must_reach: ['fault:process.crash'] };
+    const definition = { root, services: { db: { command: ['./ledger', 'append'] } }, operations: {} };
+    const folder = projectOf(definition, { 'scenarios/app/at-call.yaml': JSON.stringify(scenario) });
+    return firedrillIn(folder, 'run', 'at-call', '--seed', '1', '--jobs', '1');
+  };
+  expect(run('append')).toMatchObject({ code: 0, out: expect.stringContaining('1 passed') });
+  expect(run('apend')).toMatchObject({ code: 64, err: expect.stringMatching(/at-call.yaml:1.*names are append/s) });
+});
+
 describe('a core file', () => {
   needs('gdb');
 

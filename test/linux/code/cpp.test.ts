@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
@@ -18,6 +19,14 @@ if (needs('c++'))
 it.each(LEVELS)('at -%s, each own function has one name, and none is from a system header', (level) => {
   const { functions } = binaryAt(join(root, level))!.map(undefined);
   expect(functions.map(({ name }) => name).sort()).toEqual(['main', 'store::Journal<int>::append', 'store::announce']);
+});
+
+it('damaged debug information is reported, and the symbols are used', () => {
+  const { offset, size } = binaryAt(join(root, 'O2'))!.elf.sections.get('.debug_info')!;
+  writeFileSync(join(root, 'damaged'), readFileSync(join(root, 'O2')).fill(0x7f, offset + 200, offset + size));
+  const { lack, functions } = binaryAt(join(root, 'damaged'))!.map(undefined);
+  expect(lack).toContain('debug information that is damaged');
+  expect(functions).toHaveLength(3);
 });
 
 it.each(['store::announce', 'Journal::append'])('a crash comes at the third call of %s', async (call) => {

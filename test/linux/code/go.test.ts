@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
 import { binaryAt } from '../../../src/linux/symbols/binaries.ts';
-import { instructionsOf } from '../../../src/linux/symbols/decoding.ts';
 import { sweep } from '../../support/sweep.ts';
 import { compiled, IDLE, needs } from '../kit.ts';
 import { explanationOf, FIXTURES, lineOf } from './kit.ts';
@@ -55,17 +54,25 @@ it('the own packages are the default, and a pattern chooses others', () => {
   expect(packagesOf(['os', 'tim*'])).toEqual(new Set(['os', 'time']));
 });
 
-it('every breakpoint is at the beginning of an instruction', () => {
-  const binary = binaryAt(join(root, 'exe'))!;
+it('every breakpoint is at the beginning of an instruction, even where the table does not fit the code', () => {
+  const { offset, size } = binaryAt(join(root, 'exe'))!.elf.sections.get('.text')!;
+  const twoByteNop = Buffer.of(0x66, 0x90);
+  writeFileSync(join(root, 'unfit'), readFileSync(join(root, 'exe')).fill(twoByteNop, offset, offset + size));
+  const binary = binaryAt(join(root, 'unfit'))!;
   const { addresses, placeAt, entries } = binary.map(['main', 'sync', 'os']);
   const all = [...addresses.filter((_, row) => placeAt[row]! >= 0), ...entries.flat()];
   expect(all.length).toBeGreaterThan(300);
-  for (const [routine, within] of Map.groupBy(all, (address) => binary.routineAt(address)!))
-    expect(instructionsOf(binary.elf, routine, () => true)).toEqual(expect.arrayContaining(within));
+  expect(all.filter((address) => address % 2 !== 0)).toEqual([]);
 });
 
 it.each([8, 32, 64])('damage at byte %i of the table of functions is reported', (at) => {
   const from = binaryAt(join(root, 'exe'))!.elf.sections.get('.gopclntab')!.offset + at;
   writeFileSync(join(root, `damaged${at}`), readFileSync(join(root, 'exe')).fill(0x7f, from, from + 4));
   expect(() => binaryAt(join(root, `damaged${at}`))!.map(undefined)).toThrow('is damaged or truncated');
+});
+
+it('a table of functions in an unknown layout is named as such', () => {
+  const { offset } = binaryAt(join(root, 'exe'))!.elf.sections.get('.gopclntab')!;
+  writeFileSync(join(root, 'future'), readFileSync(join(root, 'exe')).fill(1, offset, offset + 1));
+  expect(binaryAt(join(root, 'future'))!.map(undefined).lack).toContain('unknown release of Go');
 });
