@@ -76,3 +76,8 @@ export function noSpaceError(place: string): UserError {
     'free some space there, or set TMPDIR to a folder that has a few hundred megabytes for each worker',
   );
 }
+
+/** A further run that meets something unsupported shows nothing, and must not cost the user an explanation. */
+export function ignoreUserError(error: unknown): undefined {
+  if (!isUserError(error)) throw error;
+}

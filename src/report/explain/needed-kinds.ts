@@ -3,7 +3,7 @@ import type { FailedRun } from '../../engine/narrator.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import type { FaultCheck } from './explain.ts';
 import { type FaultMoment, faultMoments, isOrdinary } from './fault-moments.ts';
@@ -17,11 +17,6 @@ const RESTARTS = /^(host\.|process\.(crash|terminate))/;
 
 const reachesLastRestart = ({ records }: Pick<FailedRun, 'records'>): boolean =>
   records.some(({ kind }) => kind === RECORD.operator);
-
-/** A variant that meets something unsupported shows nothing, and must not cost the user the explanation. */
-export function ignoreUserError(error: unknown): undefined {
-  if (!isUserError(error)) throw error;
-}
 
 /** The plan with these faults only. One that waited for a dropped fault comes at the time at which it came. */
 function withOnly({ records }: FailedRun, plan: RunPlan, kept: readonly FaultMoment[]): RunPlan {

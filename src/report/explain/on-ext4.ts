@@ -1,8 +1,8 @@
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Recorded } from './explain.ts';
-import { ignoreUserError } from './needed-kinds.ts';
 
 /** Begins a note of the trace about something that a power loss has taken. */
 export const LOSS = 'never synced: ';
