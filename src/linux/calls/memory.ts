@@ -69,11 +69,10 @@ function msync({ host, process, thread }: Caller, at: number, length: number, fl
   let outcome: Outcome = thread.tracee.perform('msync', at, length, flags);
   if (outcome < 0 || !(flags & MS_SYNC)) return outcome;
   // Only Linux knows what is mapped where, because `munmap` and `mremap` cause no stop.
-  for (const { range, rights, offset, inode } of thread.tracee.mappings()) {
-    const [from = 0, until = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
-    if (!rights.endsWith('s') || until <= at || from >= at + length) continue;
-    const inFile = (address: number): number => Number.parseInt(offset, 16) + address - from;
-    const synced = { fromBytes: inFile(Math.max(from, at)), untilBytes: inFile(Math.min(until, at + length)) };
+  for (const { from, to, rights, offset, inode } of thread.tracee.mappings()) {
+    if (!rights.endsWith('s') || to <= at || from >= at + length) continue;
+    const inFile = (address: number): number => offset + address - from;
+    const synced = { fromBytes: inFile(Math.max(from, at)), untilBytes: inFile(Math.min(to, at + length)) };
     outcome = then(outcome, () => {
       const handle = host.mapped.handleOf(inode);
       return handle === undefined ? 0 : new DiskFile(storage, handle).sync({ isDataOnly: true, range: synced });

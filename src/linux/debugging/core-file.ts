@@ -42,13 +42,12 @@ function regionsOf(tracee: Tracee) {
   return tracee
     .mappings()
     .filter(({ rights }) => rights.startsWith('r'))
-    .map(({ range, rights, offset, path }) => {
-      const [from = 0, to = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
+    .map(({ from, to, rights, offset, path }) => {
       const file = path.startsWith('/') && !path.endsWith('(deleted)') ? path : '';
       const flags = 4 | (rights.includes('w') ? 2 : 0) | (rights.includes('x') ? 1 : 0);
       // A debugger takes code from its file, where it has no breakpoints of ours.
       const size = file !== '' && rights.startsWith('r-x') ? 0 : to - from;
-      return { from, to, file, flags, size, page: Number.parseInt(offset, 16) / PAGE_BYTES };
+      return { from, to, file, flags, size, page: offset / PAGE_BYTES };
     });
 }
 

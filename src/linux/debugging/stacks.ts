@@ -69,8 +69,7 @@ export const goroutineOf = (thread: Thread): number => wordAt(thread, thread.tra
 /** The stacks of the goroutines that wait. A stripped binary does not say where their list is, so the heap is searched. */
 export function goroutineStacks(thread: Thread): StackFrame[][] {
   const stacks: StackFrame[][] = [];
-  for (const { range, rights, path } of thread.tracee.mappings()) {
-    const [from = 0, to = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
+  for (const { from, to, rights, path } of thread.tracee.mappings()) {
     if (rights !== 'rw-p' || path.startsWith('/') || from >= SHARED_AT) continue;
     for (let start = from; start < to; start += CHUNK_BYTES) {
       const bytes = thread.tracee.memory.peek(start, Math.min(CHUNK_BYTES + G.size - 8, to - start));

@@ -44,9 +44,10 @@ function status(process: Process): string {
 /** The real addresses, without the real devices, inodes and folders. */
 function maps({ threads, job }: Process): string {
   const seenAs = new Map([...job.tree.loaded].map(([path, real]) => [real, path]));
-  const lines = [...threads][0]?.tracee.mappings().map(({ range, rights, offset, path }) => {
+  const hex = (value: number): string => value.toString(16).padStart(8, '0');
+  const lines = [...threads][0]?.tracee.mappings().map(({ from, to, rights, offset, path }) => {
     const name = path.startsWith('[') ? path : rights.includes('x') ? (seenAs.get(path) ?? '') : '';
-    return `${range} ${rights} ${offset} 00:00 0 ${name}\n`;
+    return `${hex(from)}-${hex(to)} ${rights} ${hex(offset)} 00:00 0 ${name}\n`;
   });
   return lines?.join('') ?? '';
 }

@@ -20,10 +20,9 @@ export function addCode(host: LinuxHost, thread: Thread, code: CodeMapping): voi
 /** Linux itself maps an executable and its loader. The executable has the lower address. */
 export function addFirstCode(host: LinuxHost, thread: Thread, real: string): void {
   const mappings = thread.tracee.mappings().filter(({ rights, inode }) => rights.endsWith('xp') && inode !== 0);
-  for (const { range, offset, inode, path } of mappings) {
-    const [address = 0, end = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
+  for (const { from, to, offset, inode, path } of mappings) {
     const file = inode === mappings[0]!.inode ? { path: thread.process.executable, real } : { path, real: path };
-    addCode(host, thread, { ...file, address, length: end - address, offset: Number.parseInt(offset, 16) });
+    addCode(host, thread, { ...file, address: from, length: to - from, offset });
   }
 }
 

@@ -127,9 +127,8 @@ function copyStaysIn({ address, opcode }: Loop, original: Tracee): boolean {
   const copy = original.duplicate(false);
   try {
     // What the copy stored in shared memory would reach the simulation.
-    for (const { range } of copy.mappings().filter(({ rights }) => /w.s/.test(rights))) {
-      const [from = 0, until = 0] = range.split('-').map((digits) => Number.parseInt(digits, 16));
-      if (copy.perform('mprotect', from, until - from, PROT.READ | PROT.EXEC) !== 0) return false;
+    for (const { from, to } of copy.mappings().filter(({ rights }) => /w.s/.test(rights))) {
+      if (copy.perform('mprotect', from, to - from, PROT.READ | PROT.EXEC) !== 0) return false;
     }
     copy.memory.patch(address, Uint8Array.of(opcode));
     if (copy.resumeFor(copy.addon.turnMsMax * KNOWN_LOOP_SHARE) !== STOP.spins) return false;

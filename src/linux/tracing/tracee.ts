@@ -151,12 +151,15 @@ export class Tracee {
   }
 
   /** The lines of its real /proc/PID/maps. */
-  mappings(): { range: string; rights: string; offset: string; inode: number; path: string }[] {
-    const lines = readFileSync(`/proc/${this.pid}/maps`, 'utf8').matchAll(/^(\S+) (\S+) (\S+) \S+ (\d+) *(.*)$/gm);
-    return [...lines].map(([, range = '', rights = '', offset = '', inode, path = '']) => ({
-      range,
+  mappings(): { from: number; to: number; rights: string; offset: number; inode: number; path: string }[] {
+    const lines = readFileSync(`/proc/${this.pid}/maps`, 'utf8').matchAll(
+      /^(\w+)-(\w+) (\S+) (\S+) \S+ (\d+) *(.*)$/gm,
+    );
+    return [...lines].map(([, from, to, rights = '', offset, inode, path = '']) => ({
+      from: Number(`0x${from}`),
+      to: Number(`0x${to}`),
       rights,
-      offset,
+      offset: Number(`0x${offset}`),
       inode: Number(inode),
       path,
     }));

@@ -3,6 +3,7 @@ import type { Inode, Inodes } from '../../kernel/inodes.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
 import type { DiskFile } from '../../sim/disk/file.ts';
 import type { Extents } from '../../sim/disk/journal/extents.ts';
+import { isOrphan } from '../../sim/disk/journal/journal.ts';
 
 interface SavedFile {
   /** A file with hard links has several. */
@@ -35,8 +36,7 @@ function piecesOf(disk: Disk, name: string, { sectors }: DiskFile): SavedFile['p
 /** It holds what programs would read, whether or not that is synced. */
 export function saveDisk(disk: Disk, inodes: Inodes): DiskImage {
   const journal = disk.journal!;
-  // A name that begins with # is that of a deleted file which is still open.
-  const visible = disk.files().filter((name) => !name.startsWith('#'));
+  const visible = disk.files().filter((name) => !isOrphan(name));
   const files = [...Map.groupBy(visible, (name) => journal.cached.get(name)!)].map(([file, names]) => ({
     names,
     sizeBytes: file.sizeBytes,
