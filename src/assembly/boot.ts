@@ -31,10 +31,14 @@ const LOOK_US = 50 * MS;
 /** A service that has been started so often will not do better the next time, and each start costs real time. */
 const STARTS_MAX = 10;
 const OPERATION_LENGTH_MAX = 160;
+/** The errors about what an adapter, a Maelstrom node or `state` has answered begin with that key. */
+const WRONG_ANSWER = /^(workload:|maelstrom:|state of) /;
 
 export interface Booted {
   /** Why the system has not come up; '' if it has. */
   readonly problem: string;
+  /** The problem is an answer of the wrong form, or an adapter that has ended. */
+  readonly isBadInput: boolean;
   readonly atUs: Us;
   /** The first successful operation of each kind. */
   readonly operations: readonly string[];
@@ -92,6 +96,7 @@ function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
   return {
     problem: cause === undefined ? problem : `${problem}\n${cause.message}`,
+    isBadInput: WRONG_ANSWER.test(subject.evidence.mistake?.problem ?? ''),
     atUs,
     operations: [...firstSuccesses(engine).values()],
     states: Object.fromEntries([...subject.evidence.nodes].sort()),

@@ -142,6 +142,14 @@ describe('with Linux programs', () => {
     expect(code).toBe(1);
   });
 
+  it('boot exits with 64 for a malformed line of the adapter, and for a timeout of 0', () => {
+    const workload = "workload: { kind: 'set', adapter: { command: ['sh', '-c', 'echo hello; sleep 99'] } }";
+    const folder = userProject(configOf('exec sleep 99', workload));
+    expect(firedrillIn(folder, 'boot')).toMatchObject({ code: 64, out: expect.stringMatching(/not JSON.*: hello/) });
+    const { code, err } = firedrillIn(folder, 'boot', '--timeout', '0s');
+    expect([code, err]).toEqual([64, expect.stringContaining('--timeout must be more than 0')]);
+  });
+
   it('a replay makes one run, and a worker none without faults', () => {
     const more = `faults: [], strikes: [{ fault: 'process.crash', host: 'n1', atMs: 200 }],
       atEnd({ touched, fail }) { appendFileSync('runs', 'x'); if (touched('n1')) fail('hit'); }`;

@@ -76,6 +76,8 @@ function summaryLines(name: string, { problem, atUs, operations, states, hosts, 
 }
 
 export async function boot(options: BootOptions, out: CommandOutput): Promise<number> {
+  if (options.timeoutUs === 0)
+    throw new UserError('--timeout must be more than 0', 'write a time such as --timeout 10s');
   const [name, definition] = await chosenSystem(options.system);
   const timeoutMs =
     options.timeoutUs === null ? (definition.timeoutMs ?? TIMEOUT_MS) : Math.ceil(options.timeoutUs / MS);
@@ -90,5 +92,6 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
   const up = booted.problem === '';
   if (options.json) out.stdout(`${JSON.stringify({ version: 1, system: name, up, ...booted }, null, 2)}\n`);
   else out.stdout(`${width > 0 ? '\n' : ''}${summaryLines(name, booted).join('\n')}\n`);
+  if (booted.isBadInput) return EXIT.usage;
   return up ? EXIT.expected : EXIT.unexpected;
 }
