@@ -160,6 +160,7 @@ class Exploration {
     if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
     if (result?.verdict === 'inconclusive')
       this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
+    await this.hearSignals();
   }
 
   /** This comes last, because a seed that has the same failure is easier to run again. */
@@ -205,6 +206,7 @@ class Exploration {
         const result = await jobs.next();
         this.tally.add(result, `seed ${seed}`);
         if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
+        await this.hearSignals();
         await this.vary(result);
         if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
       }
@@ -222,7 +224,15 @@ class Exploration {
     while (variations?.isDue && !this.mustStop && this.elapsedMs < this.budget.timeMs) {
       const { result } = await variations.next();
       if (result.verdict === 'failed') await this.findings.add(result, {}, this.all);
+      await this.hearSignals();
     }
+  }
+
+  /** A run lets no signal in. One turn of the event loop may end before Node has polled for signals, so this takes two. */
+  private async hearSignals(): Promise<void> {
+    if (this.watcher.signal === undefined) return;
+    await setImmediate();
+    await setImmediate();
   }
 
   /** Called between two runs. It shows progress now and then, and lets timers and signals in. */

@@ -113,3 +113,11 @@ it('a failure is printed and saved before it is shrunk, and Ctrl-C keeps the bes
   );
   expect(firedrillIn(cwd, 'replay', bundle, '--json').out).toMatch(/"reproduced": true/);
 });
+
+it('starts no further run after SIGTERM', () => {
+  const cwd = project(
+    "atEnd() { if (process.listenerCount('SIGTERM') > 0) globalThis.sent ??= process.kill(process.pid); }",
+  );
+  const { code, out } = firedrillIn(cwd, ...EXPLORE);
+  expect([code, out]).toEqual([2, expect.stringContaining('interrupted after 1 run,')]);
+});
