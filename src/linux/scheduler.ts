@@ -205,7 +205,8 @@ const canRun = ({ hasEnded, process }: Thread): boolean => !hasEnded && !process
 
 function resultOf({ process }: Thread, error: unknown): number {
   if (!(error instanceof CallFailure)) throw error;
-  if (error.unsupported !== '') process.job.launch.onUnsupported(error.unsupported, PROBED.includes(error.unsupported));
+  if (error.unsupported !== '')
+    process.job.launch.onUnsupported(error.unsupported, PROBED.includes(error.unsupported), process.executable);
   return error.result;
 }
 

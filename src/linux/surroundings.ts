@@ -61,7 +61,7 @@ export interface Launch {
   /** Adds a step to a recorded trace. */
   note(text: string, event?: ProgramEvent): void;
   /** `isProbe` says that programs usually try this and do without it. */
-  onUnsupported(what: string, isProbe: boolean): void;
+  onUnsupported(what: string, isProbe: boolean, executable: string): void;
   /** A call has got EIO or ENOSPC. */
   onDiskError?(errno: string): void;
   /** A signal has killed a process other than the first, or any process exits from its handler of SIGSEGV. */

@@ -66,8 +66,7 @@ export class LinuxProgram implements Running {
       hasInput: input instanceof End,
       onOutput: (fd, bytes) => this.output(fd, bytes),
       note: (text, event) => this.note(text, '', event),
-      // Node tries io_uring at every start, whatever its settings are.
-      onUnsupported: (what, isProbe) => this.refuse(what, isProbe || (this.name === 'node' && /io_uring/.test(what))),
+      onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
@@ -133,10 +132,12 @@ export class LinuxProgram implements Running {
     this.note(`prints ${readable}`, '', { type: 'print' });
   }
 
-  private refuse(what: string, isProbe: boolean): void {
+  private refuse(what: string, isUsuallyProbed: boolean, caller: string): void {
     const { world, around } = this.host;
+    // Node tries io_uring at every start, whatever its settings are.
+    const isProbe = isUsuallyProbed || (caller === 'node' && /io_uring/.test(what));
     if (this.watch.refuse(what, isProbe) && !isProbe) {
-      world.mark(around.unsupported(what, this.name), -1);
+      world.mark(around.unsupported(what, caller), -1);
       this.note(`is denied ${what}`, '');
     }
   }

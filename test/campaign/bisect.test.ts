@@ -52,13 +52,16 @@ async function searched(states: readonly number[], replay: readonly string[] = F
   const folder = testFolder();
   const commits = repository(folder, states);
   writeFileSync(join(folder, 'state'), 'changed by the user\n');
-  const options = { repository: folder, good: commits[0]!, bad: 'HEAD', command: replay, say: () => {} };
+  const said: string[] = [];
+  const say = (text: string) => void said.push(text);
+  const options = { repository: folder, good: commits[0]!, bad: 'HEAD', command: replay, say };
   let outcome: BisectOutcome | string;
   try {
     outcome = await bisect(options);
   } catch (error) {
     outcome = String(error);
   }
+  expect(said.join('')).toMatch(/(^|\n)$/);
   expect(leftovers(folder)).toEqual([]);
   expect(git(folder, 'status', '--short')).toBe('M state');
   expect(git(folder, 'branch', '--show-current')).toBe('main');

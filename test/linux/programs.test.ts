@@ -155,8 +155,9 @@ describe('when things go wrong', () => {
     expect(readFileSync(file, 'utf8')).toBe('unchanged');
   });
 
-  it('a refused or unknown call is named', async () => {
-    const run = await asClient(inC('unknown_calls'));
+  it('a refused or unknown call is named, with the executable that made it', async () => {
+    const run = await asClient(script('exec ./cases unknown_calls'));
+    expect(run.unsupported.map(({ site }) => site)).toEqual(['cases', 'cases']);
     expect(run.logs('test')).toEqual(['io_uring_setup: ENOSYS', '9999: ENOSYS']);
     expect(run.unsupported.map(({ what }) => what).sort()).toEqual([
       'the system call 9999',

@@ -117,6 +117,8 @@ class Search {
       child.on('close', (exit) => settle(exit ?? -1));
     });
     this.group = 0;
+    // Some versions of git do not end the last line of `bisect run`.
+    if (text !== '' && !text.endsWith('\n')) this.options.say('\n');
     return { code, text };
   }
 

@@ -86,7 +86,7 @@ function outcomeOf({ process }: Caller, step: () => Outcome): Outcome {
     return step();
   } catch (error) {
     if (!(error instanceof CallFailure)) throw error;
-    if (error.unsupported !== '') process.job.launch.onUnsupported(error.unsupported, false);
+    if (error.unsupported !== '') process.job.launch.onUnsupported(error.unsupported, false, process.executable);
     return error.result;
   }
 }

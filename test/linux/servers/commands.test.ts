@@ -24,7 +24,7 @@ function project(server: string, more = ''): string {
 
 it('a replay prints system calls, exports files at a moment, and names a changed executable', () => {
   const folder = project(
-    'echo $2 >pin; echo early >data; sleep 1; echo late >data',
+    'cat changing >copy; echo $2 >pin; echo early >data; sleep 1; echo late >data',
     "faults: [], atEnd: ({ fail }) => fail('always', { got: 48213377 })",
   );
   const found = firedrillIn(folder, 'explore', '--reports', 'reports', '--json');
@@ -37,6 +37,8 @@ it('a replay prints system calls, exports files at a moment, and names a changed
   expect(out.match(/\S+(?= holds a secret)/g)).toEqual(['reports/files/db/app/pin']);
   expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');
   expect(firedrillIn(folder, 'replay', '--export', 'reports/files').code).toBe(64);
+  appendFileSync(join(folder, 'changing'), '1');
+  expect(firedrillIn(folder, 'replay').out).toContain('or a file that its programs read has changed');
   appendFileSync(join(folder, 'server.sh'), '# changed\n');
   expect(firedrillIn(folder, 'replay').err).toMatch(/\/app\/server\.sh differs from the bundle's: it was sha256:/);
 });
