@@ -47,7 +47,9 @@ export function takeAssertion(host: Facilities, program: string, line: string): 
   const holds = type === 'reachability' ? mustHit : condition;
   if (holds && mustHit) machine.reached(HELD + message);
   if (holds || type === 'sometimes') return;
-  const site = location?.file ? `${shortFile(location.file)}:${location.begin_line ?? 0}` : program;
+  // Without its cataloguing step, Java's SDK gives the placeholder `file` at line 0.
+  const site =
+    location?.file && location.begin_line !== 0 ? `${shortFile(location.file)}:${location.begin_line ?? 0}` : program;
   const detail = JSON.stringify(details ?? {});
   around.violated(machine.id, message, detail === '{}' ? '' : detail, site);
 }

@@ -17,7 +17,9 @@ function Untested({ untested }: Pick<Coverage, 'untested'>) {
       {untested.map(({ topic, name, lines, linesReached, file, line }) => (
         <tr key={`${name} ${file}`}>
           <td>{topic || 'other'}</td>
-          <td>{name}</td>
+          <td>
+            <code>{name}</code>
+          </td>
           <td class="number">{share(linesReached, lines)}</td>
           <td class="quiet">{file && `${file.split('/').at(-1)}:${line}`}</td>
         </tr>
@@ -49,7 +51,9 @@ function Packages({ packages }: Pick<Coverage, 'packages'>) {
 export function BinarySection({ coverage }: { coverage: Coverage }) {
   const { binary, lack, functions, functionsReached, lines, linesReached, growth, packages, untested } = coverage;
   const [search, setSearch] = useKept(`code search ${binary}`, '');
-  const points = growth.map(({ runs, functions: features }) => ({ runs, features }));
+  // Beside all that the first run reaches, the later growth would look flat.
+  const first = growth[1]?.functions ?? 0;
+  const points = growth.slice(1).map(({ runs, functions: reached }) => ({ runs, features: reached - first }));
   const shown = untested.filter(({ topic, name }, at) =>
     search === '' ? untested[at - SHOWN_PER_TOPIC]?.topic !== topic : matches(search, `${topic || 'other'} ${name}`),
   );
@@ -62,12 +66,23 @@ export function BinarySection({ coverage }: { coverage: Coverage }) {
             The runs reached {share(functionsReached, functions)} functions
             {lines > 0 ? ` and ${share(linesReached, lines)} lines` : ''}.
           </p>
-          <CoverageChart coverage={{ features: functionsReached, points }} unit="functions" />
+          {functionsReached === first ? (
+            <p>The first run reached all these functions.</p>
+          ) : (
+            <CoverageChart
+              coverage={{ features: functionsReached - first, points }}
+              unit="functions beyond the first run"
+            />
+          )}
           <div class="filters">
             <Search label="Search the code" value={search} onValue={setSearch} />
           </div>
           <h3>The largest untested functions</h3>
-          {shown.length === 0 ? <p class="quiet">None.</p> : <Untested untested={shown} />}
+          {shown.length === 0 ? (
+            <p class="quiet">None among the largest. lcov.info lists all functions that have lines.</p>
+          ) : (
+            <Untested untested={shown} />
+          )}
           <h3>Packages</h3>
           <Packages packages={packages.filter(({ name }) => matches(search, name))} />
         </>

@@ -62,8 +62,9 @@ export function CoverageChart({ coverage, unit = 'features' }: { coverage: Repor
       width,
       height: 220,
       marginLeft: 56,
-      x: { label: 'runs', zero: true },
-      y: { label: unit, grid: true, zero: true },
+      marginBottom: 42,
+      x: { label: 'runs', zero: true, tickFormat: wholeOnly },
+      y: { label: unit, grid: true, zero: true, tickFormat: wholeOnly },
       marks: [Plot.lineY(points, { x: 'runs', y: 'features', className: 'growth' }), Plot.ruleY([0])],
     });
   return <Chart make={make} label={`${coverage.features} ${unit} after ${points.at(-1)?.runs ?? 0} runs`} />;

@@ -21,6 +21,11 @@ const assertion = (type: string, condition: boolean, more: object = {}): string 
 it.each([
   ['a false always', assertion('always', false, { details: { op: 7 } }), /assertion "fact" failed.*"op":7/s],
   ['an unreachable place', assertion('reachability', false, { must_hit: false }), /assertion "fact" failed/],
+  [
+    'a placeholder for a place',
+    assertion('always', false, { location: { file: 'file', begin_line: 0 } }),
+    /at: (?!file)/,
+  ],
   ['a true always', assertion('always', true), /^passed$/],
   ['a declaration', assertion('always', false, { hit: false, must_hit: false }), /^passed$/],
   ['an event', '{"elected": {"term": 2}}', /^passed$/],
