@@ -78,6 +78,16 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
   }
 });
 
+it('a node falls far behind with the first value of each setting, and other situations vary them', async () => {
+  const services = { a: { entry, args: ['{{every}}'] }, b: entry };
+  const system = await store('none', { services, settings: { every: [1, 2] }, faults: ['process.pause'] });
+  const plans = seeds(40).map(strategyOf('storm', { system }));
+  const groups = Map.groupBy(plans, ({ faults }) => faults[0]!.endsOn?.mark === 'burst-done');
+  const valuesOf = (isBehind: boolean) =>
+    new Set(groups.get(isBehind)!.map(({ settings }) => settings!['chosen.every']));
+  expect([valuesOf(true), valuesOf(false)]).toEqual([new Set(['1']), new Set(['1', '2'])]);
+});
+
 it('a system without a workload has strategies too, and its default is swarm', async () => {
   const system = await systemOf(defineSystem({ services: { a: entry }, http: 'portable', durationMs: 500 }));
   const plansOf = (name: string) => seeds(20).map(strategyOf(name, { system }));

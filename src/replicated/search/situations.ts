@@ -6,7 +6,9 @@ import { EVERYBODY, following, inLine, next, REACHER } from '../../faults/script
 import { MS, SECOND } from '../../sim/time.ts';
 import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS, ROLES } from '../../system/definition/roles.ts';
+import { firstSettings } from '../../system/definition/settings.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
+import type { Strategy } from '../../system/planner/strategy.ts';
 import { hitsOf } from '../../system/programs/fault-kinds.ts';
 import { recipesOf } from '../../system/run/draw.ts';
 import { burstMaxOf } from '../load.ts';
@@ -14,6 +16,8 @@ import { BURST_DONE } from '../workloads/pace.ts';
 import type { Repertoire } from './repertoire.ts';
 
 interface Situation {
+  /** A dear run must not be wasted on settings with which the system takes no snapshot. */
+  readonly hasFirstSettings?: boolean;
   /** Whether the definition allows the faults that it needs. */
   isPossible(repertoire: Repertoire): boolean;
   /** `visit` counts how often the search has come to this situation. */
@@ -25,6 +29,7 @@ const canRestart = ({ endings }: Repertoire): boolean => endings.length > 0;
 
 /** One node is away while the others write far ahead and compact, so that it needs a snapshot. */
 const FAR_BEHIND: Situation = {
+  hasFirstSettings: true,
   isPossible: (repertoire) => canLoseNode(repertoire) && burstMaxOf(repertoire.ground.definition.workload!) > 0,
   write(script, repertoire, visit) {
     const { draw } = script;
@@ -33,10 +38,12 @@ const FAR_BEHIND: Situation = {
     const kind = absences[visit % absences.length]!;
     const away = repertoire.hit(script, [kind], repertoire.early(script), onHost(host), moves.longestUs);
     // Nobody has told us how many entries the system keeps for its followers.
-    const most = Math.ceil(burstMaxOf(ground.definition.workload!) / (visit % 4 === 3 ? 16 : 1));
+    const isShort = visit % 4 === 3;
+    const most = Math.ceil(burstMaxOf(ground.definition.workload!) / (isShort ? 16 : 1));
     const writes = draw.int(Math.ceil(0.6 * most), most);
     const burst = repertoire.burst(script, next(MOMENTS.acknowledgement, away, 0, 2), writes);
-    const chosen = draw.shuffle(actions).slice(0, draw.int(0, 2));
+    // A short burst needs actions to cut the log. They also end the watches that lag, so a long one seldom has any.
+    const chosen = draw.shuffle(actions).slice(0, isShort ? 2 : draw.pick([0, 0, 1]));
     for (const name of chosen) for (const other of others) repertoire.act(script, name, next(BURST_DONE, burst), other);
     const comeback = next(BURST_DONE, burst, draw.int(500, 1_500) * MS);
     script.end([away], comeback);
@@ -219,14 +226,18 @@ const TABLE: readonly Situation[] = [
   LONG_FAULT,
 ];
 
-/** Returns what writes the situations in turn, or undefined if the definition allows none. */
-export function situationsOf(repertoire: Repertoire): ((script: Script, turn: number) => void) | undefined {
+/** The strategy that takes the situations in turn, or undefined if the definition allows none. */
+export function stormOf(repertoire: Repertoire, share: number): Strategy | undefined {
   const table = TABLE.filter((each) => each.isPossible(repertoire));
   if (table.length === 0) return undefined;
-  return (script, turn) => {
+  const plan: Strategy['plan'] = (blank, turn) => {
     const [round, place] = [Math.floor(turn / table.length), turn % table.length];
     const situation = table[place]!;
     const countIn = (rows: readonly Situation[]): number => rows.filter((each) => each === situation).length;
-    situation.write(script, repertoire, round * countIn(table) + countIn(table.slice(0, place)));
+    const visit = round * countIn(table) + countIn(table.slice(0, place));
+    const settings = situation.hasFirstSettings ? firstSettings(repertoire.ground.definition) : {};
+    const write = (script: Script): void => situation.write(script, repertoire, visit);
+    return repertoire.moves.strategy('storm', share, write, settings).plan(blank, turn);
   };
+  return { name: 'storm', share, plan };
 }

@@ -10,7 +10,7 @@ import { withLoad } from '../load.ts';
 import { forCluster, withLastingFaults } from '../plans.ts';
 import { actionTimeoutMs, maintenance } from './maintenance.ts';
 import { Repertoire } from './repertoire.ts';
-import { situationsOf } from './situations.ts';
+import { stormOf } from './situations.ts';
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   const { definition, baseline } = ground;
@@ -21,13 +21,13 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   if (definition.workload === undefined || moves.kinds.length === 0) return common;
   const repertoire = new Repertoire(ground, moves);
   const { actions, interrupt, interruptSoon } = repertoire;
-  const situations = situationsOf(repertoire);
+  const storm = stormOf(repertoire, 3);
   const settings = { [ACTION_TIMEOUT]: actionTimeoutMs(repertoire) };
   return {
     ...common,
     strategies: [
       moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire), settings),
-      ...(situations ? [moves.strategy('storm', 3, situations)] : []),
+      ...(storm ? [storm] : []),
       moves.strategy('ordeal', 1, (script) => ordeal(script, repertoire)),
       moves.mix(actions.map((name) => moves.of(ACTION + name))),
     ],

@@ -15,9 +15,11 @@ function choose(definition: object, pick: (values: Values, name: string) => stri
   return Object.fromEntries(listed.map(([name, values]) => [CHOSEN + name, String(pick(values, name))]));
 }
 
+export const firstSettings = (definition: object): Record<string, string> => choose(definition, ([first]) => first!);
+
 /** What holds where a plan says nothing: the first values, all clients and short values. */
 export function usualSettings(definition: Definition<unknown>): Record<string, string | number> {
-  return { ...choose(definition, ([first]) => first!), ...(definition.workload && { clients: 0, valueBytes: 0 }) };
+  return { ...firstSettings(definition), ...(definition.workload && { clients: 0, valueBytes: 0 }) };
 }
 
 export function withChosenSettings(plan: RunPlan, definition: Definition<unknown>): RunPlan {

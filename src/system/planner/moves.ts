@@ -71,15 +71,10 @@ export class Moves {
   }
 
   /** The strategy whose plans have the faults that `write` adds to a script. */
-  strategy(
-    name: string,
-    share: number,
-    write: (script: Script, turn: number) => void,
-    settings: RunPlan['settings'] = {},
-  ): Strategy {
-    const plan = (blank: RunPlan, turn: number): RunPlan => {
+  strategy(name: string, share: number, write: (script: Script) => void, settings: RunPlan['settings'] = {}): Strategy {
+    const plan = (blank: RunPlan): RunPlan => {
       const script = new FaultScript<string>(stream(blank.seed, name));
-      write(script, turn);
+      write(script);
       return this.withTime({ ...blank, faults: script.faults, rarities: true, settings });
     };
     return { name, share, plan };
