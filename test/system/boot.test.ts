@@ -8,6 +8,7 @@ import { showRunProgress } from '../../src/campaign/run-progress.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import type { SystemDefinition } from '../../src/system/programs/definition.ts';
+import { lastErrorIn } from '../../src/system/run/last-error.ts';
 import { runOn } from '../../src/system/run/system.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -91,6 +92,11 @@ it('boot tries each kind of operation, or else says who listens and connects whe
     { host: 'n1', listens: ['127.0.0.1:7000'] },
     { host: 'setup', failedConnections: { 'n1:7000': expect.any(Number) } },
   ]);
+});
+
+it('takes an indented log line for the last error, and no frame of a stack', () => {
+  const log = ['==> Starting', '    2026-02-06T10:00:06Z [ERROR] agent: no node ID', '    at error (a.js): 1'];
+  expect(lastErrorIn(log)).toContain('no node ID');
 });
 
 it('a long run tells its progress, which does not change it', async () => {

@@ -2,8 +2,8 @@ import { readableLine } from '../../plan/log-line.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { cut } from '../../report/explain/words.ts';
 
-/** The frames of a stack are indented. Of a chain of errors, the cause is printed last. */
-const ERROR_LINE = /^Caused by: |^(?=\S).*(error|exception|panic|fatal)\b.*: /i;
+/** The frames of a stack are indented, and so are the dated lines of some logs. Of a chain of errors, the cause is printed last. */
+const ERROR_LINE = /^Caused by: |^(?=\S| +\d{4}[-/]\d\d).*(error|exception|panic|fatal)\b.*: /i;
 const RECENT_LINES = 100;
 const LENGTH_MAX = 240;
 
