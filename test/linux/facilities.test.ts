@@ -24,6 +24,10 @@ it('a sleep is very late only in a thread that watches the others, and only whil
   expect(simulatedUs.map((us) => us > 2_000)).toEqual([true, false, false, false]);
 });
 
+it('the disk is not persistent memory, and not the device of /dev/shm', async () => {
+  expect((await asClient(inC('devices'))).logs('test')).toEqual(['0', '0', '1']);
+});
+
 it('what is refused is given by its name', async () => {
   expect((await asClient(inC('refused'))).unsupported.map(({ what }) => what).sort()).toEqual([
     'a socket of the family AF_PACKET',

@@ -3,6 +3,7 @@
 import type { FileCall } from '../../kernel/calls.ts';
 import { checked, ERRNO, fail, TIMESPEC, USER_ID } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
+import { type Mount, mountOf } from '../files/mounts.ts';
 import { changeAt } from '../files/opening.ts';
 import { AT_FDCWD, findExisting, isExecutable } from '../files/paths.ts';
 import { type Status, statBytes, statxBytes } from '../files/status.ts';
@@ -13,7 +14,6 @@ import { fromHere } from './names.ts';
 
 const [AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH] = [0x100, 0x1000];
 const [UTIME_NOW, UTIME_OMIT] = [(1 << 30) - 1, (1 << 30) - 2];
-const [EXT4_SUPER_MAGIC, PROC_SUPER_MAGIC] = [0xef53, 0x9fa0];
 const INODES = 1_000_000;
 const X_OK = 1;
 const [NAME_MAX, ST_VALID] = [255, 0x20];
@@ -27,11 +27,12 @@ const STATFS = struct({
 interface Target {
   readonly file: string | number;
   readonly status: Status;
+  readonly mount: Mount;
 }
 
 function opened({ descriptors }: Caller, fd: number): Target {
   const file = descriptors.get(fd);
-  return { file: file instanceof DiskFile ? file.handle : file.name, status: file.status() };
+  return { file: file instanceof DiskFile ? file.handle : file.name, status: file.status(), mount: mountOf(file.name) };
 }
 
 function named(caller: Caller, pathAt: number, flags = 0, dirfd = AT_FDCWD): Target {
@@ -39,7 +40,7 @@ function named(caller: Caller, pathAt: number, flags = 0, dirfd = AT_FDCWD): Tar
   const isFolderItself = asked === '' && flags & AT_EMPTY_PATH;
   if (isFolderItself && dirfd !== AT_FDCWD) return opened(caller, dirfd);
   const { path, entry } = findExisting(caller, isFolderItself ? '.' : asked, !(flags & AT_SYMLINK_NOFOLLOW), dirfd);
-  return { file: path, status: entry.status };
+  return { file: path, status: entry.status, mount: mountOf(path) };
 }
 
 function change(caller: Caller, call: FileCall): Outcome {
@@ -49,7 +50,8 @@ function change(caller: Caller, call: FileCall): Outcome {
   return file.startsWith('/') ? changeAt(caller, call) : 0;
 }
 
-const stat = ({ memory }: Caller, { status }: Target, at: number): number => memory.write(at, statBytes(status));
+const stat = ({ memory }: Caller, { status, mount }: Target, at: number, encode = statBytes): number =>
+  memory.write(at, encode(status, mount));
 const chmod = (caller: Caller, { file }: Target, mode: number): Outcome => change(caller, ['chmod', file, mode]);
 
 /** Programs do not run as root, so they cannot give a file away. */
@@ -76,11 +78,10 @@ function faccessat2(caller: Caller, dirfd: number, pathAt: number, mode: number,
   return mode & X_OK && !isExecutable(caller.process, found) ? fail('EACCES') : 0;
 }
 
-function statfs({ process, memory }: Caller, { file }: Target, at: number): number {
+function statfs({ process, memory }: Caller, { mount }: Target, at: number): number {
   const { blockBytes, blocks, freeBlocks } = checked(process.job.storage.files.statfs('/'));
-  const magic = `${file}/`.startsWith('/proc/') ? PROC_SUPER_MAGIC : EXT4_SUPER_MAGIC;
   const bytes = STATFS.encode({
-    f_type: magic,
+    f_type: mount.magic,
     f_bsize: blockBytes,
     f_blocks: blocks,
     f_bfree: freeBlocks,
@@ -121,8 +122,7 @@ export const ATTRIBUTE_CALLS: Calls = {
   newfstatat: ['fspx', (caller, dirfd, pathAt, at, flags) => stat(caller, named(caller, pathAt, flags, dirfd), at)],
   statx: [
     'fsxxp',
-    (caller, dirfd, pathAt, flags, _mask, at) =>
-      caller.memory.write(at, statxBytes(named(caller, pathAt, flags, dirfd).status)),
+    (caller, dirfd, pathAt, flags, _mask, at) => stat(caller, named(caller, pathAt, flags, dirfd), at, statxBytes),
   ],
   statfs: ['sp', (caller, pathAt, at) => statfs(caller, named(caller, pathAt), at)],
   fstatfs: ['fp', (caller, fd, at) => statfs(caller, opened(caller, fd), at)],

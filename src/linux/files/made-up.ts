@@ -60,7 +60,7 @@ const TEXTS = new Map<string, string | ((viewer: Viewer) => string)>([
   ...SOCKET_TABLES,
   ['/proc/loadavg', '0.00 0.00 0.00 1/1 1'],
   ['/proc/version', `Linux version ${KERNEL_RELEASE}`],
-  ['/proc/filesystems', 'nodev\tproc\n\text4'],
+  ['/proc/filesystems', 'nodev\tproc\nnodev\ttmpfs\n\text4'],
   ['/proc/sys/kernel/hostname', hostName],
   ['/proc/sys/kernel/osrelease', KERNEL_RELEASE],
   ['/proc/sys/kernel/pid_max', '4194304'],

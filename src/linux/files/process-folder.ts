@@ -1,6 +1,8 @@
 /** The contents of /proc/PID. */
+
 import { PAGE_BYTES, USER_ID } from '../abi.ts';
 import type { Process } from '../tasks/tasks.ts';
+import { mountinfoText, mountsText } from './mounts.ts';
 
 /** The real use of memory differs from run to run, so every process reports these sizes. */
 const VIRTUAL_BYTES = 1 << 30;
@@ -67,6 +69,6 @@ export const PROCESS_FILES: Readonly<Record<string, (process: Process) => string
   cmdline: ({ argv }) => terminated(argv),
   environ: ({ env }) => terminated(env),
   cgroup: () => '0::/\n',
-  mounts: () => '/dev/sda1 / ext4 rw 0 0\nproc /proc proc rw 0 0\n',
-  mountinfo: () => '1 1 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:2 / /proc rw - proc proc rw\n',
+  mounts: mountsText,
+  mountinfo: mountinfoText,
 };

@@ -2,6 +2,7 @@ import type { FileStatus } from '../../kernel/calls.ts';
 import { mixString } from '../../sim/mix.ts';
 import { PAGE_BYTES, TIMESPEC, USER_ID } from '../abi.ts';
 import { int, long, struct, type ValueOf } from '../struct.ts';
+import type { Mount } from './mounts.ts';
 
 const TYPE_BITS = {
   none: 0,
@@ -19,7 +20,6 @@ export interface Status extends Omit<FileStatus, 'kind'> {
 
 /** The time of whatever has none in the simulation: 2020-01-01. */
 const LONG_AGO_MS = 1_577_836_800_000;
-const [DISK_MAJOR, DISK_MINOR] = [8, 1];
 const [STATX_BASIC_STATS, STATX_BTIME] = [0x7ff, 0x800];
 // biome-ignore format: a table
 const STAT = struct({
@@ -52,10 +52,10 @@ function timeOf(ms: number): ValueOf<typeof TIMESPEC> {
 const blocksOf = ({ size, allocatedBytes = size }: Status): number =>
   Math.ceil(allocatedBytes / PAGE_BYTES) * (PAGE_BYTES / 512);
 
-export function statBytes(status: Status): Buffer {
+export function statBytes(status: Status, { major, minor }: Mount): Buffer {
   const { kind, mode, nlink, uid, gid, size, ino, atimeMs, mtimeMs, ctimeMs } = status;
   return STAT.encode({
-    st_dev: (DISK_MAJOR << 8) | DISK_MINOR,
+    st_dev: (major << 8) | minor,
     st_ino: ino,
     st_nlink: nlink,
     st_mode: TYPE_BITS[kind] | mode,
@@ -70,7 +70,7 @@ export function statBytes(status: Status): Buffer {
   });
 }
 
-export function statxBytes(status: Status): Buffer {
+export function statxBytes(status: Status, { major, minor }: Mount): Buffer {
   const { kind, mode, nlink, uid, gid, size, ino } = status;
   return STATX.encode({
     stx_mask: STATX_BASIC_STATS | STATX_BTIME,
@@ -86,7 +86,7 @@ export function statxBytes(status: Status): Buffer {
     stx_btime: timeOf(status.birthtimeMs),
     stx_ctime: timeOf(status.ctimeMs),
     stx_mtime: timeOf(status.mtimeMs),
-    stx_dev_major: DISK_MAJOR,
-    stx_dev_minor: DISK_MINOR,
+    stx_dev_major: major,
+    stx_dev_minor: minor,
   });
 }
