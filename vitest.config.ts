@@ -24,7 +24,7 @@ const LONG = [
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/users-bundles.test.ts',
   'test/system/boot.test.ts',
-  'test/examples/*.test.ts',
+  'test/examples/!(tickets).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
   'test/linux/spinning.test.ts',
@@ -39,12 +39,13 @@ const LONG = [
   'test/explore/jobs.test.ts',
   'test/replicated/{incidents,planner,programs}.test.ts',
   'test/system/no-secret-leaves.test.ts',
-  'test/tutorial.test.ts',
 ];
 
 /** Long tests of Node web services and their stores. `.ci/run` runs only the cases with the tag `end-to-end`. */
 const SERVICES = [
   'test/cli/init.test.ts',
+  'test/examples/tickets.test.ts',
+  'test/tutorial.test.ts',
   'test/node/prisma.test.ts',
   'test/runbooks/{clients,servers}.test.ts',
   'test/system/correct-services.test.ts',

@@ -17,6 +17,7 @@ import { worker } from '../../src/cli/worker/worker.ts';
 import { fakeEngine, fakeWorker, listen } from '../cli/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { samplePlan, sampleResult } from '../support/sample-plan.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { HAS_REDIS, OWN_BUILD, PrivateRedis } from './redis-kit.ts';
 
@@ -161,7 +162,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
   it.each([
     ['out of memory', 'config set maxmemory 1', 'config set maxmemory 0'],
     ['read-only', 'replicaof 127.0.0.1 PORT', 'replicaof no one'],
-  ])('says once that Redis is %s, and goes on when that is over', async (reason, begin, end) => {
+  ])('says once that Redis is %s, and goes on when that is over', REPETITION, async (reason, begin, end) => {
     const queue = reason.replaceAll(' ', '-');
     const engine = await coordinator(queue);
     redis.command(begin.replace('PORT', String(await listening(createServer((socket) => socket.destroy())))));
@@ -195,36 +196,40 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     expect(await serving).toEqual({ kind: 'stopped' });
   });
 
-  it('loses nothing by a killed worker, a restart of Redis, a Redis that lost all, and a new coordinator', async () => {
-    const jobs = Array.from({ length: 60 }, (_, index) => plansJob(index));
-    const expected = await undisturbed(jobs, fakeWorker);
-    const first = await coordinator('storm');
-    let done = 0;
-    const old = jobs.map(async (job) => {
-      const runs = await first.run(job);
-      done++;
-      return runs;
-    });
-    const killed = workerProcess('storm');
-    workerProcess('storm');
-    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(4);
-    killed.kill('SIGKILL');
-    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(10);
-    await redis.stop();
-    await redis.start();
-    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(20);
-    await redis.lose();
-    await redis.start();
-    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(30);
-    // A second coordinator asks for everything while the first still waits: neither disturbs the other.
-    const second = await coordinator('storm');
-    const again = await Promise.all(jobs.map((job) => second.run(job)));
-    expect(results(again)).toEqual(expected);
-    expect(results(await Promise.all(old))).toEqual(expected);
-    expect(said.some((text) => /connection to Redis at \S+ is lost; trying again/.test(text))).toBe(true);
-    expect(said.some((text) => text.endsWith('is back'))).toBe(true);
-    expect(said.some((text) => /^\d+ ranges? (is|are) gone from Redis and handed out again$/.test(text))).toBe(true);
-  });
+  it(
+    'loses nothing by a killed worker, a restart of Redis, a Redis that lost all, and a new coordinator',
+    REPETITION,
+    async () => {
+      const jobs = Array.from({ length: 60 }, (_, index) => plansJob(index));
+      const expected = await undisturbed(jobs, fakeWorker);
+      const first = await coordinator('storm');
+      let done = 0;
+      const old = jobs.map(async (job) => {
+        const runs = await first.run(job);
+        done++;
+        return runs;
+      });
+      const killed = workerProcess('storm');
+      workerProcess('storm');
+      await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(4);
+      killed.kill('SIGKILL');
+      await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(10);
+      await redis.stop();
+      await redis.start();
+      await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(20);
+      await redis.lose();
+      await redis.start();
+      await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(30);
+      // A second coordinator asks for everything while the first still waits: neither disturbs the other.
+      const second = await coordinator('storm');
+      const again = await Promise.all(jobs.map((job) => second.run(job)));
+      expect(results(again)).toEqual(expected);
+      expect(results(await Promise.all(old))).toEqual(expected);
+      expect(said.some((text) => /connection to Redis at \S+ is lost; trying again/.test(text))).toBe(true);
+      expect(said.some((text) => text.endsWith('is back'))).toBe(true);
+      expect(said.some((text) => /^\d+ ranges? (is|are) gone from Redis and handed out again$/.test(text))).toBe(true);
+    },
+  );
 
   it('refuses a worker of another version, which gives its range back and exits 64; both say so', async () => {
     const engine = await coordinator('versions');
@@ -269,7 +274,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     await Promise.all([serving, large]);
   });
 
-  it('gives up a range with which a worker of ours fails each time', async () => {
+  it('gives up a range with which a worker of ours fails each time', REPETITION, async () => {
     const engine = await coordinator('broken');
     const run = engine.run(plansJob(2));
     const inner: CampaignEngine = {
@@ -286,7 +291,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     await serving;
   });
 
-  it('misses workers, and takes leftovers of an earlier life for its own', async () => {
+  it('misses workers, and takes leftovers of an earlier life for its own', REPETITION, async () => {
     const first = await coordinator('left');
     void first.run(plansJob(0));
     const queue = new Queue('left', { connection: { host: '127.0.0.1', port: redis.port } });

@@ -23,6 +23,7 @@ import { runPlan } from '../../src/scenarios/run.ts';
 import { checkPlanNames } from '../../src/scenarios/selection/plan-files.ts';
 import { fakeEngine, listen } from '../cli/kit.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
+import { everyNth } from '../support/sweep.ts';
 import { fakeRunPlan } from './fake-run.ts';
 import { failedRow, SPEC } from './store/rows.ts';
 
@@ -63,7 +64,7 @@ describe('the corpus of the repository', () => {
       expect(entryName(entry)).toBe(name);
       expect(readFileSync(join(CORPUS, name), 'utf8')).toBe(entryText(entry));
     }
-    const verdicts = await replayCorpus(entries, async (plans) => {
+    const verdicts = await replayCorpus(everyNth(8, entries), async (plans) => {
       const results: RunResult[] = [];
       for (const plan of plans) results.push((await runPlan(plan, { recording: false })).result);
       return results;

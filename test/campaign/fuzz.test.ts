@@ -14,6 +14,7 @@ import { STRATEGY_NAMES } from '../../src/cli/fuzz/row.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { fakeEngine, fakeSource, type Heard, listen } from '../cli/kit.ts';
 import { samplePlan } from '../support/sample-plan.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { comparable } from './coordinator-kit.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'firedrill-fuzz-'));
@@ -132,7 +133,7 @@ describe('firedrill fuzz', () => {
     });
   });
 
-  it('stores the same with one worker and with two', async () => {
+  it('stores the same with one worker and with two', REPETITION, async () => {
     const [one, two] = [database(), database()];
     await run(['--db', one, '--seeds', '5..40', '--jobs', '1']);
     await run(['--db', two, '--seeds', '5..40', '--jobs', '2']);
@@ -276,7 +277,7 @@ describe('firedrill fuzz', () => {
     expect(pressed.said()).toContain('PARTIAL, interrupted; go on with --resume');
   });
 
-  it('goes on for a time, and leaves an incomplete generation out of its figures', async () => {
+  it('goes on for a time, and leaves an incomplete generation out of its figures', REPETITION, async () => {
     const path = database();
     const { report } = await run(['--db', path, '--for', '1500ms', '--strategy', 'swarm'], {
       entropy: () => 500,
@@ -288,7 +289,7 @@ describe('firedrill fuzz', () => {
     expect(report.session.wallMs).toBeGreaterThanOrEqual(1_400);
   });
 
-  it('goes on with new time when its time was over', async () => {
+  it('goes on with new time when its time was over', REPETITION, async () => {
     const path = database();
     const words = ['--db', path, '--for', '1s'];
     await run([...words, '--strategy', 'swarm'], { entropy: () => 500 });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findConfig, readConfig } from '../../src/campaign/config.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const run = (cwd: string, line: string) => firedrillIn(cwd, ...line.split(' '));
@@ -29,14 +30,18 @@ export default [make('c'), make('b'), a];`,
   expect((await readConfig(join(cwd, 'firedrill.config.ts'))).map(({ name }) => name)).toEqual(['c', 'b', 'a']);
 });
 
-it('fuzzes the system of the config that it finds; its results name --config where the system is missing', () => {
-  const cwd = userProject({}, 'shop');
-  const fuzz = run(cwd, 'fuzz --seeds 1..40 --jobs 1 --db s.db');
-  expect(fuzz).toMatchObject({ code: 1, err: expect.stringContaining('using firedrill.config.ts (shop)') });
-  const replay = /npx firedrill (replay .*)/.exec(fuzz.out)![1]!;
-  for (const line of ['report s.db --format markdown', replay])
-    expect(run(cwd, `${line} --no-config`)).toMatchObject({ code: 64, err: expect.stringContaining('add --config') });
-});
+it(
+  'fuzzes the system of the config that it finds; its results name --config where the system is missing',
+  REPETITION,
+  () => {
+    const cwd = userProject({}, 'shop');
+    const fuzz = run(cwd, 'fuzz --seeds 1..40 --jobs 1 --db s.db');
+    expect(fuzz).toMatchObject({ code: 1, err: expect.stringContaining('using firedrill.config.ts (shop)') });
+    const replay = /npx firedrill (replay .*)/.exec(fuzz.out)![1]!;
+    for (const line of ['report s.db --format markdown', replay])
+      expect(run(cwd, `${line} --no-config`)).toMatchObject({ code: 64, err: expect.stringContaining('add --config') });
+  },
+);
 
 it('a broken config stops fuzz, but no command that names a built-in system', () => {
   const cwd = userProject({ 'firedrill.config.ts': 'throw new Error("broken")' });

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readAttestation } from '../../src/cli/gate/attestation.ts';
-import { sweep } from '../support/sweep.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { ROOT } from '../tidy/source.ts';
 
 interface Step {
@@ -77,7 +77,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     expect(run('npx firedrill lint "$POLICY"', env)).toContain('no errors (policy)');
   }, 900_000);
 
-  it('the nightly workflow of GitHub', () => {
+  it('the nightly workflow of GitHub', { ...REPETITION, timeout: 900_000 }, () => {
     const summary = join(project, 'step-summary.md');
     const env = { GITHUB_STEP_SUMMARY: summary };
     const wanted = scripts(yaml('github-nightly.yml') as Workflow);
@@ -85,7 +85,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     for (const script of wanted) run(withSeeds(script, '1..10'), env);
     expect(readFileSync(summary, 'utf8')).toContain('campaign 1 of reports/campaigns.db');
     for (const file of ['junit.xml', 'report.json']) expect(existsSync(join(project, 'reports', file))).toBe(true);
-  }, 900_000);
+  });
 
   it('the gate of GitHub', () => {
     const summary = join(project, 'gate-summary.md');
@@ -99,7 +99,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     });
   }, 900_000);
 
-  it('both workflows end red for the bank that charges twice', () => {
+  it('both workflows end red for the bank that charges twice', { ...REPETITION, timeout: 900_000 }, () => {
     const env = { BANK: './bank.ts', POLICY: 'fewer.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
     const policy = readFileSync(join(project, 'firedrill.gate.yaml'), 'utf8');
     writeFileSync(join(project, env.POLICY), sweep(policy.replace('seeds: 300', 'seeds: 40'), policy));
@@ -107,9 +107,9 @@ describe('examples/ci in a project that only depends on firedrill', () => {
       const script = withSeeds(scripts(yaml(name) as Workflow)[0]!, sweep('1..10', '1..100'));
       expect(run(script, env, 1)).toContain('charged twice');
     }
-  }, 900_000);
+  });
 
-  it('both jobs of GitLab', () => {
+  it('both jobs of GitLab', { ...REPETITION, timeout: 900_000 }, () => {
     type Job = { readonly script?: readonly string[]; readonly after_script?: readonly string[] };
     const jobs = yaml('gitlab.yml') as Readonly<Record<string, Job>>;
     const sha = '0123abcd'.repeat(5);
@@ -119,5 +119,5 @@ describe('examples/ci in a project that only depends on firedrill', () => {
       expect(script.length).toBeGreaterThan(0);
       for (const line of [...script, ...after]) run(withSeeds(line, '1..10'), env);
     }
-  }, 900_000);
+  });
 });

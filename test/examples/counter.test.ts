@@ -4,6 +4,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { REPETITION } from '../support/sweep.ts';
 import { ROOT } from '../tidy/source.ts';
 
 const EXAMPLE = join(ROOT, 'examples/counter');
@@ -58,7 +59,7 @@ describe('the example system', { timeout: 180_000 }, () => {
     expect(runs[0].reached).toEqual(expect.arrayContaining(['alert:ALERT-COUNTER-STANDS', 'operator:restart']));
   });
 
-  it('drill', () => {
+  it('drill', REPETITION, () => {
     const { drills } = JSON.parse(firedrill('drill counter-mirror-down --seed 1 --runs 40 --jobs 1 --json'));
     expect(drills).toMatchObject([
       { isComplete: true, lost: [], steps: [{ role: 'no effect seen' }, { role: 'necessary' }] },
@@ -96,13 +97,13 @@ describe('the example system without its fsync', { timeout: 180_000 }, () => {
     expect(firedrill(`replay ${bundle}`, 1)).toMatch(new RegExp(`${MEANING}[^]*counter-1[^]*reproduced: hash`));
   });
 
-  it('shrink', () => {
+  it('shrink', REPETITION, () => {
     const { original, minimal } = JSON.parse(firedrill(`shrink ${bundle} --json`));
     expect(original.operations).toBeGreaterThan(50);
     expect(minimal.operations).toBeLessThan(10);
   });
 
-  it('report', () => {
+  it('report', REPETITION, () => {
     firedrill(`report ${bundle} --format json --out report.json`);
     const { subject, signatures } = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8'));
     expect(subject).toContain(SUBJECT);
@@ -110,7 +111,7 @@ describe('the example system without its fsync', { timeout: 180_000 }, () => {
     expect(signatures[0].detail.trace.states).toContainEqual(expect.objectContaining({ status: 'down' }));
   });
 
-  it('tui', async () => {
+  it('tui', REPETITION, async () => {
     const child = spawn(process.execPath, ['--import', TERMINAL, MAIN, 'tui', bundle], { cwd, env });
     let screen = '';
     child.stdout.on('data', (bytes) => {

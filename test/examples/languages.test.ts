@@ -9,7 +9,7 @@ import type { DefinedSystem } from '../../src/library/firedrill.ts';
 import { needs } from '../linux/kit.ts';
 import { endings } from '../replicated/runs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
-import { sweep } from '../support/sweep.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 /** Go has such a cache of its own. The dependencies come from `go mod download` and `cargo fetch` in the two examples. */
@@ -20,7 +20,8 @@ const env = {
   CARGO_NET_OFFLINE: 'true',
   GOPROXY: 'off',
   CGO_ENABLED: '0',
-  GOFLAGS: '-trimpath -buildvcs=false',
+  // With -trimpath, Go would compile the standard library that test/linux/code has built a second time.
+  GOFLAGS: '-buildvcs=false',
 };
 const COLD_BUILD_MS = 1_200_000;
 
@@ -92,7 +93,7 @@ describe.each([
 ])('examples/%s', (example, tool, fetch, build) => {
   needs(tool);
 
-  it('passes under faults', { timeout: COLD_BUILD_MS }, async ({ skip }) => {
+  it('passes under faults', { ...REPETITION, timeout: COLD_BUILD_MS }, async ({ skip }) => {
     skip(!isFetched(example, fetch), `run ${fetch} in examples/${example}`);
     const folder = userProject({}, example);
     sh(folder, build);

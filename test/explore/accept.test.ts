@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { firedrillIn } from '../support/firedrill.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const CLIENT = `let lost = 0;
@@ -39,38 +40,45 @@ it('--all lists each failure once, and an accepted failure hides no other of the
     { failure: 'new', runs: 3 },
   ]);
   expect(firedrillIn(cwd, 'accept', failures[0].bundle, '--reason', 'a: "b" # c').code).toBe(0);
-  for (const command of [EXPLORE, FUZZ, GATE]) {
+  for (const command of sweep([GATE], [EXPLORE, FUZZ, GATE])) {
     const { code, out } = firedrillIn(cwd, ...command);
     expect([code, out]).toEqual([1, expect.stringMatching(/(fails:|INV-AT-END @) new/)]);
   }
   expect(firedrillIn(cwd, 'accept', failures[1].bundle, '--reason', 'later').code).toBe(0);
-  for (const command of [EXPLORE, FUZZ, GATE]) {
+  for (const command of sweep([GATE], [EXPLORE, FUZZ, GATE])) {
     const { code, out, err } = firedrillIn(cwd, ...command);
     expect([code, out + err]).toEqual([0, expect.stringContaining('a: "b" # c')]);
   }
   expect(readFileSync(join(cwd, 'reports/gate/junit.xml'), 'utf8')).not.toContain('<failure');
 });
 
-it('an accepted crash survives edits, hides no crash at another line, and is reported when it is gone', () => {
-  const handler = (body) => `process.on('SIGTERM', () => {\n${body}\n});\n${SERVER}`;
-  const cwd = project(`faults: ['process.terminate']`, {
-    'server.js': handler(`throw new Error('pid ' + Date.now());`),
-  });
-  const edit = (text) => writeFileSync(join(cwd, 'server.js'), text);
-  const bundle = /replay: npx firedrill replay (\S+)/.exec(firedrillIn(cwd, ...FUZZ).out)[1];
-  expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'known').code).toBe(0);
-  edit(`// moved\n\n${handler(`  throw new Error("pid " + Date.now())`)}`);
-  expect(firedrillIn(cwd, ...EXPLORE)).toMatchObject({ code: 0, out: expect.stringContaining('an accepted failure') });
-  edit(handler(`throw new Error('pid ' + process.pid);`));
-  expect(firedrillIn(cwd, ...EXPLORE).code).toBe(1);
-  edit(SERVER);
-  for (const command of [EXPLORE, GATE]) {
-    const { code, out, err } = firedrillIn(cwd, ...command);
-    expect([code, out + err]).toEqual([0, expect.stringMatching(/crash at server\.js .* did not occur/)]);
-  }
-});
+it(
+  'an accepted crash survives edits, hides no crash at another line, and is reported when it is gone',
+  REPETITION,
+  () => {
+    const handler = (body) => `process.on('SIGTERM', () => {\n${body}\n});\n${SERVER}`;
+    const cwd = project(`faults: ['process.terminate']`, {
+      'server.js': handler(`throw new Error('pid ' + Date.now());`),
+    });
+    const edit = (text) => writeFileSync(join(cwd, 'server.js'), text);
+    const bundle = /replay: npx firedrill replay (\S+)/.exec(firedrillIn(cwd, ...FUZZ).out)[1];
+    expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'known').code).toBe(0);
+    edit(`// moved\n\n${handler(`  throw new Error("pid " + Date.now())`)}`);
+    expect(firedrillIn(cwd, ...EXPLORE)).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('an accepted failure'),
+    });
+    edit(handler(`throw new Error('pid ' + process.pid);`));
+    expect(firedrillIn(cwd, ...EXPLORE).code).toBe(1);
+    edit(SERVER);
+    for (const command of [EXPLORE, GATE]) {
+      const { code, out, err } = firedrillIn(cwd, ...command);
+      expect([code, out + err]).toEqual([0, expect.stringMatching(/crash at server\.js .* did not occur/)]);
+    }
+  },
+);
 
-it('a test without a config can accept its failure, until the entry expires', () => {
+it('a test without a config can accept its failure, until the entry expires', REPETITION, () => {
   const cwd = userProject({
     'client.js': CLIENT,
     'server.js': SERVER,

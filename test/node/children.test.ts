@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, redis, replay } from '../../src/library/node.ts';
 import { REDIS } from '../../src/servers/redis/server.ts';
 import { skipWithout } from '../support/servers.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { plant, printedBy, runTree } from './loading/trees.ts';
 import { program } from './programs.ts';
 
@@ -111,7 +112,7 @@ it("a vm context has the host's clock and the seed's randomness", async () => {
   expect(second).toEqual(first);
 });
 
-describe('with Redis', () => {
+describe('with Redis', REPETITION, () => {
   skipWithout(REDIS);
 
   it.each([false, true])("BullMQ's sandboxed processor runs, with useWorkerThreads: %s", async (useWorkerThreads) => {

@@ -11,6 +11,7 @@ import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { runPlans, smallScenario, smallText } from './small-scenario.ts';
 
 async function drilled(scenario: Scenario, runsMax: number): Promise<Drill> {
@@ -32,7 +33,7 @@ describe('a drill', () => {
     expect(stepOf(drill, 'start')).toMatchObject({ role: 'necessary', property: 'INV-RECOVERS', dangers: [] });
   });
 
-  it('finds a rolling restart that does not wait, within a loop, and makes it small', async () => {
+  it('finds a rolling restart that does not wait, within a loop, and makes it small', REPETITION, async () => {
     const run =
       'for node in node2 node1; do\n  ssh $node "systemctl stop raftkv; systemctl start raftkv"; kv-wait $node\ndone';
     const drill = await drilled(
@@ -46,7 +47,7 @@ describe('a drill', () => {
     expect(stepOf(drill, 'look').dangers).toEqual([]);
   });
 
-  it('finds the wrong host, and the fault that a check protects against', async () => {
+  it('finds the wrong host, and the fault that a check protects against', REPETITION, async () => {
     const check = { id: 'others', run: 'curl -fsS -m 2 node1:8080/ready && curl -fsS -m 2 node2:8080/ready' };
     const resolve = [
       { ...START, run: 'systemctl restart raftkv; kv-wait node3' },
@@ -61,7 +62,7 @@ describe('a drill', () => {
     expect(stepOf(drill, 'others')).toMatchObject({ role: 'protective', against: ['a crash of node1'] });
   });
 
-  it('finds a step that must not be repeated, and blames a delay on the step that is urgent', async () => {
+  it('finds a step that must not be repeated, and blames a delay on the step that is urgent', REPETITION, async () => {
     const toggle = 'if systemctl is-active raftkv; then systemctl stop raftkv; else systemctl start raftkv; fi';
     const urgent = { id: 'urgent', run: 'test "$(date +%M)" -lt 3 || ssh node2 systemctl stop raftkv' };
     const drill = await drilled(smallScenario({ resolve: [urgent, { ...START, run: toggle }] }), 200);
@@ -70,7 +71,7 @@ describe('a drill', () => {
     expect(dangerOf(drill, 'look', 'late')).toBeUndefined();
   });
 
-  it('finds the promotion of a database whose old primary can return', async () => {
+  it('finds the promotion of a database whose old primary can return', REPETITION, async () => {
     const scenario = loadScenarioFile(`${SCENARIO_ROOT}aitbc/database-primary-lost-failover.yaml`, knownNames());
     const drill = await drilled(scenario, 8);
     expect(dangerOf(drill, 'fence', 'skipped')?.property).toBe('INV-DB-ONE-PRIMARY');

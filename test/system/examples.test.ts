@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { exampleProject, program } from '../node/programs.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-it.each(['shop', 'register', 'storage'])(
+it.each(sweep(['shop'], ['shop', 'register', 'storage']))(
   'the tests of examples/%s pass under node:test',
   { timeout: 300_000 },
   (name) => {
@@ -19,7 +20,10 @@ it.each(['shop', 'register', 'storage'])(
   },
 );
 
-it('a campaign finds the race through --config, and the command that it prints tells it', { timeout: 300_000 }, () => {
+it('a campaign finds the race through --config, and the command that it prints tells it', {
+  ...REPETITION,
+  timeout: 300_000,
+}, () => {
   const cwd = exampleProject('shop');
   const fuzz = firedrillIn(cwd, ...'fuzz --config firedrill.config.ts --seeds 1..40 --jobs 1'.split(' '));
   expect(fuzz).toMatchObject({ code: 1, out: expect.stringContaining('charged twice') });

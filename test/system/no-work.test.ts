@@ -6,6 +6,7 @@ import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { REDIS as REDIS_SERVER } from '../../src/servers/redis/server.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { skipWithout } from '../support/servers.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const server = (handler, listen = '3000') => `import { createServer } from 'node:http';
@@ -99,7 +100,7 @@ describe('other kinds of work pass', () => {
   });
 });
 
-describe('with a database', () => {
+describe('with a database', REPETITION, () => {
   skipWithout(POSTGRES);
   skipWithout(REDIS_SERVER);
 
@@ -180,16 +181,20 @@ export default defineSystem({ services: { api: 'api.js' }, clients: { client: 'c
     );
   });
 
-  it('a gate without faults passes only if its policy wants none, and one that cannot run leaves no attestation', () => {
-    const cwd = project(OK);
-    const written = (name) => readFileSync(join(cwd, 'reports/gate', name), 'utf8');
-    expect(firedrillIn(cwd, ...GATE)).toMatchObject({ code: 2, out: expect.stringContaining('no-fault: ') });
-    writeFileSync(join(cwd, 'gate.yaml'), `${POLICY}faults: none\n`);
-    expect(firedrillIn(cwd, ...GATE)).toMatchObject({ code: 0, out: expect.stringContaining('injected nothing') });
-    for (const name of ['attestation.json', 'junit.xml', 'report.json'])
-      expect(written(name)).toContain('GET /items (24 2xx)');
-    expect(written('summary.md')).toContain('24 requests');
-    expect(firedrillIn(cwd, ...GATE, '--config', 'missing.js').code).toBe(64);
-    expect(() => written('attestation.json')).toThrow('ENOENT');
-  });
+  it(
+    'a gate without faults passes only if its policy wants none, and one that cannot run leaves no attestation',
+    REPETITION,
+    () => {
+      const cwd = project(OK);
+      const written = (name) => readFileSync(join(cwd, 'reports/gate', name), 'utf8');
+      expect(firedrillIn(cwd, ...GATE)).toMatchObject({ code: 2, out: expect.stringContaining('no-fault: ') });
+      writeFileSync(join(cwd, 'gate.yaml'), `${POLICY}faults: none\n`);
+      expect(firedrillIn(cwd, ...GATE)).toMatchObject({ code: 0, out: expect.stringContaining('injected nothing') });
+      for (const name of ['attestation.json', 'junit.xml', 'report.json'])
+        expect(written(name)).toContain('GET /items (24 2xx)');
+      expect(written('summary.md')).toContain('24 requests');
+      expect(firedrillIn(cwd, ...GATE, '--config', 'missing.js').code).toBe(64);
+      expect(() => written('attestation.json')).toThrow('ENOENT');
+    },
+  );
 });

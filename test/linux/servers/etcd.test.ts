@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrillIn } from '../../support/firedrill.ts';
-import { sweep } from '../../support/sweep.ts';
+import { REPETITION, sweep } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
 import { needs } from '../kit.ts';
 
@@ -26,7 +26,7 @@ it('three nodes of etcd pass under the usual faults, with equal hashes from two 
   expect(explored()).toBe(explored());
 });
 
-it('its runbook works on a healthy cluster, where a restore lets the terms begin again', () => {
+it('its runbook works on a healthy cluster, where a restore lets the terms begin again', REPETITION, () => {
   const { code, out } = firedrillIn(userProject({}, 'etcd'), 'runbook', 'RUNBOOK.md');
   expect([code, out]).toEqual([0, '19 of 19 commands worked on etcd: 0 wrong, 0 not modelled, 0 not checked.\n']);
 });

@@ -13,6 +13,7 @@ import { runPlan } from '../../../src/scenarios/run.ts';
 import type { ScenarioSource } from '../../../src/scenarios/selection/scenario-source.ts';
 import { fakeEngine, fakeSource, listen } from '../../cli/kit.ts';
 import { goldenPlan, killingPlan } from '../../support/pinned-plans.ts';
+import { REPETITION } from '../../support/sweep.ts';
 import { documentRun, failedRun } from '../export-model.ts';
 import { CHROMIUM, inChromium, soon } from './browser.ts';
 
@@ -73,7 +74,10 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
     expect(heard).toEqual([]);
   });
 
-  it('a bundle whose replicas applied different entries: the first op on which they differ is marked', async () => {
+  it('a bundle whose replicas applied different entries: the first op on which they differ is marked', {
+    ...REPETITION,
+    timeout: 180_000,
+  }, async () => {
     const path = join(folder(), 'b.json');
     // A planted bug: a replica passes over a hole in its log and applies what follows.
     const { result } = await runPlan(killingPlan('hole-skipped'), { recording: false });
@@ -96,9 +100,12 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
     await soon(() => page.evaluate(`(${inView})(document.querySelector('tr.disagree'))`)).toBeLessThan(460);
     expect(await page.evaluate("document.querySelector('.logs').scrollTop")).toBeGreaterThan(0);
     expect(heard).toEqual([]);
-  }, 180_000);
+  });
 
-  it('a bundle that fails long before its end: its logs show the op that the finding names', async () => {
+  it('a bundle that fails long before its end: its logs show the op that the finding names', {
+    ...REPETITION,
+    timeout: 180_000,
+  }, async () => {
     const path = join(folder(), 'b.json');
     const plan = (JSON.parse(readFileSync(EXECUTED_AGAIN, 'utf8')) as { plan: RunPlan }).plan;
     const { result } = await runPlan(plan, { recording: false });
@@ -117,7 +124,7 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
     expect(await page.locator('main').textContent()).toContain(`Around op ${named}, which the finding names.`);
     expect(await row.textContent()).toMatch(/client-\d+ request/);
     expect(heard).toEqual([]);
-  }, 180_000);
+  });
 
   it('the report that a gate leaves in its folder', async () => {
     const at = folder();
