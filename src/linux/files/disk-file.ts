@@ -75,7 +75,8 @@ export class DiskFile extends SeekableFile {
     const { storage, inode } = this;
     storage.mapped.collect(inode, offset, length);
     return storage.change(['fallocate', this.handle, offset, length, how], () => {
-      storage.mapped.refresh(inode, offset, how.clears ? Math.min(length, this.status().size - offset) : 0);
+      storage.mapped.refresh(inode, 0, 0);
+      if (how.clears) storage.mapped.clear(inode, offset, Math.min(offset + length, this.status().size));
       return 0;
     });
   }

@@ -4,6 +4,7 @@ import { type Closable, OPEN } from '../../kernel/calls.ts';
 import type { Files } from '../../kernel/files.ts';
 import type { Inode } from '../../kernel/inodes.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
+import { isOrphan } from '../../sim/disk/journal/journal.ts';
 import { SECOND } from '../../sim/time.ts';
 import { fail, LimitReached, PAGE_BYTES } from '../abi.ts';
 import type { Addon } from '../tracing/addon.ts';
@@ -106,6 +107,14 @@ export class MappedFiles {
     return true;
   }
 
+  /** A range has become zeros on the disk. It may be gigabytes long, so the holes of the copy are passed over. */
+  clear(inode: Inode, from: number, until: number): void {
+    const fd = this.copies.get(inode)?.memory.fd;
+    if (fd === undefined) return;
+    for (let at = this.addon.nextData(fd, from); at >= 0 && at < until; at = this.addon.nextData(fd, at + STEP_BYTES))
+      writeSync(fd, ZEROS, 0, Math.min(STEP_BYTES, until - at), at);
+  }
+
   /** Takes over what programs have stored in a range. It is in the page cache already, so no fault may refuse it. */
   collect(inode: Inode, offset = 0, length = Infinity): void {
     if (this.copies.get(inode)?.isWritable) this.files.space.unhindered(() => this.writeOut(inode, offset, length));
@@ -141,7 +150,7 @@ export class MappedFiles {
   dropDeleted(): void {
     for (const [inode, { handle }] of this.copies) {
       const name = this.nameOf(handle);
-      const isUnused = name.startsWith('#') && this.files.holders(name).length === 1;
+      const isUnused = isOrphan(name) && this.files.holders(name).length === 1;
       if (isUnused && this.files.journal.stateAt(name)?.names.size === 1) this.drop(inode);
     }
   }
