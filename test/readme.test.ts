@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { folder } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
+import { sweep } from './support/sweep.ts';
 
 const README = join(import.meta.dirname, '../README.md');
 const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
@@ -23,7 +24,10 @@ const SHOWN = [...readFileSync(README, 'utf8').matchAll(ON_THE_MODEL)].map(
   ([, typed, shown]) => [typed!, shown!] as const,
 );
 
-it.each(SHOWN)('%s prints what the README shows', { timeout: 300_000 }, (typed, shown) => {
+// The campaign and the gate take a minute.
+const SINGLE_RUNS = SHOWN.filter(([typed]) => typed.startsWith('npx firedrill run '));
+
+it.each(sweep(SINGLE_RUNS, SHOWN))('%s prints what the README shows', { timeout: 300_000 }, (typed, shown) => {
   const cwd = folder();
   cpSync(join(import.meta.dirname, '../examples/ci'), join(cwd, 'examples/ci'), { recursive: true });
   const ended = typed.split(' && ').map((line) => firedrillIn(cwd, ...line.split(' ').slice(2)));

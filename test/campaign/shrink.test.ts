@@ -12,6 +12,7 @@ import { traceHostName } from '../../src/report/recording/host-names.ts';
 import { storyText } from '../../src/report/story.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { killingPlan } from '../support/pinned-plans.ts';
+import { REPETITION } from '../support/sweep.ts';
 
 /** The storm in which a replica that forgot its log votes. */
 const PLAN: RunPlan = killingPlan('blank-voter');
@@ -75,20 +76,27 @@ describe('shrinking a planted bug', () => {
     expect(passes.slice(-2)).toEqual(['rates', 'faults']);
   });
 
-  it('gives the same plan for the same number of runs, and the best so far when it is cut off', async () => {
-    const few = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
-    const again = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
-    expect(few?.minimal.plan).toEqual(again?.minimal.plan);
-    expect(few?.ended).toBe('runs');
-    let runs = 0;
-    const cancelled = (): boolean => runs >= 8;
-    const breathe = async (): Promise<void> => void runs++;
-    const cut = await shrink(PLAN, runPlan, { ...budget(1_000, { cancelled, breathe }), onPass: () => {} });
-    expect(cut).toMatchObject({ ended: 'cancelled', neighbours: [] });
-    expect(cut?.runs).toBeLessThan(20);
-    const late = await shrink(PLAN, runPlan, { ...budget(1_000, { nowMs: () => runs++ * 100_000 }), onPass: () => {} });
-    expect(late?.ended).toBe('time');
-  });
+  it(
+    'gives the same plan for the same number of runs, and the best so far when it is cut off',
+    REPETITION,
+    async () => {
+      const few = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
+      const again = await shrink(PLAN, runPlan, { ...budget(14), onPass: () => {} });
+      expect(few?.minimal.plan).toEqual(again?.minimal.plan);
+      expect(few?.ended).toBe('runs');
+      let runs = 0;
+      const cancelled = (): boolean => runs >= 8;
+      const breathe = async (): Promise<void> => void runs++;
+      const cut = await shrink(PLAN, runPlan, { ...budget(1_000, { cancelled, breathe }), onPass: () => {} });
+      expect(cut).toMatchObject({ ended: 'cancelled', neighbours: [] });
+      expect(cut?.runs).toBeLessThan(20);
+      const late = await shrink(PLAN, runPlan, {
+        ...budget(1_000, { nowMs: () => runs++ * 100_000 }),
+        onPass: () => {},
+      });
+      expect(late?.ended).toBe('time');
+    },
+  );
 
   it('has nothing to do for a plan that does not fail', async () => {
     expect(await shrink({ ...PLAN, mutant: null }, runPlan, { ...budget(50), onPass: () => {} })).toBeNull();

@@ -12,6 +12,7 @@ import { firstView, type Session, type View } from '../../src/report/tui/view.ts
 import { runPlan } from '../../src/scenarios/run.ts';
 import { plainText, screenHash } from '../report/tui/kit.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
+import { everyNth } from '../support/sweep.ts';
 import { filesUnder, ROOT } from '../tidy/source.ts';
 import { fakeEngine, listen } from './kit.ts';
 
@@ -59,7 +60,7 @@ describe('tui BUNDLE', () => {
     expect(new Set(FAILING.map(({ mutant }) => mutant)).size).toBe(5);
   });
 
-  it.each(FAILING.map((plan) => [plan.mutant, plan] as const))(
+  it.each(everyNth(3, FAILING).map((plan) => [plan.mutant, plan] as const))(
     '%s: one key to the failure, 100 back and on to the same screen',
     async (_, plan) => {
       const { session, hash, property } = await opened(plan);

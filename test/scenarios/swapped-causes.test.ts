@@ -4,6 +4,7 @@ import { planWithout } from '../../src/plan/without.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
+import { everyNth } from '../support/sweep.ts';
 
 const SEED = 3;
 
@@ -38,7 +39,7 @@ function swapped(diagnosis: string, cause: string): RunPlan {
   return { ...plan, faults: planOf(cause).faults, alerts, mustReach: [], properties: [] };
 }
 
-it.each(SWAPS)('the diagnosis of %s notices the cause of %s', async (diagnosis, cause, noticedBy) => {
+it.each(everyNth(4, SWAPS))('the diagnosis of %s notices the cause of %s', async (diagnosis, cause, noticedBy) => {
   const { result } = await runPlan(swapped(diagnosis, cause), { recording: false });
   const findings = result.findings.map(({ property, args }) => `${property} ${JSON.stringify(args)}`).join('; ');
   expect(result.property, findings).toBe('INV-STEP-AS-EXPECTED');

@@ -6,7 +6,7 @@ import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { runDrawn } from '../../src/engine/drawn-run.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';
-import { sweep } from '../support/sweep.ts';
+import { everyNth, sweep } from '../support/sweep.ts';
 import { compare, type Decisions, follow, listen, type Steps } from './decisions.ts';
 
 const SEEDS = sweep([1, 8], [1, 2, 5, 8, 11, 19, 23, 42]);
@@ -75,20 +75,23 @@ function firstDifference(left: readonly string[], right: readonly string[], leng
 }
 
 describe('removing one fault from a swarm plan of Kimberlite (R20)', () => {
-  test.each(SEEDS)('seed %i: (a) events before its first effect and (b) decisions by key stay', async (seed) => {
-    const plan = planOf(seed);
-    const full = await run(plan);
-    for (const { label } of pickFaults(plan)) {
-      const rest = await run({ ...plan, faults: plan.faults.filter((fault) => fault.label !== label) });
-      judgeEvents(label, full, rest);
-      for (const what of ['packets', 'timers', 'disks'] as const) {
-        const { shared, differing } = compare(full.decisions[what], rest.decisions[what]);
-        expect([label, what, differing.slice(0, 5)]).toEqual([label, what, []]);
-        expect(shared).toBeGreaterThan(20);
+  test.each(everyNth(2, SEEDS))(
+    'seed %i: (a) events before its first effect and (b) decisions by key stay',
+    async (seed) => {
+      const plan = planOf(seed);
+      const full = await run(plan);
+      for (const { label } of pickFaults(plan)) {
+        const rest = await run({ ...plan, faults: plan.faults.filter((fault) => fault.label !== label) });
+        judgeEvents(label, full, rest);
+        for (const what of ['packets', 'timers', 'disks'] as const) {
+          const { shared, differing } = compare(full.decisions[what], rest.decisions[what]);
+          expect([label, what, differing.slice(0, 5)]).toEqual([label, what, []]);
+          expect(shared).toBeGreaterThan(20);
+        }
       }
-    }
-    expect(full.decisions.contradictions).toEqual([]);
-  });
+      expect(full.decisions.contradictions).toEqual([]);
+    },
+  );
 
   test.each(NARROW_SEEDS)('seed %i, links as they are: (a)', async (seed) => {
     const plan = swarmPlan(seed, { faultPhaseUs: 14_000_000 });

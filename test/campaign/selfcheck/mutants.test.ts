@@ -7,6 +7,7 @@ import type { Scenario } from '../../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { kimberliteScenarios } from '../../support/kimberlite-scenarios.ts';
 import { killingPlans } from '../../support/pinned-plans.ts';
+import { everyNth } from '../../support/sweep.ts';
 
 const KILLS = killingPlans();
 /** Many mutants die in the same plan. */
@@ -18,7 +19,7 @@ function rehearsalPlan(id: string, seed: number): RunPlan {
   return toPlan(scenario as Scenario, 'safe', seed);
 }
 
-describe.each([...MUTANTS])('$id', (mutant) => {
+describe.each(everyNth(3, MUTANTS))('$id', (mutant) => {
   it(`is found by ${mutant.property}, and the same plan passes without it`, async () => {
     const { id, scenario } = mutant;
     const remedy =

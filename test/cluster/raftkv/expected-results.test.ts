@@ -8,6 +8,7 @@ import type { RunPlan } from '../../../src/plan/plan.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import type { Scenario } from '../../../src/scenarios/format/schema.ts';
 import { runScenario } from '../../../src/scenarios/rehearsal/scenario-run.ts';
+import { everyNth } from '../../support/sweep.ts';
 import { type Edits, scenarioOf, unpaged } from './rehearsals.ts';
 
 /** Explained in conditions.yml. */
@@ -95,7 +96,7 @@ it.skipIf(!existsSync(new URL(CATALOGUE, import.meta.url)))(
   },
 );
 
-describe.each(ROWS)('%s', (id, intended, asBuilt) => {
+describe.each(everyNth(4, ROWS))('%s', (id, intended, asBuilt) => {
   const scenario = scenarioOf(id);
   const { safe, literal } = scenario.variants;
   const condition = CONDITIONS[id.replace('raftkv-', '')];

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSystem, postgres, replay, type SystemDefinition } from '../../../src/library/node.ts';
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
 import { skipWithout } from '../../support/servers.ts';
+import { REPETITION } from '../../support/sweep.ts';
 import { runAlone } from '../programs.ts';
 import { plant, type Tree } from './trees.ts';
 
@@ -68,7 +69,7 @@ it.each(Object.keys(CASES))('a remedy works when it is followed: %s', async (nam
 describe('with a database', () => {
   skipWithout(POSTGRES);
 
-  it('substitutes reach the migration', async () => {
+  it('substitutes reach the migration', REPETITION, async () => {
     const root = plant({
       node_modules: `-> ${join(import.meta.dirname, '../../../node_modules')}`,
       'migrate.cjs': `const client = new (require('pg').Client)('postgres://postgres@db/postgres');

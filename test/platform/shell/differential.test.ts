@@ -6,7 +6,7 @@ import { run } from './kit.ts';
 import { DRAWN, digestOf, digestsOfBash, type Ending, isDebian12 } from './real-bash.ts';
 
 const SLOW_MS = 600_000;
-const COUNT = sweep(400, DRAWN.count);
+const COUNT = sweep(100, DRAWN.count);
 
 // Elsewhere bash and its tools are other releases, and the recording (scripts/compare/record-shell.mjs) stands in for them.
 const isLive = isDebian12();
