@@ -33,8 +33,8 @@ const TESTED_ELSEWHERE = [
   'docs/guides/rehearse-your-system.md',
 ];
 
-/** Each of these has an end-to-end case among the tests, so their commands run only in `npm run test:all`. */
-const OF_STORES = ['databases', 'mongodb', 'mysql', 'outside-apis', 'races', 'redis', 'sqlite'].map(
+/** These take long, and their features have end-to-end cases among the tests. So they run only in `npm run test:all`. */
+const REPETITIONS = ['campaigns', 'drill', 'explaining-failures', 'gates', 'runbooks', 'terminal-view'].map(
   (name) => `docs/guides/${name}.md`,
 );
 
@@ -115,7 +115,7 @@ function passes(path) {
 
 if (import.meta.main) {
   const named = process.argv.slice(2);
-  const leftOut = [...TESTED_ELSEWHERE, ...sweep([...OF_STORES, FROM_TARBALL], [])];
+  const leftOut = [...TESTED_ELSEWHERE, ...sweep([...REPETITIONS, FROM_TARBALL], [])];
   const pages = named.length > 0 ? named : guides().filter((path) => !leftOut.includes(path));
   process.exitCode = pages.map(passes).every(Boolean) ? 0 : 1;
 }

@@ -39,7 +39,8 @@ describe('the pool', () => {
   it('repeats a run whose worker died or hung, alone, and goes on', async () => {
     const list = [...plans('fake-once-crash', 2), ...plans('fake-fine', 3), ...plans('fake-once-throw', 1)];
     expect(ends(await pool(list, 2))).toEqual(list.map(({ scenario, seed }) => `${scenario} ${seed} passed`));
-    expect(ends(await pool(plans('fake-once-hang', 1), 1, 700))).toEqual(['fake-once-hang 1 passed']);
+    // On a busy machine the first worker needs over a second to get to the place where it hangs.
+    expect(ends(await pool(plans('fake-once-hang', 1), 1, 2_500))).toEqual(['fake-once-hang 1 passed']);
   });
 
   it('records a run that is lost twice, with what the worker said', async () => {
