@@ -22,7 +22,7 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 const LONG = [
   'test/campaign/{bullmq,corpus,fuzz,own-system}.test.ts',
   'test/cli/{config,examples-ci}.test.ts',
-  'test/cli/users-bundles.test.ts',
+  'test/cli/{bug-report,users-bundles}.test.ts',
   'test/system/boot.test.ts',
   'test/examples/!(tickets).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',

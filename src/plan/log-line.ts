@@ -4,7 +4,8 @@
 const COLOUR = /\u001b\[[\d;]*[mK]/g;
 /** The names that the usual loggers give the level, the message and the error. */
 const LEADING = [/^@?(level|lvl|severity|s)$/, /^@?(msg|message)$/, /^(err|error|exception)$/];
-const TIME = /^@?(t|ts|time|timestamp)$/;
+/** zap adds a whole stack to every error, whose first frame its field `caller` has too. */
+const LEFT_OUT = /^@?(t|ts|time|timestamp|stacktrace)$/;
 
 export const withoutColours = (line: string): string => line.replace(COLOUR, '');
 
@@ -29,7 +30,7 @@ export function readableLine(printed: string): string {
   const leading = LEADING.map((pattern) => fields.find(([name]) => pattern.test(name)));
   const [level, message, error] = leading.map((field) => field && textOf(field[1]));
   if (level === undefined || message === undefined) return line;
-  const others = fields.filter((field) => !leading.includes(field) && !TIME.test(field[0]));
+  const others = fields.filter((field) => !leading.includes(field) && !LEFT_OUT.test(field[0]));
   const head = `${level.toUpperCase()} ${message}${error === undefined ? '' : `: ${error}`}`;
   return [head, ...others.map(([name, value]) => `${name}=${textOf(value)}`)].join(' ');
 }

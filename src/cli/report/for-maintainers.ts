@@ -13,7 +13,7 @@ import { programLines } from '../../system/run/story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
-const VERSION = /version\b\W{1,4}(v|go)?\d+\.\d+/i;
+const VERSION = /version(=\w|\b\W{1,4}(v|go)?\d+\.\d+)/i;
 const CRASH = /^(panic:|fatal error:|thread .* panicked|Exception in thread|Traceback)/;
 
 interface Printed {

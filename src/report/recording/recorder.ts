@@ -134,9 +134,10 @@ export class Recorder implements Watcher {
 
   private standInFront({ world }: Engine, sampler: StateSampler): void {
     const keep = world.trace.record.bind(world.trace);
-    world.trace.record = (atUs, kind, host, a, b, c, text) => {
+    world.trace.record = (...all) => {
+      const [atUs, kind, host, a, , c, text] = all;
       const { length } = world.trace.records;
-      if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(atUs, kind, host, a, b, c, text);
+      if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(...all);
       this.record(atUs, kind, host, a, c, masked(text));
     };
     const step = world.step.bind(world);

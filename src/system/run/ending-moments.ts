@@ -2,10 +2,11 @@
 
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { SECOND } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
 import { isErrorLine } from './excerpt.ts';
 import type { ProgramLine } from './story.ts';
 
-const ABOUT_AN_EXIT = /^(service-stays-down|not-healthy|node-does-not-answer|fatal-exit)/;
+const ABOUT_AN_EXIT = /^(service-stays-down|not-healthy|not-within-mttr|node-does-not-answer|fatal-exit)/;
 const LAST_LINES = 20;
 /** A node that has run for so long since its last exit has another problem. */
 const STAYS_UP_US = 20 * SECOND;
@@ -31,7 +32,10 @@ export function endingMoments(run: FailedRun, lines: readonly ProgramLine[]): Mo
   const upUs = latest?.event?.type === 'restart' ? run.finding.atUs - run.records[latest.place]!.atUs : 0;
   if (meant === undefined && upUs > STAYS_UP_US) return undefined;
   // Of many equal lives, the first shows how the trouble began, and the last that it has not ended.
-  const shown = meant ? [meant] : exits.filter((_, at) => at === 0 || at === exits.length - 1);
+  // Many nodes exit during the first boot until their peers are up, which is not that beginning.
+  const calmUntil = run.records.findIndex(({ kind }) => kind === RECORD.fault || kind === RECORD.operator);
+  const first = exits.find(({ place }) => place > calmUntil);
+  const shown = meant ? [meant] : exits.filter((exit) => exit === first || exit === exits.at(-1));
   const moments = shown
     .flatMap((exit) => lifeBefore(exit, own))
     .map(({ place, host, text }): Moment => ({ place, host, kind: 'event', text, weight: 9 }));
