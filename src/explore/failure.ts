@@ -92,13 +92,15 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const check = isChecked
     ? await checkKinds(system, failedRun(system, recorded, finding), run, shrunk.ended === 'done')
     : undefined;
-  const before = result.plan.faults.length;
+  const shown = check?.smaller ?? { recorded, finding };
+  if (shown.recorded !== recorded) saved.write(shown.recorded.result);
+  const [before, after] = [result.plan.faults.length, shown.recorded.result.plan.faults.length];
   const lines = [
-    plan.trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,
-    ...explanationLines(explain(system, recorded, finding, undefined, check)),
+    plan.trial === undefined ? `${who} fails: ${headline(shown.finding)}` : finding.site,
+    ...explanationLines(explain(system, shown.recorded, shown.finding, undefined, check)),
     '',
-    ...(await notesOnExt4(recorded, finding, (each, how) => runOn(system, each, how))),
-    ...(plan.faults.length < before ? [`Shrunk from ${countText(before, 'fault')} to ${plan.faults.length}.`] : []),
+    ...(await notesOnExt4(shown.recorded, shown.finding, (each, how) => runOn(system, each, how))),
+    ...(after < before ? [`Shrunk from ${countText(before, 'fault')} to ${after}.`] : []),
     ...cutShort(shrunk ?? undefined, saved, options),
     ...(source.seed !== undefined && origin.config === undefined
       ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]

@@ -20,7 +20,7 @@ const messageOf = (system: DefinedSystem): Promise<string> =>
 
 it('a headline names no fault if the failure needs none', async () => {
   const message = await messageOf(storeSystem(KEYS, 'stale', { faults: [], strikes: [{ ...SLOWED, atMs: 0 }] }));
-  expect(message).toMatch(/^In this run, .*also comes without net.degrade/ms);
+  expect(message).toMatch(/^Without any injected fault, .*Shrunk from \d faults? to 0/ms);
 });
 
 it('a headline names the action that the failure needs, and not the fault beside it', async () => {
@@ -31,6 +31,20 @@ it('a headline names the action that the failure needs, and not the fault beside
   const strikes = [SLOWED, { fault: 'action.compact', host: 'store', atMs: 2_000 }];
   const message = await messageOf(storeSystem(KEYS, '', { services: { store }, faults: [], strikes }));
   expect(message).toMatch(/^After the action compact on store, .* the action compact is requested/ms);
+});
+
+it.each([
+  [50, /fault disk.full just after the action compact:/],
+  [900, /fault disk.full:/],
+])('a fault of %d ms is tied to an action only if it meets no later one', async (forMs, text) => {
+  const store = (host: Host) => {
+    let data = keyValue();
+    return serverOf(host, (input) => (input.op === 'action' ? void (data = keyValue()) : data(input)));
+  };
+  const actions = [1_500, 2_000].map((atMs) => ({ fault: 'action.compact', host: 'store', atMs }));
+  const strikes = [...actions, { fault: 'disk.full', host: 'store', atMs: 1_700, forMs }];
+  const system = storeSystem(KEYS, '', { services: { store }, faults: [], strikes });
+  await expect(explore(system, { seeds: 5, shrinkRuns: 0 })).rejects.toThrow(text);
 });
 
 it('two bugs with one symptom are two findings, and an earlier waiver covers both', async () => {

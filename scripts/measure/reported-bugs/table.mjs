@@ -105,12 +105,13 @@ export const BUGS = [
     },
   },
   // A follower acknowledges a new leader before it has stored the entries that it got from it.
+  // It later leads, and makes the others drop them.
   {
     report: 'ZOOKEEPER-4785',
     set: 'hard',
     system: 'zookeeper',
     release: 'zookeeper-3.8.0',
-    cause: { failure: /^lost/, faults: /^(?!.*disk\.(full|\w+-error|short))/, log: /Getting a diff from the leader/ },
+    cause: { failure: /^lost/, faults: /^(?!.*disk\.(full|\w+-error|short))/, log: /Truncating log to get in sync/ },
   },
   // A leader that is stuck in a sync revokes leases that were renewed.
   {

@@ -41,6 +41,8 @@ export interface FaultCheck {
   /** For a workload: the kinds of faults without which it did not fail so. Its headline names no others. */
   readonly needed?: ReadonlySet<string>;
   readonly passing?: FailedRun['passing'];
+  /** The run without the needless faults, whose effects would mislead a reader. */
+  readonly smaller?: { readonly recorded: Recorded; readonly finding: Finding } | undefined;
 }
 
 /** The operations that contradict each other take several steps by themselves. */

@@ -69,14 +69,21 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   });
 }
 
-function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
+function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
   const { kind, label, params } = moment.fault;
   if (kind.startsWith('action.')) {
     const action = `the action ${kind.slice('action.'.length)}`;
     return { ...moment, text: `${action} is requested`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };
   }
   if (kind === 'load.remove')
-    return { ...moment, host: -1, hosts: [], text: 'a client is told to delete data', cause: 'a deletion' };
+    return {
+      ...moment,
+      host: -1,
+      hosts: [],
+      text: 'the clients are told to delete data',
+      cause: 'a deletion',
+      weight: 1,
+    };
   if (isOrdinary(kind) && ('writes' in params || 'forUs' in params)) {
     const cause =
       'writes' in params
@@ -86,6 +93,12 @@ function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultM
   }
   const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
   if (event?.type !== 'interruption') return moment;
+  // A fault that lasts into later actions may have done its harm in any of them.
+  const actions = plan.faults.flatMap((each) => (each.kind.startsWith('action.') ? labelKey(each) | 0 : []));
+  const next = records.find(
+    (each, at) => at > moment.place && each.kind === RECORD.fault && actions.includes(each.c | 0),
+  );
+  if (!STOPPING.test(kind) && next !== undefined && next.atUs < moment.endUs) return moment;
   const during = ` ${event.when} the action ${event.action}`;
   return {
     ...moment,

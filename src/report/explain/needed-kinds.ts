@@ -44,6 +44,7 @@ export async function checkKinds(system: System, failed: FailedRun, run: Run, is
   const passing: TraceRecord[][] = [];
   const needed = new Set<string>();
   let [plan, kept] = [failed.plan, all];
+  let smaller: FaultCheck['smaller'];
   /** The same symptom in other circumstances may be another bug, so that proves nothing. */
   const tryWith = async (base: RunPlan, faults: FaultMoment[]): Promise<'same' | 'similar' | 'gone'> => {
     const outcome = await run(withOnly(failed, base, faults), { recording: true }).catch(ignoreUserError);
@@ -57,6 +58,7 @@ export async function checkKinds(system: System, failed: FailedRun, run: Run, is
     if (dropsRestart && reachesLastRestart(outcome) && !reachesLastRestart(failed)) return 'gone';
     if (found.args['circumstance'] !== finding.args['circumstance']) return 'similar';
     [plan, kept] = [base, faults];
+    smaller = { recorded: outcome, finding: found };
     return 'same';
   };
   const ordinary = all.filter(({ fault }) => isOrdinary(fault.kind));
@@ -80,5 +82,5 @@ export async function checkKinds(system: System, failed: FailedRun, run: Run, is
     if (isKnown || (at < KINDS_MAX && (await tryWith(plan, others)) === 'gone')) needed.add(kind);
   }
   const needless = new Set(all.filter((each) => !kept.includes(each)).map(({ fault }) => fault.label));
-  return { needless, needed, passing, isUnsure: false };
+  return { needless, needed, passing, isUnsure: false, smaller };
 }

@@ -11,6 +11,8 @@ const isFault = (moment: Moment): moment is FaultMoment => moment.kind === 'faul
 export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): Moment[] {
   const faults = moments
     .filter(isFault)
+    // A delete that matters is among the operations that are shown.
+    .filter(({ fault }) => fault.kind !== 'load.remove')
     .filter(({ fault, during }) => needed?.has(fault.kind) || isOrdinary(fault.kind) || during);
   const last = new Set<Moment>(new Map(faults.map((each) => [`${each.fault.kind} ${each.during}`, each])).values());
   return moments.map((moment) => (last.has(moment) ? { ...moment, weight: KEY_WEIGHT } : moment));
