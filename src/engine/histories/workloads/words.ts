@@ -10,9 +10,12 @@ import {
 
 const ITEMS_MAX = 6;
 
-function listText(items: readonly string[]): string {
-  const shown = items.length > ITEMS_MAX ? [items[0], `${items.length - 4} more`, ...items.slice(-3)] : items;
-  return `[${shown.join(', ')}]`;
+/** Of a long list it shows the first item, and three from `focus` on. */
+function listText(items: readonly string[], focus = items.length): string {
+  if (items.length <= ITEMS_MAX) return `[${items.join(', ')}]`;
+  const from = Math.max(1, Math.min(focus, items.length - 3));
+  const more = (count: number): string[] => (count > 0 ? [`${count} more`] : []);
+  return `[${[items[0], ...more(from - 1), ...items.slice(from, from + 3), ...more(items.length - from - 3)].join(', ')}]`;
 }
 
 function stepText(step: ListStep, list: unknown): string {
@@ -79,6 +82,15 @@ function itemText(item: LogEntry | WatchEvent, { input }: Attempt): string {
     : `${item.revision}: ${changeText(item)}`;
 }
 
+/** A reader must see the place at which the offsets or revisions go back. */
+function itemsText(attempt: Attempt): string {
+  const items = itemsOf(attempt);
+  const positions = items.map((item) => ('offset' in item ? item.offset : item.revision));
+  const turn = positions.findIndex((position, at) => position > (positions[at + 1] ?? Infinity));
+  const texts = items.map((item) => itemText(item, attempt));
+  return listText(texts, turn < 0 ? items.length : turn);
+}
+
 function outcomeText(attempt: Attempt): string {
   const { input, outcome, output } = attempt;
   if (outcome !== 'ok') return outcome === 'unknown' ? 'has an unknown outcome' : 'is reported as not done';
@@ -86,7 +98,7 @@ function outcomeText(attempt: Attempt): string {
   if (input.op === 'list') return `returns ${listText(output as string[])}`;
   if (input.op === 'dump') return `returns ${(output as unknown[]).length} items`;
   if (compactionOf(attempt) !== undefined) return `reports that history before ${compactionOf(attempt)} is compacted`;
-  if (Array.isArray(output)) return `returns ${listText(itemsOf(attempt).map((item) => itemText(item, attempt)))}`;
+  if (Array.isArray(output)) return `returns ${itemsText(attempt)}`;
   if (output === null && input.op !== 'get' && input.op !== 'committed') return 'is acknowledged';
   if ('key' in input && typeof output === 'number') return `is acknowledged with revision ${output}`;
   return input.op === 'append' ? `is acknowledged with offset ${output}` : `returns ${output}`;
