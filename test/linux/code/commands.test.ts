@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { REPETITION } from '../../support/sweep.ts';
 import { IDLE, needs } from '../kit.ts';
 import { ledgerFolder, lineOf, projectOf } from './kit.ts';
 
@@ -54,7 +55,7 @@ it('a policy can demand functions', () => {
   });
 });
 
-it('a scenario triggers a fault at a call, and rejects an unknown function', () => {
+it('a scenario triggers a fault at a call, and rejects an unknown function', REPETITION, () => {
   const run = (call: string) => {
     const inject = [{ label: 'crash', fault: 'process.crash', target: 'db', on: { mark: `call:${call}`, nth: 3 } }];
     const scenario = { id: 'at-call', system: 'app', inject, must_reach: ['fault:process.crash'] };
