@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { folder } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
-import { sweep } from './support/sweep.ts';
+import { REPETITION, sweep } from './support/sweep.ts';
 
 const README = join(import.meta.dirname, '../README.md');
 const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
 
-// When the run changes: npx vitest run test/readme.test.ts --update, and read whether the words still fit.
-it('a guide shows the failure that the command prints', { timeout: 300_000 }, async () => {
+// When the run changes: FIREDRILL_SWEEPS=whole npx vitest run test/readme.test.ts --update, and read whether the words still fit.
+it('a guide shows the failure that the command prints', { ...REPETITION, timeout: 300_000 }, async () => {
   const [cwd, guide] = [folder(), readFileSync(GUIDE, 'utf8')];
   firedrillIn(cwd, ...'run scn2-a-restart-all --variant literal --seed 1 --bundle'.split(' '));
   const { code, out } = firedrillIn(cwd, 'replay');

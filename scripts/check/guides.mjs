@@ -34,9 +34,15 @@ const TESTED_ELSEWHERE = [
 ];
 
 /** These take long, and their features have end-to-end cases among the tests. So they run only in `npm run test:all`. */
-const REPETITIONS = ['campaigns', 'drill', 'explaining-failures', 'gates', 'runbooks', 'terminal-view'].map(
-  (name) => `docs/guides/${name}.md`,
-);
+const REPETITIONS = [
+  'campaigns',
+  'drill',
+  'explaining-failures',
+  'gates',
+  'inside-binaries',
+  'runbooks',
+  'terminal-view',
+].map((name) => `docs/guides/${name}.md`);
 
 /** This page installs the package of FIREDRILL_PACKAGE, or a fresh one, and builds a store in Go. That takes minutes. */
 const FROM_TARBALL = 'docs/guides/your-binary.md';

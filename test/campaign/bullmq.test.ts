@@ -231,19 +231,23 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     },
   );
 
-  it('refuses a worker of another version, which gives its range back and exits 64; both say so', async () => {
-    const engine = await coordinator('versions');
-    const run = engine.run(plansJob(0));
-    const heard = listen();
-    // The versions agree by name, the sources do not.
-    const code = await worker({ redis: redis.url, queue: 'versions', jobs: 1 }, heard, fakeEngine());
-    expect(code).toBe(64);
-    expect(heard.err).toContain('this is firedrill 9.9.9, the campaign runs 9.9.9, but another build of it');
-    expect(heard.err).toContain('remedy: install the same version here');
-    await expect.poll(() => said.filter((text) => /took no part/.test(text))).toHaveLength(1);
-    workerProcess('versions');
-    expect(await run).toHaveLength(RANGE_RUNS);
-  });
+  it(
+    'refuses a worker of another version, which gives its range back and exits 64; both say so',
+    REPETITION,
+    async () => {
+      const engine = await coordinator('versions');
+      const run = engine.run(plansJob(0));
+      const heard = listen();
+      // The versions agree by name, the sources do not.
+      const code = await worker({ redis: redis.url, queue: 'versions', jobs: 1 }, heard, fakeEngine());
+      expect(code).toBe(64);
+      expect(heard.err).toContain('this is firedrill 9.9.9, the campaign runs 9.9.9, but another build of it');
+      expect(heard.err).toContain('remedy: install the same version here');
+      await expect.poll(() => said.filter((text) => /took no part/.test(text))).toHaveLength(1);
+      workerProcess('versions');
+      expect(await run).toHaveLength(RANGE_RUNS);
+    },
+  );
 
   it('goes by priority, hands on that a plan cannot be run, and knows how many ranges the workers take', async () => {
     const engine = await coordinator('order');

@@ -11,6 +11,7 @@ import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { fakeWorker } from '../cli/kit.ts';
 import { failedResult, sampleResult } from '../support/sample-plan.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'firedrill-coordinator-'));
@@ -197,7 +198,7 @@ describe('the local engine', () => {
     expect(late).toBe('nothing');
   });
 
-  it('stores the same verdicts with one worker and with two, run for run', async () => {
+  it('stores the same verdicts with one worker and with two, run for run', REPETITION, async () => {
     const spec = { ...SPEC, seedFrom: 31, seedTo: 34 };
     const campaigns = [campaignIn(database(), spec), campaignIn(database(), spec)];
     for (const [i, campaign] of campaigns.entries()) {

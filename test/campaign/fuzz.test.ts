@@ -252,7 +252,7 @@ describe('firedrill fuzz', () => {
     await expect(run(['--db', path, '--resume'])).rejects.toThrow('no campaign that could be resumed');
   });
 
-  it('loses nothing that was stored to SIGKILL, and ends as if it had not been killed', async () => {
+  it('loses nothing that was stored to SIGKILL, and ends as if it had not been killed', REPETITION, async () => {
     const [path, whole] = [database(), database()];
     const words = ['--reports', join(folder, 'reports'), '--seeds', '1..500', '--jobs', '2'];
     const killed = child([...words, '--db', path]);

@@ -49,7 +49,7 @@ it('a broken config stops fuzz, but no command that names a built-in system', ()
   expect(run(cwd, 'run raftkv-swarm --seed 1 --jobs 1')).toMatchObject({ code: 0 });
 });
 
-it("a gate attests the user's commit and code only where that code ran", () => {
+it("a gate attests the user's commit and code only where that code ran", REPETITION, () => {
   const other = 'version: 1\nname: x\ndrawn: {seeds: 1, system: raftkv}\n';
   const own = 'version: 1\nname: x\ndrawn: {seeds: 4}\ninconclusive_max: 50%\n';
   const config = "import { shopWith } from './shop.ts';\nexport default shopWith('./bank-corrected.ts');";

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { writeBundle } from '../../src/campaign/bundles/bundle.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -27,7 +28,7 @@ function project(onError: string, more: string): string {
   });
 }
 
-it('an endless loop after a fault is a finding with a bundle, and the campaign goes on', () => {
+it('an endless loop after a fault is a finding with a bundle, and the campaign goes on', REPETITION, () => {
   vi.stubEnv('FIREDRILL_TURN_SECONDS', '1');
   const cwd = project('for (;;) Math.random();', 'strikes: [full]');
   const { code, out } = firedrillIn(cwd, 'fuzz', '--seeds', '1..2', '--jobs', '1');
@@ -35,7 +36,7 @@ it('an endless loop after a fault is a finding with a bundle, and the campaign g
   expect(readdirSync(join(cwd, 'reports/runs'))).not.toEqual([]);
 });
 
-it('a headline names only a fault that the failure needs, and a replay on another Node says so', () => {
+it('a headline names only a fault that the failure needs, and a replay on another Node says so', REPETITION, () => {
   const strikes = "strikes: [{ ...full, forMs: 20, atMs: 195 }, { fault: 'process.crash', host: 'api', atMs: 900 }]";
   const atEnd = "atEnd: ({ logs, fail }) => logs('api').length > 0 && fail('bad \\u001b[31mred\\u0007')";
   const cwd = project("console.log('lost'); response.end();", `${strikes}, ${atEnd}`);

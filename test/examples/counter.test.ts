@@ -46,7 +46,7 @@ beforeAll(() => {
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 describe('the example system', { timeout: 180_000 }, () => {
-  it('explain', () => {
+  it('explain', REPETITION, () => {
     const page = firedrill('explain counter-mirror-down');
     for (const part of [SUBJECT, 'counter-1: ', 'ALERT-COUNTER-STANDS', 'systemctl restart counter'])
       expect(page).toContain(part);
@@ -66,7 +66,7 @@ describe('the example system', { timeout: 180_000 }, () => {
     ]);
   });
 
-  it('gate, with rehearsals, drawn plans and the planted bug', () => {
+  it('gate, with rehearsals, drawn plans and the planted bug', REPETITION, () => {
     const text = firedrill('gate --policy gate.yaml --commit 0123abc --jobs 1');
     expect(text).toContain(SUBJECT);
     expect(text).not.toMatch(/kimberlite/i);

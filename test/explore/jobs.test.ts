@@ -6,6 +6,7 @@ import { Jobs } from '../../src/explore/jobs.ts';
 import { resultOfSeed, systemOf } from '../../src/explore/seeds.ts';
 import { explore } from '../../src/library/node.ts';
 import { folder } from '../node/programs.ts';
+import { REPETITION } from '../support/sweep.ts';
 
 const at = (path: string) => join(import.meta.dirname, '../..', path);
 const CONFIG = at('test/fixtures/jobs/firedrill.config.mjs');
@@ -20,7 +21,7 @@ function node(args: string[], env: Record<string, string>, cwd = folder()) {
   return JSON.parse(stdout);
 }
 
-it('explore, shrinking and why say the same with any number of jobs', () => {
+it('explore, shrinking and why say the same with any number of jobs', REPETITION, () => {
   const outputs = ['1', '2'].map((jobs) => {
     const cwd = folder();
     const firedrill = (...args: string[]) =>

@@ -60,7 +60,7 @@ it('children end with the program that the host has started', async () => {
   expect(logs('c')).toEqual(['tick']);
 });
 
-it('a cluster comes back after a crash inside a synchronous call of a worker', async () => {
+it('a cluster comes back after a crash inside a synchronous call of a worker', REPETITION, async () => {
   const api = clusterOf(
     "process.getBuiltinModule('fs').writeFileSync('count', String(++count)); response.end('saved')",
   );

@@ -8,6 +8,7 @@ import { toPlan } from '../../src/scenarios/format/expand.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
+import { REPETITION } from '../support/sweep.ts';
 
 const FACTS: IncidentFacts = {
   scenario: 'pir-template-generated',
@@ -67,7 +68,7 @@ it('a bug report says how to run it again', () => {
   expect(reportProblems({ ...report, text })).toEqual(['says not how to run it again']);
 });
 
-it('the command line in the bug report of a rehearsal runs to the same violation', async () => {
+it('the command line in the bug report of a rehearsal runs to the same violation', REPETITION, async () => {
   const scenarios = kimberliteScenarios();
   const run = async (id: string, variant: string, seed: number): Promise<RunResult> => {
     const scenario = scenarios.find((each) => each.id === id) as Scenario;

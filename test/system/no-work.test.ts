@@ -6,7 +6,7 @@ import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { REDIS as REDIS_SERVER } from '../../src/servers/redis/server.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { skipWithout } from '../support/servers.ts';
-import { REPETITION } from '../support/sweep.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const server = (handler, listen = '3000') => `import { createServer } from 'node:http';
@@ -170,7 +170,7 @@ export default defineSystem({ services: { api: 'api.js' }, clients: { client: 'c
 
   it('end with 2 and name the cause, and the report of the campaign is not green', () => {
     const cwd = project(server('answer(401)'));
-    for (const command of [['explore'], ['fuzz', '--jobs', '1'], GATE])
+    for (const command of [...sweep([], [['explore']]), ['fuzz', '--jobs', '1'], GATE])
       expect(firedrillIn(cwd, ...command)).toMatchObject({
         code: 2,
         out: expect.stringContaining('all 12 requests got 401'),

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSystem, explore } from '../../../src/library/node.ts';
 import { BUGS, logWith, storeOf } from '../../fixtures/linux/storage/system.mjs';
 import { scratch } from '../../support/scratch.ts';
-import { sweep } from '../../support/sweep.ts';
+import { REPETITION, sweep } from '../../support/sweep.ts';
 import { compiled, needs } from '../kit.ts';
 
 const FIXTURES = join(import.meta.dirname, '../../fixtures/linux/storage');
@@ -33,9 +33,13 @@ describe('a small log', { timeout }, () => {
     },
   );
 
-  it('says whether a failure needs more freedom than ext4 takes', async () => {
-    const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 600);
+  const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 600);
+
+  it('says that a failure needs more freedom than ext4 takes', REPETITION, async () => {
     await expect(on('posix', NEEDS_POSIX)).rejects.toThrow(/fails: BAD.*more freedom than ext4 takes.*system posix/s);
+  });
+
+  it('says that a failure also comes on ext4', async () => {
     await expect(on('xfs', 'overwrite-in-place')).rejects.toThrow('also comes on ext4');
   });
 

@@ -4,6 +4,7 @@ import type { ReportModel, ReportStatement } from '../../../src/report/model.ts'
 import { foldedScale } from '../../../src/report/page/timeline-layout.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { scratch } from '../../support/scratch.ts';
+import { REPETITION } from '../../support/sweep.ts';
 import { bundleFile, REMOVE_NODE } from '../explain/kit.ts';
 import { CHROMIUM, inChromium, soon } from './browser.ts';
 
@@ -69,7 +70,10 @@ describe.skipIf(CHROMIUM === undefined)('the steps of a failure', () => {
     expect(heard).toEqual([]);
   });
 
-  it('a Node service shows its source lines and its transactions, and nothing of replicas', async () => {
+  it('a Node service shows its source lines and its transactions, and nothing of replicas', {
+    ...REPETITION,
+    timeout: 300_000,
+  }, async () => {
     const config = ['--config', join(import.meta.dirname, '../../../examples/shop/firedrill.config.ts')];
     const run = await firedrill('run', ...config, '--seeds', '1..30', '--jobs', '1', '--reports', scratch(), '--json');
     const model = await modelOf(
@@ -108,7 +112,7 @@ describe.skipIf(CHROMIUM === undefined)('the steps of a failure', () => {
     ]);
     expect(await page.locator('main').textContent()).not.toMatch(/replica|term of/i);
     expect(heard).toEqual([]);
-  }, 300_000);
+  });
 
   it('a passed gate begins with what it proved', async () => {
     const model = await modelOf(await bundleFile(REMOVE_NODE));
