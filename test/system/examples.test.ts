@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { exampleProject, program } from '../node/programs.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
-import { REPETITION, sweep } from '../support/sweep.ts';
+import { REPETITION } from '../support/sweep.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-it.each(sweep(['shop'], ['shop', 'register', 'storage']))(
+it.each(['shop', 'register', 'storage'])(
   'the tests of examples/%s pass under node:test',
-  { timeout: 300_000 },
+  { ...REPETITION, timeout: 300_000 },
   (name) => {
     const { status, stdout } = spawnSync(process.execPath, ['--test-reporter=tap', `${name}.test.ts`], {
       cwd: exampleProject(name),

@@ -31,7 +31,7 @@ it('its runbook works on a healthy cluster, where a restore lets the terms begin
   expect([code, out]).toEqual([0, '19 of 19 commands worked on etcd: 0 wrong, 0 not modelled, 0 not checked.\n']);
 });
 
-it('its gate names a last release that is missing', () => {
+it('its gate names a last release that is missing', REPETITION, () => {
   vi.stubEnv('LAST_ETCD', '/no/such/etcd');
   onTestFinished(() => void vi.unstubAllEnvs());
   const { code, err } = firedrillIn(userProject({}, 'etcd'), 'gate', '--policy', 'firedrill.gate.yaml');
