@@ -5,7 +5,6 @@ import { afterAll, expect, test } from 'vitest';
 import { plansOf } from '../../src/campaign/expand.ts';
 import { LITERAL } from '../../src/campaign/strategy.ts';
 import { firedrill } from '../support/firedrill.ts';
-import { REPETITION } from '../support/sweep.ts';
 
 const reports = mkdtempSync(join(tmpdir(), 'firedrill-'));
 afterAll(() => rmSync(reports, { recursive: true }));
@@ -34,7 +33,7 @@ test('a procedure that fails in a profile, as declared, is not said to pass', as
   expect(out).toContain('In as_built: The procedure did not pass.');
 });
 
-test('a campaign runs in the profile that it names', REPETITION, async () => {
+test('a campaign runs in the profile that it names', async () => {
   expect((await command('fuzz --system raftkv --seeds 1..8 --profile as_built')).code).toBe(1);
   expect((await command('fuzz --system raftkv --seeds 1..8')).code).toBe(0);
 });

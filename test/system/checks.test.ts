@@ -3,7 +3,6 @@ import { defineSystem, explore, postgres, replay, type SystemDefinition } from '
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { program } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
-import { REPETITION } from '../support/sweep.ts';
 
 const serving = (handler: string, before = '') =>
   program(`import fs from 'node:fs/promises'; import http from 'node:http'; import net from 'node:net'; ${before}
@@ -63,7 +62,7 @@ await ${WRITE}.catch(() => { response.statusCode = 500; }); response.end();`,
   });
 });
 
-describe('transactionsEnd', REPETITION, () => {
+describe('transactionsEnd', () => {
   skipWithout(POSTGRES);
   const part = postgres();
   let prepared: ReturnType<typeof part.prepare> | undefined;

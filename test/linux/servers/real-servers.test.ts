@@ -4,6 +4,7 @@ import nats from '../../fixtures/linux/nats/system.mjs';
 import sentinel from '../../fixtures/linux/sentinel/system.mjs';
 import zookeeper from '../../fixtures/linux/zookeeper/system.mjs';
 import { endings } from '../../replicated/runs.ts';
+import { REPETITION } from '../../support/sweep.ts';
 import { needs } from '../kit.ts';
 
 describe('NATS JetStream', () => {
@@ -20,7 +21,7 @@ describe('NATS JetStream', () => {
   });
 });
 
-describe('Redis with Sentinel', () => {
+describe('Redis with Sentinel', REPETITION, () => {
   needs('redis-server', 'redis-sentinel');
 
   it('loses acknowledged writes in a partition', async () => {
