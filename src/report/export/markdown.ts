@@ -34,8 +34,10 @@ function bugReportParts(model: ReportModel): string[] | undefined {
     ...explanationParts(explanation),
     ...listings.map(({ title, lines }) => `## ${safe(title)}\n\n${verbatim(lines)}`),
     '## Repeating the run',
-    `The run is ${safe(model.title)}, and its failure is ${code(failure.signature)}. With the bundle, the config and the same programs, this command repeats it:`,
-    verbatim([failure.replay]),
+    `The run is ${safe(model.title)}, and its failure is ${code(failure.signature)}.`,
+    ...(failure.replay === null
+      ? []
+      : ['With the bundle, the config and the same programs, this command repeats it:', verbatim([failure.replay])]),
   ];
 }
 
