@@ -88,6 +88,12 @@ it('a node falls far behind with the first value of each setting, and other situ
   expect([valuesOf(true), valuesOf(false)]).toEqual([new Set(['1']), new Set(['1', '2'])]);
 });
 
+it('a partition of a lone node cuts off its clients, so that it takes effect', async () => {
+  const system = await store('none', { faults: ['net.partition'] });
+  const { result } = await runOn(system, strategyOf('ordeal', { system })(1), { recording: false });
+  expect(result.faultsFired).toContain('1-net.partition');
+});
+
 it('a system without a workload has strategies too, and its default is swarm', async () => {
   const system = await systemOf(defineSystem({ services: { a: entry }, http: 'portable', durationMs: 500 }));
   const plansOf = (name: string) => seeds(20).map(strategyOf(name, { system }));

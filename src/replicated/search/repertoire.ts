@@ -64,7 +64,8 @@ export class Repertoire {
   hit(script: Script, kinds: readonly string[], trigger: Trigger, target: Target, lastsUs?: Us): string {
     const kind = script.draw.pick(kinds);
     const place = { trigger, target, lastsUs: lastsUs ?? anyDurationUs(script.draw) };
-    return this.moves.of(kind, PARAMS[kind])(script, place);
+    const hasNoPeer = kind === 'net.partition' && Object.keys(this.ground.definition.services).length === 1;
+    return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : PARAMS[kind])(script, place);
   }
 
   /** Keeps a node from finishing what it is doing, mostly by ending it. */

@@ -11,7 +11,7 @@ const UNTIL_FAULT_NS = 1_000;
 /** Each call stops its thread twice, so a failpoint in a busy loop would keep a run going for hours. */
 const CALLS_MAX = 1_000_000;
 
-/** Whether newly reached code guides the search, and generated plans crash there. No gain has been measured yet. */
+/** Whether newly reached code guides the search, and generated plans crash there. It found etcd's bugs no sooner. */
 export const isGuidedByCode = (): boolean => process.env['FIREDRILL_CODE_GUIDANCE'] === '1';
 
 const machineOf = ({ process }: Thread) => process.job.surroundings.machine;
