@@ -51,7 +51,7 @@ variants:
         - >-
           ssh(1). A destination is [user@]hostname or an ssh:// URI, so host:port is taken for a host name.
       happens: >-
-        The field leader holds an address with a port, such as node1:7000. ssh cannot resolve that as a host name, so the
+        The field leader holds an address with a port, such as 10.0.0.1:7000. ssh cannot resolve that as a host name, so the
         leader is not stopped.
       correction: |
         LEADER=$(curl -s http://node1:8080/cluster/leader | jq -r '.leader' | cut -d: -f1)

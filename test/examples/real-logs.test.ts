@@ -1,0 +1,39 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { firedrillIn } from '../support/firedrill.ts';
+import { scratch } from '../support/scratch.ts';
+import { REPETITION } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
+
+const SLOW = { ...REPETITION, timeout: 1_800_000 };
+const { RAFTKV, NATS_SERVER, ZOOKEEPER_JARS } = process.env;
+
+function outputOf(folder: string, scenario: string, expectedCode: number): string {
+  const { code, out, err } = firedrillIn(folder, 'run', scenario, '--seed', '1');
+  expect(code, out + err).toBe(expectedCode);
+  return out;
+}
+
+it('a restarted follower of RaftKV panics', { timeout: SLOW.timeout }, ({ skip }) => {
+  skip(!RAFTKV, "RAFTKV does not name RaftKV's executable");
+  expect(outputOf(userProject({}, 'raftkv'), 'torn-writes', 1)).toContain('panic: failed to read entry');
+});
+
+it('NATS passes the loss of its quorum', SLOW, ({ skip }) => {
+  skip(!NATS_SERVER, 'NATS_SERVER does not name a current nats-server');
+  const [folder, installed] = [userProject({}, 'nats'), scratch()];
+  // In the project itself, npm would remove the link to firedrill's sources.
+  cpSync(join(import.meta.dirname, '../../examples/nats/package.json'), join(installed, 'package.json'));
+  execFileSync('npm', ['install', '--prefer-offline'], { cwd: installed });
+  cpSync(join(installed, 'node_modules'), join(folder, 'node_modules'), { recursive: true });
+  expect(outputOf(folder, 'quorum-loss', 0)).toContain('all answers of the log workload are consistent');
+});
+
+it("ZooKeeper loses writes after a follower's disk was full", SLOW, ({ skip }) => {
+  skip(!ZOOKEEPER_JARS, 'ZOOKEEPER_JARS does not name the folder with the jars of ZooKeeper 3.9.6');
+  const folder = userProject({}, 'zookeeper');
+  execFileSync('javac', ['-proc:none', '-cp', `${ZOOKEEPER_JARS}/*`, '-d', 'classes', 'Adapter.java'], { cwd: folder });
+  expect(outputOf(folder, 'full-follower', 1)).toMatch(/lacks \d+ of \d+ acknowledged values/);
+});
