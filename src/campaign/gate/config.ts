@@ -89,7 +89,8 @@ export function readConfig(content: string, file: string): ClusterConfig {
 function notModelled(diagnostic: Diagnostic): Diagnostic {
   const key = NOT_MODELLED.find((name) => diagnostic.path === name);
   if (key === undefined) return diagnostic;
-  const remedy = 'leave it out: no verdict about it would mean anything (scenarios/kimberlite/README.md)';
+  const remedy =
+    'leave it out: no verdict about it would mean anything (see the README beside the scenarios of the model)';
   return { ...diagnostic, problem: `the model does not implement the setting ${key}`, remedy };
 }
 
