@@ -8,7 +8,7 @@ import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const SLOW = { ...REPETITION, timeout: 1_800_000 };
-const { RAFTKV, NATS_SERVER, ZOOKEEPER_JARS } = process.env;
+const { RAFTKV, NATS_SERVER, ZOOKEEPER_JARS, ETCD_CLIENT_BIN } = process.env;
 
 function outputOf(folder: string, scenario: string, expectedCode: number): string {
   const { code, out, err } = firedrillIn(folder, 'run', scenario, '--seed', '1');
@@ -29,6 +29,13 @@ it('NATS passes the loss of its quorum', SLOW, ({ skip }) => {
   execFileSync('npm', ['install', '--prefer-offline'], { cwd: installed });
   cpSync(join(installed, 'node_modules'), join(folder, 'node_modules'), { recursive: true });
   expect(outputOf(folder, 'quorum-loss', 0)).toContain('all answers of the log workload are consistent');
+});
+
+it('etcd with its own client passes the loss of its quorum', SLOW, ({ skip }) => {
+  skip(!ETCD_CLIENT_BIN, 'ETCD_CLIENT_BIN does not name the folder with the programs of examples/etcd-client');
+  const folder = userProject({}, 'etcd-client');
+  cpSync(ETCD_CLIENT_BIN!, join(folder, 'bin'), { recursive: true });
+  expect(outputOf(folder, 'quorum-loss', 0)).toContain('all answers of the key-value workload are consistent');
 });
 
 it("ZooKeeper loses writes after a follower's disk was full", SLOW, ({ skip }) => {

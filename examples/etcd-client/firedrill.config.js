@@ -1,0 +1,40 @@
+import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
+
+const names = ['n1', 'n2', 'n3'];
+const ROLES = { StateLeader: 'leader', StateFollower: 'follower' };
+
+const node = (name) => ({
+  command: [
+    'bin/server',
+    `--name=${name}`,
+    '--data-dir=/var/lib/etcd',
+    '--listen-client-urls=http://0.0.0.0:2379',
+    '--listen-peer-urls=http://0.0.0.0:2380',
+    `--advertise-client-urls=http://${name}:2379`,
+    `--initial-advertise-peer-urls=http://${name}:2380`,
+    `--initial-cluster=${names.map((each) => `${each}=http://${each}:2380`)}`,
+    '--snapshot-count={{entries}}',
+    '--snapshot-catchup-entries={{entries}}',
+  ],
+});
+
+export default defineSystem({
+  name: 'etcd-client',
+  services: Object.fromEntries(names.map((name) => [name, node(name)])),
+  // With etcd's defaults, a short run never takes or sends a snapshot.
+  settings: { entries: [20, 200] },
+  workload: { kind: 'key-value', adapter: { command: ['bin/adapter'] }, everyMs: 300, delete: true, revisions: true },
+  faults: [...USUAL_FAULTS, 'action.compact', 'action.defrag'],
+  state: {
+    port: 2379,
+    path: '/debug/vars',
+    everyMs: 500,
+    read({ json }) {
+      const { raftState, term, commit } = json['raft.status'];
+      // A node that is shutting down reports zeros.
+      return term === 0 ? null : { role: ROLES[raftState] ?? 'candidate', term, commit_number: commit };
+    },
+  },
+  ready: 'first-write',
+  durationMs: 5_000,
+});
