@@ -30,13 +30,12 @@ export const BUGS = [
       log: WITHOUT_RESUMED_COMPACTION,
     },
   },
-  // A lock is granted to a waiter whose lease has expired.
+  // A lock is granted to a waiter whose lease has expired. Release 3.4.23 still does that.
   {
     report: 'etcd#11456',
     set: 'tuned',
     system: 'etcd as a lock',
     release: 'etcd-3.4.3',
-    fixed: 'etcd-3.4.23',
     cause: { failure: /^(stale token|two holders).*longer than its lease/ },
   },
   // A watch that starts at the compacted revision misses a delete there.
