@@ -13,10 +13,8 @@ const { runOn } = await built('system/run/system');
 
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
-const isUnfixed = ({ set, release, fixed }) =>
-  set === 'tuned' && release.split('-')[0] === task.release.split('-')[0] && fixed === undefined;
-const known = BUGS.filter((bug) => bugs.includes(bug) || isUnfixed(bug));
-const system = await systemOf(await SYSTEMS[task.system]());
+const known = BUGS.filter((bug) => bugs.includes(bug) || (bug.set === 'tuned' && bug.release === task.release));
+const system = await systemOf(await SYSTEMS[task.system](task.release));
 const variations = new Variations(system, task.firstSeed);
 let nextSeed = task.firstSeed;
 

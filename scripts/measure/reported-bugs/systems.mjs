@@ -6,16 +6,23 @@ import { built } from './built.mjs';
 const { DISK_ERRORS, defineSystem, USUAL_FAULTS } = await built('library/node');
 const { definitionOf } = await built('system/definition/defined');
 
-async function etcd(nodes) {
+async function etcd(nodes, release) {
   process.env.NODES = nodes;
-  return (await import('../../../examples/etcd/firedrill.config.ts')).default;
+  const example = (await import('../../../examples/etcd/firedrill.config.ts')).default;
+  if (release.startsWith('etcd-3.4.')) return example;
+  // Newer releases have no v2 store to fill. Instead they can keep so few entries that a short burst leaves a node behind.
+  const { services, workload, operations: _, ...rest } = definitionOf(example);
+  const renamed = (word) =>
+    word.replace('--experimental-', '--').replace('--enable-v2', '--snapshot-catchup-entries=10');
+  const newer = Object.entries(services).map(([name, { command }]) => [name, { command: command.map(renamed) }]);
+  return defineSystem({ ...rest, services: Object.fromEntries(newer), workload: { ...workload, fill: false } });
 }
 
 /** A definition has one workload. etcd's lock call blocks, so the timeout is longer than a lease. */
-async function etcdLock() {
+async function etcdLock(release) {
   const adapter = new URL('./etcd-lock.mjs', import.meta.url);
   return defineSystem({
-    ...definitionOf(await etcd(3)),
+    ...definitionOf(await etcd(3, release)),
     root: new URL('.', import.meta.url),
     workload: { kind: 'lock', leaseMs: 2_000, timeoutMs: 5_000, adapter },
     faults: USUAL_FAULTS,
@@ -39,8 +46,8 @@ function natsCluster() {
 }
 
 export const SYSTEMS = {
-  etcd: () => etcd(3),
-  'etcd with one node': () => etcd(1),
+  etcd: (release) => etcd(3, release),
+  'etcd with one node': (release) => etcd(1, release),
   'etcd as a lock': etcdLock,
   nats: natsCluster,
   zookeeper: () => defineSystem({ ...zookeeper, faults: [...USUAL_FAULTS, ...DISK_ERRORS] }),

@@ -1,6 +1,6 @@
 // Publicly reported bugs. A failed run counts as one of them if it shows the `cause`: the failed check, the kinds of the
-// faults that took effect, and the log of some node must all match. `fixed` names a package with the fix, where Debian 12
-// or conda-forge has one.
+// faults that took effect, and the log of some node must all match. `fixed` names a release with the fix.
+// examples/etcd-client builds etcd 3.7.4 as `server`. Copy that to DIR/etcd-3.7.4/bin/etcd.
 //
 // tuned      The planner and the workloads were written with these in mind.
 // hard       These were known too, and need much more luck.
@@ -36,6 +36,7 @@ export const BUGS = [
     set: 'tuned',
     system: 'etcd as a lock',
     release: 'etcd-3.4.3',
+    fixed: 'etcd-3.7.4',
     cause: { failure: /^(stale token|two holders).*longer than its lease/ },
   },
   // A watch that starts at the compacted revision misses a delete there.
@@ -44,6 +45,7 @@ export const BUGS = [
     set: 'tuned',
     system: 'etcd with one node',
     release: 'etcd-3.4.23',
+    fixed: 'etcd-3.7.4',
     cause: { failure: /^watch skips a delete at its start/, faults: /action\.compact/ },
   },
   // The revision falls after a crash during a compaction.
@@ -52,6 +54,7 @@ export const BUGS = [
     set: 'tuned',
     system: 'etcd with one node',
     release: 'etcd-3.4.23',
+    fixed: 'etcd-3.7.4',
     cause: {
       failure: /^(revision (repeats|falls)|replicas differ|watch diverges)/,
       log: /resume scheduled compaction/,
@@ -72,6 +75,7 @@ export const BUGS = [
     set: 'tuned',
     system: 'etcd with one node',
     release: 'etcd-3.4.23',
+    fixed: 'etcd-3.7.4',
     cause: { failure: /nil pointer/, faults: /disk\.full/, log: /defrag.*no space left|backend\)\.defrag/ },
   },
   // A watch goes back in time after its node has installed a snapshot.
@@ -80,6 +84,7 @@ export const BUGS = [
     set: 'tuned',
     system: 'etcd',
     release: 'etcd-3.4.23',
+    fixed: 'etcd-3.7.4',
     cause: { failure: /^watch goes back/, log: /applying snapshot/ },
   },
   // A node that crashes while it installs a snapshot never starts again.
