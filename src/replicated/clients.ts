@@ -214,6 +214,15 @@ export class WorkloadClients {
     client.tasks.push(steps());
   }
 
+  /** Makes the next operation of a client a write. */
+  writeNext(): void {
+    const [client, script] = [this.clients[0]!, this.script];
+    function* steps(): Steps {
+      yield* script.write(client.draw);
+    }
+    client.tasks.push(steps());
+  }
+
   /** Lets a client send one node a read, or else whatever the workload has. */
   ask(node: Machine): void {
     const [client, script] = [this.clients[0]!, this.script];

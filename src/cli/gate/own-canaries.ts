@@ -77,12 +77,13 @@ export async function huntRelease(system: System, release: string, runsMax: numb
     .filter((plan) => plan.system === system.id)
     .sort((one, other) => one.seed - other.seed)
     .slice(0, runsMax);
-  let [runs, idle] = [0, 0];
+  let [runs, idle, inconclusive] = [0, 0, 0];
   while (runs < plans.length) {
     for (const { result } of await pool.run(plans.slice(runs, runs + jobs).map((plan) => onRelease(plan, release)))) {
       runs++;
       const failure = failuresOf(system, result).find((each) => !waivers.some((waiver) => waives(waiver, each)));
       if (!hasWorked(system, result)) idle++;
+      else if (result.verdict === 'inconclusive') inconclusive++;
       else if (result.verdict === 'failed' && failure !== undefined) {
         if (await isBroken(result, pool))
           return rowOf(
@@ -97,5 +98,11 @@ export async function huntRelease(system: System, release: string, runsMax: numb
     }
   }
   const why = idle === 0 ? '' : `, and in ${idle} of them it completed no operation`;
-  return rowOf(system, release, runs, `it ran ${runs} plans that the candidate of ${system.id} has passed${why}`);
+  const open = inconclusive === 0 ? '' : `; ${inconclusive} of its runs proved nothing`;
+  return rowOf(
+    system,
+    release,
+    runs,
+    `it ran ${runs} plans that the candidate of ${system.id} has passed${why}${open}`,
+  );
 }

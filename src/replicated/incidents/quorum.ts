@@ -18,6 +18,7 @@ export class QuorumChecks {
   /** The last time at which a write was acknowledged, or at which none could be demanded. */
   private excusedUs: Us = 0;
   private attemptsSeen = 0;
+  private losses = 0;
 
   constructor(engine: Engine, cluster: Cluster, outageUsMax: Us) {
     this.engine = engine;
@@ -34,7 +35,8 @@ export class QuorumChecks {
       if (callUs > this.lostUs && !READS.includes(input.op) && world.machine(node!)!.isUp)
         world.mark(MARK.noQuorum, -1);
     }
-    this.lostUs = this.mayHaveQuorum() ? Infinity : Math.min(this.lostUs, world.nowUs);
+    if (this.mayHaveQuorum()) this.lostUs = Infinity;
+    else if (this.lostUs === Infinity) this.onLoss();
     if (nemesis.firstFiredUs < 0 || !this.hasHealthyQuorum()) this.excusedUs = world.nowUs;
     if (world.nowUs - this.excusedUs > this.outageUsMax)
       this.report(QUORUM_SERVES, 'no-write', { waitedUs: this.outageUsMax, last: lastError });
@@ -46,6 +48,14 @@ export class QuorumChecks {
     // A lock that is refused counts as progress, and changes nothing.
     if (callUs > this.lostUs && output !== false)
       this.report(NEEDS_QUORUM, 'acknowledged', { on: node!, write: inputText(input) });
+  }
+
+  /** The clients may spend a whole outage waiting for reads. If that happened twice, the run would prove nothing. */
+  private onLoss(): void {
+    const { world, plan } = this.engine;
+    this.lostUs = world.nowUs;
+    if (++this.losses > 1 && plan.mustReach.includes(MARK.noQuorum) && !world.marks.has(MARK.noQuorum))
+      this.cluster.clients!.writeNext();
   }
 
   private report(property: string, site: string, args: Record<string, number | string>): void {
