@@ -6,8 +6,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { builderFor, partsFor } from '../../src/system/programs/prepare.ts';
-import { systemFrom } from '../../src/system/run/system.ts';
+import { builderFor, partsFor } from '../../src/system/prepare/prepare.ts';
+import { systemFrom } from '../../src/system/prepare/system.ts';
 
 const { values, positionals } = parseArgs({ options: { keep: { type: 'string' } }, allowPositionals: true });
 const MODULES =

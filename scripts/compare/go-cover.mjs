@@ -15,7 +15,7 @@ const { BinaryFolder } = await import(`${built}campaign/code-coverage/binary-fol
 const { collectReached } = await import(`${built}campaign/code-coverage/reached.js`);
 const { prepared } = await import(`${built}engine/systems/defined.js`);
 const { defineSystem } = await import(`${built}library/node.js`);
-const { runOn } = await import(`${built}system/run/system.js`);
+const { runOn } = await import(`${built}system/prepare/system.js`);
 
 const RAFT = 'github.com/hashicorp/raft';
 const NODES = ['n1', 'n2', 'n3'];

@@ -23,7 +23,7 @@ function cpuSeconds() {
 }
 
 async function serve() {
-  const { runOn } = await import(`${built}system/run/system.js`);
+  const { runOn } = await import(`${built}system/prepare/system.js`);
   const system = await prepared((await import(resolve(config))).default);
   const report = collectReached();
   process.on('message', async (seed) => {

@@ -3,8 +3,8 @@
  * process that only runs given plans can do without it, if another process has found that the definition works.
  */
 import { adapterOf, runtimeOf } from '../replicated/adapters/placement.ts';
-import type { SystemDefinition } from '../system/programs/definition.ts';
-import type { Builder } from '../system/programs/prepare.ts';
+import type { SystemDefinition } from '../system/definition/programs.ts';
+import type { Builder } from '../system/prepare/prepare.ts';
 
 /** Upgrades are timed by the run without faults, and checks and Node services learn from it. */
 export function canSkipFirstRun({ services, checks, journeys, keep }: SystemDefinition): boolean {

@@ -8,10 +8,10 @@ import type { JourneyRun } from '../races/journeys/run.ts';
 import { type JourneySubject, journeyBuilder } from '../races/journeys/subject.ts';
 import { readJourneys } from '../races/journeys/system.ts';
 import { REPLICATION } from '../replicated/replication.ts';
-import type { SystemDefinition } from '../system/programs/definition.ts';
+import type { SystemDefinition } from '../system/definition/programs.ts';
+import type { Parts } from '../system/prepare/prepare.ts';
+import { systemFrom } from '../system/prepare/system.ts';
 import { pathOf } from '../system/programs/images.ts';
-import type { Parts } from '../system/programs/prepare.ts';
-import { systemFrom } from '../system/run/system.ts';
 import { wholeParts } from './prepare.ts';
 
 interface PlayedJourney {

@@ -16,15 +16,14 @@ import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
 import { REPLICATION } from '../replicated/replication.ts';
 import { operationsForm } from '../runbooks/form.ts';
 import { withScenarios } from '../runbooks/system.ts';
-import { blamingCertificates } from '../system/boot/certificates.ts';
-import { STARTUP_KEYS, withStartup } from '../system/boot/form.ts';
 import { clusterRules } from '../system/definition/cluster-form.ts';
 import { checkForm } from '../system/definition/form.ts';
-import { withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
+import { partsOf, withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
+import type { SystemDefinition } from '../system/definition/programs.ts';
+import { ENTRY, PROGRAM, programsForm } from '../system/definition/programs-form.ts';
 import { requireUsedSettings } from '../system/definition/settings.ts';
-import type { SystemDefinition } from '../system/programs/definition.ts';
-import { ENTRY, PROGRAM, programsForm } from '../system/programs/form.ts';
-import { pathOf } from '../system/programs/images.ts';
+import { STARTUP_KEYS, withStartup } from '../system/definition/startup-form.ts';
+import { blamingCertificates } from '../system/prepare/certificates.ts';
 import {
   type Builder,
   builderFor,
@@ -33,9 +32,9 @@ import {
   prepareWith,
   systemOf,
   withProcessRules,
-} from '../system/programs/prepare.ts';
-import { partsOf } from '../system/run/subject.ts';
-import { withGeneralFaults } from '../system/servers/prepare.ts';
+} from '../system/prepare/prepare.ts';
+import { withGeneralFaults } from '../system/prepare/servers.ts';
+import { pathOf } from '../system/programs/images.ts';
 import { canSkipFirstRun, hasRealAdapter, skippingFirstRun, withRealAdapter } from './known.ts';
 
 const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };

@@ -18,7 +18,9 @@ import { explanation } from '../report/findings.ts';
 import { errorLines, noWorkText } from '../report/first-run.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
-import { needsOneProcess } from '../system/programs/one-process.ts';
+import { stemSeedOf } from '../system/planner/branches.ts';
+import { needsOneProcess } from '../system/prepare/one-process.ts';
+import { runOn } from '../system/prepare/system.ts';
 import {
   type Explored,
   type ExploreOptions,
@@ -27,9 +29,7 @@ import {
   type RaceSearch,
   RunFailure,
 } from '../system/results.ts';
-import { stemSeedOf } from '../system/run/branches.ts';
 import { isDebugged } from '../system/run/evidence.ts';
-import { runOn } from '../system/run/system.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import type { Watcher } from './failure.ts';
 import { Findings } from './findings.ts';

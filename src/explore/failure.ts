@@ -14,9 +14,9 @@ import { checkKinds, type Run } from '../report/explain/needed-kinds.ts';
 import { notesOnExt4 } from '../report/explain/on-ext4.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanationLines } from '../report/explanation.ts';
-import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
+import { runOn } from '../system/prepare/system.ts';
 import { type FoundFailure, NotRepeatable } from '../system/results.ts';
-import { runOn } from '../system/run/system.ts';
+import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import { type Origin, SavedFailure } from './again.ts';
 import { headline } from './seeds.ts';
 

@@ -9,7 +9,7 @@ import { setImmediate } from 'node:timers/promises';
 import { workerFlags } from '../campaign/worker-flags.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
-import { isStemSeed } from '../system/run/branches.ts';
+import { isStemSeed } from '../system/planner/branches.ts';
 import type { Budget } from './budget.ts';
 import type { JobMessage } from './job.ts';
 import { resultOfSeed } from './seeds.ts';

@@ -6,12 +6,12 @@ import { UserError } from '../plan/user-error.ts';
 import { explanation } from '../report/findings.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
 import { checkForm } from '../system/definition/form.ts';
+import { branchOf, isStemSeed, stemSeedOf } from '../system/planner/branches.ts';
+import { hastened } from '../system/planner/draw.ts';
+import { runOn } from '../system/prepare/system.ts';
 import { orFallingBack, planWithout } from '../system/programs/fallbacks.ts';
-import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
 import type { Replayed } from '../system/results.ts';
-import { branchOf, isStemSeed, stemSeedOf } from '../system/run/branches.ts';
-import { hastened } from '../system/run/draw.ts';
-import { runOn } from '../system/run/system.ts';
+import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import { SEED } from './budget.ts';
 
 export function systemOf(defined: DefinedSystem): Promise<System> {

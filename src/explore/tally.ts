@@ -3,9 +3,9 @@ import type { RunResult } from '../plan/result.ts';
 import { ExerciseSum } from '../report/exercised.ts';
 import { explanation } from '../report/findings.ts';
 import { ASKED, HELD } from '../supervisor/unit.ts';
-import { UnsupportedUses } from '../system/programs/unsupported-uses.ts';
+import { FAULT_EPISODE } from '../system/planner/episodes.ts';
 import { type Explored, NothingProved } from '../system/results.ts';
-import { FAULT_EPISODE } from '../system/run/episodes.ts';
+import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 
 /** What the runs of an exploration add up to. */
 export class Tally {

@@ -1,7 +1,7 @@
 import { Branching } from '../campaign/branching.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
-import { runOn } from '../system/run/system.ts';
+import { runOn } from '../system/prepare/system.ts';
 
 /**
  * The learning search of campaigns, for `explore`. Its branches run between the seeds and take the place of none, so

@@ -2,7 +2,7 @@ import { defined, fileInStack } from '../engine/systems/defined.ts';
 import type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
 import { withCallersFolder, withDefinition } from '../system/definition/defined.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
-import type { SystemDefinition } from '../system/programs/definition.ts';
+import type { SystemDefinition } from '../system/definition/programs.ts';
 
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { Compacted, ListStep, LogEntry, WatchEvent } from '../engine/histories/workloads/attempt.ts';
@@ -23,9 +23,16 @@ export type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts'
 export type { OutsideRequest } from '../servers/outside/protocol.ts';
 export type { Mail, MailLink } from '../servers/smtp/mail.ts';
 export type { SmtpOptions } from '../servers/smtp/server.ts';
-export type { Readiness, Startup } from '../system/boot/definition.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../system/check.ts';
-export type { Checks, ClientRequest } from '../system/checks/definition.ts';
+export { mongodb } from '../system/databases/mongodb.ts';
+export type { MongoOptions, MongoSource } from '../system/databases/mongodb-options.ts';
+export { mysql } from '../system/databases/mysql.ts';
+export type { MysqlOptions } from '../system/databases/mysql-options.ts';
+export { postgres } from '../system/databases/postgres.ts';
+export type { PostgresOptions, SqlSource } from '../system/databases/postgres-options.ts';
+export { type RedisOptions, redis } from '../system/databases/redis.ts';
+export { smtp } from '../system/databases/smtp.ts';
+export type { Checks, ClientRequest } from '../system/definition/checks.ts';
 export type { Damage, NodeState, StatusAnswer, StatusRequest, Workload } from '../system/definition/cluster.ts';
 export {
   CLIENT_FAULTS,
@@ -57,7 +64,9 @@ export type {
   SystemDefinition,
   SystemOutcome,
   Tolerances,
-} from '../system/programs/definition.ts';
+} from '../system/definition/programs.ts';
+export type { Readiness, Startup } from '../system/definition/startup.ts';
+export { unreachable } from '../system/definition/unreachable.ts';
 export {
   type Explored,
   type ExploreOptions,
@@ -65,15 +74,6 @@ export {
   type Replayed,
   RunFailure,
 } from '../system/results.ts';
-export { mongodb } from '../system/servers/mongodb.ts';
-export type { MongoOptions, MongoSource } from '../system/servers/mongodb-options.ts';
-export { mysql } from '../system/servers/mysql.ts';
-export type { MysqlOptions } from '../system/servers/mysql-options.ts';
-export { postgres } from '../system/servers/postgres.ts';
-export type { PostgresOptions, SqlSource } from '../system/servers/postgres-options.ts';
-export { type RedisOptions, redis } from '../system/servers/redis.ts';
-export { smtp } from '../system/servers/smtp.ts';
-export { unreachable } from '../system/servers/unreachable.ts';
 export { always, exposeState, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */

@@ -62,7 +62,7 @@ export function contentOf({ excerpt, bytes }: { readonly excerpt: string; readon
   return excerpt || `${bytes} bytes`;
 }
 
-/** Reports what a program does to a recorded trace. src/system/linux/moments.ts weighs these events. */
+/** Reports what a program does to a recorded trace. src/system/explain/linux-moments.ts weighs these events. */
 export class Steps {
   private readonly note: (event: ProgramEvent) => void;
   private readonly sought = new Set<string>();

@@ -5,7 +5,7 @@ import type { OutsideRun } from '../servers/outside/run.ts';
 import { MS } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { Kernel } from '../supervisor/kernel.ts';
-import type { RunningServers } from '../system/servers/run.ts';
+import type { RunningServers } from '../system/run/servers.ts';
 import type { JourneyRun } from './journeys/run.ts';
 
 /** A service that listens may still be connecting to its stores, and a worker never listens. */

@@ -2,8 +2,8 @@ import { leaveNote } from '../engine/narrator.ts';
 import type { World } from '../sim/world.ts';
 import { type Definition, LYING_FSYNC } from '../system/definition/definition.ts';
 import { nodeHostsOf } from '../system/definition/hosts.ts';
-import { NODE_NOTE } from '../system/run/notes.ts';
-import { isStorageFault } from '../system/run/storage-faults.ts';
+import { isStorageFault } from '../system/definition/storage-faults.ts';
+import { NODE_NOTE } from '../system/explain/notes.ts';
 
 /** Without `damage`, a lying fsync alone may hit every host and excuses nothing. */
 export function limitsDamage({ damage, faults = [], strikes = [] }: Definition<unknown>): boolean {

@@ -7,10 +7,9 @@ import { stream } from '../sim/random.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { Workload } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
-import { clientNames, isLoad } from '../system/definition/hosts.ts';
+import { clientNames, isLoad, partsOf } from '../system/definition/hosts.ts';
 import { withChosenSettings } from '../system/definition/settings.ts';
-import type { Baseline } from '../system/run/draw.ts';
-import { partsOf } from '../system/run/subject.ts';
+import type { Baseline } from '../system/planner/draw.ts';
 import { clusterOf } from './cluster.ts';
 
 /** They break nothing. They are faults so that a plan can place them with any trigger. Their target is ignored. */

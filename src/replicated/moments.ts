@@ -1,7 +1,7 @@
 import type { FailedRun, Moment } from '../engine/narrator.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
-import type { ProgramLine } from '../system/run/story.ts';
+import type { ProgramLine } from '../system/explain/story.ts';
 
 export function clusterMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined {
   return isOfCluster(run) ? nodeMoments(run, lines) : undefined;

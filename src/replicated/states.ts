@@ -7,9 +7,9 @@ import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
-import { sightingsOf } from '../system/planner/sightings.ts';
+import { NODE_NOTE } from '../system/explain/notes.ts';
+import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
-import { NODE_NOTE } from '../system/run/notes.ts';
 
 const STATE = z
   .strictObject({

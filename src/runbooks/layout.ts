@@ -5,10 +5,10 @@ import type { HostEntry } from '../engine/system.ts';
 import { UserError } from '../plan/user-error.ts';
 import { HOSTS_MAX } from '../system/definition/form.ts';
 import { workloadHostsOf } from '../system/definition/hosts.ts';
-import type { OperatedService, SystemDefinition } from '../system/programs/definition.ts';
+import type { OperatedService, SystemDefinition } from '../system/definition/programs.ts';
+import type { Compiled } from '../system/programs/compiled.ts';
 import { givenFiles } from '../system/programs/files.ts';
-import type { Compiled } from '../system/programs/subject.ts';
-import type { PlacedServer } from '../system/servers/run.ts';
+import type { PlacedServer } from '../system/run/servers.ts';
 import type { Endpoint, Service, Setup } from './oncall/site.ts';
 
 /** The hosts of a Node service under Docker and Kubernetes. The empty ones are for scaling up and for rolling updates. */

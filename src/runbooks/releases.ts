@@ -4,10 +4,12 @@ import { hash } from 'node:crypto';
 import type { Subject } from '../engine/subject.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
-import { SETUP_HOST, stepsOf } from '../system/boot/definition.ts';
-import type { AnyProgram, Release, SystemDefinition } from '../system/programs/definition.ts';
-import { isEntry, pathOf } from '../system/programs/images.ts';
-import type { Compiled, ProgramsSubject } from '../system/programs/subject.ts';
+import type { AnyProgram, Release, SystemDefinition } from '../system/definition/programs.ts';
+import { isEntry } from '../system/definition/programs-form.ts';
+import { SETUP_HOST, stepsOf } from '../system/definition/startup.ts';
+import type { Compiled } from '../system/programs/compiled.ts';
+import { pathOf } from '../system/programs/images.ts';
+import type { ProgramsSubject } from '../system/run/programs-subject.ts';
 import { firstReleaseOf, type Layout, type Prepared } from './layout.ts';
 
 /** A single file in the place of a command keeps the arguments. */

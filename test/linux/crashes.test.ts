@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, explore, replay, type World } from '../../src/library/node.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled } from './kit.ts';
 

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
 import { crashIn } from '../../src/linux/last-words.ts';
 import { cpuid } from '../../src/linux/tracing/instructions.ts';
-import { requireLinux } from '../../src/system/linux/tracer.ts';
+import { requireLinux } from '../../src/system/programs/tracer.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled, IDLE } from './kit.ts';
 

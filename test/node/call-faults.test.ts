@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { defineSystem, explore, type SystemDefinition } from '../../src/library/node.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from './programs.ts';
 
 /** Saves a counter every 50 ms, and prints what it finds when it starts. */

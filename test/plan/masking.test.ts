@@ -9,7 +9,7 @@ import {
   throwMasked,
 } from '../../src/plan/secrets/masking.ts';
 import { UserError } from '../../src/plan/user-error.ts';
-import { declareSecretsOf } from '../../src/system/programs/secrets.ts';
+import { declareSecretsOf } from '../../src/system/definition/secrets.ts';
 
 beforeEach(forgetSecrets);
 

@@ -5,7 +5,7 @@ import { defineProtocol, explore, type Host, message, type NodeState, replay } f
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { traceRun } from '../../src/report/recording/trace-of-run.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { sweep } from '../support/sweep.ts';
 import { endings } from './runs.ts';
 import { adapter, type Json, keyValue, REFUSED, storeSystem } from './stores.ts';

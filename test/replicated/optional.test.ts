@@ -4,7 +4,7 @@ import { systemOf } from '../../src/explore/seeds.ts';
 import type { WorkloadKind } from '../../src/library/firedrill.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { folder } from '../node/programs.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';

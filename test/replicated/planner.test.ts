@@ -6,7 +6,7 @@ import { systemOf } from '../../src/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
 import { withReasonToRead } from '../../src/replicated/search/read-errors.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';

@@ -12,7 +12,7 @@ import {
   type SystemDefinition,
 } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 import { endings } from './runs.ts';

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { systemOf as prepared } from '../../src/explore/seeds.ts';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
-import { ProgramsSubject } from '../../src/system/programs/subject.ts';
-import { runOn } from '../../src/system/run/system.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { ProgramsSubject } from '../../src/system/run/programs-subject.ts';
 import { folder, program } from '../node/programs.ts';
 
 /** It prints a random number when it boots, and another for each connection. */

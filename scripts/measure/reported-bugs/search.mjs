@@ -9,7 +9,7 @@ import { BUGS, MINUTES } from './table.mjs';
 const { strategyOf } = await built('campaign/strategy');
 const { headline, runSeed, systemOf } = await built('explore/seeds');
 const { Variations } = await built('explore/variations');
-const { runOn } = await built('system/run/system');
+const { runOn } = await built('system/prepare/system');
 
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));

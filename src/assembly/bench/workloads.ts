@@ -1,11 +1,11 @@
 import { extname } from 'node:path';
 import { lend } from '../../engine/systems/known.ts';
 import type { Workload } from '../../engine/workload.ts';
-import type { LinuxProgram, SystemDefinition } from '../../system/programs/definition.ts';
-import { runOn } from '../../system/run/system.ts';
-import { isServerPart } from '../../system/servers/definition.ts';
-import { postgres } from '../../system/servers/postgres.ts';
-import { redis } from '../../system/servers/redis.ts';
+import { postgres } from '../../system/databases/postgres.ts';
+import { redis } from '../../system/databases/redis.ts';
+import type { LinuxProgram, SystemDefinition } from '../../system/definition/programs.ts';
+import { isServerPart } from '../../system/definition/servers.ts';
+import { runOn } from '../../system/prepare/system.ts';
 import { preparePrograms } from '../prepare.ts';
 
 const beside = (name: string): URL => new URL(name + extname(import.meta.url), import.meta.url);

@@ -5,9 +5,9 @@ import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { HostDiagnosis } from '../../system/boot/diagnosis.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import type { HostDiagnosis } from '../../system/run/diagnosis.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 

@@ -18,7 +18,7 @@ async function withoutFirstRun(systems: readonly Defined[], bundle: string): Pro
   if (!environment || definition === undefined) return undefined;
   if (!(await import('../../assembly/known.ts')).canSkipFirstRun(definition)) return undefined;
   const { preparePrograms } = await import('../../assembly/prepare.ts');
-  const { digestOf } = await import('../../system/linux/commands.ts');
+  const { digestOf } = await import('../../system/programs/commands.ts');
   const system = await preparePrograms(defined!.name, definition, {
     hasRealAdapter: Object.hasOwn(environment, process.execPath),
   });

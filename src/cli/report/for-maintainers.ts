@@ -9,7 +9,7 @@ import { secondsText } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
 import type { TracedRun } from '../../report/recording/trace-of-run.ts';
 import { RECORD } from '../../sim/trace.ts';
-import { programLines } from '../../system/run/story.ts';
+import { programLines } from '../../system/explain/story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];

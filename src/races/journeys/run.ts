@@ -7,7 +7,7 @@ import { DOMAIN, mix2 } from '../../sim/mix.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { type HttpRequest, type HttpResponse, noAnswer } from '../../system/http/messages.ts';
-import { HEAD_START_US } from '../../system/run/episodes.ts';
+import { HEAD_START_US } from '../../system/planner/episodes.ts';
 import { Call, NOT_CONNECTED, PATIENCE_US, type Way } from './call.ts';
 import { learnFreshPlaces } from './fresh.ts';
 import type { Journey, Played, Step } from './journey.ts';

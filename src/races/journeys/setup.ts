@@ -3,7 +3,7 @@ import { InputError } from '../../plan/input/diagnostics.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { ServerProcess } from '../../servers/server.ts';
 import { storeNamed } from '../../servers/stores.ts';
-import type { PlacedServer } from '../../system/servers/run.ts';
+import type { PlacedServer } from '../../system/run/servers.ts';
 import type { Journey, Setup } from './journey.ts';
 
 /** As redis-cli reads a line: in double quotes with escapes, in single quotes, or bare. */

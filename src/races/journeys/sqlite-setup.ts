@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import { InputError } from '../../plan/input/diagnostics.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
-import type { Compiled } from '../../system/programs/subject.ts';
-import { partsOf } from '../../system/run/subject.ts';
+import { partsOf } from '../../system/definition/hosts.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import type { Compiled } from '../../system/programs/compiled.ts';
 import { runScripts } from '../../system/sqlite/prepare.ts';
 import type { Journey } from './journey.ts';
 

@@ -8,7 +8,7 @@ import { readText } from '../../plan/input/text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { stream } from '../../sim/random.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Journey } from './journey.ts';
 import { parseJourney } from './parse.ts';
 

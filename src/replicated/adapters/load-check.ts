@@ -1,11 +1,10 @@
 import { isUserError, UserError } from '../../plan/user-error.ts';
-import { adapterName, clientNames } from '../../system/definition/hosts.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
-import type { Builder, Parts } from '../../system/programs/prepare.ts';
-import { ProgramsSubject } from '../../system/programs/subject.ts';
-import { UnsupportedUses } from '../../system/programs/unsupported-uses.ts';
-import { partsOf } from '../../system/run/subject.ts';
-import { systemFrom } from '../../system/run/system.ts';
+import { adapterName, clientNames, partsOf } from '../../system/definition/hosts.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import type { Builder, Parts } from '../../system/prepare/prepare.ts';
+import { systemFrom } from '../../system/prepare/system.ts';
+import { ProgramsSubject } from '../../system/run/programs-subject.ts';
+import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 
 /** Any other error may come from the absence of the cluster. */

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { ADMIN, lanesOf } from '../../system/definition/hosts.ts';
-import type { AnyProgram, SystemDefinition } from '../../system/programs/definition.ts';
+import type { AnyProgram, SystemDefinition } from '../../system/definition/programs.ts';
+import { programsOf } from '../../system/definition/programs-form.ts';
+import type { Compiled } from '../../system/programs/compiled.ts';
 import type { GivenFile } from '../../system/programs/files.ts';
-import { programsOf } from '../../system/programs/form.ts';
 import { hosted } from '../../system/programs/hosted.ts';
-import type { Compiled } from '../../system/programs/subject.ts';
 import type { DriverSettings } from '../messages.ts';
 
 type AnyAdapter = AnyProgram & { readonly runtime?: 'simulated' | 'real' };

@@ -6,7 +6,7 @@ import type { Packet } from '../../kernel/packet.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { World } from '../../sim/world.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { WorkloadClients } from '../clients.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 

@@ -2,8 +2,8 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
-import { fileCallOf } from '../../system/planner/sightings.ts';
-import { killInCall } from '../../system/programs/call-faults.ts';
+import { killInCall } from '../../system/faults/call-faults.ts';
+import { fileCallOf } from '../../system/faults/sightings.ts';
 import type { Cluster } from '../cluster.ts';
 import { MAINTENANCE_INJECTORS } from './terms.ts';
 

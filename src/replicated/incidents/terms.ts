@@ -3,7 +3,7 @@
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { type Outcome, refused, type Strike } from '../../faults/strike.ts';
-import type { SystemDefinition, Tolerances } from '../../system/programs/definition.ts';
+import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
 import type { NodeStates } from '../states.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 

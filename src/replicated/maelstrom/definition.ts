@@ -1,5 +1,5 @@
 import type { Isolation } from '../../engine/histories/workloads/transactions.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 
 /** The only fault by default is `net.partition`, and the nodes are not restarted at the end. */
 export interface MaelstromDefinition

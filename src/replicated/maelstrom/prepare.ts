@@ -1,7 +1,7 @@
 import { dirname, extname } from 'node:path';
 import { z } from 'zod';
 import { checkForm } from '../../system/definition/form.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { WHEN_UNVARIED } from '../scripts.ts';
 import type { MaelstromDefinition } from './definition.ts';
 

@@ -3,9 +3,9 @@ import { EVERYBODY, next } from '../../faults/script.ts';
 import type { Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
+import { fileCallOf } from '../../system/faults/sightings.ts';
+import type { Baseline, Reached } from '../../system/planner/draw.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
-import { fileCallOf } from '../../system/planner/sightings.ts';
-import type { Baseline, Reached } from '../../system/run/draw.ts';
 import { AFTERMATH_US } from '../circumstances.ts';
 import type { Repertoire } from './repertoire.ts';
 

@@ -9,8 +9,8 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
 import { ACTION, clientNames, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
+import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
-import { fileCallOf, UNUSUAL } from '../../system/planner/sightings.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
 
 const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {

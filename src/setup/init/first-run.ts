@@ -7,10 +7,10 @@ import { isUserError } from '../../plan/user-error.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { explanation } from '../../report/findings.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
-import { UnsupportedUses } from '../../system/programs/unsupported-uses.ts';
-import { excerptOf } from '../../system/run/excerpt.ts';
-import { runOn } from '../../system/run/system.ts';
-import { isServerPart } from '../../system/servers/definition.ts';
+import { isServerPart } from '../../system/definition/servers.ts';
+import { excerptOf } from '../../system/explain/excerpt.ts';
+import { runOn } from '../../system/prepare/system.ts';
+import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { SERVICE } from './setup.ts';
 
 export interface FirstRun {

@@ -5,7 +5,7 @@ import { findConfig, readConfig } from '../../campaign/config.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
-import type { Program, SystemDefinition } from '../../system/programs/definition.ts';
+import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
 import { type Boot, boot, Systems, serviceHostOf } from './boot.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';

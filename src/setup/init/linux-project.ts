@@ -1,6 +1,6 @@
 /** `init` for a project whose own config runs Linux programs. It needs only a policy and the files for CI. */
 import { existsSync } from 'node:fs';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { ciOf, type InitOptions } from './answers.ts';
 import { Files } from './files.ts';
 import { firstRun } from './first-run.ts';

@@ -1,6 +1,6 @@
 /** Small projects keep their schema in the README, or in an SQL file among notes and trial queries. */
 import { readFileSync } from 'node:fs';
-import { statementsOf } from '../../system/servers/sql-statements.ts';
+import { statementsOf } from '../../system/databases/sql-statements.ts';
 import type { Generated } from './companions.ts';
 import type { Package } from './project.ts';
 

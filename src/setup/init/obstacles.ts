@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { excerptOf } from '../../system/run/excerpt.ts';
+import { excerptOf } from '../../system/explain/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import type { Entry } from './journey-text.ts';

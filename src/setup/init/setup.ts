@@ -2,13 +2,13 @@
 
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Program, SystemDefinition } from '../../system/programs/definition.ts';
-import { mongodb } from '../../system/servers/mongodb.ts';
-import { mysql } from '../../system/servers/mysql.ts';
-import { postgres } from '../../system/servers/postgres.ts';
-import { redis } from '../../system/servers/redis.ts';
-import { smtp } from '../../system/servers/smtp.ts';
-import { unreachable } from '../../system/servers/unreachable.ts';
+import { mongodb } from '../../system/databases/mongodb.ts';
+import { mysql } from '../../system/databases/mysql.ts';
+import { postgres } from '../../system/databases/postgres.ts';
+import { redis } from '../../system/databases/redis.ts';
+import { smtp } from '../../system/databases/smtp.ts';
+import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
+import { unreachable } from '../../system/definition/unreachable.ts';
 import type { Answers } from './answers.ts';
 import { EMPTY_ANSWERS, EMPTY_ANSWERS_TEXT, OLDER_NODE, OLDER_NODE_TEXT } from './companions.ts';
 import { MONGODB_PLACE } from './mongodb.ts';

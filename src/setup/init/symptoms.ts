@@ -1,5 +1,5 @@
 /** What a boot says about why the service does not work. */
-import { isErrorLine } from '../../system/run/excerpt.ts';
+import { isErrorLine } from '../../system/explain/excerpt.ts';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import type { Setup } from './setup.ts';

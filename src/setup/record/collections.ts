@@ -1,5 +1,5 @@
 /** The collections of MongoDB at the start of a scene: joining two sets, and writing one as a file. */
-import type { SavedCollection } from '../../system/servers/mongodb-traffic.ts';
+import type { SavedCollection } from '../../system/databases/mongodb-traffic.ts';
 
 export type Collections = readonly SavedCollection[];
 

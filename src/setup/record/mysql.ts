@@ -1,6 +1,6 @@
 /** A MySQL database in a recording. Like one of SQLite it is saved in the form of PostgreSQL's dumps, and written in its own. */
 
-import type { SavedTable } from '../../system/servers/mysql-reader.ts';
+import type { SavedTable } from '../../system/databases/mysql-reader.ts';
 import { inCopy } from './sqlite.ts';
 
 const HEADING = '-- The tables of a MySQL database.';

@@ -10,7 +10,7 @@ import { readConfig } from '../../campaign/config.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
-import type { SystemDefinition } from '../../system/programs/definition.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Files } from './files.ts';
 
 export const PARENT_FOLDER = 'firedrill';

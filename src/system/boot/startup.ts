@@ -7,8 +7,8 @@ import type { Installation } from '../../supervisor/kernel.ts';
 import type { RunContext, Unit } from '../../supervisor/unit.ts';
 import type { World } from '../definition/definition.ts';
 import { nodeHostsOf } from '../definition/hosts.ts';
-import type { SystemDefinition } from '../programs/definition.ts';
-import { isReadiness, SETUP_HOST, stepsOf } from './definition.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
+import { isReadiness, SETUP_HOST, stepsOf } from '../definition/startup.ts';
 import { Step } from './step.ts';
 
 const POLL_US = 50 * MS;

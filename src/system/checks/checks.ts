@@ -4,8 +4,8 @@ import type { SessionState } from '../../servers/server.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
-import type { SystemDefinition } from '../programs/definition.ts';
-import type { Checks } from './definition.ts';
+import type { Checks } from '../definition/checks.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { Repetition } from './repeat.ts';
 

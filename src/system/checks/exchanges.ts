@@ -1,7 +1,7 @@
 import type { Packet } from '../../kernel/packet.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { ClientRequest } from './definition.ts';
+import type { ClientRequest } from '../definition/checks.ts';
 
 /** A longer request is not kept, and so never repeated. */
 const REQUEST_BYTES_MAX = 256 * 1024;

@@ -1,25 +1,8 @@
-import { z } from 'zod';
 import type { Packet } from '../../kernel/packet.ts';
 import type { World } from '../../sim/world.ts';
-import type { SystemDefinition } from '../programs/definition.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
 import { Baseline, BuiltInChecks, type Checked } from './checks.ts';
 import { Exchanges } from './exchanges.ts';
-
-const flag = z.boolean().optional();
-
-/** The form of `checks`. A union would not say which key is wrong. */
-export const CHECKS = z.preprocess(
-  (value) => (typeof value === 'boolean' ? {} : value),
-  z.strictObject({
-    requestsAnswered: flag,
-    requestsRecover: flag,
-    transactionsEnd: flag,
-    connectionsBounded: flag,
-    databasesIntact: flag,
-    repeatWrites: flag,
-    waitMs: z.int().min(1_000).max(1_000_000_000).optional(),
-  }),
-);
 
 /** By what all runs of one prepared system share. */
 const baselines = new WeakMap<object, Baseline>();

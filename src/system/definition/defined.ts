@@ -1,8 +1,8 @@
 import { dirname, isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getCallSites } from 'node:util';
-import type { SystemDefinition } from '../programs/definition.ts';
 import type { DefinedSystem } from './definition.ts';
+import type { SystemDefinition } from './programs.ts';
 
 /** A config may have loaded another copy of firedrill than the command did. */
 const DEFINITION = Symbol.for('firedrill.definition');

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { PROGRAM_FAULT_KINDS } from '../programs/fault-kinds.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, STORAGE_FAULTS, USUAL_FAULTS } from './definition.ts';
 import { isRole } from './roles.ts';
 
@@ -30,9 +29,7 @@ export function startMsOf(definition: object): number {
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
-  const kinds = [
-    ...new Set([...USUAL_FAULTS, ...PROGRAM_FAULT_KINDS.map(({ kind }) => kind), ...DISK_ERRORS, ...STORAGE_FAULTS]),
-  ];
+  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, ...STORAGE_FAULTS];
   const fault = z.custom<string>(
     (kind) => kinds.some((each) => each === kind) || (typeof kind === 'string' && /^action\.[\w-]+$/.test(kind)),
     `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,

@@ -61,3 +61,8 @@ export function withWorkloadHosts<Given extends Definition<unknown>>(
 export function lanesOf(workload: Workload<unknown>, host: string): number {
   return clientNames(workload).includes(host) ? (workload.inFlight ?? 1) : 1;
 }
+
+/** All hosts of a definition in the order of their numbers. */
+export function partsOf<Part>({ services, clients, auditors }: Definition<Part>): [name: string, part: Part][] {
+  return Object.entries({ ...services, ...clients, ...auditors });
+}

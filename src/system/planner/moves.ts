@@ -8,9 +8,9 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../definition/definition.ts';
 import { ACTION, nodeHostsOf } from '../definition/hosts.ts';
 import { MOMENTS } from '../definition/roles.ts';
-import { programFault } from '../programs/fault-kinds.ts';
-import { paramsOf, recipesOf } from '../run/draw.ts';
-import { isStorageFault } from '../run/storage-faults.ts';
+import { isStorageFault } from '../definition/storage-faults.ts';
+import { programFault } from '../faults/fault-kinds.ts';
+import { paramsOf, recipesOf } from './draw.ts';
 import { CALM, type Ground, type Strategy } from './strategy.ts';
 
 export type Script = FaultScript<string>;

@@ -7,16 +7,19 @@ import type { System } from '../../engine/system.ts';
 import { weighted } from '../../faults/search/moves.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
-import { Aimed } from '../run/aimed.ts';
-import { drawPlan, withStrikes } from '../run/draw.ts';
-import { withEpisodes } from '../run/episodes.ts';
-import type { Replication } from '../run/replication.ts';
+import { Aimed } from './aimed.ts';
+import { drawPlan, withStrikes } from './draw.ts';
+import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
 import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
 
+export interface ClusterPlanner {
+  search(ground: Ground, moves: Moves): ClusterSearch;
+}
+
 /** How the faults of one episode come about. */
 interface Stage extends Ground {
-  readonly replication?: Replication | undefined;
+  readonly replication?: ClusterPlanner | undefined;
   /** Adds the faults of real servers. */
   readonly withServerFaults?: Step | undefined;
 }

@@ -1,8 +1,8 @@
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Definition } from '../definition/definition.ts';
-import type { Traffic } from '../run/aimed.ts';
-import type { Baseline, Generated } from '../run/draw.ts';
+import type { Traffic } from './aimed.ts';
+import type { Baseline, Generated } from './draw.ts';
 
 /** What the planner knows of a system. */
 export interface Ground {

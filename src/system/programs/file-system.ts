@@ -7,7 +7,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { type DiskRules, FILE_SYSTEMS } from '../../sim/disk/journal/file-systems.ts';
 import { stream } from '../../sim/random.ts';
 import type { World } from '../../sim/world.ts';
-import type { SystemDefinition } from './definition.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
 
 type Settings = NonNullable<RunPlan['settings']>;
 

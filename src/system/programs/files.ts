@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { HOME } from '../../kernel/calls.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import type { AnyProgram } from './definition.ts';
+import type { AnyProgram } from '../definition/programs.ts';
 
 /** An absolute path, and what a host's disk has there at first. */
 export type GivenFile = readonly [path: string, content: Uint8Array | 'folder' | 'absent'];

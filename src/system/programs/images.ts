@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { compile, imageWithoutEntry, type Loading } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
-import type { AnyProgram, Entry, SystemDefinition } from './definition.ts';
+import type { AnyProgram, Entry, SystemDefinition } from '../definition/programs.ts';
+import { isEntry } from '../definition/programs-form.ts';
 
-export const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
 export const pathOf = (entry: Entry): string =>
   String(entry).startsWith('file:') ? fileURLToPath(entry) : resolve(String(entry));
 
@@ -17,7 +17,7 @@ function loadingOf({ substitutes = {}, exclude, keep, strictModules }: SystemDef
 }
 
 async function withCommands(image: Image, argv: readonly string[] | undefined, program: AnyProgram): Promise<Image> {
-  const commands = (await import('../linux/commands.ts')).commandsOf(argv, program, image.project);
+  const commands = (await import('./commands.ts')).commandsOf(argv, program, image.project);
   const digest = (): string =>
     hash('sha256', JSON.stringify([argv ?? image.digest, program.cores, commands.environment()]));
   return Object.create(image, { commands: { value: commands }, digest: { get: digest } });

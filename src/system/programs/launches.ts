@@ -3,10 +3,10 @@ import type { Launch } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { isSecretName, isSecretSetting, secretSpans, snake } from '../../plan/secrets/names.ts';
+import type { SystemDefinition } from '../definition/programs.ts';
+import { optionsIn, SETTINGS_FILE } from '../definition/secrets.ts';
 import { withSettings } from '../definition/settings.ts';
-import type { SystemDefinition } from './definition.ts';
-import { optionsIn, SETTINGS_FILE } from './secrets.ts';
-import type { Compiled } from './subject.ts';
+import type { Compiled } from './compiled.ts';
 
 const FILE_BYTES_MAX = 4_000;
 

@@ -8,9 +8,9 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { keyValueModel } from '../check.ts';
 import type { NodeState } from '../definition/cluster.ts';
 import type { Definition, Fail, Outcome, World } from '../definition/definition.ts';
-import { sightingsOf } from '../planner/sightings.ts';
+import { noteAnomaly } from '../explain/notes.ts';
+import { sightingsOf } from '../faults/sightings.ts';
 import { Exposure } from './exposure.ts';
-import { noteAnomaly } from './notes.ts';
 
 /** Real time for an async `atEnd`. It is below the time after which a campaign takes a worker for hung. */
 const AT_END_MS = 15_000;

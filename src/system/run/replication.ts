@@ -2,17 +2,15 @@
 
 import type { Engine } from '../../engine/engine.ts';
 import type { Look } from '../../engine/look.ts';
-import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
 import type { FaultKind } from '../../faults/kind.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Definition, Property } from '../definition/definition.ts';
-import type { Moves } from '../planner/moves.ts';
-import type { ClusterSearch, Ground } from '../planner/strategy.ts';
+import type { ClusterNarrator } from '../explain/narrator.ts';
+import type { ClusterPlanner } from '../planner/planner.ts';
 import type { Evidence } from './evidence.ts';
-import type { ProgramLine } from './story.ts';
 
 /** What a cluster needs of the run around it. */
 export interface ClusterRun {
@@ -61,12 +59,9 @@ export interface Answering {
   readonly onDenied: ((host: number, what: string) => void) | undefined;
 }
 
-export interface Replication {
+export interface Replication extends ClusterPlanner, ClusterNarrator {
   cluster(run: ClusterRun): ClusterPhases;
   /** Connects the programs of a run to its cluster. */
   connect(engine: Engine, kernels: readonly (Kernel | undefined)[], definition: Definition<unknown>): Answering;
   faults(definition: Definition<unknown>): FaultKind[];
-  search(ground: Ground, moves: Moves): ClusterSearch;
-  /** The steps of the programs that explain a failed check of the cluster, and undefined for any other failure. */
-  moments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined;
 }

@@ -15,21 +15,21 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
-import { bringUp } from '../boot/come-up.ts';
 import type { StartupRun } from '../boot/startup.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition/definition.ts';
-import { isLoad } from '../definition/hosts.ts';
+import { isLoad, partsOf } from '../definition/hosts.ts';
+import { DATA_ZONE } from '../definition/storage-faults.ts';
+import { lastErrorIn } from '../explain/last-error.ts';
+import { LAST_RESTART } from '../explain/notes.ts';
+import { type Baseline, endOf, type Reached } from '../planner/draw.ts';
+import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from '../planner/episodes.ts';
 import { errorsIn, type Observed } from '../work/first-run.ts';
 import { Meter, type ProgramHosts } from '../work/meter.ts';
 import { noWorkIn } from '../work/no-work.ts';
-import { type Baseline, endOf, type Reached } from './draw.ts';
-import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
+import { bringUp } from './come-up.ts';
 import { Evidence } from './evidence.ts';
 import { feedHistory } from './history.ts';
-import { lastErrorIn } from './last-error.ts';
-import { LAST_RESTART } from './notes.ts';
 import type { ClusterPhases, Replication } from './replication.ts';
-import { DATA_ZONE } from './storage-faults.ts';
 
 /** What they get to read their disks after the last restart. */
 const RECOVERY_US = SECOND;
@@ -37,11 +37,6 @@ const SLICE_US = 10 * MS;
 /** Of a mark that is reached all the time, the first times are enough to aim at. */
 const TIMES_MAX = 1_000;
 const SCREEN: Screen = { heads: { term: 'term', held: 'op', settled: 'commit' }, columns: [] };
-
-/** All hosts of a definition in the order of their numbers. */
-export function partsOf<Part>({ services, clients, auditors }: Definition<Part>): [name: string, part: Part][] {
-  return Object.entries({ ...services, ...clients, ...auditors });
-}
 
 /** A run of a user's system: faults while clients work, healing, a restart of all services, auditors, `atEnd`. */
 export abstract class UserSubject implements Subject, Judging {

@@ -11,13 +11,13 @@ import type { Server } from '../../servers/server.ts';
 import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
 import { mixString } from '../../sim/mix.ts';
 import { startMsOf } from '../definition/form.ts';
-import type { AnyProgram, Program, SystemDefinition } from '../programs/definition.ts';
+import type { AnyProgram, Program, SystemDefinition } from '../definition/programs.ts';
+import { excerptOf } from '../explain/excerpt.ts';
+import type { Baseline } from '../planner/draw.ts';
+import { FIRST_SEED, systemFrom } from '../prepare/system.ts';
+import type { Compiled } from '../programs/compiled.ts';
 import type { GivenFile } from '../programs/files.ts';
-import type { Compiled } from '../programs/subject.ts';
-import type { Baseline } from '../run/draw.ts';
-import { excerptOf } from '../run/excerpt.ts';
 import type { UserSubject } from '../run/subject.ts';
-import { FIRST_SEED, systemFrom } from '../run/system.ts';
 import { requireBuild } from './build.ts';
 
 /** The preparation lies so far before the start of a run. */

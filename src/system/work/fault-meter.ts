@@ -1,7 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { hitsOf } from '../programs/fault-kinds.ts';
+import { hitsOf } from '../faults/fault-kinds.ts';
 
 /** Where no request shows how long a piece of work takes, a host is at work for so long after it has sent or written. */
 const LINGER_US = 10 * MS;

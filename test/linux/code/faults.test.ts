@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
-import type { SystemDefinition } from '../../../src/system/programs/definition.ts';
+import type { SystemDefinition } from '../../../src/system/definition/programs.ts';
 import { IDLE } from '../kit.ts';
 import { explanationOf, ledgerFolder, lineOf } from './kit.ts';
 

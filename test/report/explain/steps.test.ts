@@ -8,7 +8,7 @@ import { explanationLines, STEPS_MAX } from '../../../src/report/explanation.ts'
 import { recordRun } from '../../../src/report/recording/record.ts';
 import { faultTitle } from '../../../src/report/tui/panes/incident.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
-import { withCode } from '../../../src/system/code/moments.ts';
+import { withCode } from '../../../src/system/explain/code-moments.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { killingPlan } from '../../support/pinned-plans.ts';
 import { bundleFile, explained, REMOVE_NODE } from './kit.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TraceRecord } from '../../../src/sim/trace.ts';
-import { suspectStatements } from '../../../src/system/run/suspect-statements.ts';
+import { suspectStatements } from '../../../src/system/explain/suspect-statements.ts';
 
 const suspects = (...lines: string[]) => {
   const records = lines.map((line) => {

@@ -5,7 +5,7 @@ import { Package } from '../../../src/setup/init/project.ts';
 import { rejectFramework } from '../../../src/setup/init/scripts.ts';
 import { settle } from '../../../src/setup/init/settle.ts';
 import { testFile } from '../../../src/setup/init/templates.ts';
-import { excerptOf } from '../../../src/system/run/excerpt.ts';
+import { excerptOf } from '../../../src/system/explain/excerpt.ts';
 import { answersWith, bootWith, WORKING } from '../../support/init-situation.ts';
 import { userProject } from '../../support/user-project.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { preparePrograms } from '../../../src/assembly/prepare.ts';
 import type { SystemDefinition } from '../../../src/library/node.ts';
 import type { FaultPlan } from '../../../src/plan/plan.ts';
-import { runOn } from '../../../src/system/run/system.ts';
+import { runOn } from '../../../src/system/prepare/system.ts';
 
 const entry = join(import.meta.dirname, '../../fixtures/sqlite/bank.cjs');
 const setup = `CREATE TABLE sender (balance); INSERT INTO sender VALUES (100);

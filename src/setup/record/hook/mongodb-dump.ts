@@ -3,7 +3,7 @@
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
-import { Reader } from '../../../system/servers/mongodb-traffic.ts';
+import { Reader } from '../../../system/databases/mongodb-traffic.ts';
 import type { DumpOptions } from './mongodb.ts';
 
 const { peer, isTls, databases, login, passwords } = (await json(process.stdin)) as DumpOptions;

@@ -1,6 +1,6 @@
 /** Reads the commands that a process sends to MongoDB, and saves its collections. */
-import { passwordsIn } from '../../../system/servers/mongodb-passwords.ts';
-import { commandIn, type SeenCommand } from '../../../system/servers/mongodb-traffic.ts';
+import { passwordsIn } from '../../../system/databases/mongodb-passwords.ts';
+import { commandIn, type SeenCommand } from '../../../system/databases/mongodb-traffic.ts';
 import type { Peer } from '../events.ts';
 import { dumpedBy } from './dump.ts';
 import { currentEnv } from './environment.ts';

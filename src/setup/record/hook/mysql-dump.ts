@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { Reader } from '../../../system/servers/mysql-reader.ts';
+import { Reader } from '../../../system/databases/mysql-reader.ts';
 import { mysqlDumpOf } from '../mysql.ts';
 import type { DumpOptions } from './mysql.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the statements that a process sends to MySQL, whatever its driver, and saves the database. */
 import { readFileSync } from 'node:fs';
 import Module from 'node:module';
-import { ClientMessages } from '../../../system/servers/mysql-traffic.ts';
+import { ClientMessages } from '../../../system/databases/mysql-traffic.ts';
 import type { Peer } from '../events.ts';
 import { dumpedBy } from './dump.ts';
 import { currentEnv } from './environment.ts';

@@ -1,7 +1,7 @@
 /** Observes the connections that a process opens. Their first bytes tell what kind of server is at the other end. */
 import { isIP, Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { startsAsMysql } from '../../../system/servers/mysql-traffic.ts';
+import { startsAsMysql } from '../../../system/databases/mysql-traffic.ts';
 import type { Peer, Protocol } from '../events.ts';
 import { currentEnv } from './environment.ts';
 import { bytesOf, guarded, log, logOnce, settings } from './log.ts';

@@ -1,0 +1,124 @@
+import { z } from 'zod';
+import { clusterKeys, STATE_OF_PROGRAMS } from './cluster-form.ts';
+import { CLIENT_FAULTS } from './definition.ts';
+import { formOf, milliseconds, START_TIME } from './form.ts';
+import type { AnyProgram, Entry } from './programs.ts';
+import { isServerPart } from './servers.ts';
+import { SQLITE } from './sqlite.ts';
+
+export const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
+
+export const programsOf = (part: unknown) =>
+  (isServerPart(part) ? [] : [part].flat()).map((each) => (isEntry(each) ? { entry: each } : each) as AnyProgram);
+
+export const ENTRY = z.custom(isEntry, 'expected the URL or path of a file');
+const PATTERNS = z.array(z.instanceof(RegExp));
+const WORD = z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL');
+const COMMAND = z
+  .array(WORD, "expected a list of words, such as ['etcd', '--name', 'n1']")
+  .refine(([first]) => Boolean(first), 'expected an executable as the first word');
+const PROGRAM_KEYS = z.strictObject({
+  entry: ENTRY.optional(),
+  command: COMMAND.optional(),
+  tools: z.array(z.string().min(1)).optional(),
+  mounts: z
+    .array(
+      z
+        .string()
+        .regex(/^\/(?!(proc|sys|dev|app)(\/|$))[^/]/, 'expected an absolute path outside /proc, /sys, /dev and /app'),
+    )
+    .optional(),
+  packages: z.array(z.string().min(1)).min(1).optional(),
+  cores: z.int().min(1).max(32).optional(),
+  env: z.record(z.string(), z.string()).optional(),
+  args: z.array(z.string()).optional(),
+  root: ENTRY.optional(),
+  files: z.record(z.string(), z.union([z.string(), z.instanceof(Uint8Array), z.instanceof(URL), z.null()])).optional(),
+  localhost: z.record(z.string().regex(/^[1-9]\d{0,4}$/, 'expected a port'), z.string()).optional(),
+  sqlite: SQLITE.optional(),
+  restart: z.enum(['no', 'on-failure', 'always']).optional(),
+  restartMs: milliseconds.min(1).optional(),
+  upgradeTo: z.union([ENTRY, COMMAND], 'expected the URL or path of a file, or a command').optional(),
+  instances: z.int().min(1).optional(),
+});
+
+function requireOneStart({ entry, command }: { entry?: unknown; command?: unknown }, context: z.RefinementCtx): void {
+  if ((entry === undefined) !== (command === undefined)) return;
+  const message =
+    entry === undefined
+      ? 'expected the URL or path of a file, or else a `command`'
+      : 'a program has either an entry or a `command`';
+  context.addIssue({ code: 'custom', path: ['entry'], message });
+}
+
+export const PROGRAM = PROGRAM_KEYS.superRefine(requireOneStart);
+const ADAPTER = z.preprocess(
+  (adapter) => (isEntry(adapter) ? { entry: adapter } : adapter),
+  z
+    .strictObject(
+      {
+        ...PROGRAM_KEYS.pick({
+          entry: true,
+          command: true,
+          tools: true,
+          mounts: true,
+          cores: true,
+          env: true,
+          root: true,
+          files: true,
+        }).shape,
+        runtime: z.enum(['simulated', 'real']).optional(),
+      },
+      {
+        error: ({ code }) =>
+          code === 'invalid_type' ? 'expected the URL or path of a file, { entry } or { command }' : undefined,
+      },
+    )
+    .superRefine(requireOneStart)
+    .refine(({ command, runtime }) => !(command && runtime), '`runtime` is only for an adapter with an `entry`'),
+);
+
+const flag = z.boolean().optional();
+
+/** The form of `checks`. A union would not say which key is wrong. */
+const CHECKS = z.preprocess(
+  (value) => (typeof value === 'boolean' ? {} : value),
+  z.strictObject({
+    requestsAnswered: flag,
+    requestsRecover: flag,
+    transactionsEnd: flag,
+    connectionsBounded: flag,
+    databasesIntact: flag,
+    repeatWrites: flag,
+    waitMs: z.int().min(1_000).max(1_000_000_000).optional(),
+  }),
+);
+
+/** A server checks its own options. */
+const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }] : programsOf(part));
+
+/** The form of a system of programs, with the keys that other layers add. */
+export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodType =>
+  formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
+    ...added,
+    ...clusterKeys(ADAPTER, STATE_OF_PROGRAMS),
+    startTime: START_TIME,
+    http: z.enum(['portable', 'node']),
+    clientFaults: z.array(z.enum(CLIENT_FAULTS)),
+    episodes: z.int().min(1).max(100),
+    shareBoots: z.boolean(),
+    writeBack: z.boolean(),
+    orderedMetadata: z.boolean(),
+    fileSystem: z.enum(['ext4', 'xfs', 'posix']),
+    checks: CHECKS,
+    outside: z.undefined(),
+    failOnCrash: z.enum(['any', 'unexpected', 'none']),
+    logLines: z.strictObject({ fatal: PATTERNS, harmless: PATTERNS, restart: PATTERNS }).partial(),
+    substitutes: z.record(z.string(), ENTRY),
+    unsupported: z.enum(['catchable', 'error']),
+    settings: z.record(z.string().regex(/^\w+$/), z.array(z.union([WORD, z.number()])).min(1)),
+    strictModules: z.boolean(),
+    keep: z.array(z.string().min(1)),
+    root: ENTRY,
+    exclude: z.array(z.string().min(1)),
+  });

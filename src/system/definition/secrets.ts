@@ -1,0 +1,54 @@
+/** Tells the masking which secrets a definition holds. */
+
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { declarePublic, declareVariable } from '../../plan/secrets/masking.ts';
+import { isSecretName } from '../../plan/secrets/names.ts';
+import { parseDotenv } from './dotenv.ts';
+import type { SystemDefinition } from './programs.ts';
+
+type Variable = readonly [name: string, value: string];
+
+/** No program lies deeper in a definition. The definition is not validated yet, and may have a cycle. */
+const DEPTH_MAX = 8;
+/** A longer file holds data rather than settings. */
+const SETTINGS_LENGTH_MAX = 200_000;
+export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
+
+export function declareSecretsOf(name: string, definition: SystemDefinition): void {
+  declarePublic([name, ...Object.keys({ ...definition?.services, ...definition?.clients, ...definition?.outside })]);
+  const variables = variablesIn(definition, '', 0);
+  for (const variable of variables) declareVariable(...variable);
+  // A config may pass a variable of the real environment on under another name, or inside a longer text.
+  for (const [key, value = ''] of Object.entries(process.env))
+    if (value.length >= 8 && variables.some(([, text]) => text.includes(value))) declareVariable(key, value);
+}
+
+/** The variables and arguments of every kind of program, wherever it is: a service, a migration, a release or a stand-in. */
+function variablesIn(part: unknown, key: string, depth: number): Variable[] {
+  if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part) || depth > DEPTH_MAX) return [];
+  if (Array.isArray(part) && /^(args|command|upgradeTo)$/.test(key)) return optionsIn(part.map(String), key);
+  return Object.entries(part).flatMap(([name, value]): Variable[] => {
+    if (key === 'files') return settingsIn(name, value);
+    if (typeof value !== 'string') return variablesIn(value, name, depth + 1);
+    return key === 'env' || name === 'password' ? [[name, value]] : [];
+  });
+}
+
+/** Each value goes by the name of its option, as in `--token VALUE`, `-token VALUE` and `--token=VALUE`. */
+export function optionsIn(words: readonly string[], key: string): Variable[] {
+  return words.map((word, at): Variable => {
+    const text = /^-[\w.-]+$/.test(words[at - 1] ?? '') && !word.startsWith('-') ? `${words[at - 1]}=${word}` : word;
+    const [, name = key, value = word] = /^--?([\w.-]+)=(.*)/s.exec(text) ?? [];
+    return [name, isSecretName(name) ? value : text];
+  });
+}
+
+function settingsIn(file: string, content: unknown): Variable[] {
+  if (!/\.env\b/.test(file) && !SETTINGS_FILE.test(file)) return [];
+  const isFile = content instanceof URL && existsSync(content) && statSync(content).isFile();
+  const text = String(isFile ? readFileSync(content) : content);
+  if (/\.env\b/.test(file)) return Object.entries(parseDotenv(text));
+  if (text.length > SETTINGS_LENGTH_MAX) return [];
+  // Redis and others put only a space between a name and its value.
+  return [[file, text.replace(/^[ \t]*#.*/gm, '').replace(/^([ \t]*[\w.-]+) +(?=[^\s=]\S*$)/gm, '$1=')]];
+}

@@ -1,0 +1,79 @@
+/** Checks the keys that bring a system up, and turns them into hosts and addresses. */
+import { z } from 'zod';
+import { addressOf } from '../../kernel/packet.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { checkForm } from './form.ts';
+import type { SystemDefinition } from './programs.ts';
+import { isEntry, PROGRAM } from './programs-form.ts';
+import { hasStartup, isReadiness, SETUP_HOST, stepsOf } from './startup.ts';
+
+/** No text lies deeper in a definition. It is not validated yet, and may have a cycle. */
+const DEPTH_MAX = 8;
+const STEP = z.preprocess((step) => (isEntry(step) ? { entry: step } : step), PROGRAM);
+const CONDITION = z
+  .strictObject({ port: z.int().min(1).max(65_535), line: z.instanceof(RegExp) })
+  .partial()
+  .refine(({ port, line }) => port !== undefined || line !== undefined, 'expected a port or a line');
+
+/** The form of `ready` depends on its kind, so {@link withStartup} checks it. */
+export const STARTUP_KEYS = {
+  setup: z.preprocess((steps) => [steps].flat(), z.array(STEP).min(1)),
+  afterStart: STEP,
+  ready: z.unknown(),
+  saveDisks: z.boolean(),
+};
+
+function* mistakesOf(definition: SystemDefinition): Generator<string> {
+  const { services, clients, auditors, workload, ready = 'first-write', setup, saveDisks } = definition;
+  if (saveDisks && setup === undefined && ready === 'first-write')
+    yield 'saveDisks needs `setup`, or a `ready` that holds before the first write';
+  if (!hasStartup(definition)) return;
+  if (definition.ready === 'first-write' && workload === undefined) yield "ready: 'first-write' needs a `workload`";
+  if (!isReadiness(ready) && (typeof ready === 'string' ? !ready.includes('.') : typeof ready !== 'object'))
+    yield "ready: expected 'first-write', { port }, { line }, a function or a program";
+  if (stepsOf(definition).length > 0 && Object.hasOwn({ ...services, ...clients, ...auditors }, SETUP_HOST))
+    yield `the host name ${SETUP_HOST} is needed for the programs of setup, afterStart and ready`;
+  for (const key of ['journeys', 'episodes', 'shareBoots'])
+    if (Reflect.get(definition, key)) yield `${key} cannot be combined with setup, afterStart or ready`;
+}
+
+/** Replaces `{ip:NAME}` in every text. A part without one keeps its identity. */
+function withAddresses(part: unknown, services: readonly string[], path: readonly string[]): unknown {
+  if (typeof part === 'string')
+    return part.replace(/\{ip:([a-z][a-z0-9.-]*)\}/g, (whole, name: string) => {
+      if (services.includes(name)) return addressOf(services.indexOf(name));
+      // A file may hold code, in which this is an object.
+      if (path.includes('files')) return whole;
+      throw new UserError(
+        `defineSystem: ${path.join('.')}: ${whole} names no service`,
+        `name one of ${services.join(', ')}`,
+      );
+    });
+  const isPlain = Array.isArray(part) || Object.prototype.toString.call(part) === '[object Object]';
+  if (!isPlain || path.length > DEPTH_MAX) return part;
+  const changes = Object.entries(part as object).flatMap(([key, value]) => {
+    const replaced = withAddresses(value, services, [...path, key]);
+    return Object.is(replaced, value) ? [] : [[key, replaced]];
+  });
+  return changes.length === 0 ? part : Object.assign(Array.isArray(part) ? [] : {}, part, Object.fromEntries(changes));
+}
+
+/** The host of the steps is listed among the auditors, because no fault is aimed at those and no scenario repeats them. */
+export function withStartup(given: SystemDefinition): SystemDefinition {
+  if (!given?.services) return given;
+  const definition = withAddresses(given, Object.keys(given.services), []) as SystemDefinition;
+  const { ready, auditors } = definition;
+  const ofReady = typeof ready === 'object' && { ready: isReadiness(ready) ? CONDITION : STEP };
+  const keys = z.looseObject({ ...STARTUP_KEYS, ...ofReady }).partial();
+  const form = keys.superRefine((_, context) => {
+    for (const mistake of mistakesOf(definition)) context.addIssue(mistake);
+  });
+  checkForm('defineSystem', form, definition);
+  if (!hasStartup(definition)) return definition;
+  const steps = stepsOf(definition).map(([, step]) => step);
+  return {
+    ...definition,
+    ...(definition.workload === undefined && { episodes: 1, shareBoots: false }),
+    ...(steps.length > 0 && { auditors: { ...auditors, [SETUP_HOST]: steps } }),
+  };
+}

@@ -1,0 +1,158 @@
+import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
+import { addressOf } from '../../kernel/packet.ts';
+import type { Finding } from '../../plan/result.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { withCode } from './code-moments.ts';
+import { endingMoments } from './ending-moments.ts';
+import { earlyAnswers, isRoutine } from './linux-moments.ts';
+import { lastRestartCause, lossesOf, lossMoments } from './losses.ts';
+import { newLineMoments } from './new-lines.ts';
+import { notedMoments } from './notes.ts';
+import { type ProgramLine, programLines } from './story.ts';
+import { suspectStatements } from './suspect-statements.ts';
+import { isAboutWaiting, waitMoments } from './waits.ts';
+
+export interface ClusterNarrator {
+  /** The steps of the programs that explain a failed check of the cluster, and undefined for any other failure. */
+  moments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined;
+}
+
+/** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
+export function narratorWith(replication: ClusterNarrator | undefined, source?: Narrator['source']): Narrator {
+  return {
+    moments: (run) => withCode(run, moments(run, replication, source)),
+    violations: VIOLATIONS,
+    ...(source && { source }),
+  };
+}
+
+const VIOLATIONS: Readonly<Record<string, string>> = {
+  'INV-AT-END': 'the check at the end failed with "{site}"',
+  'INV-CHECK': 'a built-in check failed with "{site}"',
+  'INV-RECOVERS endless-loop': '{on} does not return to its event loop, and was stopped at {at}',
+  'INV-WORKLOAD': '{problem}',
+  'INV-RECOVERS no-progress': 'no write was acknowledged for {waitedUs}, although all faults had ended',
+  'INV-RECOVERS quorum-makes-no-progress': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
+  'INV-RECOVERS not-healthy': 'the cluster was not healthy after {waitedUs} without a fault: {pending}',
+  'INV-WRITE-NEEDS-QUORUM': '{on} acknowledged {write}, although there was no quorum from its call to its answer',
+  'INV-QUORUM-SERVES': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
+  'INV-RECOVERS not-ready': 'the system did not come up, although no fault had come yet: {pending}',
+  'INV-RECOVERS not-ready-from-saved-disks':
+    'the system did not come up from the disks that were saved after its setup (`saveDisks`): {pending}',
+  'INV-RECOVERS no-final-read': 'no node answered the final reads',
+  'INV-RECOVERS nodes converge': 'the nodes did not converge after all faults had ended: {pending}',
+  'INV-ALWAYS': 'the assertion "{site}" failed',
+  'INV-RECOVERS node-does-not-answer': '{pending}; all faults have ended, and it is not listed under `passive`',
+  'INV-NO-EXCEPTION fatal-line': '{on} printed a line that logLines calls fatal: {line}',
+  'INV-NO-EXCEPTION fatal-exit': '{on} exited with {code} at {exitedUs}, which no fault explains',
+  'INV-NO-EXCEPTION': '{on} crashed with {error}',
+};
+
+/** What Prometheus and the exporters do every 15 s in a scenario explains nothing. */
+const SCRAPING =
+  /^(session \d+ of |sees that )?prometheus\b|^answers 200 # (HELP|TYPE)|\/proc\/self\/(status|fd|limits)\b/;
+
+/** A word of the finding that more lines than this contain leads nowhere. */
+const CLUE_LINES_MAX = 40;
+
+// biome-ignore format: a table
+const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
+  // The violation, or the fault, says the same.
+  [/^(finds ".*" false|starts again$)|^session .*: (BEGIN|connects)/, 0],
+  // The further lines of a printed error.
+  [/^prints (\s+at |\s+\w+: |\}$)/, 0],
+  [/^crashes: /, 7],
+  [/^exits with 0 /, 2.5],
+  [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|with the request|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
+  [/^after \d+ ms|waits for session/, 4],
+  [/^(prints|closes its|sees that|ends the body)|^session .*: COMMIT$/, 2.5],
+  [/./, 3],
+];
+
+function moments(run: FailedRun, replication: ClusterNarrator | undefined, source: Narrator['source']): Moment[] {
+  const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
+  const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
+  const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
+  const endings = endingMoments(run, lines);
+  if (endings !== undefined) return [...phaseMoments(run, lines), ...endings, ...notedMoments(run)];
+  const early = earlyAnswers(run, lines);
+  const ofCluster = replication?.moments(run, lines);
+  if (ofCluster !== undefined)
+    return [...early, ...phaseMoments(run, lines), ...ofCluster, ...newLineMoments(run, lines), ...notedMoments(run)];
+  const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
+  const clues = cluesOf(run.finding, lines, numbers.length > 0);
+  const isClue = (text: string): boolean =>
+    wordsOf(text).some((word) => clues.has(word)) || numbers.some((pattern) => pattern.test(text));
+  // A scenario ends under load, so what a program waits for at that moment says nothing about the failure.
+  const waits = run.plan.cluster.operated ? [] : waitMoments(run, all, source);
+  const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
+  const stuck = waits.filter(({ kind }) => kind === 'wait');
+  // What a client does while it polls for a stuck service only repeats itself.
+  const poller = stuck.length > 0 ? waits.find(({ kind }) => kind === 'event')?.host : undefined;
+  const isPoll = (place: number, host: number): boolean =>
+    poller !== undefined && place > stuck[0]!.place && poller === (run.records[place]?.data?.client ?? host);
+  const seen = new Map<string, number>();
+  const said = lines.flatMap(({ place, host, site, text, event }): Moment[] => {
+    const [, weight = 0] = WEIGHTS.find(([pattern]) => pattern.test(text)) ?? [];
+    if (isRoutine(event) || early.some((each) => each.place === place)) return [];
+    if (weight === 0 || (weight < 5 && isPoll(place, host))) return [];
+    if (text.startsWith('exits with 0') && stuck.some((wait) => wait.place === place)) return [];
+    const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
+    const topic = `${host} ${site} ${text.replace(/\d+/g, '#').slice(0, 32)}`;
+    if (suspects.has(place)) return [{ ...moment, weight: 9.5, topic: `${place}` }];
+    if (!isClue(text) || text.startsWith('after ')) return [{ ...moment, weight, topic }];
+    // What concerns the very thing that the finding names is shown twice: that it repeats may be the bug.
+    const count = (seen.get(topic) ?? 0) + 1;
+    seen.set(topic, count);
+    return [
+      count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
+    ];
+  });
+  return [...phaseMoments(run, lines), ...said, ...early, ...waits, ...notedMoments(run)];
+}
+
+/** The phases of the run, and what its power losses have undone. */
+function phaseMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const losses = lossesOf(run, lines);
+  const phases = run.records.flatMap(({ kind, text }, place): Moment[] => {
+    if (kind !== RECORD.operator) return [];
+    const cause = lastRestartCause(run, place, losses);
+    return [{ place, host: -1, kind: 'check', text, weight: 5, ...(cause && { cause, weight: 10 }) }];
+  });
+  return [...phases, ...lossMoments(run, losses)];
+}
+
+function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {
+  for (let host = 0; host < cluster.replicaCount + cluster.clientCount + (cluster.operated ? 2 : 0); host++)
+    if (addressOf(host) === address) return nameOf(host);
+  return address;
+}
+
+function wordsOf(text: string): string[] {
+  return text.replace(/\\[nrt]/g, ' ').match(/[\w-]{3,}/g) ?? [];
+}
+
+/** A small number is a clue only beside its name: `seat: 2` leads to `/seats/2` and to `seat_id = 2`. */
+function numberClues({ args }: Finding): RegExp[] {
+  return Object.entries(args)
+    .filter(([name, value]) => /^[a-z]{3,}$/i.test(name) && /^\d{1,2}$/.test(`${value}`))
+    .map(([name, value]) => new RegExp(`${name}(s|_?id)?\\W{1,4}${value}\\b`, 'i'));
+}
+
+/** Words of the finding that few lines have, such as the id of an order. */
+function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[], hasNumber: boolean): Set<string> {
+  const { on: _on, at: _at, pending: _pending, assumes: _assumes, waitedUs: _waitedUs, ...own } = args;
+  const values = Object.values(own)
+    .join(' ')
+    .replace(/"\w+":/g, ' ');
+  const all = [...wordsOf(site).filter((word) => /\d/.test(word)), ...wordsOf(values)];
+  // An id has a digit in it. Where there is one, the prose around it would only lead astray.
+  const ids = all.filter((word) => /\d/.test(word) && lines.some(({ text }) => text.includes(word)));
+  const words = ids.length > 0 || hasNumber ? ids : all;
+  const counts = new Map(words.map((word) => [word, 0]));
+  for (const { text } of lines) {
+    for (const word of new Set(wordsOf(text))) if (counts.has(word)) counts.set(word, (counts.get(word) ?? 0) + 1);
+  }
+  const linesMax = Math.min(CLUE_LINES_MAX, Math.max(8, lines.length / 2));
+  return new Set(words.filter((word) => (counts.get(word) ?? 0) <= linesMax));
+}

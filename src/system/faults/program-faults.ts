@@ -1,0 +1,99 @@
+import type { Engine } from '../../engine/engine.ts';
+import { type FaultKind, number } from '../../faults/kind.ts';
+import { ownKind } from '../../faults/own-kind.ts';
+import { fired, later } from '../../faults/strike.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { Conditions } from '../../supervisor/facilities.ts';
+import type { Installation } from '../../supervisor/kernel.ts';
+import { CodeWatcher } from '../code/watcher.ts';
+import { CALL_FAULTS, CallFaults } from './call-faults.ts';
+import { PROGRAM_FAULT_KINDS, type ProgramHosts } from './fault-kinds.ts';
+import { ThreadDelays } from './thread-delays.ts';
+
+/** glibc waits so long for a name server. */
+const RESOLVER_US = 5 * SECOND;
+
+/** The faults that only hosts with programs can suffer, in one run. */
+export class ProgramFaults implements Conditions, ProgramHosts {
+  readonly writesBack: boolean;
+  readonly calls: CallFaults;
+  readonly code: CodeWatcher;
+  readonly delays: ThreadDelays;
+  installations: readonly Installation[] = [];
+  readonly engine: Engine;
+  readonly outages: ProgramHosts['outages'] = new Map();
+  readonly named = new Set<number>();
+
+  constructor(engine: Engine, writesBack: boolean) {
+    this.engine = engine;
+    this.writesBack = writesBack;
+    this.code = new CodeWatcher(engine);
+    this.delays = new ThreadDelays(engine);
+    this.calls = new CallFaults(engine, (host) => this.installations[host]!.kernel!);
+  }
+
+  /** By kind, the hosts on which this run gave it something to hit. */
+  get exposed(): Record<string, readonly number[]> {
+    return Object.fromEntries(
+      PROGRAM_FAULT_KINDS.map(({ kind, canHit }) => [
+        kind,
+        this.installations.flatMap((each, host) => (canHit(each, host, this) ? [host] : [])),
+      ]),
+    );
+  }
+
+  threadDelayUs(host: number, isOnDisk: boolean): Us {
+    return this.delays.delayUs(host, isOnDisk);
+  }
+
+  askForRepetition(): void {
+    this.engine.mustRepeat = true;
+  }
+
+  giveUp(reason: string): void {
+    this.engine.giveUp(reason);
+  }
+
+  lookupFailsUs(host: number, named: number): Us {
+    const { nemesis, world } = this.engine;
+    this.named.add(host).add(named);
+    for (const [label, { hosts, hangsUntilUs }] of this.outages) {
+      if (!hosts.includes(host) && !hosts.includes(named)) continue;
+      nemesis.onFired(label);
+      return Math.max(0, Math.min(RESOLVER_US, hangsUntilUs - world.nowUs));
+    }
+    return -1;
+  }
+}
+
+export const HOLDS_MAX = 200;
+
+/** Users do not name this one. It is generated where `thread.delay` is allowed. */
+export const THREAD_HOLD: FaultKind = ownKind<{ readonly code: CodeWatcher }>({
+  kind: 'thread.hold',
+  words: 'threads of Linux programs are held at some locks and channels, while the others go on',
+  lasts: 'lasting',
+  params: [
+    number('count', 1, 1e6, HOLDS_MAX),
+    number('places', 1, 1e6, 64),
+    number('delayUsMax', 1, 10 * SECOND, 20 * MS),
+  ],
+  strike: (strike, { code }) => code.hold(strike),
+});
+
+export const PROGRAM_FAULTS: readonly FaultKind[] = [
+  ...PROGRAM_FAULT_KINDS.map(ownKind),
+  // Users do not name this one. It is what `process.crash` becomes on a client.
+  ownKind<ProgramHosts>({
+    kind: 'client.kill',
+    words: 'the client is killed, and starts again from the beginning',
+    lasts: 'instant',
+    strike(strike, { installations }) {
+      const working = strike.hosts.filter((host) => installations[host]?.kernel?.isWorking);
+      for (const host of working) strike.machine(host).stop('oom-kill');
+      return working.length > 0 ? fired() : later('no program runs there');
+    },
+  }),
+  ...CALL_FAULTS,
+  THREAD_HOLD,
+];

@@ -1,0 +1,95 @@
+/** The faults that the servers of a system can suffer, each with a way to generate it. */
+import type { FaultPlan, Trigger } from '../../plan/plan.ts';
+import { markOf, type Passage } from '../../servers/faults.ts';
+import type { Server, ServerFault } from '../../servers/server.ts';
+import type { Stream } from '../../sim/random.ts';
+import { MS } from '../../sim/time.ts';
+import type { Definition } from '../definition/definition.ts';
+import type { Baseline } from './draw.ts';
+
+/** A host with faults of its own. */
+export interface Suffering {
+  readonly host: number;
+  readonly name: string;
+  readonly server: Pick<Server, 'faults' | 'usesDisk'>;
+}
+
+/** What the generator knows: the definition, and where the run without faults was at work. */
+export interface Ground {
+  readonly definition: Definition<unknown>;
+  readonly hosts: readonly Suffering[];
+  readonly baseline: Baseline;
+  readonly passages: readonly Passage[];
+}
+
+export type Drawn = Omit<FaultPlan, 'label'>;
+export interface Choice {
+  readonly host: number;
+  /** For a fault that waits at a point of its server, how often the run without faults has passed there. Otherwise 0. */
+  readonly occasions: number;
+  /** It only delays something, by its parameter `ms`. */
+  readonly isDelay: boolean;
+  draw(random: Stream): Drawn;
+}
+
+export const FAULT_MS_MAX = 8_000;
+export const on = (host: number): FaultPlan['target'] => ({ kind: 'hosts', hosts: [host] });
+
+export function wantedOf({ definition }: Ground, { server }: Suffering): ServerFault[] {
+  return server.faults.filter(({ kind, isOptIn }) => definition.faults?.some((each) => each === kind) ?? !isOptIn);
+}
+
+export function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
+  const { host } = suffering;
+  const { faultMsMax = FAULT_MS_MAX } = ground.definition;
+  const passages = ground.passages.filter((each) => each.host === host);
+  return wantedOf(ground, suffering).flatMap(({ kind, when, draw, params = [] }): Choice[] => {
+    const common = (random: Stream) => ({ kind, target: on(host), params: draw?.(random, faultMsMax) ?? {} });
+    const timed = (random: Stream): Drawn => ({
+      ...common(random),
+      trigger: triggerOf(random, ground.baseline, passages),
+      durationUs: when === 'instant' ? 0 : durationOf(random, faultMsMax),
+    });
+    if (typeof when !== 'object') return [{ host, occasions: 0, isDelay: false, draw: timed }];
+    const fitting = passages.filter(({ point }) => point === when.point);
+    if (fitting.length === 0) return [];
+    const armed = (random: Stream): Drawn => {
+      const { what, count } = random.pick(fitting);
+      const drawn = common(random);
+      const params = { ...drawn.params, what, nth: random.int(1, count) };
+      return { ...drawn, params, trigger: { kind: 'at', atUs: 0 }, durationUs: 0 };
+    };
+    const occasions = fitting.reduce((sum, { count }) => sum + count, 0);
+    return [{ host, occasions, isDelay: params.some(({ name }) => name === 'ms'), draw: armed }];
+  });
+}
+
+/** A service dies just when a server has done something for it: between two effects that belong together. */
+export function crashChoices({ definition, passages }: Ground): Pick<Choice, 'draw'>[] {
+  const services = Object.keys(definition.services).length;
+  const fitting = passages.filter(({ peer }) => peer >= 0 && peer < services);
+  if (definition.faults?.includes('process.crash') === false) return [];
+  return [...Map.groupBy(fitting, ({ host, point }) => `${host} ${point}`).values()].map((group) => ({
+    draw(random) {
+      const passage = random.pick(group);
+      const trigger = triggerAt(random, passage);
+      return { kind: 'process.crash', trigger, target: on(passage.peer), durationUs: 0, params: { cause: 'oom-kill' } };
+    },
+  }));
+}
+
+function triggerOf(random: Stream, { fromUs, untilUs }: Baseline, passages: readonly Passage[]): Trigger {
+  if (passages.length > 0 && random.chance(1, 2)) return triggerAt(random, random.pick(passages));
+  return { kind: 'at', atUs: random.int(fromUs, untilUs) };
+}
+
+function triggerAt(random: Stream, passage: Passage): Trigger {
+  const delayUs = random.pick([0, random.int(0, 2 * MS)]);
+  return { kind: 'on', mark: markOf(passage), host: passage.host, nth: random.int(1, passage.count), delayUs };
+}
+
+/** Every order of magnitude is equally likely, because the system's timeouts are not known. */
+function durationOf(random: Stream, faultMsMax: number): number {
+  const ceilingUs = Math.ceil((faultMsMax * MS) / (1 << random.int(0, 9)));
+  return random.int(Math.ceil(ceilingUs / 2), ceilingUs);
+}

@@ -1,0 +1,92 @@
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { type Stream, stream } from '../../sim/random.ts';
+import { MS } from '../../sim/time.ts';
+import { FIRST_AIMED_SEED } from './aimed.ts';
+import { endOf } from './draw.ts';
+import { Focused, WAIT_LABEL } from './focused.ts';
+import { choicesOf, crashChoices, FAULT_MS_MAX, type Ground, on, wantedOf } from './server-choices.ts';
+
+/** Returns what adds the servers' faults to a plan of general faults. */
+export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
+  const { definition, hosts, baseline } = ground;
+  if (hosts.length === 0) return (plan) => plan;
+  const choices = hosts.map((each) => choicesOf(ground, each));
+  const groups = [...choices, crashChoices(ground)].filter(({ length }) => length);
+  const focused = new Focused(ground, choices.flat());
+  const diskless = hosts.filter(({ server }) => !server.usesDisk).map(({ host }) => host);
+  const reaches = ({ kind, target }: FaultPlan): boolean =>
+    !(kind.startsWith('disk.') && target.kind === 'hosts' && target.hosts.every((host) => diskless.includes(host)));
+  return (plan) => {
+    const random = stream(plan.seed, 'servers');
+    const laidDown = plan.faults.filter(({ label }) => /^s\d/.test(label));
+    const general = plan.faults.filter((fault) => !laidDown.includes(fault) && reaches(fault));
+    // A quarter of the runs has only general faults, and a quarter only the servers', so that neither sort hides the other.
+    const mix = random.int(0, 3);
+    const count = groups.length === 0 || (mix === 0 && general.length > 0) ? 0 : random.int(1, 3);
+    const own = Array.from({ length: count }, (_, index) => ({
+      label: `f${101 + index}`,
+      ...random.pick(random.pick(groups)).draw(random),
+    }));
+    const outage = longOutage(ground, stream(plan.seed, 'outage'));
+    const mixed = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
+    const mayBeFocused = plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
+    const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
+    const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
+    const phaseUs =
+      count === 0 && outage === null ? 0 : baseline.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    // Clients that wait for an expiry do the rest of their work so much later.
+    const waitUs = drawn.find(({ label }) => label === WAIT_LABEL)?.durationUs;
+    return {
+      ...plan,
+      faults: [...drawn, ...laidDown, ...strikes],
+      faultPhaseUs: Math.max(
+        plan.faultPhaseUs,
+        phaseUs,
+        waitUs === undefined ? 0 : waitUs + Math.max(plan.faultPhaseUs, phaseUs),
+        ...(definition.strikes ?? []).map(endOf),
+      ),
+    };
+  };
+}
+
+/**
+ * One run in eight has a single fault, which lasts nearly as long as it may. Only such a fault outlasts the timeouts of
+ * clients, and in the mixture it is rare and a later restart often hides what it has left behind.
+ */
+function longOutage(ground: Ground, random: Stream): FaultPlan | null {
+  const { definition, hosts, baseline } = ground;
+  const lasting = hosts.flatMap((each) =>
+    wantedOf(ground, each).flatMap((fault) => (fault.when === 'lasting' ? { host: each.host, ...fault } : [])),
+  );
+  if (lasting.length === 0 || !random.chance(1, 8)) return null;
+  const { host, kind, draw } = random.pick(lasting);
+  const { faultMsMax = FAULT_MS_MAX } = definition;
+  return {
+    label: 'f101',
+    kind,
+    trigger: { kind: 'at', atUs: random.int(baseline.fromUs, baseline.untilUs) },
+    target: on(host),
+    durationUs: random.int(Math.ceil(0.75 * faultMsMax * MS), Math.ceil(faultMsMax * MS)),
+    params: draw?.(random, faultMsMax) ?? {},
+  };
+}
+
+/** The server faults that the definition schedules. One that has a point hits the first occasion from its time on. */
+function strikesOf({ definition, hosts }: Ground, random: Stream): FaultPlan[] {
+  return (definition.strikes ?? []).flatMap((strike, index): FaultPlan[] => {
+    const target = hosts.find(({ name }) => name === strike.host);
+    const fault = target?.server.faults.find(({ kind }) => kind === strike.fault);
+    if (target === undefined || fault === undefined) return [];
+    const atUs = strike.atMs * MS;
+    return [
+      {
+        label: `s${101 + index}`,
+        kind: fault.kind,
+        trigger: { kind: 'at', atUs },
+        target: on(target.host),
+        durationUs: fault.when === 'lasting' ? endOf(strike) - atUs : 0,
+        params: fault.draw?.(random, definition.faultMsMax ?? FAULT_MS_MAX) ?? {},
+      },
+    ];
+  });
+}

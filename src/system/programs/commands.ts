@@ -1,0 +1,139 @@
+/** Finds the executables that a definition names. This file is loaded only for systems that have some. */
+
+import { hash } from 'node:crypto';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { homedir, release, tmpdir } from 'node:os';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { HOME } from '../../kernel/calls.ts';
+import { ASSERTION_VARIABLES } from '../../linux/debugging/assertion-file.ts';
+import { RealTree } from '../../linux/files/real-tree.ts';
+import type { LinuxHost } from '../../linux/host.ts';
+import { start } from '../../linux/start.ts';
+import type { Commands } from '../../linux/surroundings.ts';
+import { binaryAt } from '../../linux/symbols/binaries.ts';
+import type { Addon } from '../../linux/tracing/addon.ts';
+import { cpuid } from '../../linux/tracing/instructions.ts';
+import { isWithin } from '../../node/loading/mounts.ts';
+import type { Project } from '../../node/loading/project.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { isExecutable } from '../../servers/binaries.ts';
+import type { Program } from '../definition/programs.ts';
+import { ProgramFaults } from '../faults/program-faults.ts';
+import { tracer } from './tracer.ts';
+
+const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+
+/** It changes with every library that is installed. Those that a program loads have digests of their own. */
+const LOADER_CACHE = '/etc/ld.so.cache';
+
+type Options = Pick<Program, 'tools' | 'mounts' | 'cores' | 'packages' | 'files'>;
+
+/** Where a program sees an executable, and the real folders that it needs. */
+interface Located {
+  readonly path: string;
+  readonly mounts: readonly string[];
+}
+
+/** Software in PREFIX/bin has its libraries elsewhere in PREFIX. A home or temporary folder holds much else. */
+function installationOf(file: string): string {
+  const folder = dirname(file);
+  const candidates = /^s?bin$/.test(basename(folder)) ? [dirname(folder), folder] : [folder];
+  return (
+    candidates.find(
+      (each) => ![homedir(), tmpdir(), '/tmp', '/var/tmp'].some((shared) => each === '/' || isWithin(shared, each)),
+    ) ?? file
+  );
+}
+
+function locate(name: string, root: string, { files = {} }: Options): Located {
+  const inSimulation = resolve(HOME, name);
+  if (name.includes('/') && Object.keys(files).some((given) => isWithin(inSimulation, resolve(HOME, given))))
+    return { path: inSimulation, mounts: [] };
+  const folders = [...(process.env['PATH'] ?? '').split(':').filter(Boolean), ...SYSTEM_PATH, root];
+  const fromRoot = isWithin(name, HOME) ? join(root, relative(HOME, name)) : resolve(root, name);
+  const found = (name.includes('/') ? [fromRoot] : folders.map((folder) => resolve(folder, name))).find(isExecutable);
+  if (found === undefined && existsSync(fromRoot) && statSync(fromRoot).isFile())
+    throw new UserError(`the command ${name} is not executable`, `run chmod +x ${fromRoot}`);
+  if (found === undefined)
+    throw new UserError(
+      `the command ${name} is not ${name.includes('/') ? `at ${fromRoot}` : `in PATH, and not in ${root}`}`,
+      /\s/.test(name)
+        ? "give each argument as a word of its own, as in ['etcd', '--name', 'n1']"
+        : 'install or build it, or give its path from the root',
+    );
+  const real = realpathSync(found);
+  if (isWithin(real, root)) return { path: join(HOME, relative(root, real)), mounts: [] };
+  const path = isWithin(found, root) ? real : join(realpathSync(dirname(found)), basename(found));
+  return { path, mounts: [path, real].map(installationOf) };
+}
+
+function mountOf(path: string): string[] {
+  if (existsSync(path)) return [resolve(path), realpathSync(path)];
+  throw new UserError(`mounts: there is nothing at ${path}`, 'name a real folder or file by its absolute path');
+}
+
+/** By real path, size and time, because many hosts run the same large binary. */
+const digests = new Map<string, string>();
+
+export function digestOf(path: string): string {
+  const status = statSync(path, { throwIfNoEntry: false });
+  const key = `${path} ${status?.size} ${status?.mtimeMs}`;
+  if (!digests.has(key))
+    digests.set(key, status?.isFile() ? `sha256:${hash('sha256', readFileSync(path))}` : 'missing');
+  return digests.get(key)!;
+}
+
+/** Libraries choose their code by the family and the feature bits of the processor. */
+function processorOf(addon: Addon): string {
+  const [family, , ...basic] = cpuid(addon, 1, 0);
+  return [family!, ...basic, ...cpuid(addon, 7, 0).slice(1, 3)]
+    .map((word) => word.toString(16).padStart(8, '0'))
+    .join(' ');
+}
+
+function onHost(host: LinuxHost): void {
+  const { conditions } = host.surroundings;
+  if (conditions instanceof ProgramFaults) conditions.code.attach(host);
+}
+
+export function commandsOf(argv: readonly string[] | undefined, options: Options, project: Project): Commands {
+  const { tools = [], mounts = [], cores = 1, packages } = options;
+  const addon = tracer();
+  const root = resolve(project.mounts.real(HOME)!);
+  const named = [...(argv?.slice(0, 1) ?? []), ...tools].map((name) => [name, locate(name, root, options)] as const);
+  const located = new Map([...named.map(([name, each]) => [basename(name), each] as const), ...named]);
+  const tree = new RealTree(project, [...named.flatMap(([, each]) => each.mounts), ...mounts.flatMap(mountOf)]);
+  const ownFolders = named.map(([, { path }]) => dirname(path)).filter((folder) => !SYSTEM_PATH.includes(folder));
+  const usual = { PATH: [...new Set(ownFolders), ...SYSTEM_PATH].join(':'), HOME: '/home/user' };
+  // An upgrade or a tool counts as a part of the system, even if the run without faults does not start it.
+  for (const [, { path }] of named) {
+    const real = isWithin(path, HOME) ? project.at(path)?.path : path;
+    if (real && existsSync(real)) tree.loaded.set(isWithin(path, HOME) ? path : realpathSync(path), real);
+  }
+  // This rejects a truncated file, which Linux would start and then kill with SIGBUS.
+  for (const real of tree.loaded.values()) binaryAt(real);
+  return {
+    argv,
+    code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages })),
+    opened: tree.opened,
+    has: (name) => located.has(name),
+    start: (host, launch) =>
+      start(
+        host,
+        { addon, tree, cores, onHost, path: located.get(launch.argv[0]!)!.path },
+        { ...launch, packages, env: { ...usual, ...ASSERTION_VARIABLES, ...launch.env } },
+      ),
+    files: () =>
+      Object.fromEntries(
+        [...tree.loaded, ...tree.opened]
+          .filter(([path]) => path !== LOADER_CACHE)
+          .map(([path, real]) => [path, digestOf(real)]),
+      ),
+    digestAt: (path) => digestOf(tree.loaded.get(path) ?? tree.entry(path)?.real ?? ''),
+    environment: () => ({
+      processor: processorOf(addon),
+      kernel: release(),
+      ...Object.fromEntries([...tree.loaded].sort().map(([path, real]) => [path, digestOf(real)])),
+    }),
+  };
+}

@@ -1,0 +1,66 @@
+/** What `firedrill boot` tells about each host of a system that has not come up. */
+import { isLoopback, type Packet } from '../../kernel/packet.ts';
+import { readableLine } from '../../plan/log-line.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { cut } from '../../report/explain/words.ts';
+import type { ProgramsSubject } from './programs-subject.ts';
+
+const ERROR = /^[EF] |(error|exception)\b|\b(err|fatal|panic|fail(ed|ure)|invalid|denied|cannot|unable)\b/i;
+const FRAME_OR_BLANK = /^(\t|\s+at |\s*$)/;
+const ERRORS_SHOWN = 3;
+const LINE_LENGTH_MAX = 300;
+
+export interface HostDiagnosis {
+  readonly host: string;
+  readonly isService: boolean;
+  /** The addresses and TCP ports on which it listens. */
+  readonly listens: readonly string[];
+  /** How often its first program has started, and its exit code unless it runs. */
+  readonly starts: number;
+  readonly exitCode: number | null;
+  /** Its latest distinct lines that look like errors, or else its last line. */
+  readonly lastErrors: readonly string[];
+  /** The places at which its latest attempts to connect were refused, with their number. */
+  readonly failedConnections: Readonly<Record<string, number>>;
+}
+
+function lastErrorsIn(log: readonly string[]): string[] {
+  const lines = log.filter((line) => !FRAME_OR_BLANK.test(line)).map((line) => readableLine(line).trim());
+  const newestFirst = lines.filter((line) => ERROR.test(line)).reverse();
+  const distinct = [...Map.groupBy(newestFirst, (line) => line.replace(/\d+/g, '')).values()].map(([line]) => line!);
+  const shown = distinct.length > 0 ? distinct.slice(0, ERRORS_SHOWN).reverse() : lines.slice(-1);
+  return shown.map((line) => cut(masked(line), LINE_LENGTH_MAX));
+}
+
+/** Begins to watch a run. The returned function must be called while its programs are still running. */
+export function watchHosts({ world, evidence, installations, servers }: ProgramsSubject): () => HostDiagnosis[] {
+  const { network, machines } = world;
+  const refused = machines.map(() => new Map<string, number>());
+  const attempts = new Set<string>();
+  const before = network.tap!;
+  network.tap = {
+    onDeliver: (from, to, message) => before.onDeliver(from, to, message),
+    onSend(from, to, message) {
+      const { kind, connection, address, fromPort } = message as Packet;
+      before.onSend(from, to, message);
+      if (kind === 'syn') attempts.add(`${from} ${to} ${connection}`);
+      if ((kind !== 'accept' && kind !== 'reset') || !attempts.delete(`${to} ${from} ${connection}`)) return;
+      const place = fromPort === 0 ? address : `${isLoopback(address) ? address : machines[from]!.name}:${fromPort}`;
+      if (kind === 'accept') refused[to]!.delete(place);
+      else refused[to]!.set(place, (refused[to]!.get(place) ?? 0) + 1);
+    },
+  };
+  return () =>
+    installations.flatMap(({ kernel, units: [unit] }, id) => {
+      if (kernel === undefined) return [];
+      return {
+        host: machines[id]!.name,
+        isService: servers.includes(id),
+        listens: kernel.sockets.listeningAddresses,
+        starts: unit?.lives ?? 1,
+        exitCode: unit?.exitCode ?? null,
+        lastErrors: lastErrorsIn(evidence.logs(id)),
+        failedConnections: Object.fromEntries(refused[id]!),
+      };
+    });
+}
