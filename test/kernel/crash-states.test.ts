@@ -93,7 +93,9 @@ class Trial {
   losePower(): string {
     const { host } = this;
     this.calls.push('power loss');
-    host.disk.powerLoss(`loss ${this.calls.length}`);
+    const chosen = [{ kind: 'all-lost' }, { kind: 'torn' }, { kind: 'one-lost', nth: this.draw.int(1, 4) }] as const;
+    const state = this.draw.chance(1, 3) ? this.draw.pick(chosen) : undefined;
+    host.disk.powerLoss(`loss ${this.calls.length}`, 'mix', undefined, undefined, state);
     const homeless = host.disk.files().map((name) => parentOf(name.replace(/\/$/, '')));
     if (homeless.some((folder) => folder !== '/app' && !host.disk.fileExists(`${folder}/`)))
       return 'a folder is missing';

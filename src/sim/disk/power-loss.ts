@@ -1,10 +1,11 @@
 import type { SectorFate } from '../decisions.ts';
 import { DOMAIN, mix4, mix5, mixString, scale } from '../mix.ts';
 import type { DiskContext } from './context.ts';
-import { commitBytes, damageSector, differs, evictPage, tearBytes } from './device.ts';
+import { commitBytes, damageSector, differs, evictPage, openDurable, tearBytes } from './device.ts';
 import type { Directory } from './directory.ts';
 import type { DiskFile } from './file.ts';
-import type { Frozen, Sector } from './sector.ts';
+import type { ByteRange, Frozen, Sector } from './sector.ts';
+import { copyRange } from './sector-pool.ts';
 
 /** How a power loss treats what was never synced. Probabilities are per 65536; the rest vanishes. */
 export interface PowerLossOptions {
@@ -16,6 +17,8 @@ export interface PowerLossOptions {
   readonly possibleFate?: (sector: Sector, fate: SectorFate) => SectorFate;
   /** Earlier contents of dirty pages, which may have been written back. */
   readonly earlier?: readonly Frozen[];
+  /** Bytes of the file that do not arrive, whatever is drawn. The range begins and ends between two units of a tear. */
+  readonly lostBytes?: ByteRange | undefined;
 }
 
 /** A third: with equal chances for all three fates every subset of the un-synced sectors is possible. */
@@ -105,6 +108,10 @@ function decide(
   let fate: SectorFate = 'lost';
   if (part < options.survivePer65536) fate = 'written';
   else if (part < options.survivePer65536 + options.tearPer65536) fate = 'torn';
+  const pageBytes = sector.index * context.sectorBytes;
+  const lostLow = Math.max(low, (options.lostBytes?.fromBytes ?? 0) - pageBytes);
+  const lostHigh = Math.min(high, (options.lostBytes?.untilBytes ?? 0) - pageBytes);
+  if (lostLow < lostHigh) fate = lostLow === low && lostHigh === high ? 'lost' : 'torn';
   fate = possibleFate?.(sector, fate) ?? fate;
   const { decisions = null } = core;
   if (decisions !== null) {
@@ -113,7 +120,11 @@ function decide(
   }
   if (fate !== 'written') context.onLoss?.(`${fate === 'torn' ? 'a part of ' : ''}a write to ${file.name}`);
   if (fate === 'written') commitBytes(context, file, sector, buffer, low, high, exact);
-  else if (fate === 'torn') {
+  else if (fate === 'torn' && lostLow < lostHigh) {
+    const durable = openDurable(context, file, sector);
+    copyRange(durable, buffer, low, lostLow);
+    copyRange(durable, buffer, lostHigh, high);
+  } else if (fate === 'torn') {
     if (options.mode === 'mix') tearBytes(context, file, sector, buffer, low, high, version, label);
     else if (context.admits(label, 'B', file.name, sector.index)) {
       sector.unreadable = true;

@@ -86,11 +86,16 @@ export class SyncSet {
   }
 }
 
+export interface ByteRange {
+  readonly fromBytes: number;
+  readonly untilBytes: number;
+}
+
 /** What a sync covers, where that is less than `fsync` does. */
 export interface SyncScope {
   /** As `fdatasync`: only the metadata without which the data cannot be read. */
   readonly isDataOnly?: boolean;
-  readonly range?: { readonly fromBytes: number; readonly untilBytes: number };
+  readonly range?: ByteRange;
 }
 
 /** Moves the pages of a range out of a set, into a new one. */

@@ -11,6 +11,10 @@ export interface Entry {
   readonly names: readonly string[];
   /** The pages that it has taken out of the file. */
   readonly taken?: { readonly from: number; readonly until: number; readonly sectors: readonly (Sector | null)[] };
+  /** The size that it gives the file. */
+  readonly sizeBytes?: number;
+  /** Whether its commit makes earlier writes of the file durable. */
+  readonly writesBack?: boolean;
   /** `isForced` says that a sync waits for the commit. */
   commit(isForced: boolean): void;
   /** Undoes in the file what a power loss has taken. */

@@ -5,12 +5,13 @@ import type { DiskContext } from '../context.ts';
 import { loseFile, type PowerLossOptions } from '../power-loss.ts';
 import type { Sector } from '../sector.ts';
 import { buildsOn, type Change } from './changes.ts';
+import { type ChosenState, type Loss, lossOfOne, lossOfTear } from './chosen-state.ts';
 import type { FileState } from './file-state.ts';
 import type { DiskRules } from './file-systems.ts';
 import type { Journal } from './journal.ts';
 
 /** Keys that tell the random choices of one power loss apart. */
-const CHOICE = { extreme: 1, amount: 2, pages: 3, boundary: 4, change: 5 };
+const CHOICE = { extreme: 1, amount: 2, pages: 3, boundary: 4, change: 5, tear: 6 };
 
 /**
  * The chances of a file's pages to be written and to tear, per 65536. With the same chances for every file, a long write
@@ -33,8 +34,11 @@ export class Crash {
   private readonly label: string;
   private readonly key: number;
   private readonly choiceKey: number;
+  private readonly losesAll: boolean;
+  /** Undefined where the loss is random. */
+  private readonly loss: Loss | undefined;
 
-  constructor(context: DiskContext, journal: Journal, label: string) {
+  constructor(context: DiskContext, journal: Journal, label: string, state?: ChosenState) {
     this.context = context;
     this.journal = journal;
     this.rules = journal.rules();
@@ -43,11 +47,15 @@ export class Crash {
     // Replicas hide a bug unless a majority is left in the same state, so in half of the cases all hosts fare alike.
     const isAlike = mix2(context.core.seed, DOMAIN.powerLossFate, this.key, 0) >>> 31 === 0;
     this.choiceKey = isAlike ? this.key : mix2(this.key, DOMAIN.powerLossFate, context.host, journal.nextSequence);
+    this.losesAll = state === undefined ? this.rules.losesAll === true : state.kind === 'all-lost';
+    if (state?.kind === 'one-lost') this.loss = lossOfOne(journal, state.nth);
+    if (state?.kind === 'torn')
+      this.loss = lossOfTear(journal, this.draw(CHOICE.tear, 0, 3) > 0, (most) => this.draw(CHOICE.tear, 1, most));
   }
 
   apply(mode: PowerLossOptions['mode']): void {
     const { journal, context, rules } = this;
-    const old = journal.pending.filter(({ atUs }) => atUs + rules.commitUs <= context.core.nowUs);
+    const old = journal.pending.filter((change) => journal.isOverdue(change));
     journal.commit(old, false);
     journal.commit(rules.isOrdered ? this.anyPrefix() : this.anySubset(), false);
     const lost = journal.pending;
@@ -72,7 +80,7 @@ export class Crash {
   /** Lets a shrunk plan decide in the place of chance. Its default is 0. */
   private decided(sequence: number, drawn: number, most: number, file?: string): number {
     const { core, host } = this.context;
-    const kept = this.rules.losesAll ? 0 : drawn;
+    const kept = this.losesAll ? 0 : drawn;
     return core.decisions?.directory(core.nowUs, this.label, host, sequence, kept, most, file) ?? kept;
   }
 
@@ -81,7 +89,8 @@ export class Crash {
     if (pending.length === 0) return [];
     const extremes = this.rules.prefersTears ? [pending.length, pending.length, pending.length] : [0, pending.length];
     const drawn = extremes[this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
-    return pending.slice(0, this.decided(nextSequence, drawn, pending.length));
+    const chosen = this.loss?.change === undefined ? pending.length : pending.indexOf(this.loss.change);
+    return pending.slice(0, this.decided(nextSequence, this.loss === undefined ? drawn : chosen, pending.length));
   }
 
   private anySubset(): Change[] {
@@ -89,10 +98,14 @@ export class Crash {
     return this.journal.pending.filter((change) => {
       const { sequence } = change;
       const isPossible = !lost.some((earlier) => buildsOn(change, earlier));
-      const isKept = isPossible && this.decided(sequence, Math.min(1, this.draw(CHOICE.change, sequence, 2)), 1) > 0;
+      const isKept = isPossible && this.decided(sequence, Number(this.survives(change)), 1) > 0;
       if (!isKept) lost.push(change);
       return isKept;
     });
+  }
+
+  private survives(change: Change): boolean {
+    return this.loss === undefined ? this.draw(CHOICE.change, change.sequence, 2) > 0 : change !== this.loss.change;
   }
 
   /** The file ends where it did, at the end of an append, or at a page boundary inside one. */
@@ -113,10 +126,20 @@ export class Crash {
     const extremes = this.rules.prefersTears ? [whole] : [whole, whole, durableSizeBytes];
     const extreme = extremes[this.draw(CHOICE.extreme, hash, 4)];
     const drawn = extreme ?? sizes[this.draw(CHOICE.amount, hash, sizes.length - 1)]!;
-    const kept = this.decided(appends[0]!.sequence, drawn - durableSizeBytes, whole - durableSizeBytes, name);
+    const limit = this.loss?.bytes?.file === file ? (this.loss.sizeBytesMax ?? whole) : whole;
+    const wanted = this.loss === undefined ? drawn : Math.max(durableSizeBytes, Math.min(limit, whole));
+    const kept = this.decided(appends[0]!.sequence, wanted - durableSizeBytes, whole - durableSizeBytes, name);
     // A listed decision may come from a run with other writes, and must not give an impossible size here.
     const possible = [...ends, ...inside].filter((size) => size <= durableSizeBytes + kept);
     return possible.reduce((most, size) => Math.max(most, size));
+  }
+
+  private pageChances({ file }: FileState, isCut: boolean): readonly [survive: number, tear: number] {
+    if (this.losesAll || file.open.sectors.length + file.inFlight.length === 0) return [0, 0];
+    if (this.loss !== undefined) return [65_536, 0];
+    const mustTear = this.rules.prefersTears && !isCut;
+    const chances = PAGE_CHANCES.filter(([survive, tear]) => (survive > 0 && tear > 0) || !mustTear);
+    return chances[this.draw(CHOICE.pages, file.hash, chances.length - 1)]!;
   }
 
   private loseData(state: FileState, below: number, mode: PowerLossOptions['mode']): void {
@@ -137,14 +160,12 @@ export class Crash {
     const earlier = [...earlierPages.values()]
       .filter(({ page: { sector }, durableVersion }) => sector.set !== null && sector.durableVersion === durableVersion)
       .map(({ page }) => page);
-    const mustTear = rules.prefersTears && cut === undefined;
-    const chances = PAGE_CHANCES.filter(([survive, tear]) => (survive > 0 && tear > 0) || !mustTear);
-    const isDirty = file.open.sectors.length + file.inFlight.length > 0;
-    const [survivePer65536, tearPer65536] =
-      isDirty && !rules.losesAll ? chances[this.draw(CHOICE.pages, file.hash, chances.length - 1)]! : [0, 0];
+    const [survivePer65536, tearPer65536] = this.pageChances(state, cut !== undefined);
+    const lostBytes = this.loss?.bytes?.file === file ? this.loss.bytes : undefined;
+    const options = { mode, survivePer65536, tearPer65536, possibleFate, earlier, lostBytes };
     file.sizeBytes = file.durableSizeBytes = sizeBytes;
     file.cutSectors(lastPage + 1);
-    loseFile(context, file, this.label, this.key, { mode, survivePer65536, tearPer65536, possibleFate, earlier });
+    loseFile(context, file, this.label, this.key, options);
     for (const sector of newPages.keys()) {
       const isHole = sector.durable === null && !sector.unreadable && file.sectors[sector.index] === sector;
       if (isHole) file.exchangeSectors(sector.index, sector.index + 1, []);

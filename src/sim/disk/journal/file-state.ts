@@ -5,6 +5,13 @@ import type { Frozen, Sector } from '../sector.ts';
 import type { Entry } from './changes.ts';
 import { type Extents, withoutPages, withPages } from './extents.ts';
 
+export interface Write {
+  readonly file: DiskFile;
+  readonly sequence: number;
+  readonly fromBytes: number;
+  readonly untilBytes: number;
+}
+
 /** A write that has made the file longer. With delayed allocation the journal hears of it only at the write-back. */
 interface Append {
   readonly sequence: number;
@@ -44,6 +51,7 @@ export class FileState {
   /** How many write-backs have failed, and how many had when a descriptor was last told. */
   errors = 0;
   reportedErrors = 0;
+  private writes: Write[] = [];
   private modifiedUs: Us = -Infinity;
 
   constructor(file: DiskFile) {
@@ -55,6 +63,7 @@ export class FileState {
     const { file } = this;
     const { sectorBytes, core } = file.context;
     const [from, until] = [Math.floor(fromBytes / sectorBytes), Math.ceil(untilBytes / sectorBytes)];
+    this.listWrite(fromBytes, untilBytes, sequence);
     const pagesBefore = file.sectorCount;
     for (let index = from; index < until; index++) {
       const sector = file.sectors[index] ?? null;
@@ -73,6 +82,31 @@ export class FileState {
       this.changedBelow = sequence + 1;
       this.modifiedUs = core.nowUs;
     }
+  }
+
+  /** Consecutive writes to the same dirty pages share their fate, so they are listed as one. */
+  private listWrite(fromBytes: number, untilBytes: number, sequence: number): void {
+    const { file, writes } = this;
+    const pageOf = (offset: number): number => Math.floor(offset / file.context.sectorBytes);
+    const write = { file, sequence, fromBytes, untilBytes };
+    const last = writes.at(-1);
+    const startsAlike = last !== undefined && pageOf(last.fromBytes) === pageOf(fromBytes);
+    const isDirty = file.sectors[pageOf(fromBytes)]?.set === file.open;
+    if (startsAlike && isDirty && pageOf(last.untilBytes - 1) === pageOf(untilBytes - 1)) {
+      write.fromBytes = Math.min(fromBytes, last.fromBytes);
+      write.untilBytes = Math.max(untilBytes, last.untilBytes);
+      writes.pop();
+    }
+    writes.push(write);
+  }
+
+  unsyncedWrites(): Write[] {
+    const { sectors, context } = this.file;
+    return this.writes.filter(({ fromBytes, untilBytes }) => {
+      for (let index = Math.floor(fromBytes / context.sectorBytes); index * context.sectorBytes < untilBytes; index++)
+        if (sectors[index]?.set) return true;
+      return false;
+    });
   }
 
   /** Reservoir sampling: one copy for a page, in which each earlier content is equally likely. */
@@ -95,7 +129,9 @@ export class FileState {
     this.appends = this.appends.filter(({ sequence, untilBytes }) => sequence >= below || untilBytes > limitBytes);
   }
 
-  forgetCleanPages(): void {
+  /** Forgets the pages that are clean, and the writes before that sequence. */
+  forgetSynced(below: number): void {
+    this.writes = this.unsyncedWrites().filter(({ sequence }) => sequence >= below);
     for (const pages of [this.newPages, this.earlierPages]) {
       for (const sector of pages.keys()) if (sector.set === null) pages.delete(sector);
     }

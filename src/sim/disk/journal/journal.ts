@@ -57,6 +57,11 @@ export class Journal implements Metadata {
     return this.pending.some((change) => change.names.includes(name) || changesEntryOf(change, name));
   }
 
+  /** Whether the file system has committed a change by itself by now. */
+  isOverdue({ atUs }: Change): boolean {
+    return atUs + this.rules().commitUs <= this.context.core.nowUs;
+  }
+
   create(name: string, sizeBytes: number): DiskFile {
     const file = new DiskFile(this.context, name, 0, this.fileCount++);
     this.states.set(file, new FileState(file));
@@ -116,7 +121,7 @@ export class Journal implements Metadata {
       state.commitAppends(sequence);
       file.durableSizeBytes = sizeBytes;
     };
-    this.add({ file, text, names: [], ...cleared, commit });
+    this.add({ file, text, names: [], sizeBytes, writesBack: flushes, ...cleared, commit });
   }
 
   /** Gives blocks to a range of pages. */
@@ -152,7 +157,7 @@ export class Journal implements Metadata {
     if (!state?.wasEmptied) return;
     state.wasEmptied = false;
     if (this.rules().isOrdered && state.appends.length > 0)
-      this.add({ file: state.file, text: '', names: [], commit: this.startWriteBack(state.file) });
+      this.add({ file: state.file, text: '', names: [], writesBack: true, commit: this.startWriteBack(state.file) });
   }
 
   /** A range has reached the cache of the device, which the next commit or sync of any file flushes. */
@@ -163,7 +168,7 @@ export class Journal implements Metadata {
     const commit = this.startWriteBack(file, scope);
     // Until the journal has a new block, nothing leads to its data.
     if (state.newPages.size === 0) this.inDevice.set(file, file.inFlight.at(-1)!.sequence);
-    this.enqueue({ file, text: '', names: [], commit: () => commit(false) });
+    this.enqueue({ file, text: '', names: [], writesBack: true, commit: () => commit(false) });
   }
 
   /** Returns what a commit does about this write-back. One that a sync forces does not wait for it, but the next does. */
@@ -172,7 +177,7 @@ export class Journal implements Metadata {
     const [set, sequence, atUs] = [file.beginSync(scope), this.nextSequence, core.nowUs];
     const commit = (isForced: boolean): void => {
       const isUnderWay = isForced && core.nowUs < atUs + WRITE_BACK_US && file.covers(set);
-      if (isUnderWay) this.pending.unshift({ file, text: '', names: [], commit, sequence, atUs });
+      if (isUnderWay) this.pending.unshift({ file, text: '', names: [], writesBack: true, commit, sequence, atUs });
       else file.finishSync(set);
       if (!(isUnderWay && this.rules().sizeFollowsData)) this.stateOf(file).commitAppends(sequence, this.endOf(scope));
     };
@@ -202,7 +207,7 @@ export class Journal implements Metadata {
     }
     this.commit(covers === 'own' || covers === 'size' ? withFoundations(issued, isOwn) : issued.slice(0, count), true);
     state?.commitAppends(below, this.endOf(scope));
-    state?.forgetCleanPages();
+    state?.forgetSynced(scope?.range === undefined ? below : 0);
     if (isFolder || scope?.range !== undefined) return;
     for (const [written, set] of this.inDevice) written.finishSync(set);
     this.inDevice.clear();
@@ -212,7 +217,7 @@ export class Journal implements Metadata {
     this.commit(this.pending, false);
     for (const state of this.states.values()) {
       state.commitAppends(this.nextSequence);
-      state.forgetCleanPages();
+      state.forgetSynced(0);
     }
   }
 
@@ -280,7 +285,7 @@ export class Journal implements Metadata {
       first?.(isForced);
       for (const edit of edits) this.setDurable(...edit);
     };
-    this.add({ file, text, names, commit });
+    this.add({ file, text, names, writesBack: first !== undefined, commit });
   }
 
   private setCached(name: string, file: DiskFile | null): void {
