@@ -166,3 +166,14 @@ it('names the line that has awaited a lazy query of a package', async () => {
   );
   expect((await runAlone(entry)).story).toMatch(/main\.mjs:3 via lazy\/index\.js:1 +prints hello/);
 });
+
+it('fetch works with a full buffer of resource timings, in every life of a service', async () => {
+  const service = program(`import http from 'node:http';
+    http.createServer((_, response) => response.end('ok')).listen(8080);
+    performance.setResourceTimingBufferSize(2);
+    for (let left = 5; left > 0; left--) await (await fetch('http://localhost:8080/')).text();
+    console.log('done');`);
+  const atEnd = ({ logs }) => void expect(logs('s')).toContain('done');
+  const outcome = await runAlone(program('setTimeout(() => {}, 2000)'), { services: { s: service }, atEnd });
+  expect(outcome).toMatchObject({ verdict: 'passed' });
+});

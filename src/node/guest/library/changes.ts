@@ -9,7 +9,7 @@ import { nodeErrors } from '../runtime/sites.ts';
 import { keepTree } from '../runtime/snapshot.ts';
 import { unsupportedAll } from '../runtime/unsupported.ts';
 import { nodeSqlite } from '../sqlite/node-sqlite.ts';
-import { isLoading, type Parts } from './library.ts';
+import { isLoading, type Parts, required } from './library.ts';
 import { loadUndici, UNDICI } from './undici.ts';
 import { UNSIMULATED } from './unsimulated.ts';
 import { onReset, variableOf } from './variables.ts';
@@ -81,6 +81,13 @@ function resetChannels(): void {
   });
 }
 
+/** This file sets a variable of another one, whose values may have been recorded before, when `node:net` loaded it. */
+function keepBufferListener(): void {
+  const listener = variableOf('internal/perf/observe', 'dispatchBufferFull');
+  const { setDispatchBufferFull } = required('internal/perf/observe');
+  onReset(() => setDispatchBufferFull(listener));
+}
+
 const quiet = Object.assign((): void => {}, { enabled: false });
 const keepAgent = ({ globalAgent }: Internal): void => keepTree(globalAgent);
 const keepParsers = ({ parsers }: Internal): void => keepTree(parsers);
@@ -100,6 +107,7 @@ export const AMENDED: Parts['amended'] = {
   'internal/timers': resetTimers,
   'internal/async_hooks': ({ getHookArrays }) => onReset(() => void (getHookArrays()[0].length = 0)),
   'internal/promise_hooks': () => keepTree(variableOf('internal/promise_hooks', 'hooks')),
+  'internal/perf/performance': keepBufferListener,
   'internal/fs/cp/cp-sync': alwaysFiltering('cpSyncFn'),
   'internal/fs/cp/cp': alwaysFiltering('cpFn'),
   'internal/crypto/keygen': amendKeygen,
