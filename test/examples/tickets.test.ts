@@ -12,6 +12,8 @@ skipWithout(POSTGRES);
 
 // `.ci/run` sets this to the packed tarball. Without it the test needs no network: links stand for the installation.
 const PACKAGE = process.env['FIREDRILL_PACKAGE'];
+// scripts/check/released-examples.mjs sets this variable.
+const EXAMPLE = process.env['FIREDRILL_EXAMPLE'] ?? join(ROOT, 'examples/tickets');
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
@@ -20,7 +22,7 @@ it('init, record and explore find the race of examples/tickets, as the guide say
 }, async () => {
   const [cwd, postgres] = [scratch(), await realPostgres('not-a-dummy')];
   onTestFinished(postgres.stop);
-  cpSync(join(ROOT, 'examples/tickets'), cwd, { recursive: true });
+  cpSync(EXAMPLE, cwd, { recursive: true });
   const own = Object.entries(process.env).filter(
     ([name]) => !/^(VITEST|NODE_TEST|NODE_ENV|PG|FIREDRILL_(?!POSTGRES))/.test(name),
   );

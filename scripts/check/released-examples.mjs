@@ -1,0 +1,119 @@
+// Runs the examples of every released commit, unchanged, on today's build. Build first. Exits with 1 when one fails.
+// An example that several releases share runs once. `npm run test:all` installs what the examples need, and runs this script.
+//   node scripts/check/released-examples.mjs [EXAMPLE...]
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+const ROOT = join(import.meta.dirname, '../..');
+const RELEASES = ['da30141', 'b6d08ba', 'c391ae5', '975853b', 'fad6499', '5c53849'];
+
+const INCIDENTS = 'firedrill run quorum-loss clock-skew torn-writes disk-full --seed 1';
+const OWN_TESTS = 'node --test *.test.ts';
+const ourTest = (name) => `export FIREDRILL_EXAMPLE=$PWD; cd "$ROOT"; npx vitest run test/examples/${name}.test.ts`;
+const failsAsDocumented = (incident) => `firedrill run ${incident} --seed 1 && exit 1; [ $? -eq 1 ]`;
+
+/** By example: the script that must succeed in its folder, and a test for what it needs from outside the repository. */
+const CHECKS = {
+  ci: {
+    script:
+      'firedrill lint gate.yaml; [ ! -e quick-gate.yaml ] || firedrill gate --policy quick-gate.yaml --commit abc1234',
+  },
+  counter: { script: ourTest('counter') },
+  drills: { script: 'firedrill run slow-uplink.yaml --seeds 1..3' },
+  etcd: {
+    script: `${INCIDENTS}; firedrill run replace-member restore-snapshot nospace-alarm`,
+    needs: 'command -v etcd',
+  },
+  'etcd-client': { script: `cp -r "$ETCD_CLIENT_BIN" bin; ${INCIDENTS}`, needs: 'test "$ETCD_CLIENT_BIN"' },
+  kafka: { script: `./build.sh; ${INCIDENTS}`, needs: 'test "$KAFKA_JARS" && javac --release 25 --version' },
+  kimberlite: { script: failsAsDocumented('quorum-loss'), needs: 'test "$KIMBERLITE"' },
+  nats: { script: INCIDENTS, needs: 'test "$NATS_SERVER"' },
+  orders: { script: 'npm test' },
+  raft: { script: `firedrill explore --seeds 3; ${INCIDENTS}` },
+  raftkv: { script: failsAsDocumented('torn-writes'), needs: 'test "$RAFTKV"' },
+  register: { script: OWN_TESTS },
+  'rust-log': {
+    script: `cargo build --locked; mkdir -p target/debug; cp "$CARGO_TARGET_DIR"/debug/{server,adapter} target/debug; ${INCIDENTS}`,
+    needs: 'command -v cargo',
+  },
+  shop: { script: OWN_TESTS },
+  storage: { script: OWN_TESTS },
+  tickets: { script: ourTest('tickets') },
+  zookeeper: { script: `sh -e build.sh; ${INCIDENTS}`, needs: 'test "$ZOOKEEPER_JARS"' },
+};
+
+/** By example and the first release that has it in this form. */
+const LEFT_OUT = {
+  'adapters 5c53849': 'it holds the templates of `init`, which do not run by themselves',
+  'counter b6d08ba': "it is a patch to firedrill's own source, and imports two private files that 975853b has moved",
+  'go-store 5c53849': 'it needs hashicorp/raft 1.8.0, which is not approved for use in this project',
+};
+
+const git = (...args) => execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' }).trim().split('\n');
+
+/** Each form that an example has had, with the releases that have it. A changed README makes no new form. */
+function releasedForms() {
+  const forms = new Map();
+  for (const release of RELEASES) {
+    for (const name of git('ls-tree', '--name-only', `${release}:examples`)) {
+      const files = git('ls-tree', `${release}:examples/${name}`).filter((line) => !line.endsWith('\tREADME.md'));
+      const key = files.join();
+      if (!forms.has(key)) forms.set(key, { name, releases: [] });
+      forms.get(key).releases.push(release);
+    }
+  }
+  return [...forms.values()];
+}
+
+function bash(cwd, script) {
+  const env = {
+    CARGO_TARGET_DIR: join(homedir(), '.cache/firedrill/cargo'),
+    ...process.env,
+    PATH: [join(cwd, 'node_modules/.bin'), dirname(process.execPath), process.env.PATH].join(':'),
+    ROOT,
+  };
+  return spawnSync('bash', ['-ec', `exec 2>&1; ${script}`], { cwd, env, encoding: 'utf8', maxBuffer: Infinity });
+}
+
+function install(folder, name, release) {
+  const archive = execFileSync('git', ['archive', `${release}:examples/${name}`], { cwd: ROOT, maxBuffer: Infinity });
+  execFileSync('tar', ['-x'], { cwd: folder, input: archive });
+  // These tests make a project of their own from the bare files.
+  if (CHECKS[name].script === ourTest(name)) return;
+  if (existsSync(join(folder, 'package.json'))) {
+    execFileSync('npm', ['install', '--silent', '--ignore-scripts', '--prefer-offline'], { cwd: folder });
+  } else writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
+  symlinkSync(ROOT, join(folder, 'node_modules/firedrill'));
+  symlinkSync('../firedrill/dist/cli/main.js', join(folder, 'node_modules/.bin/firedrill'));
+}
+
+function reasonToSkip(name, release) {
+  const reason = LEFT_OUT[`${name} ${release}`];
+  if (reason !== undefined) return reason;
+  const { needs = 'true' } = CHECKS[name];
+  return bash(ROOT, needs).status === 0 ? undefined : `this command fails here: ${needs}`;
+}
+
+function check({ name, releases }) {
+  const title = `examples/${name} of ${releases.join(', ')}`;
+  const reason = reasonToSkip(name, releases[0]);
+  if (reason !== undefined) return `skipped ${title}, because ${reason}`;
+  const folder = mkdtempSync(join(tmpdir(), `firedrill-released-${name}-`));
+  install(folder, name, releases[0]);
+  const { status, stdout } = bash(folder, CHECKS[name].script);
+  if (status !== 0) {
+    process.exitCode = 1;
+    return `FAILED  ${title}, in ${folder}\n${stdout.split('\n').slice(-60).join('\n')}`;
+  }
+  rmSync(folder, { recursive: true });
+  return `passed  ${title}`;
+}
+
+const forms = releasedForms();
+const chosen = process.argv.slice(2);
+const unknown = chosen.filter((name) => !forms.some((form) => form.name === name));
+if (unknown.length > 0) throw new Error(`No release has an example with the name ${unknown.join(' or ')}.`);
+for (const form of forms) if (chosen.length === 0 || chosen.includes(form.name)) console.log(check(form));
