@@ -29,12 +29,10 @@ const met = new Map();
 
 function watch({ world, nemesis }, seen) {
   const { onMark } = world;
-  const { onFire } = nemesis;
-  nemesis.onFire = (fault, hosts) => {
+  nemesis.fireListeners.push((fault) => {
     const list = fault.kind.startsWith('operator.') ? seen.actions : seen.faults;
     list.push({ name: fault.kind, atUs: world.nowUs, untilUs: world.nowUs + fault.durationUs });
-    onFire?.(fault, hosts);
-  };
+  });
   world.onMark = (mark, host, count) => {
     if (host >= 0 && !mark.startsWith('fault:') && count <= 50) seen.points.push({ name: mark, atUs: world.nowUs });
     onMark(mark, host, count);

@@ -1,5 +1,4 @@
 /** The marks by which a plan waits for calls of functions in Linux programs. */
-import { CODE_MARK } from './rare-points.ts';
 
 /** In the place of a function's name: any own function that its host calls for the first time in the run. */
 export const NEW_FUNCTION = '*';
@@ -8,14 +7,11 @@ export const NEW_FUNCTION = '*';
 export const callMark = (name: string, fromMs: number): string =>
   `call:${name}${fromMs > 0 ? ` from ${fromMs} ms` : ''}`;
 
-/** A coverage point for the search. Like the other points of code, it begins with the name of its host. */
-export const codePoint = (host: string, name: string): string => `${CODE_MARK}${host} enters ${name}`;
-
 export interface AwaitedCall {
   readonly mark: string;
   readonly name: string;
   readonly fromMs: number;
-  /** Only a point of the search names a host. */
+  /** Only stored plans of earlier releases name a host. */
   readonly host?: string;
 }
 

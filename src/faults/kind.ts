@@ -27,8 +27,25 @@ export type ParamSpec =
       readonly takesWholes: boolean;
     };
 
+/** What planners, checks and explanations ask about a kind of fault. */
+export interface FaultTraits {
+  /** What a program that goes on running may notice. */
+  readonly disturbs?: 'network' | 'names' | 'progress' | 'clock';
+  /** It ends its target at once: the whole host, or only the process. */
+  readonly stops?: 'host' | 'process';
+  /** The program is asked to end, and is then started again. */
+  readonly restarts?: true;
+  /** It only adds load or slows a disk down, so it seldom causes anything but a timeout. */
+  readonly isMild?: true;
+  /** Actions and changes of a workload's load are planned like faults, but break nothing. */
+  readonly ordinary?: 'action' | 'load';
+}
+
+/** The part of a system that a kind acts on. Every name has the form `part.what`, as in `disk.full` or `redis.fill`. */
+export const partOf = (kind: string): string => kind.substring(0, kind.indexOf('.'));
+
 /** All that there is to know about a kind of fault. The kinds stand in `kinds/`, and `kind-table.ts` lists them. */
-export interface FaultKind<Name extends string = string> {
+export interface FaultKind<Name extends string = string> extends FaultTraits {
   readonly kind: Name;
   /** What it does, for people who do not know firedrill's names. */
   readonly words: string;

@@ -1,8 +1,8 @@
-import type { FaultKind } from './kind.ts';
+import type { FaultKind, FaultTraits } from './kind.ts';
 import type { Outcome, Strike } from './strike.ts';
 
 /** A kind of fault that only one system can suffer. `Own` is what that system puts into `FaultSurface.own`. */
-export interface OwnKind<Own> extends Pick<FaultKind, 'kind' | 'words' | 'mistake'> {
+export interface OwnKind<Own> extends FaultTraits, Pick<FaultKind, 'kind' | 'words' | 'mistake'> {
   readonly lasts: 'instant' | 'lasting';
   readonly params?: FaultKind['params'];
   strike(strike: Strike, own: Own): Outcome;

@@ -11,7 +11,6 @@ import { RECORD } from '../sim/trace.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 
 const RECENT_LINES = 200;
-const KILLS = /^process\.(crash|terminate)|^release\.deploy/;
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
 
@@ -43,14 +42,15 @@ export class Circumstances {
       if (nodes.some(({ id }) => hosts.includes(id)))
         this.endings.push({ atUs: world.nowUs, losesPower, ...actionOn(hosts) });
     };
-    const [{ onStop }, { onFire }] = [world, nemesis];
+    const { onStop } = world;
     world.onStop = (machine, cause, ...rest) => {
       ends([machine.id], cause === 'power-loss');
       onStop?.(machine, cause, ...rest);
     };
-    nemesis.onFire = (fault, hosts) => {
+    nemesis.fireListeners.push((fault, hosts) => {
       const hit = actionOn(hosts);
-      if (KILLS.test(fault.kind)) ends(hosts, false);
+      const { stops, restarts } = nemesis.kindOf(fault);
+      if (stops === 'process' || restarts) ends(hosts, false);
       if (hit !== undefined && world.trace.recording) {
         const text = `${fault.label} comes ${hit.when} the action ${hit.action}`;
         world.trace.record(world.nowUs, RECORD.note, -1, 0, 0, 0, text, {
@@ -59,8 +59,7 @@ export class Circumstances {
           ...hit,
         });
       }
-      onFire?.(fault, hosts);
-    };
+    });
   }
 
   /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */

@@ -114,7 +114,7 @@ export class WorkloadClients {
     this.workload = workload;
     this.nodes = nodes;
     // The first run uses every function, so that a broken one is reported before any seed.
-    const isFirst = plan.seed === 0;
+    const isFirst = plan.isBaseline === true;
     const isVaried = plan.settings?.['clients'] !== undefined;
     const kind = isVaried ? undefined : Reflect.get(workload, WHEN_UNVARIED);
     this.script = scriptOf(
@@ -305,11 +305,11 @@ export class WorkloadClients {
 
   /** Ends the run without a verdict, because the adapter is wrong. */
   reject(problem: string, remedy = REMEDY): void {
-    const { seed } = this.engine.plan;
+    const { seed, isBaseline } = this.engine.plan;
     const instead = problem.endsWith('function cas') ? 'add it, or set `cas: false` in the workload' : remedy;
     this.evidence.abandon(
       new UserError(
-        `workload: ${adapterName(this.workload)} ${problem}${seed === 0 ? '' : ` (seed ${seed})`}`,
+        `workload: ${adapterName(this.workload)} ${problem}${isBaseline ? '' : ` (seed ${seed})`}`,
         instead,
       ),
     );

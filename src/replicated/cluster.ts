@@ -103,7 +103,7 @@ export class Cluster implements ClusterPhases {
       const beganUs = engine.world.nowUs;
       engine.advance(beganUs + (this.run.definition.durationMs ?? 10_000) * MS);
       outlastFaults(this.run, Math.max(beganUs, engine.subject.bootUs ?? 0), () => clients.writes.at(-1)?.callUs ?? 0);
-      if (engine.plan.seed === 0 && engine.plan.faults.length === 0) tryActions(this.run, this);
+      if (engine.plan.isBaseline && engine.plan.faults.length === 0) tryActions(this.run, this);
     }
     if (engine.running) clients.check();
     if (engine.plan.faults.length > 0) return;

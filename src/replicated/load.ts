@@ -17,6 +17,7 @@ export const LOAD_KINDS: readonly FaultKind[] = [
   ownKind({
     kind: 'load.burst',
     words: 'the clients write as fast as they can',
+    ordinary: 'load',
     lasts: 'instant',
     params: [number('writes', 1, 1_000_000, 200)],
     strike(strike) {
@@ -27,6 +28,7 @@ export const LOAD_KINDS: readonly FaultKind[] = [
   ownKind({
     kind: 'load.idle',
     words: 'the clients send nothing',
+    ordinary: 'load',
     lasts: 'instant',
     params: [number('forUs', 1, HOUR_US, 3 * SECOND)],
     strike(strike) {
@@ -37,6 +39,7 @@ export const LOAD_KINDS: readonly FaultKind[] = [
   ownKind({
     kind: 'load.remove',
     words: 'a client deletes a key for good, or trims a whole log',
+    ordinary: 'load',
     lasts: 'instant',
     strike(strike) {
       clusterOf(strike.world).clients?.remove();

@@ -1,6 +1,7 @@
 /** What generated plans do with a workload, the nodes' roles and storage faults. */
 
 import type { FaultKind } from '../faults/kind.ts';
+import { faultKind } from '../faults/kinds.ts';
 import { ownKind } from '../faults/own-kind.ts';
 import { EVERYBODY, following, inLine, REACHER } from '../faults/script.ts';
 import { fired, later, refused } from '../faults/strike.ts';
@@ -12,7 +13,6 @@ import { ACTION, actionFaultsOf, nodeHostsOf, REMOVE } from '../system/definitio
 import { MOMENTS, ROLES } from '../system/definition/roles.ts';
 import { isStorageFault } from '../system/definition/storage-faults.ts';
 import type { Baseline, Generated } from '../system/planner/draw.ts';
-import { STOPS_HOST } from '../system/planner/moves.ts';
 import { clusterOf } from './cluster.ts';
 import { damagedNodesMax, limitsDamage } from './damage.ts';
 import { LASTING, QUORUM_HEALED } from './healed-quorum.ts';
@@ -22,6 +22,7 @@ export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
     ownKind({
       kind,
       words: 'the adapter begins this action',
+      ordinary: 'action',
       lasts: 'instant',
       strike(strike) {
         const cluster = clusterOf(strike.world);
@@ -95,7 +96,7 @@ function aimed(
   const trigger = draw.pick(triggers);
   const targets: Target[] = [trigger === fault.trigger ? fault.target : REACHER];
   if (hasLeader) targets.push(ROLES.leader, ROLES.leader, { ...ROLES.follower, index: draw.int(0, 3) });
-  if (STOPS_HOST.test(fault.kind))
+  if (faultKind(fault.kind)?.stops)
     targets.push(draw.pick([ROLES.majority, { ...ROLES.majority, index: 1 }, EVERYBODY]));
   const longUs = Math.ceil((faultMsMax * MS) / draw.int(1, 8));
   const durationUs = fault.durationUs > 0 && draw.chance(2, 3) ? Math.max(fault.durationUs, longUs) : fault.durationUs;

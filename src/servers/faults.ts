@@ -80,13 +80,15 @@ export class ServerFaults {
   /** Hears of each point that a server passes, and of each error with which it answers a statement. */
   listener: PassageListener | undefined;
   readonly passages = new Map<string, Passage>();
+  readonly isBaseline: boolean;
   private readonly world: Pick<World, 'nowUs'>;
   private readonly nemesis: () => Nemesis;
   private latest: Passage | undefined;
   private readonly armed = new Set<{ fault: FaultPlan; host: number; point: string; count: number; hits: number }>();
   private readonly lasting = new Set<{ fault: FaultPlan; host: number }>();
 
-  constructor(world: Pick<World, 'nowUs'>, nemesis: () => Nemesis) {
+  constructor(world: Pick<World, 'nowUs'>, nemesis: () => Nemesis, isBaseline: boolean) {
+    this.isBaseline = isBaseline;
     this.world = world;
     this.nemesis = nemesis;
     ofRun.set(world, this);

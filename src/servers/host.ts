@@ -157,7 +157,7 @@ class Host implements ServerHost, Owner {
   }
 
   get watchesExpiries(): boolean {
-    return this.kernel.world.seed === 0 && !this.isSteered && !this.isOperated;
+    return this.faults.isBaseline;
   }
 
   expires(inUs: Us): void {

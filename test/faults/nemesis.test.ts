@@ -17,7 +17,7 @@ describe('triggers', () => {
       fault('disk.slow', { label: 'never', trigger: on(1_000, 2, 0) }),
     ]);
     const at = new Map<string, number>();
-    bench.nemesis.onFire = (struck) => at.set(struck.label, bench.world.nowUs);
+    bench.nemesis.fireListeners.push((struck) => at.set(struck.label, bench.world.nowUs));
     bench.world.runUntil(80 * MS);
     // Three replicas tick every 10 ms: the fourth tick of all is one of the second round.
     expect([...at].sort((left, right) => left[1] - right[1])).toEqual([
@@ -59,7 +59,7 @@ describe('the n-th write of a zone', () => {
       fault('disk.slow', { label: 'none', trigger: on('write:superblock', 1, -1) }),
     ]);
     const at = new Map<string, number>();
-    bench.nemesis.onFire = (struck) => at.set(struck.label, bench.world.nowUs);
+    bench.nemesis.fireListeners.push((struck) => at.set(struck.label, bench.world.nowUs));
     bench.world.runUntil(80 * MS);
     expect([...at]).toEqual([
       ['all', 20 * MS],

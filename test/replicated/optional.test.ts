@@ -71,7 +71,9 @@ it.each<[Name, string]>([
       await systemOf(richSystem(KINDS[name], planted, { faults: [] })),
       join(folder(), 'h.ndjson'),
     ];
-    await runAndWriteHistory(file, system.draw(0), (plan, how) => runOn(system, plan, how), { recording: false });
+    await runAndWriteHistory(file, { ...system.draw(0), isBaseline: true }, (plan, how) => runOn(system, plan, how), {
+      recording: false,
+    });
     return (await firedrill('check-history', file)).code;
   };
   expect([await checked(''), await checked(bug)]).toEqual([0, 1]);
@@ -108,7 +110,7 @@ it.each<[Name, string]>([
     const trigger = { kind: 'at', atUs: (at + 1) * 1e6 } as const;
     return { label: kind, kind, trigger, target: { kind: 'hosts', hosts: [0] }, durationUs: 0, params: {} };
   });
-  const { subject } = await runOn(system, { ...system.draw(0), faults }, { recording: false });
+  const { subject } = await runOn(system, { ...system.draw(0), isBaseline: true, faults }, { recording: false });
   const last = subject.evidence.attempts.findLast(({ callUs }) => callUs >= 2e6 && callUs < 3e6);
   expect(last).toMatchObject({ input: { op }, outcome: 'ok' });
 });

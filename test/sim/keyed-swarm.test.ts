@@ -42,9 +42,9 @@ async function run(plan: RunPlan): Promise<Run> {
   const steps = follow(world);
   const decisions = listen(world);
   const effects: Run['effects'] = new Map();
-  simulation.nemesis.onFire = ({ label }) => {
+  simulation.nemesis.fireListeners.push(({ label }) => {
     effects.set(label, { events: steps.hashes.length, records: countEvents(world.trace.records, steps.recordsBefore) });
-  };
+  });
   runDrawn(simulation.engine);
   return {
     records: world.trace.records.filter(isEvent),

@@ -13,6 +13,7 @@ const ECHOES_MAX = 48;
 export const NET_ECHO_ON_CHANGE = defineKind({
   kind: 'net.echo-on-change',
   words: 'whenever a server changes its state, one earlier packet of each sender and kind arrives again',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -68,6 +69,7 @@ function earlierOf(packets: readonly TapedPacket[], draw: number): TapedPacket {
 export const NET_HOLD = defineKind({
   kind: 'net.hold',
   words: 'some kinds of message are lost or late, while all others pass',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

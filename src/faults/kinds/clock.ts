@@ -13,6 +13,7 @@ const ms = [between(20, 400), between(-400, -20), between(600, 30_000), between(
 export const CLOCK_STEP = defineKind({
   kind: 'clock.step',
   words: 'the wall clock jumps',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',
@@ -24,6 +25,7 @@ export const CLOCK_STEP = defineKind({
 export const CLOCK_SKEW = defineKind({
   kind: 'clock.skew',
   words: 'the wall clock is wrong',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -42,6 +44,7 @@ export const CLOCK_SKEW = defineKind({
 export const CLOCK_SLEW = defineKind({
   kind: 'clock.slew',
   words: 'the time daemon moves the clock gradually',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -64,6 +67,7 @@ function moveClocks(
 export const CLOCK_DRIFT = defineKind({
   kind: 'clock.drift',
   words: 'the clock runs fast or slow',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -88,6 +92,7 @@ export const CLOCK_DRIFT = defineKind({
 export const CLOCK_FREEZE = defineKind({
   kind: 'clock.freeze',
   words: 'the clock stands still',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -106,6 +111,7 @@ export const CLOCK_FREEZE = defineKind({
 export const CLOCK_NTP_WRONG = defineKind({
   kind: 'clock.ntp-wrong',
   words: 'the time server gives a wrong time',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -132,6 +138,7 @@ export const CLOCK_NTP_WRONG = defineKind({
 export const CLOCK_NTP_DOWN = defineKind({
   kind: 'clock.ntp-down',
   words: 'the time daemon does not run',
+  disturbs: 'clock',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

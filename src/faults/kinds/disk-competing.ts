@@ -42,6 +42,7 @@ class InFlight {
 export const DISK_COMPETING_IO = defineKind({
   kind: 'disk.competing-io',
   words: 'another program on the host keeps the disk busy',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

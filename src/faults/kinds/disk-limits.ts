@@ -7,6 +7,7 @@ import { fired } from '../strike.ts';
 export const DISK_SLOW = defineKind({
   kind: 'disk.slow',
   words: 'the disk is slow',
+  disturbs: 'progress',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -29,6 +30,7 @@ export const DISK_SLOW = defineKind({
 export const DISK_IOPS_CAP = defineKind({
   kind: 'disk.iops-cap',
   words: 'the disk serves a limited number of requests a second',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -49,6 +51,7 @@ export const DISK_IOPS_CAP = defineKind({
 export const DISK_STALL = defineKind({
   kind: 'disk.stall',
   words: 'the disk answers nothing for a while',
+  disturbs: 'progress',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -104,6 +107,7 @@ export const DISK_FULL = defineKind({
 export const DISK_QUEUE_DEPTH = defineKind({
   kind: 'disk.queue-depth',
   words: 'the disk takes a limited number of requests at a time',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -126,6 +130,7 @@ export const DISK_QUEUE_DEPTH = defineKind({
 export const DISK_IOPS_BURST = defineKind({
   kind: 'disk.iops-burst',
   words: 'the volume is fast until its burst credits are used up',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

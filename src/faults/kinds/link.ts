@@ -26,6 +26,7 @@ const LINK_PARAMS = [
 export const NET_FLAP = defineKind({
   kind: 'net.flap',
   words: 'links go down and up again and again',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -74,6 +75,7 @@ const DEGRADATIONS = [
 export const NET_DEGRADE = defineKind({
   kind: 'net.degrade',
   words: 'links lose, delay or reorder packets',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -131,6 +133,7 @@ export const NET_DEGRADE = defineKind({
 export const NET_CLOG = defineKind({
   kind: 'net.clog',
   words: 'a link carries nothing for a while',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

@@ -10,6 +10,7 @@ const NO_CPU = 'the plan gives the hosts no CPU and no memory (hosts)';
 export const LOAD_CPU = defineKind({
   kind: 'load.cpu',
   words: 'another program on the host uses the processor',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -39,6 +40,7 @@ export const LOAD_CPU = defineKind({
 export const LOAD_QUERY = defineKind({
   kind: 'load.query',
   words: 'queries of people and programs read a lot, or hold locks',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -82,6 +84,7 @@ export const LOAD_QUERY = defineKind({
 export const LOAD_MEMORY = defineKind({
   kind: 'load.memory',
   words: 'memory gets short on the host',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -139,6 +142,7 @@ function killWhenOut(strike: Strike, host: number): void {
 export const LOAD_WRITE = defineKind({
   kind: 'load.write',
   words: 'a client writes more often than before',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'clients',

@@ -9,6 +9,7 @@ const WITHIN = number('withinUs', 1, HOUR_US, 5_000);
 export const NET_ECHO = defineKind({
   kind: 'net.echo',
   words: 'packets that were sent long ago arrive once more',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',
@@ -31,6 +32,7 @@ export const NET_ECHO = defineKind({
 export const NET_REPLAY = defineKind({
   kind: 'net.replay',
   words: 'all packets that a link has carried arrive again, in the same order',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',

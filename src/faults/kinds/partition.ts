@@ -10,6 +10,7 @@ import { DIRECTION, DIRECTIONS, type Direction } from './link.ts';
 export const NET_PARTITION = defineKind({
   kind: 'net.partition',
   words: 'hosts cannot reach each other',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

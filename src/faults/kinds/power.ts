@@ -8,6 +8,7 @@ const DRAWN = { mode: ['mix', 'unreadable'], bootUs: between(50 * MS, 400 * MS) 
 export const HOST_POWER_LOSS = defineKind({
   kind: 'host.power-loss',
   words: 'the host loses power, and with it all unsynced data',
+  stops: 'host',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -24,6 +25,7 @@ export const HOST_POWER_LOSS = defineKind({
 export const HOST_DOWN = defineKind({
   kind: 'host.down',
   words: 'the host is down for a while',
+  stops: 'host',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -36,6 +38,7 @@ export const HOST_DOWN = defineKind({
 export const HOST_DEAD = defineKind({
   kind: 'host.dead',
   words: 'the host dies for good',
+  stops: 'host',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -56,6 +59,7 @@ export const HOST_DEAD = defineKind({
 export const HOST_SITE_DOWN = defineKind({
   kind: 'host.site-down',
   words: 'a rack or a zone loses its power, with every host in it',
+  stops: 'host',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -22,6 +22,7 @@ function activityOf(strike: Strike, host: number): string {
 export const PROCESS_CRASH = defineKind({
   kind: 'process.crash',
   words: 'the server process dies',
+  stops: 'process',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -58,6 +59,7 @@ function startAgain(strike: Strike, hosts: readonly number[]): void {
 export const PROCESS_PAUSE = defineKind({
   kind: 'process.pause',
   words: 'the host is paused, and later continues',
+  disturbs: 'progress',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -83,6 +85,7 @@ export const PROCESS_PAUSE = defineKind({
 export const PROCESS_SLOW_CPU = defineKind({
   kind: 'process.slow-cpu',
   words: 'the processor is busy with other work',
+  disturbs: 'progress',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -124,6 +127,7 @@ export const MEMORY_CORRUPT = defineKind({
 export const CLIENT_CRASH = defineKind({
   kind: 'client.crash',
   words: 'a client dies',
+  stops: 'process',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'clients',

@@ -13,6 +13,7 @@ const TICK_US: Us = 10 * MS;
 export const NET_WAY = defineKind({
   kind: 'net.way',
   words: 'a cable or a switch on the path to a host loses or delays packets',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -42,6 +43,7 @@ export const NET_WAY = defineKind({
 export const NET_PLACEMENT = defineKind({
   kind: 'net.placement',
   words: 'the hosts are far from each other',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -67,6 +69,7 @@ export const NET_PLACEMENT = defineKind({
 export const NET_COMPETING_TRAFFIC = defineKind({
   kind: 'net.competing-traffic',
   words: 'other traffic fills the network of a host',
+  disturbs: 'network',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -62,20 +62,17 @@ export class ClusterSubject extends ScenarioSubject {
       maintenanceOf(this.prepared.definition),
     );
     this.faults.calls.afterSync = (host) => this.writeFaults.afterSync(host);
-    const { onFire, onEnd } = engine.nemesis;
-    engine.nemesis.onFire = (fault, hosts) => {
-      onFire?.(fault, hosts);
+    engine.nemesis.fireListeners.push((fault, hosts) => {
       if (fault.kind === RELEASE_FAULT.kind) this.health.deploying.add(hosts[0]!);
       this.health.onFault();
       // It has no duration, so it would keep the cluster from ever counting as healthy.
       if (killsInCall(fault.kind)) engine.mend(fault.label);
-    };
-    engine.nemesis.onEnd = (fault) => {
-      onEnd?.(fault);
+    });
+    engine.nemesis.endListeners.push(() => {
       if (this.isFinishing) return;
       this.health.disturb();
       this.quorum.update();
-    };
+    });
     engine.repeat(LOOK_US, () => {
       if (!this.isFinishing) this.observeNodes();
       return LOOK_US;

@@ -68,6 +68,7 @@ const strike = (given: Strike): Outcome =>
 export const POWER_LOSS_IN_WRITE: FaultKind = ownKind({
   kind: 'host.power-loss-in-write',
   words: 'a host loses power while it writes to a file, and the other targets follow',
+  stops: 'host',
   lasts: 'instant',
   params: [number('nth', 1, 1_000_000, 1)],
   strike,
@@ -85,6 +86,7 @@ export const MAINTENANCE_INJECTORS = new WeakMap<object, (strike: Strike) => Out
 export const CRASH_IN_MAINTENANCE: FaultKind = ownKind({
   kind: 'host.crash-in-maintenance',
   words: 'a node is killed or loses power at a file operation during maintenance',
+  stops: 'host',
   lasts: 'instant',
   params: [choice('ending', ['kill', 'power-loss'], 'kill'), number('nth', 1, 1_000_000, 1)],
   strike: (given) => MAINTENANCE_INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario'),

@@ -7,7 +7,7 @@ import type { TraceRecord } from '../../sim/trace.ts';
 import { type Explanation, type Odds, type OddsJump, oddsText, type Step, secondsText } from '../explanation.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
-import { type FaultMoment, faultMoments, isOrdinary } from './fault-moments.ts';
+import { type FaultMoment, faultMoments } from './fault-moments.ts';
 import { givenExplanation } from './given.ts';
 import { ruleLines, violationOf } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
@@ -238,7 +238,7 @@ const LEAD_MIN = 1.15;
 function leadingFaults(chosen: readonly Chosen[], moments: readonly Moment[]): FaultMoment[] {
   const injected = moments.filter(({ kind }) => kind === 'fault') as FaultMoment[];
   // Actions and bursts score high so that they are always shown, which says nothing about their part in the failure.
-  const harmful = injected.filter(({ fault }) => !isOrdinary(fault.kind));
+  const harmful = injected.filter(({ traits }) => !traits.ordinary);
   const all = harmful.length > 0 ? harmful : injected;
   if (all.length === 1) return all;
   const faults = chosen.filter(({ moment, score }) => all.includes(moment as FaultMoment) && score >= NAMED_SCORE_MIN);

@@ -1,5 +1,5 @@
 import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
-import type { FaultKind } from '../../faults/kind.ts';
+import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -13,6 +13,7 @@ import { countText, cut, listText } from './words.ts';
 /** A fault that took effect before the failure. */
 export interface FaultMoment extends Moment {
   readonly fault: FaultPlan;
+  readonly traits: FaultTraits;
   readonly hosts: readonly number[];
   /** Infinity while it lasts at the failure. */
   readonly endUs: number;
@@ -20,17 +21,10 @@ export interface FaultMoment extends Moment {
   readonly during?: string;
 }
 
-/** Actions and changes of a workload's load are planned like faults, but break nothing. */
-export const isOrdinary = (kind: string): boolean => /^action\.|^load\.(burst|idle|remove)$/.test(kind);
-
 /** A fault that lasts no longer than this is over before anything but one event can meet it. */
 const BRIEF_US = MS;
 
-/** Faults that only slow things down, or move clocks. They are seldom the cause of anything but a timeout or a wrong time. */
-const MILD = /^(clock\.|cpu\.|load\.|market\.|disk\.(latency|iops|queue|burst|competing))/;
 const ABOUT_TIME = /TIME|TTL|AVAIL|ALERT|RECOVERS|LATENCY|NEEDLESS/;
-/** They last until the process runs again, whatever their duration is. */
-const STOPPING = /^(process\.crash|host\.(power-loss|down)|client\.crash|zone\.)/;
 
 export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
   const { plan, records, finding } = run;
@@ -48,7 +42,9 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
     // A fault that has no end although firedrill has since ended all faults had nothing left to end.
     const isOver = endedUs === undefined && healed > place;
     const lasts = !isOver && (kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed'));
-    const stops = STOPPING.test(fault.kind);
+    const traits: FaultTraits = kind ?? {};
+    const { stops } = traits;
+    const isMild = traits.isMild || traits.disturbs === 'clock' || traits.ordinary === 'load';
     const backUs = hosts.map((each) => restartUs(run, place, each));
     const endUs = stops ? Math.max(atUs, ...backUs) : lasts ? (endedUs ?? Infinity) : atUs;
     const words = wordsOf(fault, kind, listText(hosts.map(run.nameOf)));
@@ -57,11 +53,12 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
       host,
       kind: 'fault',
       text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, backUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
-      weight: !MILD.test(fault.kind) ? 7 : plan.alerts !== null || ABOUT_TIME.test(finding.property) ? 6 : 3.5,
+      weight: !isMild ? 7 : plan.alerts !== null || ABOUT_TIME.test(finding.property) ? 6 : 3.5,
       topic: `fault ${fault.kind}`,
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
       cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,
       fault,
+      traits,
       hosts,
       endUs,
     };
@@ -71,7 +68,7 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
 
 function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
   const { kind, label, params } = moment.fault;
-  if (kind.startsWith('action.')) {
+  if (moment.traits.ordinary === 'action') {
     const action = `the action ${kind.slice('action.'.length)}`;
     return { ...moment, text: `${action} is requested`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };
   }
@@ -84,7 +81,7 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       cause: 'a deletion',
       weight: 1,
     };
-  if (isOrdinary(kind) && ('writes' in params || 'forUs' in params)) {
+  if (moment.traits.ordinary && ('writes' in params || 'forUs' in params)) {
     const cause =
       'writes' in params
         ? `a burst of ${params['writes']} writes`
@@ -94,11 +91,11 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
   const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
   if (event?.type !== 'interruption') return moment;
   // A fault that lasts into later actions may have done its harm in any of them.
-  const actions = plan.faults.flatMap((each) => (each.kind.startsWith('action.') ? labelKey(each) | 0 : []));
+  const actions = plan.faults.flatMap((each) => (partOf(each.kind) === 'action' ? labelKey(each) | 0 : []));
   const next = records.find(
     (each, at) => at > moment.place && each.kind === RECORD.fault && actions.includes(each.c | 0),
   );
-  if (!STOPPING.test(kind) && next !== undefined && next.atUs < moment.endUs) return moment;
+  if (!moment.traits.stops && next !== undefined && next.atUs < moment.endUs) return moment;
   const during = ` ${event.when} the action ${event.action}`;
   return {
     ...moment,

@@ -6,14 +6,13 @@ import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import type { FaultCheck } from './explain.ts';
-import { type FaultMoment, faultMoments, isOrdinary } from './fault-moments.ts';
+import { type FaultMoment, faultMoments } from './fault-moments.ts';
 
 export type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result' | 'records'>>;
 
 /** Any fault changes the timing of all that follows. So a failure that needs none may still vanish with them, in this one seed. */
 const OTHER_SEEDS = 2;
 const KINDS_MAX = 5;
-const RESTARTS = /^(host\.|process\.(crash|terminate))/;
 
 const reachesLastRestart = ({ records }: Pick<FailedRun, 'records'>): boolean =>
   records.some(({ kind }) => kind === RECORD.operator);
@@ -54,14 +53,14 @@ export async function checkKinds(system: System, failed: FailedRun, run: Run, is
     const found = findings.find(({ property, site }) => property === finding.property && site === finding.site);
     if (found === undefined) return 'gone';
     // The restart at the end of the run has only taken the place of a dropped one.
-    const dropsRestart = kept.some((each) => !faults.includes(each) && RESTARTS.test(each.fault.kind));
+    const dropsRestart = kept.some((each) => !faults.includes(each) && (each.traits.stops || each.traits.restarts));
     if (dropsRestart && reachesLastRestart(outcome) && !reachesLastRestart(failed)) return 'gone';
     if (found.args['circumstance'] !== finding.args['circumstance']) return 'similar';
     [plan, kept] = [base, faults];
     smaller = { recorded: outcome, finding: found };
     return 'same';
   };
-  const ordinary = all.filter(({ fault }) => isOrdinary(fault.kind));
+  const ordinary = all.filter(({ traits }) => traits.ordinary);
   const { decisions: _listed, ...undecided } = plan;
   const reseeded = Array.from({ length: OTHER_SEEDS }, (_, at) => ({
     ...undecided,
@@ -74,10 +73,10 @@ export async function checkKinds(system: System, failed: FailedRun, run: Run, is
     if (unaided === 'gone') unaided = await tryWith(base, ordinary);
   const kinds = [...new Set(kept.map(({ fault }) => fault.kind).toReversed())];
   for (const [at, kind] of kinds.entries()) {
-    if (unaided === 'similar' && !isOrdinary(kind)) continue;
+    const isHarmful = !ordinary.some(({ fault }) => fault.kind === kind);
+    if (unaided === 'similar' && isHarmful) continue;
     const others = kept.filter(({ fault }) => fault.kind !== kind);
-    const wasTried =
-      !isOrdinary(kind) && others.length === ordinary.length && others.every((each) => ordinary.includes(each));
+    const wasTried = isHarmful && others.length === ordinary.length && others.every((each) => ordinary.includes(each));
     const isKnown = wasTried || (isMinimal && kept === all && passing.length > 0);
     if (isKnown || (at < KINDS_MAX && (await tryWith(plan, others)) === 'gone')) needed.add(kind);
   }

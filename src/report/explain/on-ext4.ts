@@ -9,7 +9,7 @@ export const LOSS = 'never synced: ';
 
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
 const OUTCOMES = 8;
-const FULL_DISK = /^disk\.(full|no-space)$/;
+const FULL_DISK = ['disk.full', 'disk.no-space'];
 
 /**
  * Says whether a failure also comes on ext4 in its default mode, which decides how urgent it is. The plan runs again there.
@@ -22,7 +22,7 @@ export async function notesOnExt4(
 ): Promise<string[]> {
   const { fileSystem, metadata = 'usual', keepsReservations } = plan.settings ?? {};
   const hasLost = records.some(({ text }) => text.startsWith(LOSS));
-  if (fileSystem === undefined || !(hasLost || plan.faults.some(({ kind }) => FULL_DISK.test(kind)))) return [];
+  if (fileSystem === undefined || !(hasLost || plan.faults.some(({ kind }) => FULL_DISK.includes(kind)))) return [];
   const freedoms = [
     ...(fileSystem === 'ext4' ? [] : [`the file system ${fileSystem}`]),
     ...(metadata === 'unordered' ? ['`orderedMetadata: false`'] : []),

@@ -1,6 +1,6 @@
 /** How the explanation of a workload's failure shows and names its faults, among which are actions and changes of load. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
-import { type FaultMoment, isOrdinary } from './fault-moments.ts';
+import type { FaultMoment } from './fault-moments.ts';
 import { listText } from './words.ts';
 
 const KEY_WEIGHT = 15;
@@ -13,7 +13,7 @@ export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<st
     .filter(isFault)
     // A delete that matters is among the operations that are shown.
     .filter(({ fault }) => fault.kind !== 'load.remove')
-    .filter(({ fault, during }) => needed?.has(fault.kind) || isOrdinary(fault.kind) || during);
+    .filter(({ fault, traits, during }) => needed?.has(fault.kind) || traits.ordinary || during);
   const last = new Set<Moment>(new Map(faults.map((each) => [`${each.fault.kind} ${each.during}`, each])).values());
   return moments.map((moment) => (last.has(moment) ? { ...moment, weight: KEY_WEIGHT } : moment));
 }
@@ -29,12 +29,13 @@ export function neededPhrases(
 ): string[] {
   const all = moments.filter(isFault).filter(({ fault }) => needed?.has(fault.kind));
   const [fromUs = 0] = records.flatMap(({ event }) => (event?.type === 'operation' ? event.callUs : []));
-  const near = all.filter(({ fault, during, endUs }) => isOrdinary(fault.kind) || during || endUs >= fromUs);
-  const faults = near.some(({ fault }) => !isOrdinary(fault.kind)) ? near : all;
+  const near = all.filter(({ traits, during, endUs }) => traits.ordinary || during || endUs >= fromUs);
+  const faults = near.some(({ traits }) => !traits.ordinary) ? near : all;
   return [...Map.groupBy(faults, ({ fault }) => fault.kind)].flatMap(([kind, same]) => {
     const action = kind.replace(/^action\./, '');
     if (same.length === 1) return faults.some(({ during }) => during === action) ? [] : same[0]!.cause!;
-    if (isOrdinary(kind)) return action === kind ? same.at(-1)!.cause! : `${same.length} runs of the action ${action}`;
+    if (same[0]!.traits.ordinary)
+      return action === kind ? same.at(-1)!.cause! : `${same.length} runs of the action ${action}`;
     const within = [...new Set(same.flatMap(({ during }) => during ?? []))];
     return `${same.length} ${kind} faults${within.length > 0 ? ` (hitting ${listText(within)})` : ''}`;
   });

@@ -15,9 +15,10 @@ function incident(kind: string, words: string, params: readonly ParamSpec[]): Fa
   return ownKind({ kind, words, params, lasts: 'instant', strike });
 }
 
-export const RELEASE_FAULT = incident('release.deploy', 'another release of the service is deployed', [
-  text('release', ''),
-]);
+export const RELEASE_FAULT: FaultKind = {
+  ...incident('release.deploy', 'another release of the service is deployed', [text('release', '')]),
+  restarts: true,
+};
 
 export const POSTGRES_FAULT = incident(
   'postgres.idle-sessions',

@@ -1,5 +1,6 @@
 /** Injects the faults of fault-kinds.ts. The other application has a host of its own. */
 
+import { partOf } from '../../faults/kind.ts';
 import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { FOREVER_US, type Steps } from '../../platform/host/tool.ts';
@@ -21,7 +22,7 @@ export function inject(site: Site, platform: Platform, files: LargeFiles, strike
   const { kind, label } = strike.fault;
   const machine = machineAt(site, strike.hosts[0]!);
   const service = serviceOn(site, machine);
-  const wanted = kind === RELEASE_FAULT.kind || kind === FILE_FAULT.kind ? 'node' : kind.split('.')[0];
+  const wanted = kind === RELEASE_FAULT.kind || kind === FILE_FAULT.kind ? 'node' : partOf(kind);
   if (service === undefined || service.kind !== wanted) {
     const fitting = site.services.filter((each) => each.kind === wanted).map(({ host }) => host);
     throw new UserError(`fault ${label}: ${machine.name} cannot suffer ${kind}`, `aim it at ${fitting.join(' or ')}`);

@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import { type AwaitedCall, awaitedCall, codePoint, NEW_FUNCTION } from '../../faults/call-marks.ts';
+import { type AwaitedCall, awaitedCall, NEW_FUNCTION } from '../../faults/call-marks.ts';
 import { LimitReached } from '../../linux/abi.ts';
 import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
 import { isNamed, shortName } from '../../plan/own-code.ts';
@@ -10,9 +10,6 @@ import type { OwnBinary } from './own-binary.ts';
 const UNTIL_FAULT_NS = 1_000;
 /** Each call stops its thread twice, so a failpoint in a busy loop would keep a run going for hours. */
 const CALLS_MAX = 1_000_000;
-
-/** Whether newly reached code guides the search, and generated plans crash there. It found etcd's bugs no sooner. */
-export const isGuidedByCode = (): boolean => process.env['FIREDRILL_CODE_GUIDANCE'] === '1';
 
 const machineOf = ({ process }: Thread) => process.job.surroundings.machine;
 
@@ -57,7 +54,7 @@ export class Failpoints {
       const { addresses, names } = entriesOf(own, (name) => isNamed(name, call.name));
       own.watch(thread, code, addresses, (caller, index) => this.onCall(caller, call, names[index]![0]!));
     }
-    if (this.engine.nemesis.hasStopped || (this.ofNewCode.length === 0 && !isGuidedByCode())) return;
+    if (this.engine.nemesis.hasStopped || this.ofNewCode.length === 0) return;
     const called = this.called.get(machineOf(thread).id) ?? new Set();
     this.called.set(machineOf(thread).id, called);
     const { addresses, names } = entriesOf(own, (name) => !called.has(name));
@@ -77,12 +74,7 @@ export class Failpoints {
   }
 
   private onFirstCall(thread: Thread, name: string): ReturnType<OnHit> {
-    const { nemesis, world } = this.engine;
-    if (nemesis.hasStopped) return 'remove';
-    const point = codePoint(machineOf(thread).name, shortName(name));
-    // What runs before any fault is the same in most runs, and would only crowd out the rest.
-    if (isGuidedByCode() && nemesis.fired.length > 0 && !this.named.some(({ mark }) => mark === point))
-      world.mark(point, machineOf(thread).id);
+    if (this.engine.nemesis.hasStopped) return 'remove';
     return this.ofNewCode.filter((call) => this.triggers(thread, call, name)).length > 0 ? UNTIL_FAULT_NS : 'remove';
   }
 

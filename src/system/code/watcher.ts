@@ -11,7 +11,6 @@ import { OwnStacks } from './own-stacks.ts';
 
 /** Looks into the Linux programs of one run, for coverage, failpoints, held threads and stacks. */
 export class CodeWatcher {
-  readonly withSymbols = new Set<number>();
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
   onEnd: (() => void) | undefined;
@@ -64,7 +63,6 @@ export class CodeWatcher {
     if (code.path === thread.process.executable) watchJacoco(thread.process);
     const own = ownBinaryIn(thread, code);
     if (own === undefined) return;
-    this.withSymbols.add(host);
     // On one core, Go runs no other goroutine while a thread is held.
     if (!own.binary.isGo || thread.process.job.cores > 1) this.holdable.add(host);
     watchCoverage(thread, code, own);

@@ -111,6 +111,7 @@ const ENDING: readonly FaultKind[] = [
   ownKind<{ readonly calls: CallFaults }>({
     kind: kind!,
     words: words!,
+    stops: kind === CRASH ? 'process' : 'host',
     lasts: 'instant',
     params: [
       choice('call', CHANGING_CALLS, 'write'),

@@ -95,6 +95,7 @@ export const CRASH_POINT_FAULTS: readonly FaultKind[] = Object.entries({
   ownKind<{ readonly calls: { readonly points: CrashPoints } }>({
     kind,
     words,
+    stops: kind === IN_WRITE ? 'process' : 'host',
     lasts: 'instant',
     params: [number('file', 0, 2 ** 31 - 1, 0), number('nth', 1, 1e9, 1)],
     strike: (strike, own) => own.calls.points.arm(strike),

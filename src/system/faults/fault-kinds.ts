@@ -39,6 +39,7 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'net.reset',
     words: 'one connection is reset at both ends',
+    disturbs: 'network',
     lasts: 'instant',
     hits: 'if-present',
     canHit: ({ accepted, connects }) => accepted.size > 0 || connects === true,
@@ -53,6 +54,7 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'dns.failure',
     words: 'lookups by this host, and of its name, fail with EAI_AGAIN',
+    disturbs: 'names',
     lasts: 'lasting',
     hits: 'on-use',
     params: [number('hangs', 0, 1, 0)],
@@ -66,6 +68,7 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'process.terminate',
     words: 'the programs get SIGTERM, and SIGKILL if they outlast the grace period',
+    restarts: true,
     lasts: 'lasting',
     hits: 'always',
     // A short grace period would only be another crash, and blame a program that stops in order.
@@ -79,6 +82,7 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'process.stall',
     words: 'the host stops between two readings of a clock in one turn',
+    disturbs: 'progress',
     lasts: 'lasting',
     hits: 'on-use',
     params: [number('reading', 1, 100, 1)],
@@ -100,6 +104,7 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'thread.delay',
     words: 'threads of Linux programs are held up at some system calls, while the others go on',
+    disturbs: 'progress',
     lasts: 'lasting',
     hits: 'on-use',
     params: [

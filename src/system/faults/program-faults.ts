@@ -34,12 +34,10 @@ export class ProgramFaults implements Conditions, ProgramHosts {
 
   /** By kind, the hosts on which this run gave it something to hit. */
   get exposed(): Record<string, readonly number[]> {
-    return Object.fromEntries(
-      PROGRAM_FAULT_KINDS.map(({ kind, canHit }) => [
-        kind,
-        this.installations.flatMap((each, host) => (canHit(each, host, this) ? [host] : [])),
-      ]),
-    );
+    const exposed = { [THREAD_HOLD.kind]: [...this.code.holdable] };
+    for (const { kind, canHit } of PROGRAM_FAULT_KINDS)
+      exposed[kind] = this.installations.flatMap((each, host) => (canHit(each, host, this) ? [host] : []));
+    return exposed;
   }
 
   threadDelayUs(host: number, isOnDisk: boolean): Us {
@@ -72,6 +70,7 @@ export const HOLDS_MAX = 200;
 export const THREAD_HOLD: FaultKind = ownKind<{ readonly code: CodeWatcher }>({
   kind: 'thread.hold',
   words: 'threads of Linux programs are held at some locks and channels, while the others go on',
+  disturbs: 'progress',
   lasts: 'lasting',
   params: [
     number('count', 1, 1e6, HOLDS_MAX),

@@ -1,3 +1,4 @@
+import { faultKind } from '../../faults/kinds.ts';
 import { CODE_MARK, IO_MARK, RARE_MARK } from '../../faults/rare-points.ts';
 import { following, next, SETTING_LABEL } from '../../faults/script.ts';
 import type { Point } from '../../faults/search/branch.ts';
@@ -10,7 +11,6 @@ import { type Baseline, drawPlan, type Generated } from './draw.ts';
 /** The first seeds find the shallow bugs, whose traces are simplest without aimed faults. */
 export const FIRST_AIMED_SEED = 16;
 const FAULT_MS_MAX = 8_000;
-const ENDS_HOST = /^(host\.|process\.crash)/;
 
 /** What the hosts send each other: segments of TCP, or the messages of a protocol, which may come twice. */
 export type Traffic = 'tcp' | 'messages';
@@ -100,7 +100,7 @@ export class Aimed {
   /** A step that is held up goes on afterwards, unless its host has ended meanwhile. So those faults are preferred there. */
   private interruption(plan: RunPlan, draw: Stream): FaultPlan | undefined {
     const faults = Array.from({ length: 6 }, () => this.anyFault(plan, draw));
-    return faults.find((fault) => ENDS_HOST.test(fault?.kind ?? '')) ?? faults[0];
+    return faults.find((fault) => fault && faultKind(fault.kind)?.stops) ?? faults[0];
   }
 
   /** Over TCP mostly the data: connections then open and close as usual, and every exchange stays half done. */

@@ -1,4 +1,5 @@
 import { callMark } from '../../faults/call-marks.ts';
+import { partOf } from '../../faults/kind.ts';
 import { drawParams, type KindRecipe, RECIPES } from '../../faults/swarm-recipes.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import type { IoEvent } from '../../sim/events.ts';
@@ -161,7 +162,7 @@ function victimsOf(
   });
   const useful = wanted.map(([kind, hosts]) => {
     // A single host has no links.
-    if (serviceCount + clientCount === 1 && kind.startsWith('net.')) return [kind, []] as const;
+    if (serviceCount + clientCount === 1 && partOf(kind) === 'net') return [kind, []] as const;
     return [kind, programFault(kind) ? hosts.filter((host) => exposed?.[kind]?.includes(host)) : hosts] as const;
   });
   // When nothing that was asked for can hit, it is drawn all the same, so that the runs end as vacuous and not as passed.

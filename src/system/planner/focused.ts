@@ -161,7 +161,7 @@ export class Focused {
   /** Each further fault comes when a connection is made again, or at one of the first messages on it. */
   private duringRecovery(random: Stream, general: readonly FaultPlan[]): Drawn[] {
     const breaking = general.filter(({ kind }) =>
-      /^(net\.reset|process\.(crash|terminate)|host\.power-loss)$/.test(kind),
+      ['net.reset', 'process.crash', 'process.terminate', 'host.power-loss'].includes(kind),
     );
     const own = this.choices.filter(({ isDelay }) => !isDelay);
     const connects = this.ground.baseline.marks.filter(

@@ -1,4 +1,6 @@
 /** The faults that a definition allows, as moves of the search that the models use (src/faults/search). */
+
+import { faultKind } from '../../faults/kinds.ts';
 import { FaultScript } from '../../faults/script.ts';
 import { mix } from '../../faults/search/mix.ts';
 import type { Move } from '../../faults/search/moves.ts';
@@ -15,7 +17,6 @@ import { CALM, type Ground, type Strategy } from './strategy.ts';
 
 export type Script = FaultScript<string>;
 
-export const STOPS_HOST = /^(host\.|process\.crash)/;
 const CALM_US: Us = 1_500 * MS;
 /** Faults may follow one another for so long after the usual work, on top of what the longest of them take. */
 const CHAIN_US: Us = 20 * SECOND;
@@ -104,6 +105,6 @@ export class Moves {
     if (target.kind === 'hosts') return needsNode && !this.nodes.includes(target.hosts[0]!) ? any : target;
     if (target.role === 'reacher') return needsNode ? any : target;
     if (target.role === 'primary' || target.role === 'backup') return this.hasLeader ? target : any;
-    return target.role === 'in-line' || STOPS_HOST.test(kind) ? target : any;
+    return target.role === 'in-line' || faultKind(kind)?.stops ? target : any;
   }
 }

@@ -1,3 +1,4 @@
+import { partOf } from '../../faults/kind.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
@@ -15,7 +16,7 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
   const focused = new Focused(ground, choices.flat());
   const diskless = hosts.filter(({ server }) => !server.usesDisk).map(({ host }) => host);
   const reaches = ({ kind, target }: FaultPlan): boolean =>
-    !(kind.startsWith('disk.') && target.kind === 'hosts' && target.hosts.every((host) => diskless.includes(host)));
+    !(partOf(kind) === 'disk' && target.kind === 'hosts' && target.hosts.every((host) => diskless.includes(host)));
   return (plan) => {
     const random = stream(plan.seed, 'servers');
     const laidDown = plan.faults.filter(({ label }) => /^s\d/.test(label));

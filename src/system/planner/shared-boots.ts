@@ -50,7 +50,7 @@ export function sharedBootFor(
   return {
     stage: { definition: general, baseline, traffic: 'tcp', withServerFaults },
     settingsOf(seed): RunPlan['settings'] {
-      // Seed 0 is that of the run without faults.
+      // The trials of episodes and of races take the plan of seed 0, and replace its settings.
       if (seed === 0 || seed % OWN_BOOT_EVERY === 1) return undefined;
       const boot = 1 + (Math.floor(seed / SEEDS_OF_BOOT) % BOOTS);
       return { boot, bootUs, ...(!mustRestart && { lastRestart: 'if-needed' }) };

@@ -21,7 +21,7 @@ import { withFewerEpisodes } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { serverFaultGenerator } from '../planner/server-faults.ts';
 import { BOOT_SETTINGS, sharedBootFor, sharesBoots } from '../planner/shared-boots.ts';
-import { codeFaults } from '../planner/thread-holds.ts';
+import { threadHolds } from '../planner/thread-holds.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from '../programs/fallbacks.ts';
 import { withDiskSettings, withFileSystem } from '../programs/file-system.ts';
@@ -169,7 +169,7 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
       (plan) => fromSavedDisks(plan, definition),
       (plan) => withDiskSettings(plan, definition),
       diskErrorsInCalls(definition),
-      codeFaults(definition, baseline, first.faults.code),
+      threadHolds(definition, baseline),
     ],
   };
 }

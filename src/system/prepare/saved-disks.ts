@@ -71,7 +71,7 @@ export function withSavedDisks(system: System, blank: RunPlan, definition: Syste
     if (settings[SETTING] !== 1 || settings['release'] || !savesDisks(definition)) return undefined;
     const chosen = Object.fromEntries(Object.entries(settings).filter(([name]) => name.startsWith(CHOSEN)));
     const key = JSON.stringify([chosen, startWallMs]);
-    if (!made.has(key)) made.set(key, setUp(system, { ...blank, startWallMs, settings: chosen }));
+    if (!made.has(key)) made.set(key, setUp(system, { ...blank, isBaseline: true, startWallMs, settings: chosen }));
     return made.get(key);
   };
   return {

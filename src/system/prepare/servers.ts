@@ -1,4 +1,5 @@
 import type { System } from '../../engine/system.ts';
+import { partOf } from '../../faults/kind.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { faultKindOf } from '../../servers/faults.ts';
 import { requireSpace } from '../../servers/space.ts';
@@ -10,8 +11,7 @@ import { storyLines } from '../explain/story.ts';
 import type { Suffering } from '../planner/server-choices.ts';
 import type { PlacedServer } from '../run/servers.ts';
 
-const isServerFault = (kind: unknown): boolean =>
-  [...Object.keys(STORES), 'outside'].some((name) => String(kind).startsWith(`${name}.`));
+const isServerFault = (kind: unknown): boolean => [...Object.keys(STORES), 'outside'].includes(partOf(String(kind)));
 
 /** The definition with only the faults that any host can suffer. Its form has not been checked yet. */
 export function withGeneralFaults<Given extends Definition<unknown>>(definition: Given): Given {

@@ -47,7 +47,7 @@ export async function runOn(system: System, plan: RunPlan, options: RunOptions) 
 /** A user's definition on the contract of a system. It runs once without faults, to learn where to draw them. */
 export async function systemFrom(
   id: string,
-  definition: Definition<unknown>,
+  definition: Definition<unknown> & { readonly [FIRST_SEED]?: number },
   code: () => readonly string[],
   build: (engine: Engine, options: BuildOptions, baseline: Baseline | null) => UserSubject,
   replication?: Replication,
@@ -90,9 +90,8 @@ export async function systemFrom(
       return build(engine, options, baseline).replicatedBy(replication);
     },
   };
-  const { subject, result } = await runOn(system, blank(Reflect.get(definition, FIRST_SEED) ?? 0), {
-    recording: false,
-  });
+  const plan: RunPlan = { ...blank(definition[FIRST_SEED] ?? 0), isBaseline: true };
+  const { subject, result } = await runOn(system, plan, { recording: false });
   baseline = subject.baseline;
   const planning = { blank, definition, baseline, traffic, replication };
   const texts = [result.traceHash, definition.atEnd, ...code()];

@@ -28,7 +28,7 @@ function giveUp({ engine, evidence, startup }: Booting, pending: string): void {
   const { plan, world, subject } = engine;
   const host = world.machine(SETUP_HOST);
   const printed = host !== null && startup.pending() !== '' ? lastErrorIn(evidence.logs(host.id)) : undefined;
-  if (plan.seed !== 0 || plan.faults.length > 0) {
+  if (!plan.isBaseline) {
     const site = startup.isRestored ? 'not-ready-from-saved-disks' : 'not-ready';
     engine.report('INV-RECOVERS', site, { pending, ...(printed && { printed }) });
     return;

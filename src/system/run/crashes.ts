@@ -49,19 +49,16 @@ export class Crashes implements CrashJudge {
   /** To be called once the engine has its nemesis. */
   watch(): void {
     const { nemesis, world } = this.engine;
-    const { onFire, onEnd } = nemesis;
-    nemesis.onFire = (fault, hosts) => {
+    nemesis.fireListeners.push((fault, hosts) => {
       const { label, durationUs } = fault;
       const isDelay = /^(net\.|dns\.|process\.(pause|stall|slow-cpu)|disk\.stall)/.test(fault.kind);
       this.faults.push({ label, isDelay, hosts, fromUs: world.nowUs, untilUs: world.nowUs + durationUs });
-      onFire?.(fault, hosts);
-    };
-    nemesis.onEnd = (fault) => {
+    });
+    nemesis.endListeners.push((fault) => {
       // The duration of a fault that waits for a mark is only its limit.
       const noted = fault.endsOn && this.faults.find(({ label }) => label === fault.label);
       if (noted !== undefined) noted.untilUs = world.nowUs;
-      onEnd?.(fault);
-    };
+    });
   }
 
   /** Whether a fault that delays a boot, or one of a host other than this one, was in effect at some moment between two times. */

@@ -19,15 +19,14 @@ export class Exposure {
 
   /** Listens to the faults of a run that has not begun. A host that a fault takes down is hit until it runs again. */
   watch({ nemesis, world }: Engine): void {
-    const { onFire } = nemesis;
     const { onStop, onStart } = world;
-    nemesis.onFire = (fault, hosts) => {
+    nemesis.fireListeners.push((fault, hosts) => {
+      const { disturbs, stops } = nemesis.kindOf(fault);
       // A link stays slow for about as long again, because TCP has backed off meanwhile.
-      const lastsUs = (/^(net|host)\./.test(fault.kind) ? 2 : 1) * fault.durationUs;
+      const lastsUs = (disturbs === 'network' || stops === 'host' ? 2 : 1) * fault.durationUs;
       const hit = fault.params['links'] === 'all' ? world.machines.map(({ id }) => id) : hosts;
       this.hits.push({ hosts: hit, startUs: world.nowUs, endUs: world.nowUs + lastsUs + AFTERMATH_US });
-      onFire?.(fault, hosts);
-    };
+    });
     world.onStop = (machine, ...rest) => {
       if (!this.isHealed) this.hits.push({ hosts: [machine.id], startUs: world.nowUs, endUs: Infinity });
       onStop?.(machine, ...rest);

@@ -38,7 +38,7 @@ export class RunningServers {
   constructor(engine: Engine, world: World, placed: readonly PlacedServer[]) {
     this.world = world;
     this.placed = placed;
-    this.faults = new ServerFaults(world, () => engine.nemesis);
+    this.faults = new ServerFaults(world, () => engine.nemesis, engine.plan.isBaseline === true);
     this.queries = {
       sql: (place, text, params) => {
         const [host = '', database] = String(place).split('/');

@@ -1,4 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
+import { partOf } from '../../faults/kind.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { hitsOf } from '../faults/fault-kinds.ts';
@@ -21,37 +22,35 @@ export class FaultMeter {
   /** `openSince` gives the start of the oldest request that is open: Infinity for none, and null in a run without requests. */
   constructor(engine: Engine, openSince: () => Us | null, onMet: (kind: string) => void) {
     const { nemesis, world } = engine;
-    const { onFire } = nemesis;
     this.engine = engine;
     this.onMet = onMet;
-    nemesis.onFire = (fault, struck) => {
+    nemesis.fireListeners.push((fault, struck) => {
       const { kind, durationUs } = fault;
       const hosts = fault.params['links'] === 'all' ? world.machines.map(({ id }) => id) : struck;
       const sinceUs = openSince() ?? world.nowUs - LINGER_US;
       const isAtWork = (host: number): boolean =>
-        (!kind.startsWith('net.') && (this.diskUs[host] ?? -Infinity) >= sinceUs) ||
-        (!kind.startsWith('disk.') && (this.trafficUs[host] ?? -Infinity) >= sinceUs);
+        (partOf(kind) !== 'net' && (this.diskUs[host] ?? -Infinity) >= sinceUs) ||
+        (partOf(kind) !== 'disk' && (this.trafficUs[host] ?? -Infinity) >= sinceUs);
       if (waitsForWork(fault) || hosts.some(isAtWork)) onMet(kind);
       else if (durationUs > 0) this.lasting.push({ kind, hosts, untilUs: world.nowUs + durationUs });
-      onFire?.(fault, struck);
-    };
+    });
   }
 
   sawTraffic(host: number): void {
     this.trafficUs[host] = this.engine.world.nowUs;
-    if (this.lasting.length > 0) this.meet(host, 'disk.');
+    if (this.lasting.length > 0) this.meet(host, 'disk');
   }
 
   sawDisk(host: number): void {
     this.diskUs[host] = this.engine.world.nowUs;
-    if (this.lasting.length > 0) this.meet(host, 'net.');
+    if (this.lasting.length > 0) this.meet(host, 'net');
   }
 
-  /** Faults whose kind begins with `except` do not touch this kind of work. */
+  /** Faults of the part `except` do not touch this kind of work. */
   private meet(host: number, except: string): void {
     const { nemesis, world } = this.engine;
     const inForce = nemesis.hasStopped ? [] : this.lasting.filter(({ untilUs }) => world.nowUs <= untilUs);
-    const met = inForce.filter(({ kind, hosts }) => hosts.includes(host) && !kind.startsWith(except));
+    const met = inForce.filter(({ kind, hosts }) => hosts.includes(host) && partOf(kind) !== except);
     this.lasting = inForce.filter((each) => !met.includes(each));
     for (const { kind } of met) this.onMet(kind);
   }

@@ -60,15 +60,12 @@ it('a held thread shows a race between two locked sections, with both lines', as
   expect(await explanationOf(voting('fixed'), { seeds: 30 })).toBe('passed');
 });
 
-it('with guidance by code, generated plans end a host in a function that is new to it', async () => {
+it('the variable that once turned on guidance by code changes no run', async () => {
+  const crashing = system(['./ledger', 'append'], { faults: ['process.crash'] });
+  const { hash } = await replay(crashing, 2);
   vi.stubEnv('FIREDRILL_CODE_GUIDANCE', '1');
   onTestFinished(() => void vi.unstubAllEnvs());
-  const script = 'if [ -e log ]; then exec ./ledger install log; else exec ./ledger append; fi';
-  const restarting = system(['sh', '-c', script], { faults: ['process.crash'] });
-  const ending = 'calls install_snapshot, which triggers a fault';
-  let story = '';
-  for (let seed = 1; seed <= 200 && !story.includes(ending); seed++) ({ story } = await replay(restarting, seed));
-  expect(story).toContain(ending);
+  expect((await replay(crashing, 2)).hash).toBe(hash);
 });
 
 it('a hang shows where the threads wait', async () => {

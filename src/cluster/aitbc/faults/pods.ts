@@ -112,12 +112,14 @@ export const POD_FAULTS: readonly FaultKind[] = [
   ownKind<Platform>({
     kind: 'net.half-open',
     words: 'the connections of the chain node are dead, and it never notices',
+    disturbs: 'network',
     lasts: 'lasting',
     strike: (strike, { firewalls }) => afflict(strike, firewalls.halfOpen),
   }),
   ownKind<Platform>({
     kind: 'net.dns-down',
     words: "the cluster's name server does not answer",
+    disturbs: 'network',
     lasts: 'lasting',
     strike(_, platform) {
       platform.dnsOutages++;
@@ -127,6 +129,7 @@ export const POD_FAULTS: readonly FaultKind[] = [
   ownKind<Platform>({
     kind: 'load.surge',
     words: "the load on the target's app rises, in thousandths of a core",
+    isMild: true,
     lasts: 'lasting',
     params: [number('milliCpu', 1, 1_000_000, 3_000)],
     strike(strike, platform) {

@@ -47,6 +47,7 @@ const hooksOf = ({ surface }: Strike): FaultHooks => surface.own as FaultHooks;
 const LOAD_OFFERED = defineKind({
   kind: 'load.offered',
   words: 'clients offer more, or fewer, operations a second',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -66,6 +67,7 @@ const LOAD_OFFERED = defineKind({
 const LOAD_READS = defineKind({
   kind: 'load.reads',
   words: 'a server receives many reads',
+  isMild: true,
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -55,6 +55,7 @@ const KINDS: readonly OwnKind<Installation>[] = [
   {
     kind: 'market.volume',
     words: 'the exchanges trade more, or less, than usual',
+    isMild: true,
     lasts: 'lasting',
     params: [number('percent', 0, 100_000, 500)],
     strike: (strike, site) => setMarket(strike, site, 'percent', 100),
@@ -62,6 +63,7 @@ const KINDS: readonly OwnKind<Installation>[] = [
   {
     kind: 'market.late',
     words: 'trades arrive after newer ones',
+    isMild: true,
     lasts: 'lasting',
     params: [number('lateUs', 0, DAY, 2 * HOUR)],
     strike: (strike, site) => setMarket(strike, site, 'lateUs', 0),

@@ -10,6 +10,7 @@ export const REHEARSAL_FAULTS: readonly FaultKind[] = [
   ownKind<Fleet | undefined>({
     kind: 'load.keys',
     words: 'all clients turn to other keys',
+    isMild: true,
     lasts: 'lasting',
     params: [choice('pattern', KEY_PATTERNS, 'uniform'), number('keys', 1, 100_000_000, 100)],
     strike(strike, fleet) {
@@ -23,6 +24,7 @@ export const REHEARSAL_FAULTS: readonly FaultKind[] = [
   ownKind<Fleet | undefined>({
     kind: 'load.idle-connections',
     words: 'connections to the HTTP port are opened and held',
+    isMild: true,
     lasts: 'lasting',
     params: [number('count', 1, 10_000_000, 70_000)],
     strike(strike, fleet) {
