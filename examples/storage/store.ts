@@ -62,8 +62,6 @@ export async function recover(): Promise<void> {
     pages[page] = bytes.some((byte) => byte !== 0) ? unseal<Rows>(bytes) : {};
     if (pages[page] === null) sometimes('a page is torn');
   }
-  // Pages are allocated before they are used, so every checkpoint overwrites them in place.
-  await heap.write(Buffer.alloc(PAGES * PAGE_BYTES - stored.length), { position: stored.length });
   // The log goes to the disk before any page that follows from it.
   await log.sync();
   let rest = await log.readFile();

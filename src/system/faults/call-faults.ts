@@ -8,6 +8,7 @@ import { ownKind } from '../../faults/own-kind.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
 import { type CallWatcher, CHANGING_CALLS } from '../../kernel/file-requests.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import type { ChosenState } from '../../sim/disk/disk.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { CRASH_POINT_FAULTS, CrashPoints } from './crash-points.ts';
@@ -33,14 +34,14 @@ interface Armed {
 }
 
 /** Ends the programs of a host in the middle of a turn. The host itself can be stopped only between two events. */
-export function killInCall(engine: Engine, kernel: Kernel, powerLoss?: string): void {
+export function killInCall(engine: Engine, kernel: Kernel, powerLoss?: string, state?: ChosenState): void {
   const { machine } = kernel;
   kernel.cutOff(powerLoss === undefined);
   engine.appoint(engine.world.nowUs, () => {
     if (powerLoss === undefined) {
       if (machine.process === kernel) machine.stop('oom-kill');
     } else if (machine.powered) {
-      machine.powerLoss(powerLoss, 'mix');
+      machine.powerLoss(powerLoss, 'mix', state);
       machine.powerOn(DOWN_US);
     }
   });
@@ -58,10 +59,10 @@ export class CallFaults implements CallWatcher {
   constructor(engine: Engine, kernelOf: (host: number) => Kernel) {
     this.engine = engine;
     this.kernelOf = kernelOf;
-    this.points = new CrashPoints(engine, (host, line, powerLoss) => {
+    this.points = new CrashPoints(engine, (host, line, powerLoss, state) => {
       const kernel = kernelOf(host);
       kernel.machine.traceLine(kernel.units[0]!.image.name, line);
-      killInCall(engine, kernel, powerLoss);
+      killInCall(engine, kernel, powerLoss, state);
     });
   }
 

@@ -8,6 +8,7 @@ import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { type ChosenState, possibleTear } from '../../sim/disk/journal/chosen-state.ts';
 import { mixString } from '../../sim/mix.ts';
 import { stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';
@@ -22,6 +23,8 @@ interface Point {
   readonly kind: string;
   readonly host: number;
   readonly file: number;
+  /** 1 counts the syncs of any file before which an overwrite can tear, and tears it. */
+  readonly tears: number;
 }
 
 /** Paths that differ only in numbers, ids and the suffixes of temporary files are of one kind. */
@@ -29,10 +32,10 @@ function kindOfFile(path: string): number {
   return mixString(0, path.replace(/[\da-f-]{8,}|\d+|(?<=tmp\W?)\w{6,}$/gi, '0')) >>> 1;
 }
 
-const keyOf = ({ kind, host, file }: Point): string => `${kind} ${host} ${file}`;
+const keyOf = ({ kind, host, file, tears }: Point): string => `${kind} ${host} ${file} ${tears}`;
 
 /** Ends the programs of a host with a line of the trace. With the label of a fault, the power fails too. */
-type Kill = (host: number, line: string, powerLoss?: string) => void;
+type Kill = (host: number, line: string, powerLoss?: string, state?: ChosenState) => void;
 
 export class CrashPoints {
   /** In a run without faults: when each point was passed. */
@@ -47,8 +50,11 @@ export class CrashPoints {
   }
 
   passesSync(host: number, path: string): void {
-    const label = this.dueAt(AT_SYNC, host, path);
-    if (label !== undefined) this.kill(host, `is lost before a sync of ${path}`, label);
+    const canTear = possibleTear(this.engine.world.machines[host]!.disk.journal!) === 'overwrite';
+    const tearing = canTear ? this.dueAt(AT_SYNC, host, path, 1) : undefined;
+    const label = tearing ?? this.dueAt(AT_SYNC, host, path);
+    const state: ChosenState | undefined = tearing === undefined ? undefined : { kind: 'torn' };
+    if (label !== undefined) this.kill(host, `is lost before a sync of ${path}`, label, state);
   }
 
   passesLongWrite(host: number, path: string, writePart: (draw: number) => void): void {
@@ -60,18 +66,18 @@ export class CrashPoints {
 
   arm(strike: Strike): Outcome {
     const { kind, label } = strike.fault;
-    const key = keyOf({ kind, host: strike.hosts[0]!, file: strike.number('file') });
+    const key = keyOf({ kind, host: strike.hosts[0]!, file: strike.number('file'), tears: strike.number('tears') });
     const armed = { key, label, left: strike.number('nth') };
     this.armed.add(armed);
     return { kind: 'armed', end: () => void this.armed.delete(armed) };
   }
 
   /** The label of the fault that hits here. */
-  private dueAt(kind: string, host: number, path: string): string | undefined {
+  private dueAt(kind: string, host: number, path: string, tears = 0): string | undefined {
     const { plan, nemesis, world, subject } = this.engine;
     const isLearning = plan.faults.length === 0 && !nemesis.hasStopped;
     if (!isLearning && this.armed.size === 0) return undefined;
-    const point = { kind, host, file: kindOfFile(path) };
+    const point = { kind, host, file: tears > 0 ? 0 : kindOfFile(path), tears };
     const key = keyOf(point);
     if (isLearning) {
       if (!this.passed.has(key)) this.passed.set(key, { ...point, timesUs: [] });
@@ -97,7 +103,7 @@ export const CRASH_POINT_FAULTS: readonly FaultKind[] = Object.entries({
     words,
     stops: kind === IN_WRITE ? 'process' : 'host',
     lasts: 'instant',
-    params: [number('file', 0, 2 ** 31 - 1, 0), number('nth', 1, 1e9, 1)],
+    params: [number('file', 0, 2 ** 31 - 1, 0), number('nth', 1, 1e9, 1), number('tears', 0, 1, 0)],
     strike: (strike, own) => own.calls.points.arm(strike),
   }),
 );
@@ -113,20 +119,23 @@ export function crashPointStep(
     .map(({ timesUs, ...point }) => ({ ...point, count: timesUs.filter((atUs) => atUs >= fromUs).length }))
     .filter(({ kind, count }) => count > 0 && allowed.includes(ALLOWED_BY[kind]!))
     .filter(({ host }) => host < Object.keys(definition.services).length);
+  const syncs = points.filter(({ kind }) => kind === AT_SYNC);
   // A cluster has many other situations to get through, which each further outage disturbs.
   const [oneIn, countMax] = definition.workload === undefined ? [2, 4] : [4, 2];
   return (plan) => {
     const draw = stream(plan.seed, 'crash-points');
-    if (points.length === 0 || plan.faults.length === 0 || !draw.chance(1, oneIn)) return plan;
-    const faults = Array.from({ length: draw.int(1, countMax) }, (_, index): FaultPlan => {
-      const { kind, host, file, count } = draw.pick(points);
+    if (points.length === 0 || plan.faults.length === 0) return plan;
+    const chosen = Array.from({ length: draw.chance(1, oneIn) ? draw.int(1, countMax) : 0 }, () => draw.pick(points));
+    // The run without faults may never have overwritten a page, while other seeds and recoveries do.
+    if (syncs.length > 0 && draw.chance(1, oneIn)) chosen.push({ ...draw.pick(syncs), file: 0, tears: 1, count: 1 });
+    const faults = chosen.map(({ kind, host, file, tears, count }, index): FaultPlan => {
       return {
         label: `a${401 + index}`,
         kind,
         trigger: { kind: 'at', atUs: fromUs },
         target: { kind: 'hosts', hosts: [host] },
         durationUs: 0,
-        params: { file, nth: draw.int(1, count) },
+        params: { file, nth: draw.int(1, count), ...(tears > 0 && { tears }) },
       };
     });
     return { ...plan, faults: [...plan.faults, ...faults] };
