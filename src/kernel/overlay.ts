@@ -21,6 +21,8 @@ export interface Real {
   readonly target: string;
   readonly isFolder: boolean;
   readonly size: number;
+  /** The text of a symbolic link. Only Linux programs see links among the real files. */
+  readonly link?: string | undefined;
   /** What its copy on the disk must keep, because programs have seen it. */
   readonly kept?: { readonly ino: number; readonly mode: number };
 }
@@ -148,6 +150,9 @@ export class Overlay {
     const real = this.project.at(path);
     if (real !== null) this.files.adopt(path, real.isFolder ? null : (this.project.bytes(path) ?? new Uint8Array(0)));
     if (real?.kept) Object.assign(this.files.inode(real.isFolder ? `${path}/` : path), real.kept);
+    if (real?.link === undefined) return;
+    Object.assign(this.files.inode(path), { kind: 'link', target: real.link });
+    this.files.inodes.hasSymlinks = true;
   }
 
   private copyTree(path: string): void {

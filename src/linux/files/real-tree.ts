@@ -61,6 +61,7 @@ export class RealTree implements Project {
         target: path,
         isFolder: entry.status.kind === 'folder',
         size: entry.status.size,
+        link: entry.target,
         kept: { ino: entry.status.ino, mode: entry.status.mode },
       }
     );
