@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { OPEN } from '../../src/kernel/calls.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
+import { restoreDisk, saveDisk } from '../../src/system/boot/disk-image.ts';
 import { type FileSystem, Host, PAGE } from './host.ts';
 
 const DATA_ONLY = { isDataOnly: true };
@@ -155,6 +156,22 @@ describe('data', () => {
     expect(statesAfter('ext4', direct)).toEqual([OLD, 'f=100x']);
     expect(statesAfter('ext4', (host) => [direct(host), host.sync('/b/h')])).toEqual(['f=100x']);
   });
+});
+
+it('pages of zeros take room on the disk but little memory, also in a saved disk', () => {
+  const saved = new Host('ext4');
+  saved.write('/app/f', 0, 1_000 * PAGE + 1, '\0');
+  saved.sync('/app/f');
+  saved.write('/app/f', 0, 2 * PAGE);
+  saved.write('/app/f', 0, PAGE, '\0');
+  const restored = new Host('ext4');
+  restoreDisk(restored.disk, restored.files.inodes, saveDisk(saved.disk, saved.files.inodes));
+  const expected = Buffer.alloc(1_000 * PAGE + 1).fill('x', PAGE, 2 * PAGE);
+  for (const { disk } of [saved, restored]) {
+    expect(expected.equals(disk.peekCached('/app/f', 0, Infinity)!)).toBe(true);
+    expect(disk.usedBytes()).toBe(1_001 * PAGE);
+    expect(disk.allocatedBytes).toBeLessThan(60 * PAGE);
+  }
 });
 
 it('a full disk refuses only what needs a new block', () => {

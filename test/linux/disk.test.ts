@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
 import { compiled } from './kit.ts';
 
@@ -53,6 +56,21 @@ describe('the file calls of Linux programs', () => {
       'writer EIO',
       'again ok',
     ]);
+  });
+
+  it('an installed link stays a link when it is renamed or linked, alone or with its folder', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'firedrill-links-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    mkdirSync(join(folder, 'sub'));
+    for (const name of ['a', 'b', 'sub/c']) symlinkSync(`to-${name}`, join(folder, name));
+    const script = `cd ${folder}; mv a x; ln b y; mv sub z; readlink x y z/c; exec sleep 999`;
+    const db = { command: ['sh', '-c', script], mounts: [folder] };
+    expect(await linesOf('', 1, { services: { db } })).toEqual(['to-a', 'to-b', 'to-sub/c']);
+  });
+
+  it('bit rot hits records, their padding and pages of zeros', async () => {
+    const lines = await linesOf('rot', 40, at(200, 'disk.bit-rot'));
+    expect(lines.sort()).toEqual(['padding', 'record', 'zeros']);
   });
 
   it('the order of a folder depends on the seed', async () => {

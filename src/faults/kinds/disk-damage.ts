@@ -24,7 +24,7 @@ export const DISK_BIT_ROT = defineKind({
   ],
   strike: (strike) =>
     damageUnits(strike, (host, { file, sector, bytes, usedBytes }) => {
-      const { low, high } = hull(bytes);
+      const { low, high } = aimOf(strike, host) === 'content' ? hull(bytes) : { low: 0, high: bytes.length };
       const bit = (low * 8 + (strike.draw(2, host) % ((high - low) * 8))) % (usedBytes * 8);
       return strike.disk(host).faults.rot(strike.fault.label, file, sector, bit);
     }),
@@ -154,16 +154,27 @@ function placeIn(strike: Strike, host: number, file: string, firstSector: number
   const sizeBytes = disk.durableSizeBytes(file);
   const count = Math.ceil(unitBytes / sectorBytes);
   const start = strike.draw(5, host) % count;
+  const takesZeros = aimOf(strike, host) === 'any-sector';
   for (let step = 0; step < count; step++) {
     const sector = firstSector + ((start + step) % count);
     const offsetBytes = sector * sectorBytes;
     const lengthBytes = Math.min(sectorBytes, sizeBytes - offsetBytes);
-    if (lengthBytes <= 0) continue;
+    const stored = disk.storedBytes(file, sector);
+    if (lengthBytes <= 0 || stored === null || (stored.length === 0 && !takesZeros)) continue;
     const bytes = disk.peekDurable(file, offsetBytes, lengthBytes);
-    if (bytes?.some((byte) => byte !== 0))
+    if (bytes !== null && (takesZeros || bytes.some((byte) => byte !== 0)))
       return { file, sector, bytes, usedBytes: unitBytes - (sector - firstSector) * sectorBytes };
   }
   return null;
+}
+
+/**
+ * Checksums often leave padding out. So on the disk of a program, a quarter of the flips land anywhere in a sector with
+ * content, and an eighth in any sector that was written, even with zeros alone.
+ */
+function aimOf(strike: Strike, host: number): 'content' | 'sector' | 'any-sector' {
+  if (strike.fault.kind !== 'disk.bit-rot' || strike.disk(host).journal === null) return 'content';
+  return (['sector', 'sector', 'any-sector'] as const)[strike.draw(6, host) % 8] ?? 'content';
 }
 
 /** The hull of the bytes other than zero, so that a flipped bit hits something that is stored there. */

@@ -3,7 +3,7 @@ import { type PaddedBytes, plainBytes } from '../padded.ts';
 import type { DiskContext } from './context.ts';
 import { commitBytes, widenPage, writeBackMarked } from './device.ts';
 import { type DeviceMark, Sector, type SyncScope, SyncSet, splitSet } from './sector.ts';
-import { copyRange, NO_BYTES } from './sector-pool.ts';
+import { copyRange, NO_BYTES, withoutZeros } from './sector-pool.ts';
 
 /** A range of bytes within a sector that was damaged before the sector's record was built anew. */
 export interface DamagedRange {
@@ -144,8 +144,9 @@ export class DiskFile {
   }
 
   /** Zeros follow where the bytes end before `high`. */
-  private writeSector(sector: Sector, low: number, high: number, bytes: Uint8Array): void {
+  private writeSector(sector: Sector, low: number, high: number, given: Uint8Array): void {
     const { context } = this;
+    const bytes = given.length === context.sectorBytes ? withoutZeros(given) : given;
     if (sector.set !== this.open) this.enlist(sector);
     if (sector.overlay === null) {
       sector.overlay = context.pool.take(low + bytes.length);

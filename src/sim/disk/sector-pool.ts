@@ -1,4 +1,5 @@
 import { ByteSlab } from '../slab.ts';
+import { wordsOf } from '../words.ts';
 
 /**
  * Most sectors hold a short record and zeros. So a sector's buffer may be shorter than the sector: beyond its end it reads
@@ -9,11 +10,24 @@ const BUFFER_BYTES_MIN = 128;
 /** A sector of zeros. */
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
+/** The size of a sector's record, rounded up from what V8 takes. */
+export const RECORD_BYTES = 192;
+
+/** The bytes of a whole sector as they are stored. Databases fill gigabytes with zeros to allocate them. */
+export function withoutZeros(bytes: Uint8Array): Uint8Array {
+  if (bytes[0] !== 0) return bytes;
+  const words = wordsOf(bytes);
+  for (let index = 0; index < words.length; index++) if (words[index] !== 0) return bytes;
+  return NO_BYTES;
+}
+
 /** Sector buffers of one disk, carved from slabs and reused. */
 export class SectorPool {
   readonly sectorBytes: number;
   /** The most sectors that had a buffer at one time, in bytes: what the memory budget (R28) is charged. */
   allocatedBytes = 0;
+  /** What a sector of zeros is charged. The budgets in the models' plans count it as any other. */
+  zerosBytes: number;
   private heldBytes = 0;
   /** By {@link gradeOf} their length. */
   private readonly free: Uint8Array[][] = [];
@@ -21,11 +35,12 @@ export class SectorPool {
 
   constructor(sectorBytes: number) {
     this.sectorBytes = sectorBytes;
+    this.zerosBytes = sectorBytes;
   }
 
   /** A buffer of at least that length, with arbitrary content. */
   take(lengthBytes: number): Uint8Array {
-    this.heldBytes += this.sectorBytes;
+    this.heldBytes += lengthBytes === 0 ? this.zerosBytes : this.sectorBytes;
     if (this.heldBytes > this.allocatedBytes) this.allocatedBytes = this.heldBytes;
     if (lengthBytes === 0) return NO_BYTES;
     const grade = gradeOf(lengthBytes);
@@ -33,7 +48,7 @@ export class SectorPool {
   }
 
   release(buffer: Uint8Array): void {
-    this.heldBytes -= this.sectorBytes;
+    this.heldBytes -= buffer === NO_BYTES ? this.zerosBytes : this.sectorBytes;
     if (buffer !== NO_BYTES) this.free[gradeOf(buffer.length)]!.push(buffer);
   }
 

@@ -4,6 +4,7 @@ import type { Disk } from '../../sim/disk/disk.ts';
 import type { DiskFile } from '../../sim/disk/file.ts';
 import type { Extents } from '../../sim/disk/journal/extents.ts';
 import { isOrphan } from '../../sim/disk/journal/journal.ts';
+import { PaddedBytes } from '../../sim/padded.ts';
 
 interface SavedFile {
   /** A file with hard links has several. */
@@ -11,8 +12,8 @@ interface SavedFile {
   readonly sizeBytes: number;
   readonly inode: Inode | undefined;
   readonly reserved: Extents;
-  /** Holes lie between these. */
-  readonly pieces: readonly (readonly [offsetBytes: number, bytes: Uint8Array])[];
+  /** Holes lie between these. A number stands for so many zeros. */
+  readonly pieces: readonly (readonly [offsetBytes: number, bytes: Uint8Array | number])[];
 }
 
 export interface DiskImage {
@@ -21,14 +22,23 @@ export interface DiskImage {
   readonly inodes: Inodes;
 }
 
-function piecesOf(disk: Disk, name: string, { sectors }: DiskFile): SavedFile['pieces'] {
+function piecesOf(disk: Disk, name: string, { sectors, sizeBytes }: DiskFile): SavedFile['pieces'] {
   const { sectorBytes } = disk.options;
-  const pieces: [number, Uint8Array][] = [];
-  for (let from = 0, until = 0; from < sectors.length; from = ++until) {
-    while (sectors[until]) until++;
-    if (until === from) continue;
-    const bytes = disk.peekCached(name, from * sectorBytes, (until - from) * sectorBytes)!;
-    pieces.push([from * sectorBytes, Uint8Array.from(bytes)]);
+  const pieces: [number, Uint8Array | number][] = [];
+  const contentAt = (index: number): 'hole' | 'zeros' | 'data' => {
+    const sector = sectors[index];
+    if (!sector) return 'hole';
+    const isWhole = (index + 1) * sectorBytes <= sizeBytes;
+    return isWhole && !sector.durable?.length && !sector.overlay?.length ? 'zeros' : 'data';
+  };
+  for (let from = 0, until = 0; from < sectors.length; from = until) {
+    const content = contentAt(from);
+    while (until < sectors.length && contentAt(until) === content) until++;
+    const offsetBytes = from * sectorBytes;
+    const lengthBytes = (until - from) * sectorBytes;
+    if (content === 'zeros') pieces.push([offsetBytes, lengthBytes]);
+    if (content === 'data')
+      pieces.push([offsetBytes, Uint8Array.from(disk.peekCached(name, offsetBytes, lengthBytes)!)]);
   }
   return pieces;
 }
@@ -58,7 +68,13 @@ export function restoreDisk(disk: Disk, inodes: Inodes, image: DiskImage): void 
     disk.createFile(name, sizeBytes);
     const file = journal.cached.get(name)!;
     for (const [from, until] of reserved) journal.reserve(file, from, until);
-    for (const [offsetBytes, bytes] of pieces) disk.poke(name, offsetBytes, bytes, false);
+    for (const [offsetBytes, bytes] of pieces)
+      disk.poke(
+        name,
+        offsetBytes,
+        typeof bytes === 'number' ? new PaddedBytes([new Uint8Array(0)], bytes) : bytes,
+        false,
+      );
     for (const other of names.slice(1)) journal.link(name, other);
     if (inode !== undefined) inodes.byFile.set(file, { ...inode });
   }
