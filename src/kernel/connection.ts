@@ -8,10 +8,11 @@ import { Inbox } from './inbox.ts';
 import type { Owner } from './owner.ts';
 import { type Flow, NO_BYTES, type Packet, packetOf } from './packet.ts';
 
-/** Linux's defaults: the bounds of the retransmission timeout, tcp_syn_retries, tcp_retries2. */
+/** Linux's defaults: the bounds of the retransmission timeout, tcp_syn_retries, tcp_synack_retries, tcp_retries2. */
 const RETRY_US_MIN = 200 * MS;
 const RETRY_US_MAX = 120 * SECOND;
 const SYN_RETRIES = 6;
+const SYNACK_RETRIES = 5;
 const DATA_RETRIES = 15;
 /** Once keep-alive is on, libuv sends ten probes, a second apart. */
 const NO_PROBING: Probing = { idleUs: 0, intervalUs: SECOND, count: 10, userTimeoutUs: 0 };
@@ -198,9 +199,12 @@ export class Connection implements StreamEnd {
     if (idleUs > 0 && this.state === 'open') this.idle = this.wire.agenda.after(idleUs, () => this.probe(0));
   }
 
-  /** Calls `action` when the peer has answered, as it does with the third packet of a handshake, or has failed to. */
-  afterHandshake(action: () => void): void {
-    const timeout = this.wire.agenda.after(RETRY_US_MIN, () => this.onAnswer?.());
+  /** Calls `action` when the peer has answered, as it does with the third packet of a handshake. */
+  afterHandshake(action: () => void, attempt = 0): void {
+    const timeout = this.wire.agenda.after(SECOND << attempt, () => {
+      if (this.state === 'open' && attempt < SYNACK_RETRIES) this.afterHandshake(action, attempt + 1);
+      else this.abandon();
+    });
     this.onAnswer = () => {
       this.onAnswer = null;
       timeout.close();

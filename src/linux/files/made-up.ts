@@ -5,6 +5,7 @@ import { USER_ID } from '../abi.ts';
 import { ASSERTION_PATH, AssertionFile } from '../debugging/assertion-file.ts';
 import { KERNEL_RELEASE, type LinuxHost, MEMORY_BYTES } from '../host.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
+import { BUFFER_BYTES_MAX } from '../net/options.ts';
 import { SOCKET_TABLES } from '../net/tables.ts';
 import type { Process } from '../tasks/tasks.ts';
 import type { Entry, OpenFile } from './open-file.ts';
@@ -67,6 +68,8 @@ const TEXTS = new Map<string, string | ((viewer: Viewer) => string)>([
   ['/proc/sys/kernel/random/uuid', ({ host }) => uuid(host.randomBytes(16).toString('hex'))],
   ['/proc/sys/kernel/random/boot_id', (viewer) => uuid(machineId(viewer, viewer.host.surroundings.machine.boot.atUs))],
   ['/proc/sys/net/core/somaxconn', '4096'],
+  ['/proc/sys/net/core/rmem_max', `${BUFFER_BYTES_MAX}`],
+  ['/proc/sys/net/core/wmem_max', `${BUFFER_BYTES_MAX}`],
   ['/proc/sys/net/ipv4/ip_local_port_range', '32768\t60999'],
   ['/proc/sys/vm/overcommit_memory', '1'],
   ['/proc/sys/vm/max_map_count', '65530'],

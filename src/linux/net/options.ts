@@ -7,6 +7,25 @@ import { UnixSocket } from './unix.ts';
 const [IP, SOCKET, TCP, UDP, IPV6] = [0, 1, 6, 17, 41];
 const [TCP_ESTABLISHED, TCP_CLOSE, TCP_LISTEN] = [1, 7, 10];
 const TCP_INFO_BYTES = 232;
+const SO_SNDBUFFORCE = 32;
+const SO_RCVBUFFORCE = 33;
+/** net.core.rmem_max and wmem_max. */
+export const BUFFER_BYTES_MAX = 4 << 20;
+/** SOCK_MIN_SNDBUF and SOCK_MIN_RCVBUF. */
+const BUFFER_BYTES_MIN: Readonly<Record<string, number>> = { SO_SNDBUF: 4_608, SO_RCVBUF: 2_304 };
+/** Linux rejects other values. */
+// biome-ignore format: a table
+const RANGES: Readonly<Record<string, readonly [min: number, max: number]>> = {
+  TCP_KEEPIDLE: [1, 32_767], TCP_KEEPINTVL: [1, 32_767], TCP_KEEPCNT: [1, 127], TCP_USER_TIMEOUT: [0, Infinity],
+  IP_TTL: [-1, 255], IPV6_UNICAST_HOPS: [-1, 255], IPV6_TCLASS: [-1, 255],
+};
+/** These read back as 0 or 1. */
+// biome-ignore format: a table
+const SWITCHES = new Set([
+  'SO_REUSEADDR', 'SO_REUSEPORT', 'SO_KEEPALIVE', 'SO_DONTROUTE', 'SO_BROADCAST', 'SO_OOBINLINE', 'TCP_NODELAY', 'TCP_CORK',
+  'TCP_QUICKACK', 'IP_RECVERR', 'IP_FREEBIND', 'IP_BIND_ADDRESS_NO_PORT', 'IP_PKTINFO', 'IPV6_V6ONLY', 'IPV6_RECVPKTINFO',
+  'IPV6_RECVERR',
+]);
 
 /**
  * The options that can be set. Reuse, keep-alive, lingering, timeouts, PKTINFO and IPV6_V6ONLY take effect. The others only tune performance, or
@@ -70,13 +89,27 @@ function settable(socket: Socket, level: number, number: number): { name: string
   return { name: row[2], usual: row[3] ?? ints(0) };
 }
 
+/** The value that a program reads back after it has set `given`. */
+function keptValue(name: string, given: Buffer, usual: Buffer): Buffer {
+  const value = given.readInt32LE(0);
+  const bytesMin = BUFFER_BYTES_MIN[name];
+  // Linux doubles the size of a buffer, for its own bookkeeping.
+  if (bytesMin !== undefined) return ints(Math.max(bytesMin, 2 * Math.min(value >>> 0, BUFFER_BYTES_MAX)));
+  if (SWITCHES.has(name)) return ints(Number(value !== 0));
+  const range = RANGES[name];
+  if (range === undefined) return given.subarray(0, usual.length);
+  if (value < range[0] || value > range[1]) fail('EINVAL');
+  return value === -1 ? usual : ints(value);
+}
+
 export function setOption(socket: Socket, level: number, number: number, value: Buffer): 0 {
+  // These need CAP_NET_ADMIN, which not even root has in a container.
+  if (level === SOCKET && (number === SO_SNDBUFFORCE || number === SO_RCVBUFFORCE)) fail('EPERM');
   const { name, usual } = settable(socket, level, number);
   if (value.length < usual.length) fail('EINVAL');
   if (name === 'SO_RCVTIMEO') socket.readTimeoutNs = TIMEVAL_NS.read(value, 0) || Infinity;
   if (name === 'SO_SNDTIMEO') socket.writeTimeoutNs = TIMEVAL_NS.read(value, 0) || Infinity;
-  // Linux doubles the size of a buffer, for its own bookkeeping.
-  socket.options.set(name, name.endsWith('BUF') ? ints(2 * value.readInt32LE(0)) : value.subarray(0, usual.length));
+  socket.options.set(name, keptValue(name, value, usual));
   socket.applyOptions();
   return 0;
 }

@@ -1,6 +1,6 @@
 import type { Address, Bound, StreamEvents } from '../../kernel/calls.ts';
 import type { Connection } from '../../kernel/connection.ts';
-import { hostAt, isLoopback, NO_BYTES } from '../../kernel/packet.ts';
+import { hostAt, isLoopback, NO_BYTES, packetOf } from '../../kernel/packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard } from '../../kernel/ports.ts';
 import { DOMAIN, mix2, scale } from '../../sim/mix.ts';
 import { MS, SECOND } from '../../sim/time.ts';
@@ -226,16 +226,25 @@ export class TcpSocket extends Socket implements StreamEvents {
       socket.local = end.local;
       socket.wasAccepted = true;
       for (const [name, value] of chosen.options) socket.options.set(name, value);
-      // Linux offers a connection after the handshake, when the first request may be there too. Half of them wait for that.
-      const { peer, flow } = socket.connection;
-      const { world, machine, agenda } = owner.surroundings;
-      const lateUs = scale(mix2(world.seed, DOMAIN.linuxThreads, peer, flow.connection), -WAKE_US_MAX, WAKE_US_MAX);
-      if (peer !== machine.id && lateUs > 0)
-        socket.connection.afterHandshake(() => agenda.after(lateUs, () => chosen.offer(socket)));
-      else chosen.offer(socket);
+      chosen.offerAfterHandshake(socket, socket.connection);
       return socket;
     });
     this.listener = checked(bound);
+  }
+
+  /** The client's last packet of the handshake establishes the server's end, so the client is always connected first. */
+  private offerAfterHandshake(socket: TcpSocket, connection: Connection): void {
+    const { peer, flow } = connection;
+    const { world, machine, agenda, sockets } = this.owner.surroundings;
+    if (peer === machine.id) {
+      // Within a host the handshake is one step, so neither end can see that the other is not ready.
+      sockets.receive(peer, packetOf('accept', flow));
+      this.offer(socket);
+      return;
+    }
+    // Half of the servers wake up late, when the first request may be there too.
+    const lateUs = scale(mix2(world.seed, DOMAIN.linuxThreads, peer, flow.connection), -WAKE_US_MAX, WAKE_US_MAX);
+    connection.afterHandshake(() => (lateUs > 0 ? agenda.after(lateUs, () => this.offer(socket)) : this.offer(socket)));
   }
 
   private offer(socket: TcpSocket): void {
