@@ -1,5 +1,6 @@
 /** Turns the JSON lines of Antithesis' SDKs into firedrill's `always` and `sometimes`. */
 import { z } from 'zod';
+import { parseSdkJson, textAsWritten } from '../linux/debugging/sdk-json.ts';
 import { shortFile } from '../plan/own-code.ts';
 import type { Facilities } from './facilities.ts';
 import { ASKED, HELD } from './unit.ts';
@@ -16,7 +17,6 @@ const LINE = z.object({
       condition: z.boolean(),
       hit: z.boolean().default(true),
       must_hit: z.boolean().default(true),
-      details: z.unknown().optional(),
       location: z.object({ file: z.string().nullish(), begin_line: z.number().nullish() }).nullish(),
     })
     .optional(),
@@ -24,7 +24,7 @@ const LINE = z.object({
 
 function parse({ around, machine }: Facilities, program: string, line: string): z.output<typeof LINE> {
   try {
-    return LINE.parse(JSON.parse(line));
+    return LINE.parse(parseSdkJson(line));
   } catch (error) {
     const [issue] = error instanceof z.ZodError ? error.issues : [];
     const problem = issue === undefined ? 'it is not JSON' : [...issue.path.slice(-1), issue.message].join(': ');
@@ -41,7 +41,7 @@ export function takeAssertion(host: Facilities, program: string, line: string): 
   const assertion = parse(host, program, line).antithesis_assert;
   if (assertion === undefined || assertion.message === ABOUT_THE_SDK) return;
   const { machine, around, world } = host;
-  const { message, assert_type: type, condition, hit, must_hit: mustHit, details, location } = assertion;
+  const { message, assert_type: type, condition, hit, must_hit: mustHit, location } = assertion;
   if (mustHit) world.mark(ASKED + message, -1);
   if (!hit) return;
   const holds = type === 'reachability' ? mustHit : condition;
@@ -50,6 +50,6 @@ export function takeAssertion(host: Facilities, program: string, line: string): 
   // Without its cataloguing step, Java's SDK gives the placeholder `file` at line 0.
   const site =
     location?.file && location.begin_line !== 0 ? `${shortFile(location.file)}:${location.begin_line ?? 0}` : program;
-  const detail = JSON.stringify(details ?? {});
+  const detail = textAsWritten(line, ['antithesis_assert', 'details']);
   around.violated(machine.id, message, detail === '{}' ? '' : detail, site);
 }

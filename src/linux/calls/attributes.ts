@@ -2,6 +2,7 @@
 
 import type { ChangingCall } from '../../kernel/file-requests.ts';
 import { checked, ERRNO, fail, TIMESPEC, USER_ID } from '../abi.ts';
+import { ASSERTION_PATH } from '../debugging/assertion-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { type Mount, mountOf } from '../files/mounts.ts';
 import { changeAt } from '../files/opening.ts';
@@ -46,6 +47,8 @@ function named(caller: Caller, pathAt: number, flags = 0, dirfd = AT_FDCWD): Tar
 function change(caller: Caller, call: ChangingCall): Outcome {
   const [, file] = call;
   if (typeof file === 'number') return caller.process.job.storage.change(call);
+  // The SDK for C++ drops all assertions if it cannot set the mode of their file.
+  if (file === ASSERTION_PATH) return 0;
   // Pipes and sockets have no attributes that anything here depends on.
   return file.startsWith('/') ? changeAt(caller, call) : 0;
 }

@@ -2,6 +2,7 @@
 
 import { fail, ints, PAGE_BYTES, SIGNAL, unsupported } from '../abi.ts';
 import { constantName, flagNames } from '../constant-names.ts';
+import { AssertionFile, TERMINAL_QUESTIONS } from '../debugging/assertion-file.ts';
 import { EventFile } from '../files/counters.ts';
 import { FLAG, type OpenFile } from '../files/open-file.ts';
 import { Pipe, PipeEnd } from '../files/pipe.ts';
@@ -96,7 +97,9 @@ function ioctl(caller: Caller, fd: number, request: number, at: number): number 
   if (request === FIONBIO) return setFlags(file, FLAG.O_NONBLOCK, memory.int(at) === 0 ? 0 : FLAG.O_NONBLOCK);
   if (request === FIOASYNC) return setFlags(file, FLAG.O_ASYNC, memory.int(at) === 0 ? 0 : FLAG.O_ASYNC);
   if (request === FIOCLEX || request === FIONCLEX) return setCloseOnExec(caller, fd, request === FIOCLEX);
-  // These are Linux's own answers: ext4 cannot share blocks, and no descriptor is a terminal.
+  if (file instanceof AssertionFile && TERMINAL_QUESTIONS.has(request))
+    return memory.write(at, Buffer.alloc(TERMINAL_QUESTIONS.get(request)!));
+  // These are Linux's own answers: ext4 cannot share blocks, and no other descriptor is a terminal.
   if (request === FICLONE) fail('EOPNOTSUPP');
   if (((request >> 8) & 0xff) === TERMINAL_REQUESTS && request !== SIOCOUTQ) fail('ENOTTY');
   const answer = file instanceof Socket ? askInterfaces(host.surroundings.machine.id, memory, request, at) : undefined;

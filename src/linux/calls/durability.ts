@@ -28,6 +28,7 @@ export function fsync(caller: Caller, fd: number, isDataOnly: boolean): Outcome 
   const { storage } = caller.process.job;
   const file = caller.descriptors.get(fd);
   if (file instanceof DiskFile) return file.sync({ isDataOnly });
+  if (file instanceof AssertionFile) return 0;
   if (!(file instanceof SeekableFile) || file.status().kind === 'device') fail('EINVAL');
   // A real folder moves to the disk when a name is made in it, which may have happened since it was opened.
   if (!storage.files.knows(file.name)) return 0;

@@ -2,6 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { LimitReached } from '../abi.ts';
 import { SeekableFile } from '../files/open-file.ts';
 import { madeUpStatus, type Status } from '../files/status.ts';
+import { parseSdkJson } from './sdk-json.ts';
 
 const FOLDER = '/dev/antithesis';
 export const ASSERTION_PATH = `${FOLDER}/sdk.jsonl`;
@@ -9,7 +10,16 @@ export const ASSERTION_PATH = `${FOLDER}/sdk.jsonl`;
 export const ASSERTION_VARIABLES = { ANTITHESIS_SDK_LOCAL_OUTPUT: ASSERTION_PATH, ANTITHESIS_OUTPUT_DIR: FOLDER };
 const LINE_LENGTH_MAX = 16 << 20;
 
-/** Passes on each line as it is written. It is not on the disk, so that no fault can lose a failed assertion. */
+/** TCGETS and TIOCGWINSZ, by which glibc and musl recognise a terminal, with the sizes of their answers. */
+export const TERMINAL_QUESTIONS: ReadonlyMap<number, number> = new Map([
+  [0x5401, 36],
+  [0x5413, 8],
+]);
+
+/**
+ * Passes on each line as it is written. It is not on the disk, so that no fault can lose a failed assertion.
+ * It poses as a terminal, because stdio and Python then keep no whole line in their buffers.
+ */
 export class AssertionFile extends SeekableFile {
   readonly name = ASSERTION_PATH;
   private readonly onLine: (line: string) => void;
@@ -39,13 +49,13 @@ export class AssertionFile extends SeekableFile {
   }
 
   override status(): Status {
-    return madeUpStatus('file', this.name, 0o666);
+    return madeUpStatus('device', this.name, 0o666);
   }
 }
 
 function isWhole(text: string): boolean {
   try {
-    return text.endsWith('}') && Boolean(JSON.parse(text));
+    return text.endsWith('}') && Boolean(parseSdkJson(text));
   } catch {
     return false;
   }

@@ -18,7 +18,16 @@ function writing(...lines: string[]) {
 const assertion = (type: string, condition: boolean, more: object = {}): string =>
   JSON.stringify({ antithesis_assert: { message: 'fact', assert_type: type, condition, ...more } });
 
+const withDetails = (condition: boolean, details: string): string =>
+  assertion('always', condition, { details: 0 }).replace('"details":0', `"details": ${details}`);
+
 it.each([
+  [
+    'details that JavaScript would change',
+    withDetails(false, '{"id": 9007199254740993, "2": [1.0, -inf, null, true], "s": "a\t\\"NaN"}'),
+    '{"id":9007199254740993,"2":[1.0,-inf,null,true],"s":"a\\t\\"NaN"}',
+  ],
+  ['NaN in details and in an event', `${withDetails(true, '[NaN]')}\n{"lag": -Infinity}\n`, /^passed$/],
   ['a false always', assertion('always', false, { details: { op: 7 } }), /assertion "fact" failed.*"op":7/s],
   ['an unreachable place', assertion('reachability', false, { must_hit: false }), /assertion "fact" failed/],
   [
