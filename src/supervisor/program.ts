@@ -9,6 +9,7 @@ import {
   type StreamEvents,
 } from '../kernel/calls.ts';
 import { changesNames } from '../kernel/file-requests.ts';
+import { OutputMeter } from '../kernel/output-meter.ts';
 import { Overlay } from '../kernel/overlay.ts';
 import type { Owner } from '../kernel/owner.ts';
 import { addressOf, hostAt, isLoopback } from '../kernel/packet.ts';
@@ -28,12 +29,10 @@ import type { Facilities } from './facilities.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
 import { listenOnFile } from './socket-files.ts';
+import { SpinCount, TURN_US } from './spin-count.ts';
 import { buildOf, startSqlite } from './sqlite.ts';
 import { ASKED, HELD, type Unit } from './unit.ts';
 
-/** So many turns of the event loop take no time; each further one takes `TURN_US`. Round figures of our own. */
-const SPINS_MAX = 32;
-const TURN_US = 20;
 /** What a name server on the same network needs for an answer. */
 const LOOKUP_US = 300;
 
@@ -54,6 +53,7 @@ export class Program implements Syscalls, Owner {
   readonly opened = new Set<Closable>();
   isAlive = true;
   isClockHeld = false;
+  private readonly meter = new OutputMeter();
   private readonly host: Facilities;
   private readonly unit: Unit;
   private readonly name: string;
@@ -66,9 +66,7 @@ export class Program implements Syscalls, Owner {
   /** The coverage points of this turn. A fault can only come between turns, so each counts once. */
   private readonly points = new Set<string>();
   private draws = 0;
-  /** The instant of its latest call without delay, and how many it has made there. */
-  private spinUs: Us = -1;
-  private spins = 0;
+  private readonly spins = new SpinCount();
   private exitCode = 0;
 
   /** `index` is the place of the unit on its host, or the pid of a child. */
@@ -155,13 +153,16 @@ export class Program implements Syscalls, Owner {
   }
 
   after(delayUs: Us, action: () => void): Closable {
-    return this.host.agenda.after(delayUs <= 0 && this.isSpinning() ? TURN_US : delayUs, () => this.enter(action));
+    return this.host.agenda.after(
+      delayUs <= 0 && this.spins.isSpinning(this.host.machine.monotonicUs()) ? TURN_US : delayUs,
+      () => this.enter(action),
+    );
   }
 
   soon(action: () => void): void {
     const { afterIo, agenda } = this.host;
     const run = (): void => this.enter(action);
-    if (this.isSpinning()) agenda.after(TURN_US, () => afterIo.push(run));
+    if (this.spins.isSpinning(this.host.machine.monotonicUs())) agenda.after(TURN_US, () => afterIo.push(run));
     else afterIo.push(run);
   }
 
@@ -268,6 +269,13 @@ export class Program implements Syscalls, Owner {
     return startSqlite(this, this.host, this.unit, this.pool, guest);
   }
 
+  mayPrint(text: string): boolean {
+    const excess = this.meter.add(text.length, text.lastIndexOf('\n'));
+    if (excess !== '' && this.isAlive)
+      this.host.conditions.giveUp(`${this.name} on ${this.host.machine.name} ${excess}`);
+    return excess === '';
+  }
+
   print(line: string, site: string): void {
     if (!this.isAlive) return;
     // Not its text: that may hold Node's own words (R23).
@@ -369,16 +377,6 @@ export class Program implements Syscalls, Owner {
     if (!this.isAlive || this.points.has(point)) return;
     this.points.add(point);
     this.host.machine.reached(`code:${this.hostname} ${point}`);
-  }
-
-  /** Whether it has asked so often to be called at once that time must pass. */
-  private isSpinning(): boolean {
-    const nowUs = this.host.machine.monotonicUs();
-    // One that has just been made to wait goes on spinning, and gets no new allowance.
-    if (nowUs !== this.spinUs)
-      this.spins = this.spins > SPINS_MAX && nowUs <= this.spinUs + 2 * TURN_US ? SPINS_MAX : 0;
-    this.spinUs = nowUs;
-    return ++this.spins > SPINS_MAX;
   }
 
   /** Calls the program when its due timers have run. */

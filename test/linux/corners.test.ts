@@ -14,13 +14,19 @@ const script = (text) => ({ command: ['sh', '-c', text] });
 const system = (db, more = {}) => defineSystem({ root, services: { db }, faults: [], durationMs: 100, ...more });
 const printedBy = async (test) => (await replay(system(IDLE, { clients: { test } }), 1)).logs('test');
 
-it.each(['named_semaphore', 'races', 'killed_in_call', 'sparse_file', 'odd_arguments', 'descriptors'])(
-  '%s prints the same on real Linux and in the simulation',
-  async (name) => {
-    const real = execFileSync(join(root, 'corners'), [name], { cwd: scratch(), encoding: 'utf8' });
-    expect(await printedBy(inC(name))).toEqual(real.trimEnd().split('\n'));
-  },
-);
+it.each([
+  'named_semaphore',
+  'races',
+  'killed_in_call',
+  'sparse_file',
+  'odd_arguments',
+  'descriptors',
+  'handshake',
+  'option_values',
+])('%s prints the same on real Linux and in the simulation', async (name) => {
+  const real = execFileSync(join(root, 'corners'), [name], { cwd: scratch(), encoding: 'utf8' });
+  expect(await printedBy(inC(name))).toEqual(real.trimEnd().split('\n'));
+});
 
 it('a file stays open until the call that waits on it has ended', async () => {
   expect(await printedBy(inC('closed_while_waiting'))).toEqual(['send = 1', 'read = 1', 'send: EPIPE']);
@@ -83,4 +89,21 @@ it.each([
     code: 'bad-input',
     message: expect.stringMatching(message),
   });
+});
+
+it('a false assertion does not stay in the buffer of stdio', async () => {
+  const run = await replay(system(inC('buffered_assertion')), 1);
+  expect(run).toMatchObject({ verdict: 'failed', reason: expect.stringContaining('fact') });
+});
+
+const ENDLESS = { command: ['cat', '/dev/zero'] };
+const endlessInNode = () => scratch({ 'main.js': "for (;;) process.stdout.write('.'.repeat(1 << 20));" });
+
+it.each([
+  ['a binary', () => system(ENDLESS)],
+  ['a Node program', () => system({ entry: join(endlessInNode(), 'main.js') }, { root: undefined })],
+  ['an adapter', () => system(IDLE, { workload: { kind: 'log', adapter: ENDLESS } })],
+])('an endless line of %s makes the run inconclusive', async (_, define) => {
+  const reason = expect.stringContaining('prints a line of more than 64 MiB');
+  expect(await replay(define(), 1)).toMatchObject({ verdict: 'inconclusive', reason });
 });

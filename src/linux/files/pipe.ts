@@ -1,4 +1,5 @@
-import { ERRNO } from '../abi.ts';
+import { OutputMeter } from '../../kernel/output-meter.ts';
+import { ERRNO, LimitReached } from '../abi.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { FLAG, OpenFile, POLL, WOULD_BLOCK } from './open-file.ts';
 import { madeUpStatus, type Status } from './status.ts';
@@ -84,6 +85,7 @@ export class PipeEnd extends OpenFile {
 /** The standard output or error of a program: a pipe whose reader is outside and never falls behind. */
 export class Output extends OpenFile {
   readonly name: string;
+  private readonly meter = new OutputMeter();
   private readonly take: (bytes: Uint8Array) => void;
 
   constructor(id: number, take: (bytes: Uint8Array) => void) {
@@ -98,6 +100,11 @@ export class Output extends OpenFile {
   }
 
   override write(bytes: Uint8Array): number {
+    const excess = this.meter.add(
+      bytes.length,
+      Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).lastIndexOf('\n'),
+    );
+    if (excess !== '') throw new LimitReached(excess);
     this.take(bytes);
     return bytes.length;
   }

@@ -26,7 +26,12 @@ export const thrownAt = new WeakMap<object, string>();
 /** Standard output and standard error are one. */
 export function print(text: string): void {
   const state = ending();
-  const lines = (state.unfinishedLine + text).split('\n');
+  if (!life.host.mayPrint(text)) {
+    state.unfinishedLine = '';
+    exitAtOnce(KILLED_CODE);
+  }
+  const lines = text.split('\n');
+  lines[0] = state.unfinishedLine + lines[0];
   state.unfinishedLine = lines.pop() as string;
   for (const line of lines) life.host.print(line, recordedSite());
 }
