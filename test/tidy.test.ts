@@ -65,6 +65,8 @@ describe('layers', () => {
         .map(({ path }) => [path, '']),
     );
     for (const [path] of loaded) {
+      // The library only starts this file, as another process.
+      if (path === 'src/campaign/worker.ts') continue;
       for (const { from, own, kind, target } of srcImports)
         if (from === path && own && kind !== 'type' && !loaded.has(target)) loaded.set(target, path);
     }

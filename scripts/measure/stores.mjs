@@ -50,7 +50,7 @@ function cpuMs(pid) {
 /** In a child: prepares one system, and runs the seeds that it is sent as `explore` would. */
 async function serve(store, which) {
   const defined = (await load(`test/fixtures/${store}/measured.mjs`))[which](values.variant || undefined);
-  const { resultOfSeed, systemOf } = await load('src/explore/seeds.ts');
+  const { runSeed, systemOf } = await load('src/explore/seeds.ts');
   const { explore } = await load('src/library/node.ts');
   const system = await systemOf(defined);
   const races = async () => {
@@ -61,7 +61,7 @@ async function serve(store, which) {
   const run = async (seeds) => {
     const ends = [];
     for (const seed of seeds) {
-      const { verdict, reason, traceHash, findings } = await resultOfSeed(system, seed);
+      const { verdict, reason, traceHash, findings } = (await runSeed(system, seed, false)).result;
       ends.push({ seed, verdict, reason, traceHash, site: findings[0]?.site });
     }
     return ends;

@@ -55,5 +55,5 @@ export function checksumOf(content: object): string {
 export function bundlePath(reports: string, { plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>): string {
   const name =
     plan.trial === undefined ? `${plan.scenario}-${plan.variant}` : plan.scenario.replace(/(-swarm)?$/, '-races');
-  return join(reports, 'runs', `${name}-${plan.seed}-${traceHash.slice(0, 8)}.json`);
+  return join(reports, 'runs', `${name}-${plan.derived ?? plan.seed}-${traceHash.slice(0, 8)}.json`);
 }

@@ -13,6 +13,8 @@ import type { RunAnswer, RunRequest } from './worker-protocol.ts';
 export interface PoolRun {
   readonly result: RunResult;
   readonly wallMs: number;
+  /** The plan that was asked for, if the run has rewritten it. */
+  readonly sent?: RunPlan;
   readonly files?: FilesRead;
 }
 
@@ -37,7 +39,9 @@ export interface PoolOptions {
 }
 
 /** What one worker process needs to know. */
-export type WorkerOptions = Pick<PoolOptions, 'worker' | 'residentBytesMax' | 'workerArguments'>;
+export type WorkerOptions = Pick<PoolOptions, 'worker' | 'residentBytesMax' | 'workerArguments'> & {
+  readonly env?: NodeJS.ProcessEnv;
+};
 
 /** How often a lost run is tried: once among others, once alone (R28). */
 export const ALONE_FACTOR = 10;
@@ -267,8 +271,8 @@ export class Worker {
   }
 
   private start(): ChildProcess {
-    const { worker, workerArguments = [...process.execArgv, ...workerFlags()] } = this.options;
-    const child = fork(worker, [], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], execArgv: [...workerArguments] });
+    const { worker, env, workerArguments = [...process.execArgv, ...workerFlags()] } = this.options;
+    const child = fork(worker, [], { env, stdio: ['ignore', 'ignore', 'pipe', 'ipc'], execArgv: [...workerArguments] });
     // One that dies between two runs is replaced before the next.
     child.on('close', () => {
       if (this.child === child) this.child = null;
@@ -288,7 +292,12 @@ function judge(answer: RunAnswer, plan: RunPlan): Try {
   if (answer.kind === 'done')
     return {
       kind: 'done',
-      run: { result: { ...answer.result, plan }, wallMs: answer.wallMs, ...(answer.files && { files: answer.files }) },
+      run: {
+        result: { ...answer.result, plan: answer.plan ?? plan },
+        ...(answer.plan && { sent: plan }),
+        wallMs: answer.wallMs,
+        ...(answer.files && { files: answer.files }),
+      },
     };
   return answer.user ? { kind: 'refused', text: answer.text } : { kind: 'lost', reason: 'crashed', text: answer.text };
 }

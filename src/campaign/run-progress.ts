@@ -1,6 +1,8 @@
 /** A run lets no timer through, so one that takes long says by itself how far it has come. */
+
 import { writeSync } from 'node:fs';
 import type { Engine } from '../engine/engine.ts';
+import { runName } from '../plan/run-name.ts';
 import { SECOND } from '../sim/time.ts';
 
 const PREFIX = 'still running ';
@@ -33,7 +35,7 @@ export function hearRunProgress(printed: string): boolean {
 }
 
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
-  const run = plan.faults.length === 0 ? `${plan.system} without faults` : `${plan.scenario}, seed ${plan.seed}`;
+  const run = plan.faults.length === 0 ? `${plan.system} without faults` : `${plan.scenario}, ${runName(plan)}`;
   const faults = plan.faults.length === 0 ? '' : `, ${nemesis.fired.length} of ${plan.faults.length} faults injected`;
   const done = subject.isBooting ? 'not ready yet' : `${acknowledged} operations acknowledged${faults}`;
   return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}`;

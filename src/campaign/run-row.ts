@@ -1,13 +1,13 @@
 import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
-import { planHash } from './expand.ts';
+import { planHash, REHEARSED } from './expand.ts';
 import type { Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
 import { sameOutcome } from './second-run.ts';
 import { siteOf } from './signature.ts';
 import type { RunRow } from './store/rows.ts';
-import { GENERATION } from './strategy.ts';
+import { GENERATION, LITERAL, STRATEGIES } from './strategy.ts';
 import { narrowSignatureOf } from './waivers.ts';
 
 /** Stored as the reason of a run whose repetition ended otherwise: no verdict about the system (R28). */
@@ -15,19 +15,20 @@ export const NONDETERMINISM = 'nondeterminism';
 
 /** Findings and certificates that are stored of one run. */
 const FINDINGS_MAX = 8;
+const ORIGINS_OF_SEEDS: readonly string[] = [...STRATEGIES, LITERAL, REHEARSED];
 
 /**
  * What is stored of a run. With `second`, the same plan was run again: where it ended otherwise, the run counts as
  * nondeterministic and both outcomes are kept.
  */
-export function rowOf(slot: Slot, origin: string, run: PoolRun, second: PoolRun | null): RunRow {
+export function rowOf(slot: Omit<Slot, 'derived'>, origin: string, run: PoolRun, second: PoolRun | null): RunRow {
   const { result, wallMs } = run;
   const planJson = JSON.stringify(result.plan);
   const lost = second !== null && isLost(second.result);
   const drifts = second !== null && !lost && !sameOutcome(result, second.result);
   const judged = lost ? second.result : result;
   const differs = drifts ? { verdict: 'inconclusive', reason: NONDETERMINISM, property: '' } : judged;
-  const kept = drifts || judged.verdict === 'failed' || isLost(judged);
+  const kept = run.sent !== undefined || drifts || judged.verdict === 'failed' || isLost(judged);
   return {
     index: slot.index,
     seed: slot.seed,
@@ -54,6 +55,11 @@ export function rowOf(slot: Slot, origin: string, run: PoolRun, second: PoolRun 
     planJson: kept ? planJson : '',
     detail: drifts ? differenceText(result, second.result) : detailText(judged),
   };
+}
+
+/** The name of a stored run that no seed gives. Its plan has that name too, but only some plans are stored. */
+export function derivedName({ origin, index }: Pick<RunRow, 'origin' | 'index'>): string | undefined {
+  return index < 0 || ORIGINS_OF_SEEDS.includes(origin) ? undefined : `${origin}-${index}`;
 }
 
 function detailText({ verdict, findings, pending, certificates }: RunResult): string {

@@ -1,6 +1,6 @@
 import { isLost } from '../plan/result.ts';
 import { isWorkMark } from '../plan/work-marks.ts';
-import { NONDETERMINISM } from './run-row.ts';
+import { derivedName, NONDETERMINISM } from './run-row.ts';
 import { type CampaignStore, FIRST_INDEX } from './store/campaign-store.ts';
 import type { RunRow } from './store/rows.ts';
 
@@ -36,6 +36,7 @@ interface InconclusiveBar {
 export interface OddRun {
   readonly index: number;
   readonly seed: number;
+  readonly derived?: string | undefined;
   readonly scenario: string;
   readonly variant: string;
   readonly reason: string;
@@ -46,6 +47,8 @@ export interface OddRun {
 /** What the stored runs of a campaign say together. Equal for equal campaigns: no wall time. */
 export interface CampaignSummary {
   readonly runs: number;
+  /** Those of them that the search has derived from other runs. */
+  readonly derived: number;
   /** Stored runs of a generation that is not complete: in no figure here except `failedLeftOut`. */
   readonly leftOut: number;
   /** Failures, lost and nondeterministic runs among those. */
@@ -118,6 +121,7 @@ class Sum {
   private readonly lost: OddRun[] = [];
   private readonly nondeterministic: OddRun[] = [];
   private runs = 0;
+  private derived = 0;
   private unexpected = 0;
   private events = 0;
   private virtualUs = 0;
@@ -128,6 +132,7 @@ class Sum {
 
   add(row: RunRow): void {
     this.runs++;
+    if (derivedName(row) !== undefined) this.derived++;
     count(this.byVerdict, row.verdict);
     if (row.reason !== '') count(this.byReason, row.reason);
     for (const [mark] of row.reached) if (!isWorkMark(mark)) count(this.marks, mark);
@@ -145,6 +150,7 @@ class Sum {
     const [events, acknowledged, faults] = this.sizes;
     return {
       runs: this.runs,
+      derived: this.derived,
       passed: this.byVerdict.get('passed') ?? 0,
       failed: this.byVerdict.get('failed') ?? 0,
       inconclusive: this.byVerdict.get('inconclusive') ?? 0,
@@ -180,8 +186,9 @@ function count(counts: Map<string, number>, name: string): void {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 }
 
-function keep(list: OddRun[], { index, seed, scenario, variant, reason, detail }: RunRow): void {
-  if (list.length < ODD_MAX) list.push({ index, seed, scenario, variant, reason, detail });
+function keep(list: OddRun[], row: RunRow): void {
+  const { index, seed, scenario, variant, reason, detail } = row;
+  if (list.length < ODD_MAX) list.push({ index, seed, derived: derivedName(row), scenario, variant, reason, detail });
 }
 
 function sorted(counts: ReadonlyMap<string, number>): [string, number][] {

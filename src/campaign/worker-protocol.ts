@@ -33,6 +33,8 @@ export type RunAnswer =
       readonly kind: 'done';
       readonly index: number;
       readonly result: PlanlessResult;
+      /** Only if the run has rewritten it. */
+      readonly plan?: RunPlan;
       readonly wallMs: number;
       readonly files?: FilesRead;
     }
@@ -65,7 +67,15 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
     const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false, ...until });
     const wallMs = Math.round(performance.now() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
-    return { kind: 'done', index, result: slim === true ? slimmed(result) : planless(result), wallMs, ...read };
+    const rewritten = result.plan !== plan && { plan: result.plan };
+    return {
+      kind: 'done',
+      index,
+      ...rewritten,
+      result: slim === true ? slimmed(result) : planless(result),
+      wallMs,
+      ...read,
+    };
   } catch (error) {
     const user = isUserError(error);
     const text = error instanceof Error ? (user ? error.message : (error.stack ?? error.message)) : String(error);

@@ -8,6 +8,7 @@ import type { Decisions } from '../sim/decisions.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
+import type { Deriver } from './deriver.ts';
 import type { Engine } from './engine.ts';
 import type { FirstRun } from './first-run.ts';
 import type { Screen } from './look.ts';
@@ -73,7 +74,7 @@ export interface System {
   aliases?(plan: RunPlan): readonly string[];
   /** What keeps it from being built as a well-formed plan says, such as a body larger than a slot. */
   limits?(plan: RunPlan): readonly PlanMistake[];
-  /** The plan that a seed stands for when plans are drawn; `replicaCount` where a gate tries a configuration. */
+  /** The plan of its plain generator; `replicaCount` where a gate tries a configuration. */
   draw(seed: number, replicaCount?: number): RunPlan;
   /** The same with the product and its procedures as their documents have them, unsafe or not: `fuzz --variant literal`. */
   drawLiteral?(seed: number): RunPlan;
@@ -86,6 +87,10 @@ export interface System {
    * Absent: campaigns do not branch.
    */
   branch?(plan: RunPlan, point: Point, draw: Stream): RunPlan | null;
+  /** The plan with earlier faults, for a seed in which none took effect. */
+  hasten?(plan: RunPlan): RunPlan;
+  /** Its own kinds of derived runs. Each search gets new objects. */
+  derivers?(): Deriver[];
   /**
    * Present if a search keeps the runs that show something new, from campaign to campaign. Kept plans stay valid for as
    * long as this digest is the same, also when the code changes.

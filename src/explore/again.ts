@@ -58,10 +58,11 @@ export class SavedFailure {
     return `npx firedrill ${name} ${shellWord(this.bundle)}${optionFor(config)}`;
   }
 
-  /** `seed` is undefined for a plan of the corpus, which the test runs again by itself. */
-  lines(seed: number | undefined): string[] {
+  /** A derived run has `seeds`. A plan of the corpus has neither, because the test runs it again by itself. */
+  lines(seed: number | undefined, seeds: string | undefined): string[] {
     const { config, test } = this.origin;
-    const variable = seed === undefined ? '' : `FIREDRILL_SEED=${seed} `;
+    const ofSearch = seeds === undefined ? '' : `FIREDRILL_SEEDS=${seeds} `;
+    const variable = seed === undefined ? ofSearch : `FIREDRILL_SEED=${seed} `;
     const byTest = variable + (config === undefined ? testCommand(test) : `npx firedrill explore${optionFor(config)}`);
     if (this.bundle === null) return [...this.problem, `Replay it: ${byTest}`];
     return [

@@ -1,14 +1,21 @@
-/** The loop of `explore`: the project's corpus first, then the search for races, then seed after seed. */
+/** The steps of `explore`: the project's corpus, the search for races, and then the search of a campaign. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Accepted } from '../campaign/accepted.ts';
+import { CampaignOrder, type Slot } from '../campaign/order.ts';
+import { deriversOf } from '../campaign/search/derivers.ts';
+import { runSearch } from '../campaign/search/loop.ts';
+import { Search } from '../campaign/search/search.ts';
 import { keyText } from '../campaign/waivers.ts';
+import { planOfSeed } from '../engine/generators.ts';
 import type { System } from '../engine/system.ts';
 import { configOf } from '../engine/systems/defined.ts';
+import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import { runName } from '../plan/run-name.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 import { journeysOf } from '../races/journeys/system.ts';
@@ -18,7 +25,6 @@ import { explanation } from '../report/findings.ts';
 import { errorLines, noWorkText } from '../report/first-run.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
-import { stemSeedOf } from '../system/planner/branches.ts';
 import { needsOneProcess } from '../system/prepare/one-process.ts';
 import { runOn } from '../system/prepare/system.ts';
 import {
@@ -33,16 +39,17 @@ import { isDebugged } from '../system/run/evidence.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import type { Watcher } from './failure.ts';
 import { Findings } from './findings.ts';
-import { Jobs } from './jobs.ts';
-import { systemOf } from './seeds.ts';
+import { Jobs, jobsThatPay } from './jobs.ts';
+import { runHere, systemOf } from './seeds.ts';
 import { Tally } from './tally.ts';
-import { Variations } from './variations.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
 const UNBROKEN_MS = 30_000;
 const PROGRESS_MS = 10_000;
 /** The first seeds are slow, because V8 has compiled little yet. */
 const PACE_SEEDS = 4;
+/** Results wait for their turn, so a worker may be this many runs ahead. */
+const RUNS_AHEAD = 8;
 
 const pathOf = (place: string | URL): string => (typeof place === 'string' ? place : fileURLToPath(place));
 
@@ -71,10 +78,6 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   const system = await systemOf(defined);
   const prepareMs = performance.now() - beganMs;
   if (isStepped) process.stderr.write(`firedrill: seed ${budget.firstSeed} begins\n`);
-  if (isStepped && stemSeedOf(budget.firstSeed) !== undefined)
-    process.stderr.write(
-      'firedrill: this seed branches from an earlier run, so only the last of three runs is its own\n',
-    );
   const accepted = await Accepted.read(config);
   const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
   exploration.begin();
@@ -82,7 +85,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   if (options.only === 'races' || (options.only === undefined && !budget.isReplay)) await exploration.runRaces();
   if (options.only !== 'races')
     await exploration.runSeeds(
-      new Jobs(system, config, budget),
+      config,
       options.jobs ?? (caller.usesAllCores && !needsOneProcess(system) ? { prepareMs } : 1),
     );
   if (!isStepped) await exploration.runWithoutFaults();
@@ -108,7 +111,8 @@ class Exploration {
   private readonly beganMs = performance.now();
   private readonly only: ExploreOptions['only'];
   private readonly isTest: boolean;
-  private readonly variations: Variations | undefined;
+  private readonly jobs = new Jobs();
+  private hasComparedJobs = false;
   private shownMs = 0;
   private races: RaceSearch | undefined;
 
@@ -126,9 +130,6 @@ class Exploration {
     this.only = options.only;
     this.isTest = setting.watcher === undefined;
     this.watcher = watcher;
-    // No seed gives a variation again, so its failure needs a bundle, and a config with which to replay that.
-    const learns = system.learning !== undefined && config !== undefined && reports !== false;
-    this.variations = learns ? new Variations(system, this.budget.firstSeed) : undefined;
     this.tally = new Tally(options.mustReach ?? []);
     this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped });
   }
@@ -192,40 +193,56 @@ class Exploration {
   }
 
   /** Without a number of jobs, the pace of the first seeds and the time that preparing took decide it. */
-  async runSeeds(jobs: Jobs, count: number | { readonly prepareMs: number }): Promise<void> {
-    const { firstSeed, seeds, timeMs } = this.budget;
+  async runSeeds(config: string | undefined, count: number | { readonly prepareMs: number }): Promise<void> {
+    const { system, jobs, tally } = this;
+    const { firstSeed, seeds, timeMs, isReplay } = this.budget;
+    const order = new CampaignOrder(
+      [{ scenario: `${system.id}-swarm`, variant: 'swarm' }],
+      firstSeed,
+      firstSeed + seeds - 1,
+    );
+    const search = new Search(order, (seed) => planOfSeed(system, seed), isReplay ? [] : deriversOf(system));
     const fromMs = this.elapsedMs;
-    if (typeof count === 'number' && !this.mustStop) void jobs.start(count);
-    try {
-      for (let done = 0; !this.mustStop && (done === 0 || (done < seeds && this.elapsedMs < timeMs)); done++) {
-        if (typeof count !== 'number' && done >= PACE_SEEDS) {
-          const bySeeds = ((seeds - done) * (this.elapsedMs - fromMs)) / done;
-          jobs.startIfItPays(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs));
-        }
-        const seed = (firstSeed + done) >>> 0;
-        const result = await jobs.next();
-        this.tally.add(result, `seed ${seed}`);
-        if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
-        await this.hearSignals();
-        await this.vary(result);
-        if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
-      }
-    } finally {
-      jobs.stop();
-    }
-    const varied = this.variations?.count ?? 0;
-    if (varied > 0)
-      this.watcher.progress(`also ran ${countText(varied, 'variation')} of runs that showed something rare`);
+    const isOver = (): boolean => this.mustStop || (tally.runs > 0 && this.elapsedMs >= timeMs);
+    const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
+      if (isOver()) return;
+      const result = await this.resultOf(plan, ofWorker);
+      search.report(slot, result);
+      await this.hear(slot, result);
+      if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
+      const bySeeds = ((seeds - tally.runs) * (this.elapsedMs - fromMs)) / tally.runs;
+      jobs.start(jobsThatPay(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs)), config);
+    };
+    // Results are taken in the order of the runs, so that nothing that is reported depends on the jobs.
+    let turn = Promise.resolve();
+    const run = ([slot]: readonly Slot[]): Promise<void> => {
+      const plan = search.planOf(slot!);
+      const ofWorker = jobs.run(plan);
+      turn = turn.then(() => take(slot!, plan, ofWorker));
+      return turn;
+    };
+    if (typeof count === 'number') jobs.start(Math.min(count, seeds), config);
+    await runSearch(search, { width: () => jobs.count * RUNS_AHEAD || 1, run, isOver }).finally(() => jobs.stop());
   }
 
-  private async vary(latest: RunResult): Promise<void> {
-    const { variations } = this;
-    variations?.learn(latest);
-    while (variations?.isDue && !this.mustStop && this.elapsedMs < this.budget.timeMs) {
-      const { result } = await variations.next();
-      if (result.verdict === 'failed') await this.findings.add(result, {}, this.all);
-      await this.hearSignals();
-    }
+  /** A config may give the workers another system, as when a variable has changed. So their first run is also made here. */
+  private async resultOf(plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<RunResult> {
+    const trusted = this.hasComparedJobs && this.jobs.count > 0 ? await ofWorker : undefined;
+    if (trusted !== undefined) return trusted;
+    const { result } = await runHere(this.system, plan, false);
+    if (this.hasComparedJobs || this.jobs.count === 0) return result;
+    this.hasComparedJobs = true;
+    if ((await ofWorker)?.traceHash !== result.traceHash) this.jobs.stop();
+    return result;
+  }
+
+  private async hear({ seed, derived }: Slot, result: RunResult): Promise<void> {
+    const { tally, budget } = this;
+    tally.add(result, derived?.kind);
+    const source = derived ? { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.runs - 1}` } : { seed };
+    if (result.verdict === 'failed') await this.findings.add(result, source, this.all);
+    await this.hearSignals();
+    if (!this.mustStop) await this.pause(`${tally.runs}${ofLimit(budget.seeds)} seeds`);
   }
 
   /** A run lets no signal in. One turn of the event loop may end before Node has polled for signals, so this takes two. */
@@ -286,14 +303,16 @@ class Exploration {
   private listText(failures: readonly FoundFailure[]): string {
     const parts = [
       ...(this.races ? ['the search for races'] : []),
-      ...(this.races && this.tally.runs === 0 ? [] : [countText(this.tally.runs, 'run')]),
+      ...(this.races && this.tally.runs === 0 ? [] : [countText(this.tally.runs + this.tally.derived, 'run')]),
     ];
     const runs = `${parts.join(' and ')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
     const rows = failures.map((failure, at) => {
-      const { signature, runs, seed, bundle, message } = failure;
+      const { signature, runs, bundle, message } = failure;
       // A test runner may show nothing but the error.
       if (this.isRace(failure) && this.isTest) return `\n${at + 1}. ${message}`;
-      const origin = this.isRace(failure) ? 'the search for races' : `${countText(runs, 'run')}, first seed ${seed}`;
+      const origin = this.isRace(failure)
+        ? 'the search for races'
+        : `${countText(runs, 'run')}, first ${runName(failure)}`;
       const where = `${origin}${bundle === null ? '' : `: ${bundle}`}`;
       return `  ${at + 1}. ${signature}\n     ${where}`;
     });

@@ -1,4 +1,5 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
+
 import { setImmediate } from 'node:timers/promises';
 import { differingCallLines } from '../campaign/differing-call.ts';
 import { failureAt } from '../campaign/shrink/failure.ts';
@@ -8,6 +9,7 @@ import { type KeyedFailure, keyText } from '../campaign/waivers.ts';
 import type { RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
+import { runName } from '../plan/run-name.ts';
 import { UserError } from '../plan/user-error.ts';
 import { explain, failedRun } from '../report/explain/explain.ts';
 import { checkKinds, type Run } from '../report/explain/needed-kinds.ts';
@@ -44,6 +46,8 @@ export interface FindingsOptions {
 export interface Source {
   /** The seed that gives this run again. Without one, only its bundle does. */
   readonly seed?: number;
+  /** Of a derived run: the range of seeds whose search ends with it. */
+  readonly seeds?: string;
   /** The file of the corpus that has its plan. */
   readonly kept?: string;
   readonly isFirstRun?: boolean;
@@ -64,11 +68,16 @@ interface Failed {
 export async function explainFailure(system: System, failed: Failed, options: FindingsOptions): Promise<FoundFailure> {
   const { result, failure, source, taken } = failed;
   const { origin, watcher } = options;
-  // A branch has another seed than its plan.
-  const seed = source.seed ?? result.plan.seed;
+  const { seed, derived } = result.plan;
   const unnamed = source.isFirstRun ? 'the run without faults' : 'a run';
-  const who = source.seed === undefined && source.kept === undefined ? unnamed : `seed ${seed}`;
-  const found = { seed, failure: failure.finding.site, signature: keyText(failure.key), runs: 1 };
+  const who = (source.seed ?? source.kept ?? derived) === undefined ? unnamed : runName(result.plan);
+  const found = {
+    seed,
+    ...(derived && { derived }),
+    failure: failure.finding.site,
+    signature: keyText(failure.key),
+    runs: 1,
+  };
   const first = `${who} fails: ${headline(failure.finding)}`;
   if (options.isStepped) return { ...found, message: first, bundle: null };
   const saved = new SavedFailure(system, origin, failure.key, result, taken);
@@ -107,7 +116,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
       : []),
     ...(source.kept === undefined ? [] : [`This failure is kept in ${source.kept}.`]),
     ...new UnsupportedUses().addMarked(recorded.result.reached).warning(),
-    ...saved.lines(source.seed),
+    ...saved.lines(source.seed, source.seeds),
   ];
   return { ...found, message: lines.join('\n'), bundle: saved.bundle };
 }

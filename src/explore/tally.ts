@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto';
+import { RETRY } from '../campaign/search/derivers.ts';
+import { FAULT_EPISODE } from '../faults/rare-points.ts';
 import type { RunResult } from '../plan/result.ts';
+import { runName } from '../plan/run-name.ts';
 import { ExerciseSum } from '../report/exercised.ts';
 import { explanation } from '../report/findings.ts';
 import { ASKED, HELD } from '../supervisor/unit.ts';
-import { FAULT_EPISODE } from '../system/planner/episodes.ts';
 import { type Explored, NothingProved } from '../system/results.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 
@@ -11,7 +13,9 @@ import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 export class Tally {
   readonly uses = new UnsupportedUses();
   readonly exercised = new ExerciseSum();
+  /** The runs of seeds, and those that were derived from them. */
   runs = 0;
+  derived = 0;
   /** Why the first run that ended without a verdict did so; '' if all had one. */
   undecided = '';
   private readonly sometimes: Map<string, number>;
@@ -25,12 +29,13 @@ export class Tally {
     this.sometimes = new Map(mustReach.map((each) => [each, 0]));
   }
 
-  /** `name` says which run it is, as in "seed 17". */
-  add(result: RunResult, name: string): void {
-    this.runs++;
-    if (result.verdict === 'passed') this.passed++;
-    else if (result.reason === 'vacuous') this.vacuous++;
-    else if (result.verdict === 'inconclusive') this.undecided ||= `${name} proves nothing: ${explanation(result)}`;
+  /** `kind` is given for a derived run. */
+  add(result: RunResult, kind: string | undefined): void {
+    if (kind === undefined) this.runs++;
+    else this.derived++;
+    // The verdict of a retry replaces that of its vacuous seed.
+    if (kind === RETRY) this.vacuous--;
+    if (kind === undefined || kind === RETRY) this.addVerdict(result);
     this.events += result.events;
     this.hash.update(result.traceHash);
     this.exercised.add(result);
@@ -41,6 +46,13 @@ export class Tally {
       if (mark === HELD + name || mark === ASKED + name)
         this.sometimes.set(name, (this.sometimes.get(name) ?? 0) + Number(mark === HELD + name));
     }
+  }
+
+  private addVerdict(result: RunResult): void {
+    if (result.verdict === 'passed') this.passed++;
+    else if (result.reason === 'vacuous') this.vacuous++;
+    else if (result.verdict === 'inconclusive')
+      this.undecided ||= `${runName(result.plan)} proves nothing: ${explanation(result)}`;
   }
 
   /** For runs without a failure but accepted ones. Throws if they prove nothing. A single seed need not reach everything. */
@@ -56,6 +68,7 @@ export class Tally {
     return {
       passed,
       vacuous,
+      derived: this.derived,
       episodes,
       unsupported: uses.list,
       caveats: [...uses.caveats],

@@ -12,6 +12,9 @@ export const CODE_MARK = 'code:';
 /** Begins the coverage points that are made from what the nodes of a user's cluster print, store and report. */
 export const SEEN_MARK = 'seen:';
 
+/** Reached once for each episode in which a fault took effect. */
+export const FAULT_EPISODE = 'fault-episode';
+
 /** A point that a host reaches again within this time belongs to its routine work. */
 export const ROUTINE_US: Us = 2 * SECOND;
 

@@ -126,6 +126,8 @@ export interface ReportRun {
   readonly variant: string;
   readonly profile: string;
   readonly seed: number;
+  /** The name of a run that the search has derived from others. Its seed does not give it again. */
+  readonly derived?: string;
   readonly verdict: string;
   readonly expected: boolean;
   readonly reason: string;
@@ -158,6 +160,8 @@ export interface ReportSignature {
   readonly scenarios: readonly string[];
   /** The first seeds, ascending; at most 20. */
   readonly seeds: readonly number[];
+  /** The name of its first run, if that is a derived one. Those are not among `seeds`. */
+  readonly derived?: string;
   readonly bundle: string | null;
   readonly replay: string | null;
   readonly shrink: string | null;

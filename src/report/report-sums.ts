@@ -66,8 +66,11 @@ export class ReportSums {
     group.runs++;
     group.wallMs += run.wallMs;
     count(group, run);
-    group.seedFrom = Math.min(group.seedFrom, seed);
-    group.seedTo = Math.max(group.seedTo, seed);
+    // A derived run may have a seed of an earlier campaign.
+    if (run.derived === undefined) {
+      group.seedFrom = Math.min(group.seedFrom, seed);
+      group.seedTo = Math.max(group.seedTo, seed);
+    }
     if (rank >= group.rank) return;
     group.rank = rank;
     group.replay = replay;

@@ -49,6 +49,8 @@ interface AcceptedFailure {
 export interface FoundFailure {
   /** The first seed that had it. */
   readonly seed: number;
+  /** Present if it came in a derived run, such as `branch-75`. Its bundle repeats that run, and its seed does not. */
+  readonly derived?: string;
   /** The name that was given to `fail` or `always`, or where a program crashed. */
   readonly failure: string;
   /** What tells it from other failures. */
@@ -98,6 +100,8 @@ export interface Explored {
   readonly passed: number;
   /** Runs in which no fault took effect. They were checked like the others, but prove less. */
   readonly vacuous: number;
+  /** Runs that the search has derived from others, and made in addition to the seeds. */
+  readonly derived: number;
   /** Runs that ended in an accepted failure. They do not count as passed. */
   readonly accepted: number;
   readonly acceptedFailures: readonly AcceptedFailure[];

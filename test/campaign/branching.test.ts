@@ -1,13 +1,17 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { branchingOf } from '../../src/campaign/strategy.ts';
+import { strategyOf } from '../../src/campaign/strategy.ts';
+import { drawnId } from '../../src/cluster/registry/drawn.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
+import type { Deriver } from '../../src/engine/deriver.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { stream } from '../../src/sim/random.ts';
 import { scratch } from '../support/scratch.ts';
 import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
+import { plansOf, searchOf } from './searches.ts';
 
 const addedTo = (plan: RunPlan, stem: RunPlan) => plan.faults.slice(stem.faults.length);
 
@@ -24,19 +28,27 @@ describe.each(['raftkv', 'kimberlite'])('branches of %s', (id) => {
         ...(index === 5 ? [['rare', 1]] : index === 6 ? [['failed', 1]] : []),
       ] as [string, number][],
     });
-    const branching = branchingOf('portfolio', { system }, 1)!;
-    const stem = branching.plan(5);
-    for (let index = 0; index < 160; index++) {
-      const plan = branching.plan(index);
-      branching.report(index, lesson(index));
+    const plans = plansOf(searchOf(system, 1, 160), lesson);
+    const stem = plans[5]!;
+    for (const plan of plans) {
       expect(readPlan(plan, system.limits).kind).toBe('plan');
-      if (!branching.isBranch(index)) continue;
+      if (plan.derived === undefined) continue;
       const [first] = plan.seed === stem.seed ? addedTo(plan, stem) : [];
       if (first?.trigger.kind === 'on' && first.trigger.mark === 'rare') counts.rare++;
       if (plan.seed === 7) counts.failed++;
     }
     expect(counts.rare).toBeGreaterThan(16);
     expect(counts.failed).toBe(0);
+  });
+
+  it('take the place of no seed, and a seed has the plan that `run` gives it', () => {
+    const plans = plansOf(searchOf(system, 1, 90), () => ({ reached: [['point', 1]] }));
+    const seeds = Array.from({ length: 90 }, (_, at) => at + 1);
+    const source = ownScenarios({ scenarios: [], broken: [] });
+    const ofRun = seeds.map((seed) => source.plan(drawnId(id), 'swarm', seed));
+    expect(plans.filter(({ derived }) => derived === undefined)).toEqual(ofRun);
+    expect(seeds.map(strategyOf('portfolio', { system }))).toEqual(ofRun);
+    expect(plans[72]!.derived).toBe('branch-72');
   });
 });
 
@@ -51,8 +63,24 @@ it('a branch runs as its stem did until its point', async () => {
   expect(after!.result.faultsFired).toContain(addedTo(plan, stem)[0]!.label);
 });
 
-it('a named generator does not branch', () => {
-  expect(branchingOf('mix', { system: systemOf('raftkv') }, 1)).toBeNull();
+it('a deriver without a limit ends only when it has learned from every run', () => {
+  const open: RunPlan[] = [];
+  const chain: Deriver = {
+    kind: 'chain',
+    due: (_seeds, isLast) => (isLast ? Infinity : 0),
+    learn: ({ reached, plan }) => void open.push(...reached.map(plan)),
+    derive: () => open.pop() ?? null,
+  };
+  const plans = plansOf(searchOf(systemOf('raftkv'), 1, 1, [chain]), (index) => ({
+    reached: index < 3 ? [['more', 1]] : [],
+  }));
+  expect(plans.map(({ derived }) => derived)).toEqual([undefined, 'chain-1', 'chain-2', 'chain-3']);
+});
+
+it('a vacuous seed gets one retry, also at the end of the search', () => {
+  const system = { ...systemOf('raftkv'), hasten: (plan: RunPlan) => plan };
+  const plans = plansOf(searchOf(system, 1, 3), (index) => ({ reason: index < 2 ? '' : 'vacuous' }));
+  expect(plans.slice(3)).toMatchObject([{ seed: 3, derived: 'retry-3' }]);
 });
 
 it('a campaign that branches stores the same with any workers, and when it is resumed', async () => {
@@ -64,7 +92,7 @@ it('a campaign that branches stores the same with any workers, and when it is re
       let runs = 0;
       await campaign.run(new PretendedEngine({ rangesMax, result, delayMs: ({ firstIndex }) => firstIndex % 3 }), {
         plans: { strategy: 'portfolio', unrestricted: false },
-        branching: branchingOf('portfolio', { system }, 1),
+        search: searchOf(system, 1, 120),
         onRun: () => runs++,
         isOver: () => runs >= stop,
       });
@@ -76,19 +104,17 @@ it('a campaign that branches stores the same with any workers, and when it is re
   const rows = await rowsOf(1, []);
   expect(rows.filter(({ origin }) => origin === 'branch')).toHaveLength(20);
   expect(await rowsOf(30, [])).toEqual(rows);
-  expect(await rowsOf(3, [50, 20])).toEqual(rows);
+  expect(await rowsOf(3, [75, 20])).toEqual(rows);
 });
 
 it('a later campaign branches off a rare run of an earlier one', () => {
   const system = { ...systemOf('raftkv'), learning: 'digest' };
-  const [earlier, later] = [1, 1_001].map((seed) => branchingOf('portfolio', { system }, seed)!);
-  for (let index = 0; index < 12; index++)
-    earlier!.report(index, { verdict: 'passed', reached: [[index === 5 ? 'seen:rare' : 'seen:usual', 1]] });
-  later!.recall(JSON.parse(JSON.stringify(earlier!.finish())));
-  const triggers = Array.from({ length: 32 }, (_, index) => {
-    const { seed, faults } = later!.plan(index);
-    later!.report(index, { verdict: 'passed', reached: [['seen:usual', 1]] });
-    return seed === 6 ? faults.map(({ trigger }) => trigger) : [];
-  });
+  const earlier = searchOf(system, 1, 11);
+  const later = searchOf(system, 1_001, 1_024);
+  plansOf(earlier, (index) => ({ reached: [[index === 5 ? 'seen:rare' : 'seen:usual', 1]] }));
+  later.derivers[0]!.recall!(JSON.parse(JSON.stringify(earlier.derivers[0]!.memory!())));
+  const triggers = plansOf(later, () => ({ reached: [['seen:usual', 1]] }))
+    .filter(({ seed }) => seed === 6)
+    .map(({ faults }) => faults.map(({ trigger }) => trigger));
   expect(triggers.flat()).toContainEqual(expect.objectContaining({ mark: 'seen:rare' }));
 });

@@ -3,8 +3,10 @@ import type { CampaignEngine, RangeJob } from '../../src/campaign/engine.ts';
 import { plansOf } from '../../src/campaign/expand.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import type { PoolRun } from '../../src/campaign/pool.ts';
+import { Search } from '../../src/campaign/search/search.ts';
 import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import type { CampaignSpec, RunRow } from '../../src/campaign/store/rows.ts';
+import { strategyOf } from '../../src/campaign/strategy.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { sampleResult } from '../support/sample-plan.ts';
@@ -88,13 +90,13 @@ export function campaignIn(path: string, spec: CampaignSpec = SPEC): Campaign {
   return {
     store,
     id,
-    rows: () => store.runs(id, 0, order.total),
+    rows: () => store.runs(id, 0, Number.MAX_SAFE_INTEGER),
     run: (engine, changes = {}) =>
       new Coordinator({
         store,
         id,
         name: 'campaign-test',
-        order,
+        search: new Search(order, strategyOf('swarm'), []),
         engine,
         plans: { strategy: 'swarm', unrestricted: false },
         isOver: () => false,

@@ -116,8 +116,8 @@ describe('firedrill fuzz', () => {
     expect(report).toMatchObject({
       exitCode: 0,
       campaign: { state: 'finished', strategy: 'portfolio', seedFrom: 1, seedTo: 300, engine: 'local', jobs: 1 },
-      summary: { runs: 300, passed: 300, failed: 0, leftOut: 0 },
-      bound: { runs: 300, text: '0 of 300: below 3/300 per run of this distribution with 95 % confidence' },
+      summary: { runs: 371, derived: 71, passed: 371, failed: 0, leftOut: 0 },
+      bound: { runs: 371, text: '0 of 371: below 3/371 per run of this distribution with 95 % confidence' },
       signatures: [],
     });
     expect(report.subject).toContain('not the shipped binary');
@@ -247,7 +247,7 @@ describe('firedrill fuzz', () => {
     const resumed = await run(['--db', path, '--resume']);
     expect(resumed.heard.err).toContain('campaign 1 resumed: seeds 1..400');
     await run(['--db', whole, '--seeds', '1..400']);
-    expect(resumed.report.summary).toMatchObject({ runs: 400, leftOut: 0 });
+    expect(resumed.report.summary).toMatchObject({ runs: 499, derived: 99, leftOut: 0 });
     expect(stored(path)).toEqual(stored(whole));
     await expect(run(['--db', path, '--resume'])).rejects.toThrow('no campaign that could be resumed');
   });
@@ -263,7 +263,7 @@ describe('firedrill fuzz', () => {
     expect(length).toBeLessThan(500);
     const resumed = await run(['--db', path, '--resume']);
     const undisturbed = await run(['--db', whole, '--seeds', '1..500']);
-    expect(resumed.report.session.runs).toBe(500 - length);
+    expect(resumed.report.session.runs).toBe(undisturbed.report.summary.runs - length);
     expect(resumed.report.summary).toEqual(undisturbed.report.summary);
     expect(stored(path)).toEqual(stored(whole));
   });

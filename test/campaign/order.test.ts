@@ -12,8 +12,6 @@ describe('the order of a campaign', () => {
     const order = new CampaignOrder([SWARM], 100, 699);
     expect(order.total).toBe(600);
     expect(slots(order).map(({ seed }) => seed)).toEqual(Array.from({ length: 600 }, (_, i) => 100 + i));
-    expect(order.generations).toBe(3);
-    expect(order.generation(2)).toEqual({ from: 512, to: 600 });
   });
 
   it.each([1, 15, 16, 17, 50])('has each case with each of %i seeds exactly once, the cases taking turns', (count) => {
@@ -33,10 +31,9 @@ describe('the order of a campaign', () => {
   it('gives ranges that one job can express, whatever is missing', () => {
     const order = new CampaignOrder([SAFE, LITERAL], 0, 39);
     const missing = slots(order).filter(({ index }) => index % 7 !== 3);
-    const ranges = rangesOf(missing, 5);
+    const ranges = rangesOf(missing);
     expect(ranges.flat()).toEqual(missing);
     for (const range of ranges) {
-      expect(range.length).toBeLessThanOrEqual(5);
       for (const [i, slot] of range.entries()) {
         expect(slot).toMatchObject({
           index: range[0]!.index + i,
@@ -45,6 +42,6 @@ describe('the order of a campaign', () => {
         });
       }
     }
-    expect(rangesOf([], 5)).toEqual([]);
+    expect(rangesOf([])).toEqual([]);
   });
 });

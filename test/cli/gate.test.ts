@@ -142,7 +142,7 @@ describe('firedrill gate', () => {
   });
 
   it('shows a drawn run again by a line that does, or by none', async () => {
-    const { folder } = await tryGate('version: 1\nname: a\ndrawn: {seeds: 3, strategies: [storm, swarm]}\n');
+    const { folder } = await tryGate('version: 1\nname: a\ndrawn: {seeds: 3, strategies: [uniform, portfolio]}\n');
     const { runs } = JSON.parse(readFileSync(join(folder, 'out', 'report.json'), 'utf8')) as ReportModel;
     const lines = runs.map(({ replay }) => replay.replace(/\d+$/, 'N'));
     expect(lines.filter((line) => line === 'npx firedrill run swarm --seed N')).toHaveLength(3);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readConfig } from '../../src/campaign/config.ts';
 import { Jobs } from '../../src/explore/jobs.ts';
-import { resultOfSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { explore } from '../../src/library/node.ts';
 import { folder } from '../node/programs.ts';
 import { REPETITION } from '../support/sweep.ts';
@@ -35,14 +35,17 @@ it('explore, shrinking and why say the same with any number of jobs', REPETITION
 });
 
 describe('jobs', () => {
-  it('hand out the results of all processes in the order of the seeds', async () => {
+  it('give the same seeds and branches as one process', async () => {
     process.env['CASE'] = 'plain';
-    const system = await systemOf((await readConfig(CONFIG))[0]);
-    const jobs = new Jobs(system, CONFIG, { firstSeed: 62, seeds: 14, timeMs: Infinity, isReplay: false });
+    const defined = (await readConfig(CONFIG))[0]!;
+    const system = await systemOf(defined);
+    const jobs = new Jobs();
     try {
-      await jobs.start(2);
-      for (let seed = 62; seed < 76; seed++) expect(await jobs.next()).toEqual(await resultOfSeed(system, seed));
-      expect(jobs.fromOthers).toBeGreaterThan(0);
+      jobs.start(2, CONFIG);
+      expect(await jobs.run(system.draw(13))).toEqual((await runSeed(system, 13, false)).result);
+      const alone = await explore(defined, { seeds: 76 });
+      expect(alone.derived).toBeGreaterThan(0);
+      expect(await explore(defined, { seeds: 76, jobs: 2 })).toEqual(alone);
     } finally {
       jobs.stop();
       delete process.env['CASE'];

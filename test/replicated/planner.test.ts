@@ -163,7 +163,7 @@ describe('the search learns', { timeout: 300_000 }, () => {
       '--reports',
       'reports',
     );
-    expect(out).toContain('a run fails: lost');
+    expect(out).toMatch(/branch-\d+ fails: lost[\s\S]*swarm-branch-\d+-/);
     expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
   });
 

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { runHere, runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, explore, type Fault } from '../../src/library/node.ts';
 import { stream } from '../../src/sim/random.ts';
+import { searchOf } from '../campaign/searches.ts';
 import { program, runAlone } from '../node/programs.ts';
 
 const GREETER = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {}).end('hello')).listen(7);`;
@@ -53,7 +54,7 @@ it('leaves stacks their columns, and lets a function run in another context', as
   expect((await runAlone(program(source, 'main.cjs'))).logs('c').join()).toMatch(/main\.cjs:1:48\) 7 false/);
 });
 
-it('branches at a point that only faults reach, and the seed alone replays that', async () => {
+it('branches at a point that only faults reach, and the plan replays that', async () => {
   const client = `import net from 'node:net'; import { setTimeout as sleep } from 'node:timers/promises';
     for (let n = 0; n < 20; n++) {
       try { await new Promise((done, fail) => net.connect(7, 's').on('error', fail).on('close', done).resume()); }
@@ -64,11 +65,15 @@ it('branches at a point that only faults reach, and the seed alone replays that'
   const fresh = () => systemOf(defineSystem({ ...definition, faults: ['process.crash'] }));
   const [first, second] = [await fresh(), await fresh()];
   const runs = [];
-  for (let seed = 64; seed < 104; seed++) runs.push((await runSeed(first, seed, false)).result);
-  const at = runs.findIndex(({ plan }) => JSON.stringify(plan.faults).match(/code:c [^"]*main.mjs:4/));
-  expect(runs[at]!.plan.seed).toBe(64 + at - 3);
-  expect((await runSeed(second, 64 + at, false)).result.traceHash).toBe(runs[at]!.traceHash);
-  expect(runs[at]!.traceHash).not.toBe(runs[at - 3]!.traceHash);
+  const search = searchOf(first, 1, 108);
+  for (let slot = search.next(); slot !== undefined; slot = search.next()) {
+    runs.push((await runHere(first, search.planOf(slot), false)).result);
+    search.report(slot, runs.at(-1)!);
+  }
+  const branch = runs.find(({ plan }) => JSON.stringify(plan.faults).match(/code:c [^"]*main.mjs:4/))!;
+  expect(branch.plan.derived).toMatch(/^branch-\d+$/);
+  expect((await runHere(second, branch.plan, false)).result.traceHash).toBe(branch.traceHash);
+  expect((await runSeed(second, branch.plan.seed, false)).result.traceHash).not.toBe(branch.traceHash);
   expect(JSON.stringify(runs.map(({ plan }) => plan.faults))).not.toContain('fault-episode');
 });
 

@@ -19,15 +19,33 @@ export async function campaignOf(root, id) {
   const { runPlan } = await load('scenarios/run');
   const { strategyOf, branchingOf } = await load('campaign/strategy');
   const branches = existsSync(`${root}/src/campaign/branching.ts`) ? await load('campaign/branching') : null;
+  const parts = existsSync(`${root}/src/campaign/search`) ? ['order', 'search/derivers', 'search/search'] : [];
+  const { CampaignOrder, deriversOf, Search } = Object.assign(
+    {},
+    ...(await Promise.all(parts.map((part) => load(`campaign/${part}`)))),
+  );
   return {
     runPlan,
     generatorOf: (plan) => system.generators?.find(({ draw }) => isDeepStrictEqual(draw(plan.seed), plan))?.name,
     /** Older checkouts, and a named generator, take every plan from its seed. */
     plans(strategy, seedFrom) {
       const draw = strategyOf(strategy, { system });
+      if (Search !== undefined && strategy === 'portfolio')
+        return byIndex(new Search(new CampaignOrder([{}], seedFrom, Infinity), draw, deriversOf(system)));
       const plain = { plan: (index) => draw(seedFrom + index), report() {}, isBranch: () => false };
       return (branchingOf ?? branches?.branchingOf)?.(strategy, { system }, seedFrom) ?? plain;
     },
+  };
+}
+
+/** A search in the form that older checkouts have. Its runs must be asked for in their order. */
+function byIndex(search) {
+  const slots = [];
+  const slotAt = (index) => (slots[index] ??= search.next());
+  return {
+    plan: (index) => search.planOf(slotAt(index)),
+    report: (index, outcome) => search.report(slotAt(index), outcome),
+    isBranch: (index) => slotAt(index).derived !== undefined,
   };
 }
 

@@ -7,34 +7,30 @@ import { SYSTEMS } from './systems.mjs';
 import { BUGS, MINUTES } from './table.mjs';
 
 const { strategyOf } = await built('campaign/strategy');
-const { headline, runSeed, systemOf } = await built('explore/seeds');
-const { Variations } = await built('explore/variations');
-const { runOn } = await built('system/prepare/system');
+const { headline, runHere, systemOf } = await built('explore/seeds');
+const { CampaignOrder } = await built('campaign/order');
+const { deriversOf } = await built('campaign/search/derivers');
+const { Search } = await built('campaign/search/search');
 
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
 const known = BUGS.filter((bug) => bugs.includes(bug) || (bug.set === 'tuned' && bug.release === task.release));
 const system = await systemOf(await SYSTEMS[task.system](task.release));
-const variations = new Variations(system, task.firstSeed);
-let nextSeed = task.firstSeed;
+const order = new CampaignOrder([{}], task.firstSeed, Infinity);
+const derivers = task.strategy === undefined ? deriversOf(system) : [];
+const search = new Search(order, strategyOf(task.strategy ?? 'portfolio', { system }), derivers);
 
 /** The plans of `storm` also depend on their turn, so they are those that no strategy gives for the seed alone. */
-function strategyBehind(seed, plan) {
-  if (plan.seed !== seed) return 'variation';
+function strategyBehind(seed) {
   const gives = ({ name, draw }) => name !== 'portfolio' && isDeepStrictEqual(draw(seed), system.draw(seed));
   return system.generators.find(gives)?.name ?? 'storm';
 }
 
 async function nextRun() {
-  if (variations.isDue) return { ...(await variations.next()), origin: 'variation' };
-  const seed = nextSeed++;
-  if (task.strategy !== undefined) {
-    const plan = strategyOf(task.strategy, { system })(seed);
-    return { ...(await runOn(system, plan, { recording: false })), origin: task.strategy };
-  }
-  const run = await runSeed(system, seed, false);
-  variations.learn(run.result);
-  return { ...run, origin: strategyBehind(seed, run.result.plan) };
+  const slot = search.next();
+  const run = await runHere(system, search.planOf(slot), false);
+  search.report(slot, run.result);
+  return { ...run, origin: slot.derived?.kind ?? task.strategy ?? strategyBehind(slot.seed) };
 }
 
 function factsOf({ result: { findings, plan, faultsFired }, subject }) {

@@ -345,11 +345,11 @@ function runsOf(
   firstIndex: number,
 ): PoolRun[] {
   if (runs.length !== plans.length) throw new Error(`a worker answered ${runs.length} runs of ${plans.length}`);
-  return runs.map(({ hash, wallMs, result }, i) => {
+  return runs.map(({ hash, wallMs, result, plan: rewritten }, i) => {
     const plan = plans[i]!;
     if (hashOf(plan) !== hash)
       throw new Error(`run ${firstIndex + i}: the worker's plan differs from the coordinator's`);
-    return { result: { ...result, plan }, wallMs };
+    return { result: { ...result, plan: rewritten ?? plan }, wallMs, ...(rewritten && { sent: plan }) };
   });
 }
 

@@ -127,7 +127,16 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
 const answerForm = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('runs'),
-    runs: z.array(z.strictObject({ hash: z.string(), wallMs: z.number(), result: resultForm })).max(RUNS_MAX),
+    runs: z
+      .array(
+        z.strictObject({
+          hash: z.string(),
+          wallMs: z.number(),
+          result: resultForm,
+          plan: z.unknown().transform(planOf).optional(),
+        }),
+      )
+      .max(RUNS_MAX),
   }),
   z.strictObject({ kind: z.literal('refused'), text: z.string(), remedy: z.string() }),
 ]);
@@ -181,7 +190,12 @@ export function readRefusal(value: unknown): Refusal | null {
 }
 
 export function answerOf(runs: readonly PoolRun[], build: Build): Answer {
-  const carried = runs.map(({ result: { plan, ...result }, wallMs }) => ({ hash: hashOf(plan), wallMs, result }));
+  const carried = runs.map(({ result: { plan, ...result }, wallMs, sent }) => ({
+    hash: hashOf(sent ?? plan),
+    wallMs,
+    result,
+    ...(sent && { plan }),
+  }));
   return { ...build, packed: pack({ kind: 'runs', runs: carried }) };
 }
 

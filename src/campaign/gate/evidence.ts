@@ -6,6 +6,7 @@ export interface GateRun {
   readonly variant: string;
   readonly profile: string;
   readonly seed: number;
+  readonly derived?: string | undefined;
   readonly verdict: string;
   readonly reason: string;
   readonly property: string;

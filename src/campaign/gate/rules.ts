@@ -1,3 +1,4 @@
+import { runName } from '../../plan/run-name.ts';
 import { covers } from '../signature.ts';
 import { hasExpired, type Waiver, waives } from '../waivers.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
@@ -57,8 +58,8 @@ function reason(rule: GateRule, text: string, replay: string | null = null): Gat
   return { rule, text, replay: replay === '' ? null : replay };
 }
 
-function name({ scenario, variant, profile, seed }: GateRun): string {
-  return `${scenario} ${variant}${profile === 'intended' ? '' : ` ${profile}`} seed ${seed}`;
+function name({ scenario, variant, profile, seed, derived }: GateRun): string {
+  return `${scenario} ${variant}${profile === 'intended' ? '' : ` ${profile}`} ${runName({ seed, derived })}`;
 }
 
 function lostRuns({ runs }: GateEvidence): GateReason[] {
@@ -101,8 +102,8 @@ function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[
   }
   return [
     ...[...failures].map(([what, list]) => {
-      const { seed, again, placed } = list[0]!;
-      const text = `${what} (${runCount(list.length)}, first seed ${seed})`;
+      const { seed, derived, again, placed } = list[0]!;
+      const text = `${what} (${runCount(list.length)}, first ${runName({ seed, derived })})`;
       return reason('unexpected-failure', placed === undefined ? text : `${text}: ${placed}`, again);
     }),
     ...[...passes].map(([what, list]) =>

@@ -3,6 +3,7 @@ import { readConfig } from '../../campaign/config.ts';
 import type { Variables } from '../../explore/budget.ts';
 import { exploreSeeds } from '../../explore/exploration.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import { countText } from '../../report/explain/words.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -96,9 +97,11 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
     const explored = await exploring;
     const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more, no fault took effect`;
     const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
+    const derived =
+      explored.derived === 0 ? [] : [`the search also made ${countText(explored.derived, 'derived run')}`];
     const hasSeeds = explored.races === undefined || explored.events > 0;
     const lines = hasSeeds
-      ? [`${explored.passed} seeds passed${idle}${known}`, ...explored.exercised.lines]
+      ? [`${explored.passed} seeds passed${idle}${known}`, ...derived, ...explored.exercised.lines]
       : [`passed${explored.accepted === 0 ? '' : `, with ${explored.accepted} accepted`}; no seed was run`];
     return { system, verdict: 'passed', message: lines.join('\n  '), ...explored };
   } catch (error) {

@@ -1,4 +1,5 @@
 import type { CampaignEngine } from '../../campaign/engine.ts';
+import { derivedName } from '../../campaign/run-row.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { Triage } from '../../campaign/triage.ts';
@@ -33,7 +34,16 @@ export async function reportedSignatures(
     const bundle = wanted ? await again.bundles.of(first, again.engine, again.campaign) : null;
     const line = (verb: string): string | null =>
       bundle === null ? null : `npx firedrill ${verb} ${targetWords(bundle)}`;
-    reported.push({ ...row, unexpected: first !== undefined, bundle, replay: line('replay'), shrink: line('shrink') });
+    const earliest = store.runs(id, row.firstIndex, row.firstIndex)[0]!;
+    const firstRun = earliest.index < 0 ? earliest.origin : derivedName(earliest);
+    reported.push({
+      ...row,
+      ...(firstRun && { firstRun }),
+      unexpected: first !== undefined,
+      bundle,
+      replay: line('replay'),
+      shrink: line('shrink'),
+    });
   }
   return reported;
 }

@@ -13,7 +13,6 @@ import { campaignName } from '../../campaign/resume.ts';
 import { rowOf } from '../../campaign/run-row.ts';
 import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { RunRow } from '../../campaign/store/rows.ts';
-import { branchingOf } from '../../campaign/strategy.ts';
 import { summarise } from '../../campaign/summary.ts';
 import { Triage } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
@@ -243,13 +242,12 @@ async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceS
 const POINT_MS = 2_000;
 
 async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
-  const { record, order } = campaign;
+  const { record } = campaign;
   const { options, out, store, interrupt, bundles, meter, endsMs, accepted } = session;
-  const { strategy, unrestricted, profile, seedFrom } = record.spec;
+  const { strategy, unrestricted, profile } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
   const system = drawnSystemOf(campaign);
-  const branching = system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom);
-  const remember = beginSearch(system, branching, record, store, (line) => out.stderr(`firedrill: ${line}\n`));
+  const { search, remember } = beginSearch(campaign, store, (line) => out.stderr(`firedrill: ${line}\n`));
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),
@@ -260,15 +258,14 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       store,
       id: record.id,
       name: campaignName(record),
-      order,
+      search,
       engine,
       plans,
-      branching,
       isOver: () => performance.now() >= endsMs || options.only === 'races' || system?.firstRun?.isFutile === true,
       signal: interrupt.signal,
       stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
       onRun: (row, found) => {
-        meter.add(row);
+        meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);
       },
     });

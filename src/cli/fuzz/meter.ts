@@ -40,6 +40,7 @@ export class FuzzMeter {
   private readonly startedMs: number;
   /** What earlier sessions had done. */
   private readonly before: { readonly atMs: number; readonly runs: number; readonly events: number };
+  private derived = 0;
   private runs = 0;
   private events = 0;
   private virtualUs = 0;
@@ -68,7 +69,9 @@ export class FuzzMeter {
     this.features = store.throughputOf(id).map((point) => point.features);
   }
 
-  add({ events, virtualUs, verdict }: RunRow): void {
+  /** `derived` counts the runs that the search has added to the seeds so far. */
+  add({ events, virtualUs, verdict }: RunRow, derived: number): void {
+    this.derived = derived;
     this.runs++;
     this.events += events;
     this.virtualUs += virtualUs;
@@ -95,10 +98,11 @@ export class FuzzMeter {
   state(nowMs: number): FuzzProgressState {
     const seconds = Math.max(1, nowMs - this.startedMs) / 1_000;
     const runs = this.before.runs + this.runs;
-    const left = this.runs === 0 ? -1 : ((this.total - runs) * seconds) / this.runs;
+    const total = this.total < 0 ? -1 : this.total + this.derived;
+    const left = this.runs === 0 ? -1 : ((total - runs) * seconds) / this.runs;
     return {
       runs,
-      total: this.total,
+      total,
       runsPerSecond: this.runs / seconds,
       eventsPerSecond: this.events / seconds,
       virtualPerSecond: this.virtualUs / 1_000_000 / seconds,

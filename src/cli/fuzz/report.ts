@@ -17,6 +17,8 @@ import type { SessionFigures } from './meter.ts';
 export type ReportedSignature = TriagedSignature & {
   /** False where all its failures are declared by their scenarios, or accepted. */
   readonly unexpected: boolean;
+  /** The name of the first run, if no seed gives it. `firstSeed` is then only the seed of its random choices. */
+  readonly firstRun?: string;
   readonly bundle: string | null;
   readonly replay: string | null;
   readonly shrink: string | null;

@@ -1,26 +1,35 @@
-import type { Branching, Memory } from '../../campaign/branching.ts';
+import { deriversOf } from '../../campaign/search/derivers.ts';
+import { Search } from '../../campaign/search/search.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
-import type { CampaignRecord } from '../../campaign/store/rows.ts';
-import { missingStrategyNote } from '../../campaign/strategy.ts';
-import type { System } from '../../engine/system.ts';
+import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import { countText } from '../../report/explain/words.ts';
+import type { OpenCampaign } from './campaign.ts';
 
-const NOTHING: Memory = { visits: [], stems: [] };
-
-/** Lets a campaign go on from the runs that earlier ones have kept. Returns the function that stores its own at its end. */
+/** The search of a campaign, which goes on from what earlier ones have kept. `remember` stores its own memory at the end. */
 export function beginSearch(
-  system: System | undefined,
-  branching: Branching | null,
-  { id, spec }: CampaignRecord,
+  { record: { id, spec }, order }: OpenCampaign,
   store: CampaignStore,
   say: (line: string) => void,
-): () => void {
-  const note = system && missingStrategyNote(spec.strategy, system);
+): { readonly search: Search; remember(): void } {
+  const { strategy, unrestricted } = spec;
+  const system = systemOf(spec.system);
+  const note = spec.variants.includes('swarm') ? missingStrategyNote(strategy, system) : undefined;
   if (note !== undefined) say(note);
-  if (system?.learning === undefined || branching === null || spec.unrestricted) return () => {};
-  const memory: Memory = JSON.parse(store.beginMemory(id, `${system.id} ${system.learning}`, JSON.stringify(NOTHING)));
-  branching.recall(memory);
-  if (memory.stems.length > 0)
-    say(`the search goes on from ${countText(memory.stems.length, 'run')} of earlier campaigns`);
-  return () => store.endMemory(id, JSON.stringify(branching.finish()));
+  const profile = spec.profile === 'intended' ? undefined : spec.profile;
+  const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : [];
+  const search = new Search(order, (seed) => strategyOf(strategy, { system, unrestricted, profile })(seed), derivers);
+  if (system.learning === undefined || derivers.length === 0 || unrestricted)
+    return { search, remember: () => search.finish() };
+  const stored = JSON.parse(store.beginMemory(id, `${system.id} ${system.learning}`, '{}'));
+  // Earlier versions stored the memory of the branches alone.
+  const byKind = 'stems' in stored ? { branch: stored } : stored;
+  for (const deriver of derivers) if (deriver.kind in byKind) deriver.recall?.(byKind[deriver.kind]);
+  const stems: number = byKind.branch?.stems.length ?? 0;
+  if (stems > 0) say(`the search goes on from ${countText(stems, 'run')} of earlier campaigns`);
+  const remember = (): void => {
+    search.finish();
+    store.endMemory(id, JSON.stringify(Object.fromEntries(derivers.map((each) => [each.kind, each.memory?.()]))));
+  };
+  return { search, remember };
 }

@@ -1,6 +1,7 @@
 import { covers } from '../../campaign/signature.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { runName } from '../../plan/run-name.ts';
 import { summaryLines } from '../../races/summary.ts';
 import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
@@ -55,6 +56,9 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
   ];
   return [
     `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
+    ...(summary.derived > 0
+      ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
+      : []),
     ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
     ...(bound === null ? [] : [paint.good(bound.text)]),
     ...(features === 0 ? [] : [`coverage: ${features} features`]),
@@ -92,11 +96,11 @@ function sessionLine({ session, campaign }: FuzzReport): string {
 
 function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, columns: number): string[] {
   if (signatures.length === 0) return [];
-  const rows = signatures.map(({ count, signature, triage, firstSeed, unexpected }) => {
+  const rows = signatures.map(({ count, signature, triage, firstSeed, firstRun, unexpected }) => {
     const isAccepted =
       !unexpected && accepted.counts.some((each) => each.runs > 0 && covers(each.signature, signature));
     const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
-    return [count, unexpected ? paint.bad(signature) : signature, seen, firstSeed];
+    return [count, unexpected ? paint.bad(signature) : signature, seen, firstRun ?? firstSeed];
   });
   const lines = signatures.flatMap(({ triage, replay, shrink }) => [
     ...(triage.seen === 'corpus' ? [`  ${triage.entry}: ${triage.note}`] : []),
@@ -110,8 +114,8 @@ function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): s
   if (runs.length === 0) return [];
   return [
     paint.bad(`${what}:`),
-    ...runs.map(({ scenario, variant, seed, reason, detail, again }) => {
-      const line = `  ${scenario} ${variant} seed ${seed}: ${reason} ${plainText(firstCharacters(detail))}`;
+    ...runs.map(({ scenario, variant, seed, derived, reason, detail, again }) => {
+      const line = `  ${scenario} ${variant} ${runName({ seed, derived })}: ${reason} ${plainText(firstCharacters(detail))}`;
       return again === null ? line : `${line}\n    again: ${again}`;
     }),
   ];

@@ -10,6 +10,7 @@ import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { failuresOf, keyText, type Waiver, waives } from '../../campaign/waivers.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { planOfSeed } from '../../engine/generators.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
@@ -33,10 +34,10 @@ const BUNDLES_MAX = 20;
 /** Ends of runs that have no hash to compare. */
 const NO_HASH: readonly string[] = ['crashed', 'hung', NONDETERMINISM];
 
-/** Whether `firedrill run` makes a plan from the names in it: `run swarm` draws the plain plan of a seed and no other. */
+/** Whether `firedrill run` makes a plan from the names in it: `run swarm` knows only the default strategy. */
 function isNamed(plan: RunPlan): boolean {
   if (plan.settings?.['release'] !== undefined) return false;
-  return plan.variant !== 'swarm' || planText(plan) === planText(systemOf(plan.system).draw(plan.seed));
+  return plan.variant !== 'swarm' || planText(plan) === planText(planOfSeed(systemOf(plan.system), plan.seed));
 }
 
 /** Adds up what a gate has tried. Of most runs only what is judged is kept. */

@@ -4,12 +4,17 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import type { GateRun, RequiredGroup } from '../../campaign/gate/evidence.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgrade-plans.ts';
+import { CampaignOrder } from '../../campaign/order.ts';
 import type { Pool, PoolRun } from '../../campaign/pool.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import { runSearch } from '../../campaign/search/loop.ts';
+import { Search } from '../../campaign/search/search.ts';
 import { runsTwice, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';
 import { signatureOf } from '../../campaign/signature.ts';
-import { GENERATION, strategyOf } from '../../campaign/strategy.ts';
+import { DEFAULT_NAMES, GENERATION, strategyOf } from '../../campaign/strategy.ts';
+import { drawnId } from '../../cluster/registry/drawn.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../cluster/registry/registry.ts';
+import type { Outcome } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
@@ -118,22 +123,43 @@ export interface DrawnOptions {
 /** A configuration is tried with plans of the plain generator: only that one draws for any number of replicas. */
 const CONFIGURED = ['swarm'] as const;
 
-/** Runs drawn plans, a part at a time; gives them to `onRuns` and returns how many seeds of each strategy ran. */
+/** A gate's searches recall no campaign and do not branch. They derive only the runs that the system itself asks for. */
+function searchesOf({ drawn, systems, from, planOf }: DrawnOptions): Search[] {
+  return (planOf === null ? drawn.strategies : CONFIGURED).flatMap((name) =>
+    systems.map((system) => {
+      const order = new CampaignOrder(
+        [{ scenario: drawnId(system.id), variant: 'swarm' }],
+        from,
+        from + (drawn.seeds ?? SEED_MAX) - 1,
+      );
+      const derivers = DEFAULT_NAMES.includes(name) ? system.derivers?.() : undefined;
+      return new Search(order, planOf ?? strategyOf(name, { system }), derivers ?? []);
+    }),
+  );
+}
+
+/** Runs the searches in turns, and returns how many seeds of each have run. */
 export async function runDrawn(
-  { drawn, systems, from, planOf }: DrawnOptions,
-  execute: (plans: readonly RunPlan[]) => Promise<unknown>,
+  options: DrawnOptions,
+  execute: (plans: readonly RunPlan[]) => Promise<readonly (Outcome | undefined)[]>,
 ): Promise<number> {
-  const { seeds, time, strategies } = drawn;
+  const { seeds, time } = options.drawn;
+  const searches = searchesOf(options);
   const endsMs = performance.now() + (time ?? 0) / 1_000;
-  const part = Math.min(GENERATION, seeds ?? 32);
   let done = 0;
   while (seeds === undefined ? performance.now() < endsMs : done < seeds) {
-    const count = Math.min(part, (seeds ?? SEED_MAX) - done);
-    for (const name of planOf === null ? strategies : CONFIGURED) {
-      const own = Array.from({ length: count }, (_, index) => from + done + index);
-      for (const system of systems) await execute(own.map(planOf ?? strategyOf(name, { system })));
-    }
-    done += count;
+    done = seeds === undefined ? done + 32 : Math.min(seeds, done + GENERATION);
+    for (const search of searches)
+      await runSearch(search, {
+        width: () => 1,
+        batch: () => GENERATION,
+        seedsMax: done,
+        isOver: () => false,
+        async run(slots) {
+          const outcomes = await execute(slots.map((slot) => search.planOf(slot)));
+          for (const [at, outcome] of outcomes.entries()) if (outcome) search.report(slots[at]!, outcome);
+        },
+      });
   }
   return done;
 }
@@ -142,7 +168,7 @@ export async function runDrawn(
 export async function runGated(pool: Pool, plans: readonly RunPlan[], offset: number): Promise<GatedRun[]> {
   const first = await pool.run(plans);
   const twice = first.flatMap(({ result }, index) => (runsTwice(offset + index, result) ? [index] : []));
-  const second = await pool.run(twice.map((index) => serialisedPlan(plans[index]!)));
+  const second = await pool.run(twice.map((index) => serialisedPlan(first[index]!.result.plan)));
   const again = new Map(twice.map((index, place) => [index, second[place]!]));
   return first.map((run, index) => gatedRun(run, again.get(index) ?? null));
 }
@@ -159,6 +185,7 @@ export function gatedRun({ result, wallMs }: PoolRun, second: PoolRun | null): G
     variant,
     profile,
     seed,
+    derived: plan.derived,
     verdict,
     reason: drifts ? NONDETERMINISM : judged.reason,
     property,

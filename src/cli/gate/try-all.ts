@@ -1,13 +1,16 @@
 /** Runs everything that a policy asks for. */
+
 import { availableParallelism } from 'node:os';
 import { planHash } from '../../campaign/expand.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
-import { addedSystems } from '../../cluster/registry/registry.ts';
+import { addedSystems, systemOf } from '../../cluster/registry/registry.ts';
+import type { Outcome } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { runName } from '../../plan/run-name.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { Progress } from '../terminal/progress.ts';
 import type { Attestation } from './attestation.ts';
@@ -47,7 +50,7 @@ function poolOf({ context: { engine }, builds, progress }: Setting, jobs: number
       builds.add(plan.system, files);
       // Second runs and canaries come on top, so the count goes past the total, silently.
       if (++done > total) return;
-      const latest = `${plan.scenario} ${plan.variant} seed ${plan.seed} ${verdict}`;
+      const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
       progress.show({ label: 'gate: runs', total, done, latest });
     },
   });
@@ -57,6 +60,7 @@ function poolOf({ context: { engine }, builds, progress }: Setting, jobs: number
 class DistinctRuns {
   repeated = 0;
   private readonly seen = new Set<string>();
+  private readonly outcomes = new Map<string, Outcome>();
   private readonly pool: Pool;
   private readonly ledger: GateLedger;
 
@@ -76,7 +80,18 @@ class DistinctRuns {
     }
     const gated = await runGated(this.pool, fresh, offset);
     for (const each of gated) this.ledger.add(each);
+    for (const [at, { result }] of gated.entries()) {
+      const { plan, verdict, reason, property, reached } = result;
+      if (systemOf(plan.system).derivers)
+        this.outcomes.set(planHash(planText(fresh[at]!)), { plan, verdict, reason, property, reached });
+    }
     return gated.map(({ result }) => result);
+  }
+
+  /** The same for a search. One that derives runs needs the outcome of each plan, also of a repeated one. */
+  async search(plans: readonly RunPlan[]): Promise<(Outcome | undefined)[]> {
+    await this.run(plans);
+    return this.outcomes.size === 0 ? [] : plans.map((plan) => this.outcomes.get(planHash(planText(plan))));
   }
 }
 
@@ -114,7 +129,7 @@ export async function tryAll(setting: Setting, from: number, found: readonly Run
     const ofLast = (await pool.run(twins)).map(({ result }) => result);
     let seeds = 0;
     if (drawn !== undefined && systems.length > 0)
-      seeds = await runDrawn({ drawn, systems, from, planOf: config?.planOf ?? null }, (part) => distinct.run(part));
+      seeds = await runDrawn({ drawn, systems, from, planOf: config?.planOf ?? null }, (part) => distinct.search(part));
     for (const probe of config?.probes(from) ?? []) ledger.add(await probe(await context.engine.runPlan()));
     // A canary may be the candidate's own binary, and what only it has reached was not tested.
     setting.endCounting();

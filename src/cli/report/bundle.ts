@@ -2,6 +2,7 @@ import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { runName } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel, ReportRun } from '../../report/model.ts';
@@ -34,10 +35,10 @@ export async function bundleModel(
   const run = runOfBundle(path, traced);
   const assembly = new ReportAssembly(context);
   assembly.add(run);
-  const { scenario, variant, seed } = bundle.plan;
+  const { scenario, variant, seed, derived } = bundle.plan;
   const parts = {
     kind: 'bundle',
-    title: `${scenario} ${variant} seed ${seed}`,
+    title: `${scenario} ${variant} ${runName({ seed, derived })}`,
     source: path,
     mutants,
     shown: run.signature === '' ? await checkedDetail(traced, run, context) : null,

@@ -5,8 +5,10 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
+import { derivedName } from '../../campaign/run-row.ts';
 import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../campaign/store/rows.ts';
+import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -124,7 +126,9 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
   const { index, seed, scenario, variant, verdict, expected, reason, property, signature, traceHash, events } = row;
   const profile = spec.profile;
   const named = { scenario, variant, profile, seed } as RunPlan;
-  const bundle = row.planJson === '' ? null : bundlePath(context.reports, { plan: named, traceHash });
+  const derived = derivedName(row);
+  const bundle =
+    row.planJson === '' ? null : bundlePath(context.reports, { plan: JSON.parse(row.planJson), traceHash });
   const there = bundle !== null && existsSync(bundle);
   return {
     id: `${runId(named)}-${index}`,
@@ -133,6 +137,7 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
     variant,
     profile,
     seed,
+    ...(derived && { derived }),
     verdict,
     expected,
     reason,
@@ -145,13 +150,17 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
     wallMs: row.wallMs,
     alertToRecoveryUs: row.recoveryUs ?? -1,
     bundle: there ? bundle : null,
-    replay: there ? `npx firedrill replay ${targetWords(bundle)}` : seedLine(row, named, context),
+    replay: there
+      ? `npx firedrill replay ${targetWords(bundle)}`
+      : spec.unrestricted
+        ? ''
+        : seedLine(row, named, context),
   };
 }
 
-/** Only plans of the plain generator and of scenario files follow from their seed; others need their bundle. */
+/** Only plans of the default strategy and of scenario files follow from their seed; others need their bundle. */
 function seedLine({ scenario, origin }: RunRow, named: RunPlan, { entries }: ReportContext): string {
-  return systemDrawnAs(scenario) !== undefined && origin !== 'swarm' ? '' : againOf(named, entries);
+  return systemDrawnAs(scenario) !== undefined && !DEFAULT_NAMES.includes(origin) ? '' : againOf(named, entries);
 }
 
 function explanationOf({ verdict, property, reason, detail }: RunRow): string {

@@ -1,5 +1,6 @@
 import { basename, extname, join } from 'node:path';
 import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
+import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { subjectOf } from '../../report/subject.ts';
@@ -85,10 +86,10 @@ async function traceText({ what, format }: ReportOptions, context: ReportContext
     const { trace } = windowAround(traced.trace, findings[0]?.atUs ?? virtualUs, DETAIL_EVENTS_MAX);
     return (await import('../../report/export/shiviz.ts')).shivizReport(trace);
   }
-  const { system, scenario, variant, seed, profile } = bundle.plan;
+  const { system, scenario, variant, seed, derived, profile } = bundle.plan;
   const about = {
     subject: `Subject: ${subjectOf([{ system, profile }])}`,
-    run: `${scenario} ${variant} seed ${seed}`,
+    run: `${scenario} ${variant} ${runName({ seed, derived })}`,
     bundle: what,
   };
   return (await import('../../report/export/perfetto.ts')).perfettoReport(traced.trace, about);

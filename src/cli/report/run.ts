@@ -64,6 +64,7 @@ export function runOfResult(
   return {
     id: runId(plan),
     system: plan.system,
+    ...(plan.derived && { derived: plan.derived }),
     scenario,
     variant,
     profile,

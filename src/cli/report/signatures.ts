@@ -31,7 +31,7 @@ export class SignatureSums {
     };
     this.sums.set(run.signature, sum);
     sum.count++;
-    if (sum.seeds.size < SEEDS_MAX) sum.seeds.add(run.seed);
+    if (run.derived === undefined && sum.seeds.size < SEEDS_MAX) sum.seeds.add(run.seed);
     sum.scenarios.add(run.scenario);
     if (!run.expected) sum.unexpected ??= run;
   }
@@ -64,6 +64,7 @@ function signatureRow(
     note: '',
     scenarios: [...scenarios].sort(),
     seeds: [...seeds].sort((one, other) => one - other),
+    ...(shown.derived && { derived: shown.derived }),
     bundle: shown.bundle,
     replay: shown.replay === '' ? null : shown.replay,
     shrink: null,

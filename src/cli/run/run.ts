@@ -5,6 +5,7 @@ import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
+import { runName } from '../../plan/run-name.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
@@ -184,7 +185,7 @@ async function runJobs(
       watchdogMs: engine.watchdogMs,
       onRun: ({ result: { plan, verdict } }) => {
         done++;
-        const latest = `${plan.scenario} ${plan.variant} seed ${plan.seed} ${verdict}`;
+        const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
         progress.show({ label, total: jobs.length, done, latest });
       },
     },

@@ -15,6 +15,7 @@ import { systemOf } from '../../cluster/registry/registry.ts';
 import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
@@ -144,7 +145,7 @@ function keep(options: ShrinkCommandOptions, result: RunResult, shrunk: Shrunk, 
   const { property, site } = shrunk.failure;
   const { plan } = result;
   const text = planScenarioText(plan, `${property} at ${site}`, [
-    `Made by firedrill shrink from a run of ${plan.scenario} ${plan.variant}, seed ${plan.seed}; fails ${property} (${site}).`,
+    `Made by firedrill shrink from a run of ${plan.scenario} ${plan.variant}, ${runName(plan)}; fails ${property} (${site}).`,
     `Run it: npx firedrill run ${targetWords(path)}`,
   ]);
   try {

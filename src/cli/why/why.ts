@@ -6,6 +6,7 @@ import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Finding } from '../../plan/result.ts';
+import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { mainFinding, type Recorded } from '../../report/explain/explain.ts';
 import { explainChecked } from '../../report/explain/needless.ts';
@@ -62,7 +63,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     out.stdout(`${JSON.stringify({ bundle: path, scenario, variant, seed, runs, saved, explanation }, null, 2)}\n`);
   } else {
     const lines = [
-      `${scenario} ${variant} seed ${seed}: failed`,
+      `${scenario} ${variant} ${runName(bundle.plan)}: failed`,
       ...explanationLines(explanation, painter(out.colour)),
       '',
       ...curveLines(odds, runs).map(plainText),

@@ -84,6 +84,7 @@ export function joined(systems: ReadonlyMap<Journey, System>, definition: System
     draw: (seed) => planOf('portfolio', seed),
     generators: first.generators!.map((each) => ({ ...each, draw: (seed) => planOf(each.name, seed) })),
     branch: (plan, point, draw) => systemOf(plan).branch?.(plan, point, draw) ?? null,
+    hasten: (plan) => systemOf(plan).hasten?.(plan) ?? plan,
     build: (engine, options) => systemOf(engine.plan).build(engine, options),
     shrinking: {
       ...first.shrinking,

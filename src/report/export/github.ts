@@ -1,3 +1,4 @@
+import { runName } from '../../plan/run-name.ts';
 import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
@@ -35,12 +36,12 @@ function gateAnnotations({ gate }: ReportModel): Annotation[] {
 function signatureAnnotations({ signatures }: ReportModel): Annotation[] {
   return signatures
     .filter(({ unexpected, signature }) => unexpected && !isLostSignature(signature))
-    .map(({ signature, meaning, count, scenarios, seeds, replay, shrink, detail }) => ({
+    .map(({ signature, meaning, count, scenarios, seeds, derived, replay, shrink, detail }) => ({
       level: 'error',
       title: signature,
       message: [
         ...(detail?.explanation === undefined ? [] : [...explanationLines(detail.explanation), '']),
-        `${count} failures in ${scenarios.join(', ')}, first seed ${seeds[0] ?? '?'}: ${meaning}`,
+        `${count} failures in ${scenarios.join(', ')}, first ${derived ?? `seed ${seeds[0] ?? '?'}`}: ${meaning}`,
         ...(replay === null ? [] : [`replay: ${replay}`]),
         ...(shrink === null ? [] : [`shrink: ${shrink}`]),
       ].join('\n'),
@@ -63,16 +64,25 @@ function runAnnotations({ runs, totals }: ReportModel): Annotation[] {
     {
       level: 'warning',
       title: 'inconclusive runs',
-      message: `these runs prove nothing: ${reasons}\nfirst: ${first!.replay || `${first!.scenario} seed ${first!.seed}`}`,
+      message: `these runs prove nothing: ${reasons}\nfirst: ${first!.replay || `${first!.scenario} ${runName(first!)}`}`,
     },
   ];
 }
 
-function oddAnnotation({ scenario, variant, seed, verdict, reason, explanation, replay }: ReportRun): Annotation {
+function oddAnnotation({
+  scenario,
+  variant,
+  seed,
+  derived,
+  verdict,
+  reason,
+  explanation,
+  replay,
+}: ReportRun): Annotation {
   const message = verdict === 'passed' ? 'passed, although it is expected to fail' : explanation;
   return {
     level: 'error',
-    title: `${scenario} ${variant} seed ${seed}: ${reason === '' ? verdict : reason}`,
+    title: `${scenario} ${variant} ${runName({ seed, derived })}: ${reason === '' ? verdict : reason}`,
     message: [message, ...(replay === '' ? [] : [replay])].join('\n'),
   };
 }

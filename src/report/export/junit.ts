@@ -1,3 +1,4 @@
+import { runName } from '../../plan/run-name.ts';
 import { exercisedLines } from '../exercised.ts';
 import { type Explanation, explanationLines } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
@@ -100,12 +101,12 @@ function failureOf(
   const [first] = unexpected;
   if (first === undefined) return [];
   const passedInstead = first.verdict === 'passed';
-  const [explained, seed] = explanationOf(model, unexpected) ?? [];
-  const words = seed === first.seed ? explained?.headline : undefined;
+  const [explained, name] = explanationOf(model, unexpected) ?? [];
+  const words = name === runName(first) ? explained?.headline : undefined;
   const what = passedInstead ? `passed, although it is expected to fail ${declared}` : (words ?? first.explanation);
-  const message = `${unexpected.length} of ${runs} runs did not end as expected; seed ${first.seed}: ${what}`;
+  const message = `${unexpected.length} of ${runs} runs did not end as expected; ${runName(first)}: ${what}`;
   const type = passedInstead ? 'unexpected-pass' : first.property;
-  const steps = explained === undefined ? [] : [`seed ${seed}:`, ...explanationLines(explained), ''];
+  const steps = explained === undefined ? [] : [`${name}:`, ...explanationLines(explained), ''];
   return [element('failure', { message, type }, [[...steps, ...linesOf(unexpected)].join('\n')])];
 }
 
@@ -113,15 +114,15 @@ function failureOf(
 function explanationOf(
   { signatures }: ReportModel,
   runs: readonly ReportRun[],
-): [Explanation, seed: number] | undefined {
+): [Explanation, name: string] | undefined {
   const detail = signatures.find((each) => runs.some(({ id }) => id === each.detail?.run.id))?.detail;
-  return detail?.explanation === undefined ? undefined : [detail.explanation, detail.run.seed];
+  return detail?.explanation === undefined ? undefined : [detail.explanation, runName(detail.run)];
 }
 
 function errorOf(lost: readonly ReportRun[]): XmlElement[] {
   const [first] = lost;
   if (first === undefined) return [];
-  const message = `${lost.length} runs say nothing about the system; seed ${first.seed}: ${first.reason}`;
+  const message = `${lost.length} runs say nothing about the system; ${runName(first)}: ${first.reason}`;
   return [element('error', { message, type: first.reason }, [linesOf(lost).join('\n')])];
 }
 
@@ -132,8 +133,8 @@ function countsText(group: ReportGroup): string {
 }
 
 function linesOf(runs: readonly ReportRun[]): string[] {
-  const lines = runs.slice(0, NAMED_MAX).flatMap(({ seed, verdict, property, explanation, replay }) => {
-    const head = `seed ${seed}: ${verdict} ${property}${explanation === '' ? '' : ` (${explanation})`}`;
+  const lines = runs.slice(0, NAMED_MAX).flatMap(({ seed, derived, verdict, property, explanation, replay }) => {
+    const head = `${runName({ seed, derived })}: ${verdict} ${property}${explanation === '' ? '' : ` (${explanation})`}`;
     return replay === '' ? [head] : [head, `  ${replay}`];
   });
   return runs.length <= NAMED_MAX ? lines : [...lines, `... and ${runs.length - NAMED_MAX} more`];

@@ -1,3 +1,4 @@
+import { runName } from '../../plan/run-name.ts';
 import { binaryCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import { comparisonLines, type Explanation, secondsText } from '../explanation.ts';
@@ -129,8 +130,8 @@ function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
 
 function stepsPart({ signature, detail }: ReportSignature): string {
   if (detail?.explanation === undefined) return '';
-  const { scenario, seed } = detail.run;
-  const title = `## ${safe(signature)} (${safe(scenario)}, seed ${seed})`;
+  const { scenario, seed, derived } = detail.run;
+  const title = `## ${safe(signature)} (${safe(scenario)}, ${runName({ seed, derived })})`;
   return [title, safe(detail.explanation.headline), ...explanationParts(detail.explanation)].join('\n\n');
 }
 
@@ -151,12 +152,12 @@ function explanationParts({ comparison, steps, notes }: Explanation): string[] {
 function signaturesPart({ signatures }: ReportModel): string {
   if (signatures.length === 0) return '';
   const rows = signatures.map(
-    ({ signature, meaning, count, unexpected, note, seeds, replay, shrink }: ReportSignature) =>
+    ({ signature, meaning, count, unexpected, note, seeds, derived, replay, shrink }: ReportSignature) =>
       row([
         String(count),
         unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'declared',
         `${code(signature)}<br>${safe(meaning)}`,
-        String(seeds[0] ?? ''),
+        safe(derived ?? String(seeds[0] ?? '')),
         [replay, shrink].flatMap((line) => (line === null ? [] : [code(line)])).join('<br>'),
       ]),
   );

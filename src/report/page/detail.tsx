@@ -142,13 +142,13 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
 function Head({ detail, signature }: { detail: ReportDetail; signature: ReportSignature | undefined }) {
   const { run } = detail;
   return (
-    <Section title={signature?.signature ?? `${run.scenario}, ${run.variant}, seed ${run.seed}`}>
+    <Section title={signature?.signature ?? `${run.scenario}, ${run.variant}, ${run.derived ?? `seed ${run.seed}`}`}>
       {signature === undefined ? null : <p>{signature.meaning}</p>}
       <Figures
         rows={[
           ['scenario', run.scenario],
           ['variant', run.variant],
-          ['seed', String(run.seed)],
+          run.derived === undefined ? ['seed', String(run.seed)] : ['derived run', run.derived],
           ['events', grouped(run.events)],
           ['virtual time', durationOf(run.virtualUs)],
         ]}

@@ -63,7 +63,8 @@ function Rows({ part, rows }: { part: string; rows: readonly Numbered[] }) {
             <td>
               {each.scenarios.join(', ')}
               <div class="quiet">
-                {each.seeds.length === 1 ? 'seed' : 'seeds'} {each.seeds.join(', ')}
+                {each.seeds.length === 0 ? each.derived : each.seeds.length === 1 ? 'seed' : 'seeds'}{' '}
+                {each.seeds.join(', ')}
               </div>
             </td>
             <td>

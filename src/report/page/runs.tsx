@@ -32,7 +32,7 @@ export function Runs({ model }: { model: ReportModel }) {
                 {run.variant} · {run.profile}
               </div>
             </td>
-            <td class="number">{run.seed}</td>
+            <td class="number">{run.derived ?? run.seed}</td>
             <td>
               <Verdict verdict={run.verdict} expected={run.expected} />
               {run.reason === '' ? null : <div class="quiet">{run.reason}</div>}

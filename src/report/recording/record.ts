@@ -1,6 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { runName } from '../../plan/run-name.ts';
 import { explainChecked } from '../explain/needless.ts';
 import { explanation } from '../findings.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
@@ -54,7 +55,7 @@ function rowsOfKind(chunks: readonly Chunk[], kind: number): number[] {
 }
 
 /** A plan in a few words. */
-export function titleOf({ scenario, variant, seed, mutant }: RunPlan): string {
+export function titleOf({ scenario, variant, seed, derived, mutant }: RunPlan): string {
   const drawn = scenario === variant ? scenario : `${scenario} ${variant}`;
-  return `${drawn} seed ${seed}${mutant === null ? '' : `, mutant ${mutant}`}`;
+  return `${drawn} ${runName({ seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}`;
 }

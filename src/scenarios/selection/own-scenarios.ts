@@ -1,5 +1,6 @@
 import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../cluster/registry/registry.ts';
+import { planOfSeed } from '../../engine/generators.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { instructionOf, procedureOf } from '../controls/procedure.ts';
@@ -42,7 +43,7 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
       return shelved && expectedIn(shelved.scenario, variant, profile);
     },
     plan: (id, variant, seed) => {
-      if (variant === 'swarm') return (systemDrawnAs(id) ?? systemOf(FIRST_SYSTEM_ID)).draw(seed);
+      if (variant === 'swarm') return planOfSeed(systemDrawnAs(id) ?? systemOf(FIRST_SYSTEM_ID), seed);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);
       if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
       throw new UserError(

@@ -53,6 +53,8 @@ export const recipesOf = (names: readonly string[]): AnyRecipe[] => [
 ];
 
 const STRIKE_MS = 1_000;
+/** A hastened fault still meets clients that are this many times quicker than in the baseline. */
+const HASTE = 64;
 
 export const endOf = ({ atMs, forMs = STRIKE_MS }: Strike): Us => (atMs + forMs) * MS;
 
@@ -175,13 +177,12 @@ function onClient(fault: FaultPlan): FaultPlan {
   return fault.kind === 'process.crash' ? { ...fault, kind: 'client.kill', durationUs: 0, params: {} } : fault;
 }
 
-/** The plan with its drawn, timed faults moved into the first half of the work that a run of it has shown. */
-export function hastened(plan: RunPlan, { fromUs, untilUs }: Baseline): RunPlan {
-  const spanUs = Math.max(1, Math.floor((untilUs - fromUs) / 2));
+/** The plan with its generated, timed faults moved close to the beginning of the clients' work. */
+export function hastened(plan: RunPlan, { fromUs }: Baseline): RunPlan {
   const faults = plan.faults.map((fault) => {
     const { trigger } = fault;
     if (trigger.kind !== 'at' || trigger.atUs < fromUs || !fault.label.startsWith('f')) return fault;
-    return { ...fault, trigger: { ...trigger, atUs: fromUs + ((trigger.atUs - fromUs) % spanUs) } };
+    return { ...fault, trigger: { ...trigger, atUs: fromUs + Math.floor((trigger.atUs - fromUs) / HASTE) } };
   });
   return { ...plan, faults };
 }

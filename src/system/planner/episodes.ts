@@ -9,8 +9,6 @@ import { MS, type Us } from '../../sim/time.ts';
 
 /** What services get to begin listening before their clients start. */
 export const HEAD_START_US: Us = 100 * MS;
-/** Reached once for each episode in which a fault took effect. */
-export const FAULT_EPISODE = 'fault-episode';
 /** Reached when the clients start again. */
 export const CLIENTS_START = 'clients-start';
 

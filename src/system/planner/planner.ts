@@ -2,13 +2,15 @@
  * The one way from a seed to a plan of a user's system. A strategy chooses the faults, and then a fixed list of steps
  * completes the plan. `explore`, `fuzz` and `gate` all get their plans here.
  */
+
 import { hash } from 'node:crypto';
+import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
 import { weighted } from '../../faults/search/moves.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { Aimed } from './aimed.ts';
-import { drawPlan, withStrikes } from './draw.ts';
+import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
 import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
@@ -59,7 +61,7 @@ const SWARM = 'swarm';
 /** Against the shares of the strategies for replicated logs, in src/replicated/search/strategies.ts. */
 const SWARM_SHARE = 3;
 
-export function plannerOf(planning: Planning): Pick<System, 'draw' | 'generators' | 'branch' | 'learning'> {
+export function plannerOf(planning: Planning): Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learning'> {
   const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
   const { strategies, branch } = searchOf(planning);
   const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
@@ -78,7 +80,15 @@ export function plannerOf(planning: Planning): Pick<System, 'draw' | 'generators
   const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
   const generators = [{ name: 'portfolio', share: 1, draw }, ...named];
   const hasFaults = definition.faults?.length !== 0;
-  return { draw, branch, generators, ...(definition.workload && hasFaults && { learning: digestOf(definition) }) };
+  const hasten = (plan: RunPlan): RunPlan =>
+    hastened(plan, (sharedBootOf(plan) ? sharedBoot!.stage : planning).baseline);
+  return {
+    draw,
+    branch,
+    hasten,
+    generators,
+    ...(definition.workload && hasFaults && { learning: digestOf(definition) }),
+  };
 }
 
 /** Covers what a definition allows its plans. The programs and the paths of a checkout may change from night to night. */

@@ -22,7 +22,7 @@ import { requestsTo } from '../definition/servers.ts';
 import { withSettings } from '../definition/settings.ts';
 import { hasStartup } from '../definition/startup.ts';
 import { ProgramFaults } from '../faults/program-faults.ts';
-import { needsCodePoints } from '../planner/branches.ts';
+import { needsCodePoints } from '../planner/code-points.ts';
 import type { Baseline } from '../planner/draw.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import { Fallbacks } from '../programs/fallbacks.ts';

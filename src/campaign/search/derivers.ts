@@ -1,0 +1,28 @@
+import type { Deriver } from '../../engine/deriver.ts';
+import type { System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { BLOCK, Branching } from './branching.ts';
+
+export const RETRY = 'retry';
+
+/** What the default search of `explore` and `fuzz` adds to the seeds of a system. */
+export function deriversOf(system: System): Deriver[] {
+  return [
+    ...(system.branch ? [new Branching(system)] : []),
+    ...(system.derivers?.() ?? []),
+    ...(system.hasten ? [retries(system.hasten)] : []),
+  ];
+}
+
+/** Clients that choose their own pauses may be done before the first fault. Such a seed gets a run with earlier faults. */
+function retries(hasten: NonNullable<System['hasten']>): Deriver {
+  const waiting: RunPlan[] = [];
+  return {
+    kind: RETRY,
+    due: (seeds, isLast) => (isLast ? Infinity : seeds % BLOCK === 0 ? BLOCK : 0),
+    learn({ reason, derived, plan }) {
+      if (reason === 'vacuous' && derived === undefined) waiting.push(hasten(plan()));
+    },
+    derive: () => waiting.shift() ?? null,
+  };
+}

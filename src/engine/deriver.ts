@@ -1,0 +1,43 @@
+import type { RunPlan } from '../plan/plan.ts';
+import type { RunResult } from '../plan/result.ts';
+import type { Stream } from '../sim/random.ts';
+
+/** How a run has ended. A campaign stores all of this, so a resumed one learns the same again. */
+export interface Outcome {
+  readonly verdict: string;
+  readonly reason: string;
+  readonly property: string;
+  readonly reached: RunResult['reached'];
+  /** Needed only where the run has rewritten its plan. */
+  readonly plan?: RunPlan;
+}
+
+/** A finished run of a search. */
+export interface Lesson extends Omit<Outcome, 'plan'> {
+  /** The name of a derived run. It is undefined for the run of a seed. */
+  readonly derived: string | undefined;
+  /** The plan of its result. That of a seed may be generated again at each call. */
+  plan(): RunPlan;
+}
+
+/**
+ * Makes further runs out of what earlier ones have shown. They run between the seeds, and take the place of none. A search
+ * calls these methods in the same order with any number of jobs, so a deriver needs no more care to be deterministic.
+ */
+export interface Deriver {
+  /** Begins the names of its runs, as in `branch-15`. */
+  readonly kind: string;
+  /**
+   * How many runs it may add when so many seeds have begun. With Infinity it goes on until it has no plan although it has
+   * learned from every run. The search waits for earlier results only where this is above 0.
+   */
+  due(seeds: number, isLast: boolean): number;
+  /** Hears of all runs in their order. The newest ones are held back, so that the workers stay busy. */
+  learn(lesson: Lesson): void;
+  /** The plan of the run with this name. Null ends its turn. */
+  derive(name: string, draw: (label: string) => Stream): RunPlan | null;
+  /** What the next campaign is to know, as a JSON value. */
+  memory?(): unknown;
+  /** Gets the memory of an earlier campaign, before any other call. */
+  recall?(memory: unknown): void;
+}
