@@ -12,7 +12,6 @@ export type RunPlanFunction = typeof runPlan;
 
 /** To a worker: run this plan. Plans travel as JSON text, so that every run is a run of a serialised plan. */
 export interface RunRequest {
-  readonly index: number;
   readonly planJson: string;
   /** Whether the result is to carry coverage features (R25). */
   readonly coverage?: boolean;
@@ -31,7 +30,6 @@ export type PlanlessResult = Omit<RunResult, 'plan'>;
 export type RunAnswer =
   | {
       readonly kind: 'done';
-      readonly index: number;
       readonly result: PlanlessResult;
       /** Only if the run has rewritten it. */
       readonly plan?: RunPlan;
@@ -39,7 +37,7 @@ export type RunAnswer =
       readonly files?: FilesRead;
     }
   /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
-  | { readonly kind: 'threw'; readonly index: number; readonly user: boolean; readonly text: string };
+  | { readonly kind: 'threw'; readonly user: boolean; readonly text: string };
 
 /**
  * Serves run requests in a child process, one at a time, until the parent goes away. The engine is loaded once, before
@@ -58,7 +56,7 @@ export function serveRuns(load: () => Promise<RunPlanFunction>): void {
 }
 
 async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
-  const { index, planJson, coverage, slim, stopAt, filesOf } = request;
+  const { planJson, coverage, slim, stopAt, filesOf } = request;
   const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };
   try {
     const runPlan = await loaded;
@@ -70,7 +68,6 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
     const rewritten = result.plan !== plan && { plan: result.plan };
     return {
       kind: 'done',
-      index,
       ...rewritten,
       result: slim === true ? slimmed(result) : planless(result),
       wallMs,
@@ -79,7 +76,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
   } catch (error) {
     const user = isUserError(error);
     const text = error instanceof Error ? (user ? error.message : (error.stack ?? error.message)) : String(error);
-    return { kind: 'threw', index, user, text };
+    return { kind: 'threw', user, text };
   }
 }
 

@@ -1,11 +1,13 @@
 /** A failure's bundle, and the commands that replay and accept it. */
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+
+import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { buildWith } from '../campaign/bullmq/build.ts';
 import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
 import { findConfig } from '../campaign/config.ts';
 import { type FailureKey, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
+import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
 import type { RunResult } from '../plan/result.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { systemReason } from '../plan/user-error.ts';
@@ -102,11 +104,6 @@ function testCommand(test = process.argv[1] ?? ''): string {
 function writeBundle(path: string, system: System, result: RunResult, failure: FailureKey): void {
   const { version } = JSON.parse(readFileSync(`${import.meta.dirname}/../../package.json`, 'utf8'));
   const built = `${version}+${buildWith(version, system.digest).build}`;
-  const unfinished = `${path}.unfinished-${process.pid}`;
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(
-    unfinished,
-    bundleText({ ...bundleContent(result, built, process.version, system.environment), failure }),
-  );
-  renameSync(unfinished, path);
+  makeFolder(dirname(path));
+  writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system.environment), failure }));
 }

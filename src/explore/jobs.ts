@@ -1,8 +1,10 @@
 /** The worker processes of an exploration. It makes every run itself for which they give no result. */
+
 import { availableParallelism, freemem } from 'node:os';
-import { Worker, workerEntry } from '../campaign/pool.ts';
+import { Pool, workerEntry } from '../campaign/pool.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import { isLost } from '../plan/result.ts';
 
 const WATCHDOG_MS = 600_000;
 /** Starting Node and loading firedrill, which comes on top of preparing the system. */
@@ -16,35 +18,26 @@ export function jobsThatPay(prepareMs: number, leftMs: number): number {
 }
 
 export class Jobs {
-  private readonly workers = new Set<Worker>();
-  private idle: Worker[] = [];
-  private readonly waiting: ((worker: Worker) => void)[] = [];
-
-  get count(): number {
-    return this.workers.size;
-  }
+  count = 0;
+  private pool: Pool | undefined;
 
   /** A single job needs no worker. */
   start(count: number, config: string | undefined): void {
     if (count < 2 || config === undefined) return;
-    const options = { worker: workerEntry(), env: { ...process.env, FIREDRILL_CONFIG: config } };
-    this.idle = Array.from({ length: count }, () => new Worker(options, this.workers));
+    const env = { ...process.env, FIREDRILL_CONFIG: config };
+    this.pool = new Pool({ jobs: count, worker: workerEntry(), env, watchdogMs: WATCHDOG_MS });
+    this.count = count;
   }
 
   /** Undefined without workers, and for a run that has thrown or lost its process. */
   async run(plan: RunPlan): Promise<RunResult | undefined> {
-    if (this.count === 0) return undefined;
-    const worker = this.idle.pop() ?? (await new Promise<Worker>((take) => this.waiting.push(take)));
-    const request = { index: 0, planJson: JSON.stringify(plan) };
-    const tried = this.count === 0 ? undefined : await worker.run(request, plan, WATCHDOG_MS);
-    const next = this.waiting.shift();
-    if (next === undefined) this.idle.push(worker);
-    else next(worker);
-    return tried?.kind === 'done' ? tried.run.result : undefined;
+    const run = await this.pool?.runOne(plan).catch(() => undefined);
+    return run === undefined || isLost(run.result) ? undefined : run.result;
   }
 
   stop(): void {
-    for (const worker of this.workers) worker.kill();
-    this.workers.clear();
+    this.pool?.close();
+    this.pool = undefined;
+    this.count = 0;
   }
 }

@@ -1,6 +1,6 @@
-import { planOfSeed } from '../engine/generators.ts';
 import type { System } from '../engine/system.ts';
 import { prepared } from '../engine/systems/defined.ts';
+import { planOfSeed } from '../engine/systems/generators.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
 import { UserError } from '../plan/user-error.ts';

@@ -2,8 +2,8 @@ import { CampaignOrder } from '../../src/campaign/order.ts';
 import { deriversOf } from '../../src/campaign/search/derivers.ts';
 import { Search } from '../../src/campaign/search/search.ts';
 import type { Outcome } from '../../src/engine/deriver.ts';
-import { planOfSeed } from '../../src/engine/generators.ts';
 import type { System } from '../../src/engine/system.ts';
+import { planOfSeed } from '../../src/engine/systems/generators.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 
 /** The default search of a system over a range of seeds. */

@@ -2,7 +2,6 @@ import type Database from 'better-sqlite3';
 import type { BinaryCoverage } from '../../plan/own-code.ts';
 import { openDatabase, openToRead } from './open.ts';
 import type {
-  CampaignMedians,
   CampaignRecord,
   CampaignSpec,
   CampaignState,
@@ -198,19 +197,6 @@ export class CampaignStore {
       unexpected: sum(({ expected }) => expected === 0),
       byReason,
     };
-  }
-
-  medians(id: number): CampaignMedians {
-    const median = (column: 'events' | 'acknowledged' | 'faults_fired'): number => {
-      const judged = "FROM run WHERE campaign = @id AND reason NOT IN ('crashed', 'hung')";
-      const middle = `(SELECT (max(count(*), 1) - 1) / 2 ${judged})`;
-      const [row] = this.all<{ value: number }>(
-        `SELECT ${column} AS value ${judged} ORDER BY ${column} LIMIT 1 OFFSET ${middle}`,
-        { id },
-      );
-      return row?.value ?? 0;
-    };
-    return { events: median('events'), acknowledged: median('acknowledged'), faultsFired: median('faults_fired') };
   }
 
   /** Marks with the number of runs that reached them, by name. */

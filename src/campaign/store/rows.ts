@@ -85,13 +85,6 @@ export interface CampaignTotals {
   readonly byReason: Readonly<Record<string, number>>;
 }
 
-/** The lower of the two middle values where the number of runs is even. Crashed and hung runs have no size. */
-export interface CampaignMedians {
-  readonly events: number;
-  readonly acknowledged: number;
-  readonly faultsFired: number;
-}
-
 /** Where a campaign stood at a moment. Counts are totals since its start, over all its sessions. */
 export interface ThroughputPoint {
   /** Milliseconds of work since the campaign began. */

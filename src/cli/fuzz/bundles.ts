@@ -29,7 +29,7 @@ export class FuzzBundles {
   heard({ verdict, expected, signature }: RunRow, { result }: PoolRun): void {
     if (verdict !== 'failed' || expected || this.seen.has(signature)) return;
     this.seen.add(signature);
-    this.write(bundlePath(this.reports, result), () => bundleOf(result, this.versions));
+    this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
   }
 
   /** The bundle of a stored failure; a run that has none yet is made again. Null where it cannot be had. */
@@ -41,27 +41,19 @@ export class FuzzBundles {
     const job = { campaign: `${campaign}/bundle`, firstIndex: row.index, count: 1 };
     const [run] = await engine.run({ ...job, source: { kind: 'plans', plans: [plan] }, priority: 'retest' });
     if (run?.result.traceHash !== row.traceHash) return null;
-    return this.write(path, () => bundleOf(run.result, this.versions));
+    return this.write(path, () => writeBundle(path, bundleOf(run.result, this.versions)));
   }
 
   /** The plan of a run that has no hash to compare: it crashed, hung or differed. */
   planOf({ scenario, variant, seed, planHash, planJson }: RunRow): string | null {
-    if (this.problem !== null) return null;
     const path = planPath(this.reports, { scenario, variant, seed }, planHash);
-    try {
-      writePlan(path, JSON.parse(planJson) as RunPlan);
-      return path;
-    } catch (error) {
-      if (!isUserError(error)) throw error;
-      this.problem = error.message;
-      return null;
-    }
+    return this.write(path, () => writePlan(path, JSON.parse(planJson) as RunPlan));
   }
 
-  private write(path: string, content: () => ReturnType<typeof bundleOf>): string | null {
+  private write(path: string, write: (path: string) => void): string | null {
     if (this.problem !== null) return null;
     try {
-      writeBundle(path, content());
+      write(path);
       return path;
     } catch (error) {
       if (!isUserError(error)) throw error;

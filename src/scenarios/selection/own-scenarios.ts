@@ -1,6 +1,6 @@
 import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../cluster/registry/registry.ts';
-import { planOfSeed } from '../../engine/generators.ts';
+import { planOfSeed } from '../../engine/systems/generators.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { instructionOf, procedureOf } from '../controls/procedure.ts';

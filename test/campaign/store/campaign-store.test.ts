@@ -46,11 +46,10 @@ describe('the campaign store', () => {
     second.close();
   });
 
-  it('counts by verdict and reason, and takes medians of the runs that have a size', () => {
+  it('counts by verdict and reason', () => {
     const store = openNew();
     const id = store.create(SPEC);
     expect(store.totals(id)).toMatchObject({ runs: 0, byReason: {} });
-    expect(store.medians(id)).toEqual({ events: 0, acknowledged: 0, faultsFired: 0 });
     store.putRuns(id, ROWS);
     expect(store.totals(id)).toEqual({
       runs: 7,
@@ -61,7 +60,6 @@ describe('the campaign store', () => {
       byReason: { crashed: 1, vacuous: 1 },
     });
     // Indexes 0 1 2 4 5 6: the lower middle is 2; faults 0 0 1 1 2 4.
-    expect(store.medians(id)).toEqual({ events: 10_002, acknowledged: 102, faultsFired: 1 });
   });
 
   it('ignores an index that is stored already, with all that would be derived from it', () => {

@@ -13,7 +13,6 @@ function contentOf(store: CampaignStore): object {
   const of = ({ id }: { id: number }): object => ({
     runs: store.runs(id, 0, 1_000),
     totals: store.totals(id),
-    medians: store.medians(id),
     marks: store.marks(id),
     features: store.featureCount(id),
     signatures: store.signatures(id),
