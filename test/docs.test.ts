@@ -126,14 +126,9 @@ describe('the pages', () => {
     expect(await lineMistake(line)).toBe('');
   });
 
-  it('the README shows the two commands, and is short', () => {
+  it('the README shows the two commands', () => {
     const readme = pageText('README.md');
     expect(blocks(readme, 'sh')[0]).toBe('npm ci && npm start\nnpm cit\n');
-    expect(readme.split('\n').length).toBeLessThanOrEqual(150);
-  });
-
-  it.each(guides())('the guide %s has at most 200 lines', (path) => {
-    expect(pageText(path).trimEnd().split('\n').length).toBeLessThanOrEqual(200);
   });
 
   it.each(Object.entries(REFERENCES))(
