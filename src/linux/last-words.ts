@@ -42,9 +42,14 @@ const PLUMBING =
   /(^|\/)(runtime|zap|zapcore|capnslog|logrus|rustc|libsanitizer|compiler-rt|python3[.\d]*)[/@]|(^|\/)(log\/log|logger)\.go/;
 const NETWORK_ERROR =
   /connection (refused|reset|timed out|aborted|closed)|closed (the )?connection|network is unreachable|SocketTimeoutException|(TimeoutError:|urlopen error) timed out|broken pipe|no route to host|i\/o timeout|name resolution|server misbehaving/i;
-/** What else a fault can do to a node that then stops on purpose. */
-const HARDSHIP =
-  /time[d ]*out|deadline|unavailable|unreachable|connect|\bjoin|quorum|lost.*(leader|lease)|(leader|lease).*lost|no leader|expired|clock|already in use|\block(ed|file)?\b/i;
+/** How a node words a timeout or a missing peer. Words never excuse an exit: the run must show that trouble too. */
+const PEER_TROUBLE = anyOf(
+  NETWORK_ERROR,
+  /time[d ]*out|deadline|unavailable|unreachable|connect|\bjoin|expired|went away|peer.*\b(eof|down|gone)\b/,
+  /\b(lost|no|without) (\w+ ){0,2}(leader|lease|quorum|majority|peer|lock|session|heartbeat)/,
+  /(leader|lease|quorum|majority|peer|lock|session)\w* (\w+ )?lost/,
+);
+const CLOCK_TROUBLE = /\bclock|\btime (went|moved|jumped)/;
 /** How the C library and the runtimes word the errors of a refused call. */
 const LACK =
   /function not implemented|(operation|protocol|family|type) not supported|protocol not available|no locks available|\b(ENOSYS|ENOTSUP|EOPNOTSUPP)\b/i;
@@ -65,6 +70,9 @@ export interface LastMoment extends Pick<Ending, 'code' | 'signal'>, Partial<Pic
   readonly followsDiskError?: boolean;
 }
 
+/** What a program gives as the reason for its exit, if a fault can cause that. */
+export type Blamed = 'peer' | 'clock' | 'space' | '';
+
 /** An exit with an error code, but without the report of a crash. */
 export interface Exit {
   readonly code: number;
@@ -73,8 +81,7 @@ export interface Exit {
   /** As the `code` of a {@link Crash}. */
   readonly excuse: string;
   readonly isFatal: boolean;
-  /** Whether that line is about a timeout, a missing peer or the like. */
-  readonly namesHardship: boolean;
+  readonly blames: Blamed;
 }
 
 export interface Crash {
@@ -94,11 +101,14 @@ function reportIn(lines: readonly string[]): readonly string[] {
 
 const causesIn = (report: readonly string[]): string[] => report.filter((line) => line.startsWith('Caused by: '));
 
-/** The error of a fault that explains a deliberate stop with these words, or ''. */
-function excuseOf(words: string, { diskError, followsDiskError }: LastMoment): string {
+/**
+ * The error of a fault that explains a deliberate stop with these words, or ''. Nodes log failed connections all the time,
+ * so those count only in the `reason` itself.
+ */
+function excuseOf(words: string, { diskError, followsDiskError }: LastMoment, reason = words): string {
   // A program may keep an error until it needs the file, and then names it.
   if (diskError !== '' && (followsDiskError || DISK_ERROR.test(words))) return diskError;
-  return NETWORK_ERROR.test(words) ? 'ECONNRESET' : '';
+  return NETWORK_ERROR.test(reason) ? 'ECONNRESET' : '';
 }
 
 export function crashIn(lines: readonly string[], ending: LastMoment): Crash | undefined {
@@ -140,19 +150,25 @@ export function refusalIn(lines: readonly string[], { code, signal }: Ending, is
   return isService && signal === '' ? lines.find((line) => BAD_USAGE.test(line)) : undefined;
 }
 
+function blamedIn(line: string): Blamed {
+  if (DISK_ERROR.test(line) || /\b(disk|free) space/.test(line)) return 'space';
+  if (CLOCK_TROUBLE.test(line)) return 'clock';
+  return PEER_TROUBLE.test(line) ? 'peer' : '';
+}
+
 export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
   const segfault = lines.find((line) => CAUGHT_SEGFAULT.test(line));
   if (segfault !== undefined)
-    return { code: ending.code, printed: segfault, excuse: ACCIDENT, isFatal: true, namesHardship: false };
+    return { code: ending.code, printed: segfault, excuse: ACCIDENT, isFatal: true, blames: '' };
   const last = lines.filter((line) => /^\S/.test(line)).slice(-LAST_LINES);
   const fatal = last.findLast((line) => FATAL.test(line));
   const printed = fatal ?? last.at(-1) ?? '';
   return {
     code: ending.code,
     printed,
-    excuse: excuseOf(fatal ?? last.join('\n'), ending),
+    excuse: excuseOf(fatal ?? last.join('\n'), ending, printed),
     isFatal: fatal !== undefined,
-    namesHardship: HARDSHIP.test(printed),
+    blames: blamedIn(printed.toLowerCase()),
   };
 }
 

@@ -12,6 +12,7 @@ export type Counted =
   | 'store'
   | 'met'
   | 'excused'
+  | 'excused-line'
   | 'total';
 
 export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;

@@ -35,6 +35,12 @@ interface ExercisedFault {
   readonly metWork?: number;
 }
 
+interface ExcusedLine {
+  readonly reason: string;
+  readonly line: string;
+  readonly count: number;
+}
+
 /** What runs have exercised while their clients were at work. */
 export interface Exercised {
   readonly runs: number;
@@ -54,6 +60,8 @@ export interface Exercised {
   readonly faults: readonly ExercisedFault[];
   /** The crashes that did not fail their runs, by reason. Absent if there was none. */
   readonly excusedCrashes?: Readonly<Record<string, number>>;
+  /** What those programs printed last. Lines that differ only in their numbers count as one. The most frequent first. */
+  readonly excusedLines?: readonly ExcusedLine[];
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -94,7 +102,7 @@ export class ExerciseSum {
       }));
     const excused = this.after(workMark('excused', ''));
     const counts = {
-      ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused) }),
+      ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       runs: this.runs,
       isCounted: total('runs') > 0,
       routes: this.routeList(),
@@ -126,6 +134,17 @@ export class ExerciseSum {
   private after(start: string): [name: string, count: number][] {
     const names = [...this.counts.keys()].filter((mark) => mark.startsWith(start)).sort();
     return names.map((mark) => [mark.slice(start.length), this.counts.get(mark)!]);
+  }
+
+  private excusedList(): ExcusedLine[] {
+    const distinct = new Map<string, ExcusedLine>();
+    for (const [name, count] of this.after(workMark('excused-line', ''))) {
+      const cut = name.indexOf(': ');
+      const key = name.replace(/\w*\d\w*/g, '0');
+      const first = distinct.get(key) ?? { reason: name.slice(0, cut), line: name.slice(cut + 2), count: 0 };
+      distinct.set(key, { ...first, count: first.count + count });
+    }
+    return [...distinct.values()].sort((one, other) => other.count - one.count);
   }
 
   private routeList(): ExercisedRoute[] {
@@ -195,9 +214,10 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
   ];
 }
 
-export function excusedLines({ excusedCrashes = {} }: Pick<Exercised, 'excusedCrashes'>): string[] {
-  const counts = Object.entries(excusedCrashes).map(([reason, count]) => `${count} ${reason}`);
-  return counts.length === 0 ? [] : [`Excused crashes: ${counts.join(', ')}`];
+export function excusedLines(exercised: Pick<Exercised, 'excusedCrashes' | 'excusedLines'>): string[] {
+  const counts = Object.entries(exercised.excusedCrashes ?? {}).map(([reason, count]) => `${count} ${reason}`);
+  const lines = (exercised.excusedLines ?? []).map(({ count, reason, line }) => `  ${count} ${reason}: ${line}`);
+  return counts.length === 0 ? [] : [`Excused crashes: ${counts.join(', ')}`, ...lines];
 }
 
 function faultsText(faults: Exercised['faults'], some: (items: readonly string[]) => string): string {

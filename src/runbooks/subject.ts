@@ -174,8 +174,8 @@ export class ScenarioSubject extends ProgramsSubject {
 
   override crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     this.log(host, site === '' ? error : `${error} (${site})`);
-    if (this.mayCrash(host) && code !== ACCIDENT) {
-      this.crashes.count(IN_RUNBOOK);
+    if (this.mayCrash(host) && code !== ACCIDENT && this.crashes.isPartOfIncident(host, unit)) {
+      this.crashes.count(IN_RUNBOOK, error);
       return;
     }
     const isRepeated = this.clients.includes(host) && unit.lives > 1;

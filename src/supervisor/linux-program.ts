@@ -85,7 +85,7 @@ export class LinuxProgram implements Running {
 
   signal(name: string): void {
     this.wasSignalled = true;
-    this.host.around.crashes.disturb();
+    this.host.around.crashes.signalled(this.host.machine.id);
     this.note(`gets ${name}`, '');
     if (this.isAlive) this.started?.signal(name);
   }
@@ -185,7 +185,8 @@ export class LinuxProgram implements Running {
     if (!around.crashes.isHarmless(error) && this.blamesRefusal(crash)) return;
     this.note(`crashes: ${error}`, frames[0] ?? '');
     if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
-    around.crashed(machine.id, this.unit, error, around.crashes.credible(code, this.startedUs), frames[0] ?? '');
+    const cause = around.crashes.credible(machine.id, code, this.startedUs);
+    around.crashed(machine.id, this.unit, error, cause, frames[0] ?? '');
   }
 
   private explain(ending: Ending): void {
@@ -208,6 +209,7 @@ export class LinuxProgram implements Running {
     // Many programs pass SIGTERM on in their exit code.
     else if (unit.isService && (!this.wasSignalled || isSeparate))
       around.crashes.exited(machine.id, unit, exit, this.startedUs);
+    else if (unit.isService && ending.signal === '') around.crashes.exitedOnSignal(exit);
   }
 
   private fold(kind: number, value: number): void {

@@ -29,12 +29,12 @@ export interface Unit {
 /** Decides which ends of Linux programs a fault explains. */
 export interface CrashJudge {
   isHarmless(line: string): boolean;
-  /** Something other than a fault has stopped a program, such as an upgrade or the last restart. */
-  disturb(): void;
-  /** The errno that a program gives as the reason for its end, or '' if nothing in the run can have caused that. */
-  credible(code: string, startedUs: Us): string;
+  signalled(host: number): void;
+  /** The errno that a program gives as the reason for its end, or '' if nothing that happened to its host can have caused that. */
+  credible(host: number, code: string, startedUs: Us): string;
   /** A service has exited with an error code, without a crash and without being told to. */
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us): void;
+  exitedOnSignal(exit: Exit): void;
 }
 
 /** What a host needs of the run around it, and tells it. */

@@ -81,12 +81,15 @@ describe('an exit with an error code, after which the service stays up', () => {
 
   it.each([
     ['giving up', {}, failedWith('giving up')],
-    ['n2: connection refused', {}, PASSED],
+    ['n2: connection refused', {}, failedWith('refused')],
     ['disk I/O error', {}, failedWith('disk I/O error')],
     ['F20260206 10:00:01 log.cc:3] gap', paused, failedWith('gap')],
     ['giving up', paused, PASSED],
     ['FATAL gap; sleep 3', paused, failedWith('gap')],
     ['FATAL lost the lease', paused, PASSED],
+    ['FATAL two owners hold the lock', paused, failedWith('two owners')],
+    ['FATAL entry 7 differs from that of the quorum', paused, failedWith('differs')],
+    ['giving up', { ...paused, failOnCrash: 'any' }, failedWith('giving up')],
     ['FATAL commit 9 is past the log', paused, failedWith('past the log')],
   ])('after the line %j with %j', async (line, settings, expected) => {
     expect(await replay(system(`sleep 1; echo ${line}; exit 1`, settings), 1)).toMatchObject(expected);
@@ -101,7 +104,9 @@ it.each([
     { fault: 'disk.full', host: 'db', atMs: 200, forMs: 30_000 },
     { fault: 'process.pause', host: 'db', atMs: 500, forMs: 1 },
   ];
-  const tested = await systemOf(system('sleep 40; echo giving up; exit 1', { strikes, durationMs: 45_000 }));
+  const tested = await systemOf(
+    system('sleep 40; echo too little disk space; exit 1', { strikes, durationMs: 45_000 }),
+  );
   const { plan } = (await runSeed(tested, 1, false)).result;
   const mark = `struck:${plan.faults[1]!.label}`;
   const endsOn = { kind: 'on', mark, nth: 1, host: -1, delayUs: endSeconds * 1e6 } as const;
@@ -144,6 +149,7 @@ describe('after a disk error', () => {
   it('the summary counts the crashes that were excused', async () => {
     const { exercised } = await explore(afterError('echo panic: cannot save; exit 2'), { seeds: 2 });
     expect(exercised.lines).toContain('Excused crashes: 2 after a disk error');
+    expect(exercised.lines).toContain('  2 after a disk error: panic: cannot save');
   });
 });
 

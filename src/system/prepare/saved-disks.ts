@@ -60,7 +60,7 @@ function restore(subject: ProgramsSubject, { disks, unixMs }: Saved): void {
   for (const [host, image] of disks) restoreDisk(world.machines[host]!.disk, installations[host]!.inodes, image);
   subject.startUnixMs = unixMs;
   startup!.isRestored = true;
-  subject.crashes.disturb(0);
+  subject.crashes.disturbances.wasInterrupted = true;
 }
 
 /** Each process makes the disks when it first needs them. They follow from the plan, so a bundle does not hold them. */

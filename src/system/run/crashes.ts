@@ -1,26 +1,28 @@
 import type { Engine } from '../../engine/engine.ts';
 import { ACCIDENT, type Exit } from '../../linux/last-words.ts';
+import { withoutTime } from '../../plan/line-kinds.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import type { Finding } from '../../plan/result.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { workMark } from '../../plan/work-marks.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { FROM_FAULTS, LACKS_PEER } from '../../supervisor/boot.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { CrashJudge, Unit } from '../../supervisor/unit.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
+import { AFTER_SIGNAL, Disturbances, WITHOUT_PEER } from './disturbances.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
 const COMES_BACK_US = 60 * SECOND;
 /** How SQLite words ENOSPC and EIO. Its drivers, and the libraries above them, give these errors many different codes. */
 const FROM_DISK = /database or disk is full|disk I\/O error/;
-/** A node may give up so long after a fault, when one of its timeouts is over. */
-const AFTERMATH_US = 30 * SECOND;
-/** For so long after its start, a program may find that its peers do not listen yet. */
-const STARTING_US = 10 * SECOND;
 /** A service that has failed counts as back when it has stayed up for so long. */
 const STEADY_US = 500 * MS;
 /** A life that is longer has not failed in its recovery. */
 const RECOVERY_US_MAX = 15 * SECOND;
+/** These bound what a result keeps of the excused lines. */
+const EXCUSED_LINES_MAX = 50;
+const LINE_LENGTH_MAX = 200;
 
 export const ON_EXCUSED_NODE = 'on a damaged or removed node';
 export const IN_RUNBOOK = 'in the incident of a runbook';
@@ -31,54 +33,41 @@ const firstMatch = (patterns: readonly RegExp[] | undefined, line: string): RegE
 /** Decides which crashes, exits and log lines of programs fail the run, and counts those that are excused. */
 export class Crashes implements CrashJudge {
   private readonly logLines: SystemDefinition['logLines'];
-  private readonly unexplained: (Pick<Finding, 'site' | 'args'> & { readonly host: number })[] = [];
+  readonly disturbances: Disturbances;
+  private readonly unexplained: Pick<Finding, 'site' | 'args'>[] = [];
   /** How long the latest recovery of each service ran before it failed. */
   private readonly recoveryUs = new Map<Unit, Us>();
-  private disturbedUs = -Infinity;
+  private readonly excusedLines = new Set<string>();
   private readonly engine: Engine;
   private readonly failOnCrash: NonNullable<SystemDefinition['failOnCrash']>;
-  private readonly faults: { label: string; isDelay: boolean; hosts: readonly number[]; fromUs: Us; untilUs: Us }[] =
-    [];
+  private readonly isExcused: (host: number) => boolean;
 
-  constructor(engine: Engine, { failOnCrash = 'unexpected', logLines }: SystemDefinition) {
-    this.logLines = logLines;
+  /** `isExcused` says whether a host is damaged or no member at this moment. */
+  constructor(engine: Engine, definition: SystemDefinition, isExcused: Crashes['isExcused']) {
+    this.logLines = definition.logLines;
     this.engine = engine;
-    this.failOnCrash = failOnCrash;
+    this.failOnCrash = definition.failOnCrash ?? 'unexpected';
+    this.isExcused = isExcused;
+    this.disturbances = new Disturbances(engine);
   }
 
-  /** To be called once the engine has its nemesis. */
-  watch(): void {
-    const { nemesis, world } = this.engine;
-    nemesis.fireListeners.push((fault, hosts) => {
-      const { label, durationUs } = fault;
-      const isDelay = /^(net\.|dns\.|process\.(pause|stall|slow-cpu)|disk\.stall)/.test(fault.kind);
-      this.faults.push({ label, isDelay, hosts, fromUs: world.nowUs, untilUs: world.nowUs + durationUs });
-    });
-    nemesis.endListeners.push((fault) => {
-      // The duration of a fault that waits for a mark is only its limit.
-      const noted = fault.endsOn && this.faults.find(({ label }) => label === fault.label);
-      if (noted !== undefined) noted.untilUs = world.nowUs;
-    });
-  }
-
-  /** Whether a fault that delays a boot, or one of a host other than this one, was in effect at some moment between two times. */
-  hadFault(host: number, fromUs: Us, untilUs: Us): boolean {
-    return this.faults.some(
-      (each) =>
-        each.fromUs <= untilUs && each.untilUs >= fromUs && (each.isDelay || each.hosts.some((hit) => hit !== host)),
-    );
-  }
-
-  disturb(atUs: Us = this.engine.world.nowUs): void {
-    this.disturbedUs = atUs;
+  signalled(host: number): void {
+    this.disturbances.noteSignal(host);
   }
 
   isHarmless(line: string): boolean {
     return firstMatch(this.logLines?.harmless, line) !== undefined;
   }
 
-  credible(code: string, startedUs: Us): string {
-    return code !== 'ECONNRESET' || this.calmFromUs >= 0 || this.isStarting(startedUs) ? code : '';
+  credible(host: number, code: string, startedUs: Us): string {
+    return code !== 'ECONNRESET' || this.disturbances.explainsNetworkError(host, startedUs) ? code : '';
+  }
+
+  /** Whether the incident or the operator may have broken this program, as a bad release or a wrong setting does. */
+  isPartOfIncident(host: number, unit: Unit): boolean {
+    // A Node service may throw an error of its own for any failed request, so only its recovery is judged.
+    if (unit.image.commands?.argv === undefined || !unit.isService) return true;
+    return this.failOnCrash !== 'any' && this.disturbances.wasTouched(host);
   }
 
   /** Why an uncaught error is no failure, in the words of the summary. '' if it is one. */
@@ -91,14 +80,21 @@ export class Crashes implements CrashJudge {
     if (code === 'EIO' || code === 'ENOSPC' || (!isWatched && FROM_DISK.test(error))) return 'after a disk error';
     if (FROM_FAULTS.test(code)) return 'after a network error';
     const { disturbedUs, world } = this.engine;
-    const calmFromUs = Math.max(disturbedUs, ...this.faults.map(({ untilUs }) => untilUs));
-    return code === LACKS_PEER && world.nowUs < calmFromUs + COMES_BACK_US ? 'at a start without a peer' : '';
+    const calmFromUs = Math.max(disturbedUs, this.disturbances.lastFaultEndsUs);
+    return code === LACKS_PEER && world.nowUs < calmFromUs + COMES_BACK_US ? WITHOUT_PEER : '';
   }
 
-  count(excuse: string): void {
+  count(excuse: string, printed: string): void {
     const { marks } = this.engine.world;
-    const mark = workMark('excused', excuse);
-    marks.set(mark, (marks.get(mark) ?? 0) + 1);
+    const [first = ''] = masked(printed).split('\n', 1);
+    const line = withoutTime(first)
+      .replace(/\p{Cc}/gu, ' ')
+      .slice(0, LINE_LENGTH_MAX);
+    const name = `${excuse}: ${line || '(no output)'}`;
+    if (this.excusedLines.size < EXCUSED_LINES_MAX) this.excusedLines.add(name);
+    const kept = this.excusedLines.has(name) ? name : `${excuse}: (further lines)`;
+    for (const mark of [workMark('excused', excuse), workMark('excused-line', kept)])
+      marks.set(mark, (marks.get(mark) ?? 0) + 1);
   }
 
   /** Checks a line that a service has printed. */
@@ -106,7 +102,7 @@ export class Crashes implements CrashJudge {
     if (this.logLines === undefined) return;
     const [plain, error] = [withoutColours(line), readableLine(line)];
     if (firstMatch(this.logLines.restart, plain) ?? firstMatch(this.logLines.restart, error))
-      kernel?.restartSoon(() => this.count('by logLines.restart'));
+      kernel?.restartSoon(() => this.count('by logLines.restart', error));
     const pattern = firstMatch(this.logLines.fatal, plain) ?? firstMatch(this.logLines.fatal, error);
     if (pattern === undefined || this.isHarmless(plain) || this.isHarmless(error)) return;
     const on = this.engine.world.machines[host]!.name;
@@ -117,11 +113,15 @@ export class Crashes implements CrashJudge {
     const { world } = this.engine;
     const livedUs = world.nowUs - startedUs;
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
-    const excuse =
-      this.excuseOf(this.credible(exit.excuse, startedUs), exit.printed, unit) || this.hardshipOf(exit, startedUs);
+    const excuse = this.excuseOfExit(host, unit, exit, startedUs);
     const args = { on: world.machines[host]!.name, code: exit.code, error: exit.printed, exitedUs: world.nowUs };
-    if (excuse === '') this.unexplained.push({ host, site: `fatal-exit: ${unit.image.name}`, args });
-    else this.count(excuse);
+    if (excuse === '') this.unexplained.push({ site: `fatal-exit: ${unit.image.name}`, args });
+    else this.count(excuse, exit.printed);
+  }
+
+  exitedOnSignal({ code, printed }: Exit): void {
+    // From 128 on, the code only passes the signal on.
+    if (code < 128) this.count(AFTER_SIGNAL, printed);
   }
 
   /** How long a service that has failed must stay up. */
@@ -135,29 +135,20 @@ export class Crashes implements CrashJudge {
   }
 
   /** Exits are reported when the services are back, because a service that stays down is the graver finding. */
-  reportExits(isExcused: (host: number) => boolean): boolean {
-    for (const { host, site, args } of this.unexplained.splice(0)) {
-      if (isExcused(host)) this.count(ON_EXCUSED_NODE);
-      else if (this.engine.running) this.engine.report('INV-NO-EXCEPTION', site, args);
-    }
+  reportExits(): boolean {
+    for (const { site, args } of this.unexplained.splice(0))
+      if (this.engine.running) this.engine.report('INV-NO-EXCEPTION', site, args);
     return this.engine.running;
   }
 
-  private get calmFromUs(): Us {
-    return Math.max(this.disturbedUs, ...this.faults.map(({ untilUs }) => untilUs));
-  }
-
-  private isStarting(startedUs: Us): boolean {
-    return this.engine.world.nowUs - startedUs < STARTING_US;
-  }
-
-  /** A fault explains an exit, unless the program has logged a fatal error about something that faults do not cause. */
-  private hardshipOf({ isFatal, namesHardship }: Exit, startedUs: Us): string {
-    const { world, plan } = this.engine;
-    if (plan.operator !== null) return IN_RUNBOOK;
-    if (this.failOnCrash === 'any' || (isFatal && !namesHardship)) return '';
-    if (world.nowUs <= this.calmFromUs + AFTERMATH_US) return 'as an exit soon after a fault';
-    const mayLackPeer = namesHardship && plan.cluster.replicaCount > 1 && this.isStarting(startedUs);
-    return mayLackPeer ? 'at a start without a peer' : '';
+  private excuseOfExit(host: number, unit: Unit, exit: Exit, startedUs: Us): string {
+    const { isFatal, blames, printed } = exit;
+    const excuse = this.excuseOf(this.credible(host, exit.excuse, startedUs), printed, unit);
+    if (excuse !== '') return excuse;
+    if (this.isExcused(host)) return ON_EXCUSED_NODE;
+    if (this.failOnCrash === 'any' || exit.excuse === ACCIDENT) return '';
+    if (this.engine.plan.operator !== null && this.isPartOfIncident(host, unit)) return IN_RUNBOOK;
+    // No fact explains a fatal error about something that faults do not cause, such as a broken invariant.
+    return isFatal && blames === '' ? '' : this.disturbances.factOf({ host, startedUs, blames });
   }
 }

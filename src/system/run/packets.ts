@@ -1,9 +1,10 @@
 import { describePacket, type Packet, rebuff } from '../../kernel/packet.ts';
 import type { World } from '../../sim/world.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
+import type { Disturbances } from './disturbances.ts';
 
 /** Gives the world words for packets, and lets a host whose programs were killed still refuse connections. */
-export function watchPackets(world: World, kernels: readonly Kernel[]): void {
+export function watchPackets(world: World, kernels: readonly Kernel[], disturbances: Disturbances): void {
   const answerForTheDead = (from: number, to: number, packet: Packet): void => {
     const { isUp, powered, boot } = world.machines[to]!;
     if (!powered || isUp) return;
@@ -13,5 +14,8 @@ export function watchPackets(world: World, kernels: readonly Kernel[]): void {
     else if (answer !== null) world.network.send(to, from, answer);
   };
   world.describe = describePacket;
-  world.network.tap = { onSend() {}, onDeliver: (from, to, packet) => answerForTheDead(from, to, packet as Packet) };
+  world.network.tap = {
+    onSend: (from, to, packet) => disturbances.notePacket(from, to, packet as Packet),
+    onDeliver: (from, to, packet) => answerForTheDead(from, to, packet as Packet),
+  };
 }

@@ -88,7 +88,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
     this.fallbacks = new Fallbacks(definition, engine.plan);
-    this.crashes = new Crashes(engine, definition);
+    this.crashes = new Crashes(engine, definition, (host) => this.cluster?.isExcused(host) === true);
     this.isFirstRun = baseline === null;
     this.upgradeUs =
       baseline === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), baseline.fromUs, baseline.untilUs);
@@ -108,7 +108,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.sqlite = new SqliteRun({ engine, world, definition, installations, servers: realServers }, key);
     Object.assign(this.view, { sql: this.sqlite.sql });
     if (baseline === null) this.upgrades.length = 0;
-    watchPackets(world, this.kernels);
+    watchPackets(world, this.kernels, this.crashes.disturbances);
     const run = {
       engine,
       services: this.servers,
@@ -167,7 +167,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   protected override restart(leftOff?: readonly number[]): boolean {
-    const isUp = super.restart(leftOff) && this.crashes.reportExits((host) => !!this.cluster?.isExcused(host));
+    const isUp = super.restart(leftOff) && this.crashes.reportExits();
     // A service that stays down because its database is damaged has failed by then, and its log says why.
     return isUp && (this.checks?.afterRestart(() => this.sqlite.damaged()) ?? true);
   }
@@ -179,7 +179,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     };
     super.start();
     this.clusterPrograms = this.replication?.connect(this.engine, this.kernels, this.definition);
-    this.crashes.watch();
+    this.crashes.disturbances.watch();
     for (const host of this.outside.keys()) this.machine(host).scheduleStart(0);
     const { engine, upgrades, kernels, upgradeUs, startup } = this;
     const planUpgrades = () =>
@@ -219,7 +219,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
-    if (cause === 'power-loss') this.crashes.disturb();
+    this.crashes.disturbances.noteStop(machine.id, cause);
     this.kernels[machine.id]?.halt(cause !== 'power-loss');
     // What Linux programs have stored through mappings reaches the page cache only now.
     if (this.keepsUnsynced) machine.disk.syncAll();
@@ -255,13 +255,13 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean {
-    return this.crashes.hadFault(host, fromUs, untilUs);
+    return this.crashes.disturbances.hadFault(host, fromUs, untilUs);
   }
 
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     const excuse = this.cluster?.isExcused(host) ? ON_EXCUSED_NODE : this.crashes.excuseOf(code, error, unit);
     const isBorne = excuse !== '';
-    if (isBorne) this.crashes.count(excuse);
+    if (isBorne) this.crashes.count(excuse, error);
     if (!isBorne) this.deaths?.push(error);
     if (this.deaths !== undefined || this.cluster?.isExcused(host)) return;
     if ((isBorne || this.isProbing) && unit.restart !== 'no') return;
@@ -273,6 +273,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   failed(host: number, unit: Unit, code: number): void {
+    this.crashes.disturbances.noteStop(host, 'exit');
     this.steadyFromUs.set(unit, this.world.nowUs + this.kernels[host]!.restartUs(unit) + this.crashes.steadyUs(unit));
     if (unit.restart !== 'no' || !this.engine.running || this.deaths !== undefined) return;
     if (this.cluster?.isExcused(host)) return;

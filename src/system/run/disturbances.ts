@@ -1,0 +1,206 @@
+/** What has happened to each host of a run. Only such a fact about a host can excuse the exit of its program. */
+import type { Engine } from '../../engine/engine.ts';
+import type { FaultTraits } from '../../faults/kind.ts';
+import type { Packet } from '../../kernel/packet.ts';
+import type { Blamed } from '../../linux/last-words.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+
+/** A program that names its trouble may give up this long after it, when one of its timeouts is over. */
+const TIMEOUT_US = 30 * SECOND;
+/** Any other exit must follow closely: within a second and four times the duration of the trouble, up to this limit. */
+const AFTERMATH_US_MAX = 10 * SECOND;
+/** A peer that is held up for less than this is only late. */
+const SILENCE_US_MIN = 100 * MS;
+/** For this long after its start, a program may not serve its peers yet. */
+const STARTING_US = 10 * SECOND;
+
+const LOST_PEER = 'after the loss of a peer';
+export const AFTER_SIGNAL = 'after a signal';
+export const WITHOUT_PEER = 'at a start without a peer';
+
+interface Period {
+  readonly fromUs: Us;
+  untilUs: Us;
+}
+
+interface NotedFault extends Period {
+  readonly plan: FaultPlan;
+  readonly disturbs: FaultTraits['disturbs'];
+  readonly hosts: readonly number[];
+  /** For a partition: by the number of a pair of hosts, whether it has separated them. */
+  readonly cuts: readonly boolean[] | undefined;
+}
+
+/** One life of a program that has just ended. */
+export interface Life {
+  readonly host: number;
+  readonly startedUs: Us;
+  /** What the program itself gives as the reason. */
+  readonly blames: Blamed;
+}
+
+const instant = (atUs: Us = -Infinity): Period => ({ fromUs: atUs, untilUs: atUs });
+const hits = ({ hosts }: NotedFault, host: number): boolean => hosts.length === 0 || hosts.includes(host);
+
+export class Disturbances {
+  private readonly engine: Engine;
+  private readonly faults: NotedFault[] = [];
+  /** By the number of a pair of hosts: when the first one last had business with the second. */
+  private readonly contactUs: Us[] = [];
+  /** Likewise: when the second one last refused or closed a connection of the first. */
+  private readonly resetUs: Us[] = [];
+  private readonly closedUs: Us[] = [];
+  /** By host: when one of its programs last ended, or was asked to. */
+  private readonly stoppedUs: Us[] = [];
+  private readonly signalledUs: Us[] = [];
+  /** Whether something other than a fault has stopped a program, such as an upgrade or the last restart. */
+  wasInterrupted = false;
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+  }
+
+  /** To be called once the engine has its nemesis. */
+  watch(): void {
+    const { nemesis, world } = this.engine;
+    nemesis.fireListeners.push((plan, hosts) => {
+      const { disturbs } = nemesis.kindOf(plan);
+      const cuts = plan.kind === 'net.partition' ? this.presentCuts() : undefined;
+      this.faults.push({ plan, disturbs, hosts, cuts, fromUs: world.nowUs, untilUs: world.nowUs + plan.durationUs });
+    });
+    nemesis.endListeners.push(({ label }) => {
+      // A mark or a repair may end a fault at another time than was planned.
+      const noted = this.faults.find(({ plan }) => plan.label === label);
+      if (noted !== undefined && (noted.plan.endsOn || noted.disturbs)) noted.untilUs = world.nowUs;
+    });
+  }
+
+  notePacket(from: number, to: number, { kind }: Packet): void {
+    const { nowUs } = this.engine.world;
+    if (kind === 'reset' || kind === 'unreachable') this.resetUs[this.pairOf(to, from)] = nowUs;
+    else this.contactUs[this.pairOf(from, to)] = nowUs;
+    if (kind === 'fin') this.closedUs[this.pairOf(to, from)] = nowUs;
+    // The receiver of a datagram need not answer.
+    if (kind === 'datagram') this.contactUs[this.pairOf(to, from)] = nowUs;
+  }
+
+  noteStop(host: number, cause: StopCause): void {
+    this.wasInterrupted ||= cause === 'power-loss' || cause === 'stop';
+    this.stoppedUs[host] = this.engine.world.nowUs;
+  }
+
+  noteSignal(host: number): void {
+    this.noteStop(host, 'stop');
+    this.signalledUs[host] = this.engine.world.nowUs;
+  }
+
+  get lastFaultEndsUs(): Us {
+    return Math.max(...this.faults.map(({ untilUs }) => untilUs));
+  }
+
+  /** Whether a fault that delays a boot, or one of a host other than this one, was in effect at some moment between two times. */
+  hadFault(host: number, fromUs: Us, untilUs: Us): boolean {
+    return this.faults.some((each) => {
+      const isDelay = each.disturbs !== undefined && each.disturbs !== 'clock';
+      return each.fromUs <= untilUs && each.untilUs >= fromUs && (isDelay || each.hosts.some((hit) => hit !== host));
+    });
+  }
+
+  /** Whether a fault has hit this host, or somebody has stopped or started its programs since the incident began. */
+  wasTouched(host: number): boolean {
+    const { world, nemesis } = this.engine;
+    const wasStarted = nemesis.firstFiredUs >= 0 && world.machines[host]!.startedUs >= nemesis.firstFiredUs;
+    return wasStarted || this.signalledUs[host] !== undefined || this.faults.some((fault) => hits(fault, host));
+  }
+
+  /** Whether a connection of this program, to a client too, can have failed or timed out. */
+  explainsNetworkError(host: number, startedUs: Us): boolean {
+    if (this.isCalm && !this.isStarting(startedUs)) return false;
+    const life: Life = { host, startedUs, blames: 'peer' };
+    const wasClosed = (peer: number): boolean => this.follows(life, instant(this.closedUs[this.pairOf(host, peer)]));
+    const hasFailed = this.contactsOf(life).some((peer) => this.hasLost(life, peer) || wasClosed(peer));
+    return hasFailed || this.factOf(life) !== '';
+  }
+
+  /** The fact that explains the exit, in the words of the summary, or ''. */
+  factOf(life: Life): string {
+    const { host, startedUs, blames } = life;
+    const own = this.faults.filter((fault) => hits(fault, host));
+    const recent = own.filter((fault) => this.follows(life, this.periodOf(fault)));
+    if (blames === 'space') return recent.some(({ plan }) => plan.kind === 'disk.full') ? 'on a full disk' : '';
+    if (recent.some(({ disturbs }) => disturbs === 'progress')) return 'after a pause';
+    if (own.some((fault) => this.followsClock(life, fault))) return 'after a change of the clock';
+    if (blames === 'clock') return '';
+    if (this.follows(life, instant(this.signalledUs[host]))) return AFTER_SIGNAL;
+    if (recent.some(({ disturbs }) => disturbs === 'names')) return LOST_PEER;
+    const { world, subject } = this.engine;
+    const peers = this.contactsOf(life).filter((peer) => peer !== host && subject.servers.includes(peer));
+    const hasLostPeer = peers.some((peer) => this.hasLost(life, peer));
+    if (hasLostPeer && !this.isCalm) return LOST_PEER;
+    const lacksPeer = hasLostPeer || peers.some((peer) => this.isStarting(world.machines[peer]!.startedUs));
+    return blames === 'peer' && this.isStarting(startedUs) && lacksPeer ? WITHOUT_PEER : '';
+  }
+
+  private get isCalm(): boolean {
+    return this.faults.length === 0 && !this.wasInterrupted;
+  }
+
+  private isStarting(startedUs: Us): boolean {
+    return this.engine.world.nowUs - startedUs < STARTING_US;
+  }
+
+  private pairOf(host: number, peer: number): number {
+    return host * this.engine.world.machines.length + peer;
+  }
+
+  private presentCuts(): boolean[] {
+    const { machines, network } = this.engine.world;
+    return machines.flatMap((one) => machines.map(({ id }) => network.isCut(one.id, id) || network.isCut(id, one.id)));
+  }
+
+  /** The hosts with which the program has talked, or has tried to. */
+  private contactsOf({ host, startedUs }: Life): number[] {
+    const hosts = this.engine.world.machines.map(({ id }) => id);
+    return hosts.filter((peer) => (this.contactUs[this.pairOf(host, peer)] ?? -1) >= startedUs);
+  }
+
+  /** A fault without a duration may last until it is repaired. */
+  private periodOf({ plan, fromUs, untilUs }: NotedFault): Period {
+    const { nemesis, world } = this.engine;
+    const isInForce = [...nemesis.inForce].some(({ fault }) => fault.label === plan.label);
+    return { fromUs, untilUs: isInForce ? world.nowUs : Math.min(untilUs, world.nowUs) };
+  }
+
+  private hasLost(life: Life, peer: number): boolean {
+    const { world } = this.engine;
+    const { isUp, startedUs } = world.machines[peer]!;
+    const pair = this.pairOf(life.host, peer);
+    const stoppedUs = peer === life.host ? undefined : this.stoppedUs[peer];
+    if (!isUp || this.follows(life, instant(this.resetUs[pair]))) return true;
+    if (stoppedUs !== undefined && this.follows(life, { fromUs: stoppedUs, untilUs: Math.max(stoppedUs, startedUs) }))
+      return true;
+    return this.faults.some((fault) => {
+      const period = this.periodOf(fault);
+      if (!this.follows(life, period)) return false;
+      if (fault.disturbs === 'progress') return hits(fault, peer) && period.untilUs - period.fromUs >= SILENCE_US_MIN;
+      return fault.disturbs === 'network' && (fault.cuts?.[pair] ?? (hits(fault, life.host) || hits(fault, peer)));
+    });
+  }
+
+  /** A clock stays wrong for much of a run, so an exit without a reason must follow the jump itself, or its correction. */
+  private followsClock(life: Life, fault: NotedFault): boolean {
+    if (fault.disturbs !== 'clock') return false;
+    if (life.blames !== '') return this.follows(life, this.periodOf(fault));
+    const jumps = [fault.fromUs, fault.untilUs].filter((atUs) => atUs <= this.engine.world.nowUs);
+    return jumps.some((atUs) => this.follows(life, { fromUs: atUs - SECOND, untilUs: atUs }));
+  }
+
+  /** Whether the program has lived in this period, and has ended soon enough after it. */
+  private follows({ startedUs, blames }: Life, { fromUs, untilUs }: Period): boolean {
+    if (untilUs < startedUs) return false;
+    const aftermathUs = blames === '' ? Math.min(AFTERMATH_US_MAX, SECOND + 4 * (untilUs - fromUs)) : TIMEOUT_US;
+    return this.engine.world.nowUs <= untilUs + aftermathUs;
+  }
+}

@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest';
+import { defineSystem, explore, replay } from '../../src/library/node.ts';
+import { program } from '../node/programs.ts';
+import { scratch } from '../support/scratch.ts';
+import { needs } from './kit.ts';
+
+needs('bash');
+
+const LISTENS = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {})).listen(7);`;
+
+/** `db` connects to `peer` and never to `stranger`. It prints the line and exits after 12 s, in its first life only. */
+function system(line: string, strike: object) {
+  const script = `sleep 0.5; exec 3<>/dev/tcp/peer/7; sleep 11.5; echo "${line}"; exit 1`;
+  return defineSystem({
+    root: scratch(),
+    services: {
+      db: { command: ['bash', '-c', `[ -e once ] || { : >once; ${script}; }; exec sleep 999`] },
+      peer: program(LISTENS),
+      stranger: { command: ['sleep', '999'] },
+    },
+    faults: [],
+    strikes: [strike],
+    durationMs: 14_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+}
+
+const CORRUPT = 'Error: CorruptLog';
+const GONE = 'FATAL peer n2 went away: EOF';
+
+it.each([
+  [CORRUPT, 'process.pause', 'stranger', 11_000, 900, 'failed'],
+  [CORRUPT, 'net.partition', 'stranger', 11_000, 900, 'failed'],
+  [GONE, 'process.crash', 'stranger', 11_500, 100, 'failed'],
+  ['panic: connection reset', 'process.crash', 'stranger', 11_500, 100, 'failed'],
+  [CORRUPT, 'process.pause', 'peer', 11_900, 10, 'failed'],
+  [CORRUPT, 'clock.step', 'peer', 11_900, 10, 'failed'],
+  [CORRUPT, 'process.pause', 'db', 9_000, 10, 'failed'],
+  [CORRUPT, 'disk.full', 'db', 11_000, 900, 'failed'],
+  [CORRUPT, 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL entry 7 differs from that of the quorum', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['FATAL the clock went back', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  [GONE, 'process.crash', 'peer', 11_500, 100, 'passed'],
+  ['panic: connection reset', 'process.crash', 'peer', 11_500, 100, 'passed'],
+  ['FATAL timed out', 'host.power-loss', 'peer', 2_000, 100, 'passed'],
+  ['giving up', 'net.partition', 'peer', 11_000, 900, 'passed'],
+  ['giving up', 'process.pause', 'peer', 11_000, 900, 'passed'],
+  ['FATAL the clock went back', 'clock.step', 'db', 11_000, 900, 'passed'],
+])('%j after %s on %s at %i ms for %i ms has %s', async (line, fault, host, atMs, forMs, verdict) => {
+  const outcome = await replay(system(line, { fault, host, atMs, forMs }), 1);
+  expect(outcome.verdict, outcome.reason).toBe(verdict);
+  if (verdict === 'failed') expect(outcome.reason).toContain(line);
+});
+
+it('the summary has each excused line once, without its time or secrets', async () => {
+  const script = `trap 'echo "10:00:0$((RANDOM % 10)) left $RANDOM, $API_TOKEN"; exit 1' TERM; sleep 99 & wait`;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: { command: ['bash', '-c', script], env: { API_TOKEN: 'xk29vnq81lzp' } } },
+    faults: [],
+    strikes: [{ fault: 'process.terminate', host: 'db', atMs: 500 }],
+    durationMs: 1_000,
+    requireWork: false,
+  });
+  const { exercised } = await explore(defined, { seeds: 3 });
+  const line = expect.stringMatching(/^left \d+, <secret:API_TOKEN>$/);
+  expect(exercised.excusedLines).toEqual([{ reason: 'after a signal', line, count: 3 }]);
+});
