@@ -121,6 +121,11 @@ export function isOk({ outcome }: Attempt<unknown>): boolean {
   return outcome === 'ok';
 }
 
+/** The operations that have succeeded, in the order of their answers. */
+export function answersOf<Each extends Attempt>(attempts: readonly Each[]): Each[] {
+  return attempts.filter(isOk).sort((one, other) => one.returnSeq - other.returnSeq);
+}
+
 /** The anomaly of a read that returns a value although `write`, the only operation that writes it, cannot have done so. */
 export function unwritten(value: string, write: Attempt | undefined, read: Attempt): Anomaly | null {
   if (write === undefined || write.callSeq > read.returnSeq)

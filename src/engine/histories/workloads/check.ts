@@ -14,7 +14,7 @@ import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
 import { checkLog } from './log.ts';
 import { checkReplicas } from './replicas.ts';
-import { checkRevisions, checkWatches } from './revisions.ts';
+import { checkRevisions } from './revisions.ts';
 import { checkSet } from './set.ts';
 import { checkTransactions, type Isolation } from './transactions.ts';
 
@@ -46,7 +46,7 @@ type Op = WorkloadInput['op'];
 export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
   const found = checkData(workload, history);
   if (found !== null || !history.some(({ input }) => isOfWatch(input))) return found;
-  if (workload.kind !== 'log') return checkWatches(history);
+  if (workload.kind !== 'log') return checkRevisions(history);
   const inWatch = inPartitions(history, checkLog);
   return inWatch && { ...inWatch, name: `${inWatch.name} in a watch` };
 }
@@ -73,7 +73,11 @@ function checkKind(workload: WorkloadKind, history: readonly Attempt[]): Judgeme
   switch (workload.kind) {
     case 'register':
     case 'key-value':
-      return checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, workload.leaseMs ?? 0);
+      return (
+        checkKeyValue(history) ??
+        (workload.revisions ? checkRevisions(history) : null) ??
+        checkLeases(history, workload.leaseMs ?? 0)
+      );
     case 'log':
       return inPartitions(history, checkLog) ?? inPartitions(history, checkCommits);
     case 'set':

@@ -1,29 +1,46 @@
-import { type Anomaly, type Attempt, anomaly, isOk, only } from './attempt.ts';
+import { type Anomaly, type Attempt, anomaly, answersOf, only } from './attempt.ts';
+
+/** The committed offset was at least `offset` at some moment between `sinceSeq` and the answer of `by`. */
+interface Commit {
+  readonly offset: number;
+  readonly sinceSeq: number;
+  by: Attempt;
+}
 
 /** Checks the committed offset of one partition. A system may keep the highest or the latest, and any read but a final one may be stale. */
 export function checkCommits(history: readonly Attempt[]): Anomaly | null {
-  const commits = only(history, 'commit').filter(({ outcome }) => outcome !== 'not-done');
-  const byOffset = Map.groupBy(commits, ({ input }) => input.offset);
-  for (const read of only(history, 'committed').filter(isOk)) {
+  const commits = only(history, 'commit')
+    .filter(({ outcome }) => outcome !== 'not-done')
+    .map((by): Commit => ({ offset: by.input.offset, sinceSeq: by.callSeq, by }));
+  const byOffset = Map.groupBy(commits, ({ offset }) => offset);
+  const shown = [...commits];
+  for (const read of answersOf(only(history, 'committed'))) {
     // Many systems answer 0 before the first commit.
     const offset = Number(read.output);
-    const sources = (byOffset.get(offset) ?? []).filter(({ callSeq }) => callSeq < read.returnSeq);
+    const sent = (byOffset.get(offset) ?? []).filter(({ sinceSeq }) => sinceSeq <= read.returnSeq);
     const answer = `${read.node} returned the committed offset ${read.output}`;
-    if (offset > 0 && sources.length === 0)
+    if (offset > 0 && sent.length === 0)
       return anomaly('invented commit', `${answer}, which no client had committed`, read);
-    if (!read.isFinal) continue;
-    const newer = commits.findLast(
-      ({ input, callSeq, returnSeq }) =>
-        input.offset > offset && returnSeq < read.callSeq && sources.every((source) => source.returnSeq < callSeq),
-    );
-    if (newer !== undefined)
-      return anomaly(
-        'lost commit',
-        `${answer}, although ${newer.input.offset} had been acknowledged`,
-        sources.at(-1),
-        newer,
-        read,
-      );
+    const higher = read.isFinal ? latestAbove(offset, read, shown) : undefined;
+    if (offset === 0 && higher === undefined) continue;
+    const [source, another] = sent.filter(({ by }) => by.returnSeq >= (higher?.sinceSeq ?? 0));
+    if (source === undefined) {
+      const how = higher!.by.input.op === 'commit' ? 'acknowledged' : 'read';
+      const text = `${answer}, although ${higher!.offset} had been ${how}`;
+      return anomaly('lost commit', text, sent.at(-1)?.by, higher!.by, read);
+    }
+    // A commit takes effect once, so one that this read has seen cannot explain a later return to its offset.
+    if (another === undefined && read.returnSeq < source.by.returnSeq) source.by = read;
+    shown.push({ offset, sinceSeq: source.sinceSeq, by: read });
   }
   return null;
+}
+
+function latestAbove(offset: number, read: Attempt, shown: readonly Commit[]): Commit | undefined {
+  let latest: Commit | undefined;
+  for (const commit of shown) {
+    const isDue = commit.offset > offset && commit.by.returnSeq < read.callSeq;
+    if (isDue && commit.sinceSeq > (latest?.sinceSeq ?? -1)) latest = commit;
+  }
+  return latest;
 }

@@ -1,37 +1,71 @@
-import { type Anomaly, type Attempt, anomaly, type InputOf, isOk, only, unwritten } from './attempt.ts';
+import { type Anomaly, type Attempt, anomaly, answersOf, type InputOf, isOk, only, unwritten } from './attempt.ts';
+
+type Lease = Attempt<InputOf<'lease'>>;
 
 /** Checks keys with a lease. Each lives for at least `leaseMs` from the request that granted or renewed it, and then ends for good. */
 export function checkLeases(history: readonly Attempt[], leaseMs: number): Anomaly | null {
-  const usesByKey = Map.groupBy(only(history, 'get', 'renew').filter(isOk), ({ input }) => input.key);
-  for (const lease of only(history, 'lease').filter(isOk)) {
-    const uses = (usesByKey.get(lease.input.key) ?? []).filter(({ callSeq }) => callSeq > lease.returnSeq);
-    const found = checkLease(lease, uses, leaseMs);
-    if (found !== null) return found;
+  const usesByKey = Map.groupBy(only(history, 'get', 'renew'), ({ input }) => input.key);
+  for (const [key, leases] of Map.groupBy(only(history, 'lease'), ({ input }) => input.key)) {
+    const uses = usesByKey.get(key) ?? [];
+    // An imported history may have tried a key several times.
+    for (const lease of leases.length > 1 ? leases.filter(isOk) : leases) {
+      const own = leases.length > 1 ? uses.filter(({ callSeq }) => callSeq > lease.returnSeq) : uses;
+      const found = ungranted(lease, own) ?? wrongEnd(lease, own, leaseMs) ?? missingEnd(lease, own, leaseMs);
+      if (found !== null) return found;
+    }
   }
   return null;
 }
 
-function checkLease(lease: Attempt<InputOf<'lease'>>, uses: readonly Attempt[], leaseMs: number): Anomaly | null {
+const findsKey = (use: Attempt): boolean => isOk(use) && use.output !== null && use.output !== false;
+
+function ungranted(lease: Lease, uses: readonly Attempt[]): Anomaly | null {
   const { key, value } = lease.input;
-  const foreign = uses.find(({ output }) => typeof output === 'string' && output !== value);
-  if (foreign !== undefined) return unwritten(foreign.output as string, undefined, foreign);
-  const renewal = uses.findLast(({ output }) => output === true) ?? lease;
-  const agoMs = (use: Attempt): number => Math.floor((use.returnUs! - renewal.callUs) / 1_000);
-  const since = `ms after its lease of ${leaseMs} ms was ${renewal === lease ? 'granted' : 'renewed'}`;
-  // Only a read shows the end. A server may refuse a renewal before it has removed the key.
-  const [end] = uses.filter(({ output }) => output === null).sort((one, other) => one.returnSeq - other.returnSeq);
-  if (end === undefined) {
-    const last = uses.find(({ isFinal }) => isFinal);
-    return last
-      ? anomaly('lease never ends', `${key} was still there ${agoMs(last)} ${since}`, lease, renewal, last)
-      : null;
+  for (const use of uses.filter(findsKey)) {
+    const seen = use.output === true ? value : (use.output as string);
+    const found = unwritten(seen, seen === value ? lease : undefined, use);
+    if (found !== null) return use.output === true ? { ...found, text: `${key} was renewed without a lease` } : found;
   }
-  const later = uses.find(({ callSeq, output }) => callSeq > end.returnSeq && Boolean(output));
+  return null;
+}
+
+function lastRenewal(lease: Lease, uses: readonly Attempt[]): Attempt {
+  return uses.findLast((use) => findsKey(use) && use.output === true && use.callSeq > lease.callSeq) ?? lease;
+}
+
+function ageText(read: Attempt, renewal: Attempt, leaseMs: number): string {
+  const ageMs = Math.floor((read.returnUs! - renewal.callUs) / 1_000);
+  return `${ageMs} ms after its lease of ${leaseMs} ms was ${renewal.input.op === 'lease' ? 'granted' : 'renewed'}`;
+}
+
+function wrongEnd(lease: Lease, uses: readonly Attempt[], leaseMs: number): Anomaly | null {
+  const { key } = lease.input;
+  const [start] = answersOf([lease, ...uses.filter(findsKey)]);
+  if (start === undefined) return null;
+  // Only a read shows the end. A server may refuse a renewal before it has removed the key.
+  const end = answersOf(uses).find(({ output, callSeq }) => output === null && callSeq > start.returnSeq);
+  if (end === undefined) return null;
+  const later = uses.find((use) => use.callSeq > end.returnSeq && findsKey(use));
   if (later !== undefined) {
     const text = `${key} was ${later.output === true ? 'renewed' : 'read'} after its lease had ended`;
-    return anomaly('ended lease is back', text, lease, end, later);
+    return anomaly('ended lease is back', text, lease, start, end, later);
   }
-  return agoMs(end) < leaseMs
-    ? anomaly('lease ends early', `${key} was gone ${agoMs(end)} ${since}`, lease, renewal, end)
-    : null;
+  const renewal = lastRenewal(lease, uses);
+  if (end.returnUs! >= renewal.callUs + leaseMs * 1_000) return null;
+  return anomaly('lease ends early', `${key} was gone ${ageText(end, renewal, leaseMs)}`, lease, start, renewal, end);
+}
+
+/** A server may count from as late as its answer. By the time of a final read, no request is still on its way. */
+function missingEnd(lease: Lease, uses: readonly Attempt[], leaseMs: number): Anomaly | null {
+  for (const read of uses.filter((use) => use.isFinal && use.input.op === 'get' && findsKey(use))) {
+    const renewals = only(uses, 'renew').filter(
+      (renew) => renew.callSeq <= read.returnSeq && (renew.outcome === 'unknown' || findsKey(renew)),
+    );
+    const mayLast = ({ callUs, returnUs }: Attempt): boolean => read.callUs <= (returnUs ?? callUs) + leaseMs * 1_000;
+    if (mayLast(lease) || renewals.some(mayLast)) continue;
+    const renewal = lastRenewal(lease, renewals);
+    const text = `${lease.input.key} was still there ${ageText(read, renewal, leaseMs)}`;
+    return anomaly('lease never ends', text, lease, renewal, read);
+  }
+  return null;
 }

@@ -46,6 +46,8 @@ function onRegister(access: Access): Operation<RegisterInput, RegisterOutput> {
   });
   if (input.op === 'get') return operation({ kind: 'read' }, { kind: 'value', value: output as string | null });
   if (input.op === 'put') return operation({ kind: 'write', value: input.value }, { kind: 'written' });
+  if (input.op === 'delete' && isOk(access) && output === false)
+    return operation({ kind: 'read' }, { kind: 'value', value: null });
   if (input.op === 'delete') return operation({ kind: 'write', value: null }, { kind: 'written' });
   return operation({ kind: 'cas', from: input.from, to: input.to }, { kind: 'compared', swapped: Boolean(output) });
 }
@@ -87,13 +89,16 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
   const observer = accesses[found.witness ?? -1];
   // A refused cas does not say which value it met, so it cannot show that a write with an unknown outcome took effect.
   const [change, witness] =
-    observer?.output === false ? [lastAcknowledged(blocked, accesses)] : [accesses[found.change ?? -1], observer];
+    observer?.input.op === 'cas' && observer.output === false
+      ? [lastAcknowledged(blocked, accesses)]
+      : [accesses[found.change ?? -1], observer];
   const source = writes.get(blocked.input.op === 'cas' ? blocked.input.from : blocked.output);
   const answer = `${inputText(blocked.input)} returned ${blocked.output}`;
   // A write that has not returned could have taken effect later, unless somebody has seen it.
   const proof = source && (source.returnSeq < (change ?? blocked).callSeq ? source : firstToShow(source, accesses));
   const isOverwritten = change !== undefined && (proof === undefined || proof.returnSeq < change.callSeq);
-  if (isOverwritten && blocked.output !== false && (witness ?? change).returnSeq < blocked.callSeq) {
+  const isRefusedCas = blocked.input.op === 'cas' && blocked.output === false;
+  if (isOverwritten && !isRefusedCas && (witness ?? change).returnSeq < blocked.callSeq) {
     const text = `${answer}, although ${inputText(change.input)} had been ${witness ? 'seen' : 'acknowledged'} before`;
     const name = change.input.op === 'delete' ? 'deleted key is back' : 'not linearizable';
     return anomaly(name, text, source, proof, change, witness, blocked);

@@ -20,7 +20,7 @@ export interface List {
   longest?: ListRead;
 }
 
-/** For each transaction that has committed, the answer that shows it: its own, or else the first read of one of its values. */
+/** For each transaction that has committed, the first answer that shows it: its own, or a read of one of its values. */
 export type Commits = ReadonlyMap<Transaction, Transaction>;
 
 export function listsOf(transactions: readonly Transaction[]): List[] {
@@ -51,8 +51,8 @@ export function commitsOf(transactions: readonly Transaction[], lists: readonly 
   for (const { reads, writers } of lists) {
     for (const { by, values } of reads) {
       for (const writer of values.map((value) => writers.get(value))) {
-        if (writer?.outcome === 'unknown' && by.returnSeq < (commits.get(writer)?.returnSeq ?? Infinity))
-          commits.set(writer, by);
+        if (writer === undefined || writer.outcome === 'not-done') continue;
+        if (by.returnSeq < (commits.get(writer)?.returnSeq ?? Infinity)) commits.set(writer, by);
       }
     }
   }

@@ -3,16 +3,17 @@ import {
   type Anomaly,
   type Attempt,
   anomaly,
+  answersOf,
   compactionOf,
   firstFrom,
   type InputOf,
-  inversion,
   isOk,
   itemsOf,
   type LogEntry,
   only,
   unwritten,
 } from './attempt.ts';
+import { FreePositions, Progress, type Span } from './positions.ts';
 
 /** An entry, and the first operation that showed it. */
 interface Sighting extends LogEntry {
@@ -21,6 +22,11 @@ interface Sighting extends LogEntry {
 
 type Read = Attempt<InputOf<'read' | 'poll'>>;
 type Appends = ReadonlyMap<string, Attempt<InputOf<'append'>>>;
+
+/** The offsets for which a read has returned every entry. */
+interface ReadSpan extends Span {
+  readonly read: Read;
+}
 
 function entriesOf(attempt: Attempt): readonly LogEntry[] {
   const { input, output } = attempt;
@@ -32,7 +38,8 @@ export function checkLog(history: readonly Attempt[]): Anomaly | null {
   const appends: Appends = new Map(only(history, 'append').map((each) => [each.input.value, each]));
   const byOffset = new Map<number, Sighting>();
   const byValue = new Map<string, Sighting>();
-  for (const by of history.filter(isOk).sort((one, other) => one.returnSeq - other.returnSeq)) {
+  const answers = answersOf(history);
+  for (const by of answers) {
     for (const { offset, value } of entriesOf(by)) {
       const [there, same] = [byOffset.get(offset), byValue.get(value)];
       if (there?.value === value) continue;
@@ -45,27 +52,75 @@ export function checkLog(history: readonly Attempt[]): Anomaly | null {
   }
   const log = [...byOffset.values()].sort((one, other) => one.offset - other.offset);
   const trims = only(history, 'trim').filter(({ outcome }) => outcome !== 'not-done');
-  // An entry whose offset nobody has seen may have been trimmed.
-  const trimmedSeq = trims.at(-1)?.callSeq ?? -1;
-  const unseen = [...appends.values()].find(
-    (each) => isOk(each) && !byValue.has(each.input.value) && each.callSeq > trimmedSeq,
-  );
+  const spans: ReadSpan[] = [];
   for (const read of only(history, 'read', 'poll').filter(isOk)) {
     const keptFrom = trims.reduce(
-      (most, { callSeq, input }) => (callSeq < read.returnSeq ? Math.max(most, input.before) : most),
+      (most, { callSeq, input }) => (callSeq <= read.returnSeq ? Math.max(most, input.before) : most),
       read.input.from,
     );
     const found = disorder(read) ?? hole(read, keptFrom, log, appends);
     if (found !== null) return found;
-    if (read.isFinal && unseen !== undefined && unseen.returnSeq < read.callSeq)
-      return anomaly('lost', `the acknowledged entry ${unseen.input.value} is not in the log`, unseen, read);
+    spans.push({ read, first: keptFrom, last: entriesOf(read).at(-1)?.offset ?? (compactionOf(read) ?? 0) - 1 });
   }
-  const placed = log.map(({ value }) => appends.get(value)!);
-  const pair = inversion(placed, ({ input }) => byValue.get(input.value)!.offset);
-  if (pair === null) return null;
-  const [first, second] = [byValue.get(pair[0].input.value)!, byValue.get(pair[1].input.value)!];
-  const text = `${first.value} was acknowledged before ${second.value} was sent, but comes after it in the log`;
-  return anomaly('reordered', text, ...pair, first.by, second.by);
+  return reordered(log, appends) ?? lostUnseen(answers, byValue, spans, appends);
+}
+
+/** An entry that was acknowledged or read before another was sent must come before it. */
+function reordered(log: readonly Sighting[], appends: Appends): Anomaly | null {
+  const appendOf = ({ value }: Sighting): Attempt => appends.get(value)!;
+  let lastSent: Sighting | undefined;
+  for (const entry of log) {
+    const append = appendOf(entry);
+    const sentSeq = lastSent === undefined ? -1 : appendOf(lastSent).callSeq;
+    if (lastSent !== undefined && Math.min(append.returnSeq, entry.by.returnSeq) < sentSeq) {
+      const how = append.returnSeq < sentSeq ? 'acknowledged' : 'read';
+      const text = `${entry.value} was ${how} before ${lastSent.value} was sent, but comes after it in the log`;
+      return anomaly('reordered', text, append, appendOf(lastSent), entry.by, lastSent.by);
+    }
+    if (append.callSeq > sentSeq) lastSent = entry;
+  }
+  return null;
+}
+
+/**
+ * An entry that was acknowledged without an offset, and never read, needs an offset that no read has covered.
+ * Each gets the lowest that is left. It is lost if a later append or a final read rules even that one out.
+ */
+function lostUnseen(
+  answers: readonly Attempt[],
+  byValue: ReadonlyMap<string, Sighting>,
+  spans: readonly ReadSpan[],
+  appends: Appends,
+): Anomaly | null {
+  const entries = [...byValue.values()];
+  const free = new FreePositions([...spans, ...entries.map(({ offset }) => ({ first: offset, last: offset }))]);
+  const taken = new Map<number, string>();
+  const ofAll = new Progress(-1);
+  const ofUnseen = new Progress(-1);
+  for (const answer of answers) {
+    const { input } = answer;
+    if (input.op !== 'append') ofAll.note(entriesOf(answer).at(-1)?.offset ?? -1, answer);
+    else if (byValue.has(input.value)) ofAll.note(byValue.get(input.value)!.offset, answer);
+    else {
+      let offset = free.firstAfter(ofAll.atCallOf(answer).position);
+      while (taken.has(offset)) offset = free.firstAfter(offset);
+      taken.set(offset, input.value);
+      ofAll.note(offset, answer);
+      ofUnseen.note(offset, answer);
+    }
+  }
+  if (taken.size === 0) return null;
+  const limits = [
+    ...entries.map(({ offset, value, by }) => ({ offset, later: appends.get(value)!, by })),
+    ...spans.filter(({ read }) => read.isFinal).map(({ read, first }) => ({ offset: first, later: read, by: read })),
+  ];
+  for (const { offset, later, by } of limits) {
+    const unseen = ofUnseen.atCallOf(later);
+    if (unseen.position < offset) continue;
+    const text = `the acknowledged entry ${taken.get(unseen.position)} is not in the log`;
+    return anomaly('lost', text, unseen.by, later, by);
+  }
+  return null;
 }
 
 function conflict({ offset, value, by }: Sighting, there?: Sighting, same?: Sighting): Anomaly | null {

@@ -1,11 +1,10 @@
-import { type Anomaly, type Attempt, anomaly, isOk, only, unwritten } from './attempt.ts';
+import { type Anomaly, type Attempt, anomaly, answersOf, isOk, only, unwritten } from './attempt.ts';
 
 /** Checks a set that only grows. Any read but a final one may be stale. */
 export function checkSet(history: readonly Attempt[]): Anomaly | null {
   const adds = new Map(only(history, 'add').map((each) => [each.input.value, each]));
-  const reads = only(history, 'list').filter(isOk);
   const firstReads = new Map<string, Attempt>();
-  for (const read of reads.sort((one, other) => one.returnSeq - other.returnSeq)) {
+  for (const read of answersOf(only(history, 'list'))) {
     const values = new Set(read.output as string[]);
     for (const value of values) {
       const found = unwritten(value, adds.get(value), read);

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import type { Attempt } from '../../../src/engine/histories/workloads/attempt.ts';
+import { checkWorkload } from '../../../src/engine/histories/workloads/check.ts';
+import { attemptText } from '../../../src/engine/histories/workloads/words.ts';
+import { sweep } from '../../support/sweep.ts';
+import { CASES, historyOf } from './exhaustive/cases.ts';
+import { isPossible } from './exhaustive/search.ts';
+
+const HISTORIES = sweep(1_500, 30_000);
+
+function lineOf(attempt: Attempt): string {
+  return `${attempt.callSeq}..${attempt.returnSeq} ${attemptText(attempt)}${attempt.isFinal ? ' (final)' : ''}`;
+}
+
+it.each(Object.entries(CASES))('the checker agrees with an exhaustive search: %s', { timeout: 600_000 }, (_, each) => {
+  let impossible = 0;
+  let leftOut = 0;
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const history = historyOf(each, seed);
+    const found = checkWorkload(each.workload, history);
+    if (found === 'too-large') expect.fail(`seed ${seed} has no verdict`);
+    const isValid = isPossible(each.store(history), history);
+    if (!isValid) impossible++;
+    if (isValid === (found === null)) continue;
+    const problem = found === null ? 'an impossible history passes' : `false alarm: ${found.text}`;
+    if (isValid || !each.isLeftOut?.(history))
+      expect.fail([`seed ${seed}: ${problem}`, ...history.map(lineOf)].join('\n'));
+    leftOut++;
+  }
+  expect(impossible / HISTORIES).toBeGreaterThan(0.03);
+  expect(impossible / HISTORIES).toBeLessThan(0.5);
+  expect(leftOut / impossible).toBeLessThan(0.02);
+});
