@@ -1,5 +1,3 @@
-import type { LinuxHost } from './host.ts';
-
 /** Round figures of our own: the most for each call on a socket that was just made, for each recent one, and in all. */
 const [NS_PER_CALL, NS_PER_RECENT_CALL, BUSY_NS_MAX] = [600_000, 60_000, 8_000_000];
 const HALF_LIFE_NS = 32_000_000;
@@ -19,17 +17,14 @@ export class BusyTime {
   private period = 0;
 
   /** To be called when all threads wait. */
-  begin(host: LinuxHost): void {
+  begin(nowNs: number, choose: (nsMax: number) => number): void {
     const { socketCalls } = this;
     if (socketCalls === 0) return;
-    const period = Math.floor(host.clock.nowNs / HALF_LIFE_NS);
+    const period = Math.floor(nowNs / HALF_LIFE_NS);
     this.recentCalls = (this.recentCalls >> Math.min(31, period - this.period)) + socketCalls;
     this.period = period;
     this.socketCalls = 0;
-    const ns = host.choose(
-      'work',
-      Math.min(socketCalls * NS_PER_CALL, this.recentCalls * NS_PER_RECENT_CALL, BUSY_NS_MAX),
-    );
-    if (ns >= BUSY_NS_MIN) this.untilNs = host.clock.nowNs + ns;
+    const ns = choose(Math.min(socketCalls * NS_PER_CALL, this.recentCalls * NS_PER_RECENT_CALL, BUSY_NS_MAX));
+    if (ns >= BUSY_NS_MIN) this.untilNs = nowNs + ns;
   }
 }

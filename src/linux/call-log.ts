@@ -4,11 +4,18 @@ import { isUtf8 } from 'node:buffer';
 import { maySplitSecret } from '../plan/secrets/masking.ts';
 import { ERRNO } from './abi.ts';
 import { NO_RESULT } from './calls/call.ts';
-import { argumentOf, systemCall } from './calls/table.ts';
+import type { Descriptors } from './files/descriptors.ts';
 import { AT_FDCWD } from './files/paths.ts';
 import { AF } from './net/addresses.ts';
 import { readLong } from './struct.ts';
-import type { Thread } from './tasks/tasks.ts';
+import type { Memory } from './tracing/memory.ts';
+
+/** Who makes a call, and what its pointers and descriptors refer to. */
+interface View {
+  readonly tid: number;
+  readonly memory: Memory;
+  readonly files: Pick<Descriptors, 'find'>;
+}
 
 /** Longer data is left out whole. A cut could split a secret, whose halves would then not be masked. */
 const DATA_BYTES_MAX = 1_024;
@@ -30,17 +37,17 @@ export function quoted(bytes: Buffer): string {
 
 const untilNul = (bytes: Buffer): Buffer => (bytes.includes(0) ? bytes.subarray(0, bytes.indexOf(0)) : bytes);
 
-function dataText({ tracee }: Thread, at: number, length: number): string {
+function dataText({ memory }: View, at: number, length: number): string {
   if (length < 0 || length > DATA_BYTES_MAX) return hex(at);
-  const data = tracee.memory.peek(at, length);
+  const data = memory.peek(at, length);
   return maySplitSecret(data.toString()) ? hex(at) : quoted(data);
 }
 
-function pointerText(thread: Thread, kind: string, at: number, next: number): string {
-  const peek = (length: number): Buffer => Buffer.concat([thread.tracee.memory.peek(at, length)], length);
+function pointerText(view: View, kind: string, at: number, next: number): string {
+  const peek = (length: number): Buffer => Buffer.concat([view.memory.peek(at, length)], length);
   if (at === 0) return 'NULL';
   if (kind === 's') return quoted(untilNul(peek(DATA_BYTES_MAX)));
-  if (kind === 'b') return dataText(thread, at, next);
+  if (kind === 'b') return dataText(view, at, next);
   if (kind === 't') return `{tv_sec=${readLong(peek(16), 0)}, tv_nsec=${readLong(peek(16), 8)}}`;
   if (kind !== 'a') return hex(at);
   const address = peek(110);
@@ -49,25 +56,32 @@ function pointerText(thread: Thread, kind: string, at: number, next: number): st
     : quoted(untilNul(address.subarray(2)));
 }
 
-function argumentText(thread: Thread, kind: string, value: number, next: number): string {
+function argumentText(view: View, kind: string, value: number, next: number): string {
   if (kind === 'i' || kind === 'n') return `${value}`;
   if (kind === 'x') return hex(value >>> 0);
-  if (kind !== 'f') return pointerText(thread, kind, value, next);
-  const file = thread.process.descriptors.find(value);
+  if (kind !== 'f') return pointerText(view, kind, value, next);
+  const file = view.files.find(value);
   return value === AT_FDCWD ? 'AT_FDCWD' : file === undefined ? `${value}` : `${value}<${file.name}>`;
 }
 
-/** Reads the arguments of the call that a thread is making. Returns what completes the line when the call has ended. */
-export function describeCall(thread: Thread): (result: number) => string {
-  const call = systemCall(thread.call);
-  const { name, kinds } = call;
-  const values = [...kinds].map((_, index) => argumentOf(thread.tracee, call, index));
-  const texts = values.map((value, index) => argumentText(thread, kinds[index]!, value, values[index + 1] ?? 0));
+/** Reads the arguments of a call as it begins. Returns what completes the line when the call has ended. */
+export function describe(
+  view: View,
+  name: string,
+  kinds: string,
+  values: readonly number[],
+  more: readonly string[] = [],
+): (result: number) => string {
+  const texts = values.map((value, index) => argumentText(view, kinds[index]!, value, values[index + 1] ?? 0));
   return (result) => {
     const output = kinds.indexOf('o');
-    if (output >= 0) texts[output] = dataText(thread, values[output]!, result);
+    if (output >= 0) texts[output] = dataText(view, values[output]!, result);
     const ending =
       result === NO_RESULT ? '?' : result < 0 ? `-1 ${errorName(-result)}` : name === 'mmap' ? hex(result) : result;
-    return `[${thread.tid}] ${name}(${texts.join(', ')}) = ${ending}`;
+    return `[${view.tid}] ${name}(${[...texts, ...more].join(', ')}) = ${ending}`;
   };
+}
+
+export function unfinished(line: (result: number) => string): string {
+  return line(NO_RESULT).replace(/= \?$/, '<unfinished ...>');
 }

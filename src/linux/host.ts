@@ -1,5 +1,6 @@
 import type { CodeStack } from '../sim/events.ts';
 import { DOMAIN, mix3, scale } from '../sim/mix.ts';
+import { BusyTime } from './busy-time.ts';
 import { FineClock } from './clock.ts';
 import { Watches } from './files/inotify.ts';
 import { MappedFiles, type MemoryFile } from './files/mapped-files.ts';
@@ -20,7 +21,7 @@ export const MEMORY_BYTES = 4 * 2 ** 30;
 export const KERNEL_RELEASE = '6.1.0-firedrill';
 
 /** The numbers enter keys. */
-const CHOICES = { thread: 0, preemption: 1, lateness: 2, spin: 3, work: 4 } as const;
+const CHOICES = { thread: 0, preemption: 1, lateness: 2, spin: 3, work: 4, request: 5, lateRequest: 6 } as const;
 
 /** A segment of System V shared memory. */
 export interface Segment {
@@ -35,6 +36,7 @@ export class LinuxHost implements TcpTable, UnixTable {
   readonly addon: Addon;
   readonly clock: FineClock;
   readonly mapped: MappedFiles;
+  readonly busy = new BusyTime();
   readonly unlocked = new WaitQueue();
   /** Notified when a thread begins a wait that no signal ends, such as one for the disk. */
   readonly held = new WaitQueue();
@@ -48,12 +50,17 @@ export class LinuxHost implements TcpTable, UnixTable {
   /** By inode number. */
   readonly namedPipes = new Map<number, Pipe>();
   readonly segments = new Map<number, Segment>();
+  /** The real memory of the instances of io_uring, and the number of their requests so far. */
+  readonly ringMemories = new Set<MemoryFile>();
+  requestCount = 0;
   /** Told of each executable and library before its code runs, so that they can set breakpoints in it. */
   readonly onCode: ((thread: Thread, code: CodeMapping) => void)[] = [];
   /** Puts a thread into the scheduler's queue. */
   readonly enqueue: (thread: Thread) => void;
   /** The thread that runs, or that ran last. */
   running: Thread | undefined;
+  /** Whether the kernel is carrying out what that thread has submitted earlier, so that its stack says nothing. */
+  isInBackground = false;
   /** Whoever knows which code is the user's own replaces this. */
   runningStack: () => CodeStack = () => [];
   private readonly incarnation: number;
@@ -81,9 +88,10 @@ export class LinuxHost implements TcpTable, UnixTable {
   }
 
   /** A number below `count`. It is keyed by the time, so that one more choice somewhere does not shift all later ones. */
-  choose(what: keyof typeof CHOICES, count: number): number {
+  choose(what: keyof typeof CHOICES, count: number, forWhom = 0): number {
     const { world, machine } = this.surroundings;
-    return scale(mix3(world.seed, DOMAIN.linuxThreads, machine.id, CHOICES[what], this.clock.nowNs | 0), 0, count - 1);
+    const key = CHOICES[what] | (forWhom << 8);
+    return scale(mix3(world.seed, DOMAIN.linuxThreads, machine.id, key, this.clock.nowNs | 0), 0, count - 1);
   }
 
   randomBytes(length: number): Buffer {
@@ -100,5 +108,7 @@ export class LinuxHost implements TcpTable, UnixTable {
     this.mapped.dropAll();
     for (const { memory } of this.segments.values()) memory.close();
     this.segments.clear();
+    for (const memory of this.ringMemories) memory.close();
+    this.ringMemories.clear();
   }
 }

@@ -1,7 +1,6 @@
 import { RECORD } from '../sim/trace.ts';
 import { CallFailure, ERRNO, LimitReached, SIGNAL } from './abi.ts';
-import { BusyTime } from './busy-time.ts';
-import { describeCall } from './call-log.ts';
+import { describe, unfinished } from './call-log.ts';
 import { NO_RESULT } from './calls/call.ts';
 import { argumentOf, PROBED, type SystemCall, systemCall } from './calls/table.ts';
 import { DiskFile } from './files/disk-file.ts';
@@ -38,7 +37,6 @@ export class Scheduler {
   private readonly queue: Thread[] = [];
   /** The unfinished lines of the calls that are under way, while somebody listens. */
   private readonly lines = new WeakMap<Thread, (result: number) => string>();
-  private readonly busy = new BusyTime();
   private isDue = false;
   private busyCalls = 0;
 
@@ -56,8 +54,8 @@ export class Scheduler {
     const { queue, host } = this;
     host.clock.update();
     while (queue.length > 0) {
-      if (host.clock.leadNs > LEAD_NS_MAX || host.clock.nowNs < this.busy.untilNs) {
-        host.clock.at(Math.max(host.clock.nowNs, this.busy.untilNs), this.run);
+      if (host.clock.leadNs > LEAD_NS_MAX || host.clock.nowNs < host.busy.untilNs) {
+        host.clock.at(Math.max(host.clock.nowNs, host.busy.untilNs), this.run);
         return;
       }
       const thread = queue.length === 1 ? queue.pop()! : queue.splice(host.choose('thread', queue.length), 1)[0]!;
@@ -72,7 +70,7 @@ export class Scheduler {
     }
     this.isDue = false;
     this.busyCalls = 0;
-    this.busy.begin(host);
+    host.busy.begin(host.clock.nowNs, (nsMax) => host.choose('work', nsMax));
   };
 
   private runThread(thread: Thread): void {
@@ -135,9 +133,9 @@ export class Scheduler {
     thread.repeats = number === thread.call ? thread.repeats + 1 : 0;
     thread.callBefore = thread.call;
     thread.call = number;
-    if (world.onSystemCall !== null) this.lines.set(thread, describeCall(thread));
+    if (world.onSystemCall !== null) this.lines.set(thread, describeCall(thread, call));
     const file = call.takesDescriptor ? thread.process.descriptors.find(argumentOf(thread.tracee, call, 0)) : undefined;
-    if (file instanceof Socket) this.busy.socketCalls++;
+    if (file instanceof Socket) this.host.busy.socketCalls++;
     const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
     if (delayUs === 0) this.settle(thread, this.dispatch(thread, call));
     else {
@@ -191,7 +189,7 @@ export class Scheduler {
     if (outcome.signals === 'wait') this.host.held.notify();
     // A sync that a power loss cuts short would otherwise leave no line.
     if (outcome.signals === 'wait' && outcome.on !== undefined)
-      world.onSystemCall?.(machine.id, this.lines.get(thread)!(NO_RESULT).replace(/= \?$/, '<unfinished ...>'));
+      world.onSystemCall?.(machine.id, unfinished(this.lines.get(thread)!));
     if (outcome.on !== undefined) for (const queue of outcome.on) queue.listeners.add(thread);
     if (outcome.deadlineNs === undefined) return;
     thread.timeout = this.host.clock.at(outcome.deadlineNs, () => {
@@ -202,6 +200,11 @@ export class Scheduler {
 }
 
 const canRun = ({ hasEnded, process }: Thread): boolean => !hasEnded && !process.isStopped && process.job.isAlive;
+
+function describeCall({ tid, tracee, process }: Thread, call: SystemCall): (result: number) => string {
+  const values = [...call.kinds].map((_, index) => argumentOf(tracee, call, index));
+  return describe({ tid, memory: tracee.memory, files: process.descriptors }, call.name, call.kinds, values);
+}
 
 function resultOf({ process }: Thread, error: unknown): number {
   if (!(error instanceof CallFailure)) throw error;

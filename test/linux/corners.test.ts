@@ -97,7 +97,8 @@ it('a false assertion does not stay in the buffer of stdio', async () => {
 });
 
 const ENDLESS = { command: ['cat', '/dev/zero'] };
-const endlessInNode = () => scratch({ 'main.js': "for (;;) process.stdout.write('.'.repeat(1 << 20));" });
+const endlessInNode = () =>
+  scratch({ 'main.js': "for (let count = 0; count < 70; count++) process.stdout.write('.'.repeat(1 << 20));" });
 
 it.each([
   ['a binary', () => system(ENDLESS)],

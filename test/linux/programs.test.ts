@@ -158,10 +158,10 @@ describe('when things go wrong', () => {
   it('a refused or unknown call is named, with the executable that made it', async () => {
     const run = await asClient(script('exec ./cases unknown_calls'));
     expect(run.unsupported.map(({ site }) => site)).toEqual(['cases', 'cases']);
-    expect(run.logs('test')).toEqual(['io_uring_setup: ENOSYS', '9999: ENOSYS']);
+    expect(run.logs('test')).toEqual(['userfaultfd: ENOSYS', '9999: ENOSYS']);
     expect(run.unsupported.map(({ what }) => what).sort()).toEqual([
       'the system call 9999',
-      'the system call io_uring_setup',
+      'the system call userfaultfd',
     ]);
   });
 

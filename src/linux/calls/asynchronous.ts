@@ -1,12 +1,13 @@
 /** Linux's own asynchronous I/O on files, which libaio wraps. */
 
-import { CallFailure, fail, longBytes, PAGE_BYTES, PROT, unsupported } from '../abi.ts';
+import { fail, longBytes, PAGE_BYTES, PROT, unsupported } from '../abi.ts';
+import { Background, outcomeOf } from '../background.ts';
 import { constantName } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
 import { type OpenFile, SeekableFile } from '../files/open-file.ts';
 import { int, long, pointer, struct, u16, u64, type ValueOf } from '../struct.ts';
 import type { Range } from '../tracing/memory.ts';
-import { type Listener, type Outcome, WaitQueue } from '../waiting.ts';
+import { type Outcome, WaitQueue } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { fsync } from './durability.ts';
 import { MAP } from './memory.ts';
@@ -60,37 +61,6 @@ function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: Op
   return () => (reads ? read(caller, fd, ranges, offset) : writeWithFlags(caller, fd, ranges, offset, flags));
 }
 
-/** Follows work on the disk to its result, without a thread that waits for it. */
-function inBackground(caller: Caller, step: () => Outcome, onDone: (result: number) => void): void {
-  const { clock } = caller.host;
-  const { job } = caller.process;
-  if (!job.isAlive) return;
-  const outcome = outcomeOf(caller, step);
-  if (typeof outcome === 'number') {
-    if (job.isAlive) onDone(outcome);
-    return;
-  }
-  const queues = outcome.on ?? [];
-  const listener: Listener = {
-    wake() {
-      for (const queue of queues) queue.listeners.delete(listener);
-      // The next step may meet a crash, which must not happen in the middle of the disk's event.
-      clock.at(0, () => inBackground(caller, () => outcome.retry?.() ?? outcome, onDone));
-    },
-  };
-  for (const queue of queues) queue.listeners.add(listener);
-}
-
-function outcomeOf({ process }: Caller, step: () => Outcome): Outcome {
-  try {
-    return step();
-  } catch (error) {
-    if (!(error instanceof CallFailure)) throw error;
-    if (error.unsupported !== '') process.job.launch.onUnsupported(error.unsupported, false, process.executable);
-    return error.result;
-  }
-}
-
 function submitOne(caller: Caller, id: number, iocbAt: number): 0 {
   const { descriptors, memory, process } = caller;
   const context = process.aioContexts.get(id)!;
@@ -103,13 +73,14 @@ function submitOne(caller: Caller, id: number, iocbAt: number): 0 {
   const work = workOf(caller, iocb, fd, file);
   file.hold();
   context.unfinished++;
-  inBackground(caller, work, (result) => {
+  const background = new Background(caller, (result) => {
     file.release();
     context.unfinished--;
     context.events.push(IO_EVENT.encode({ data: iocb.aio_data, obj: iocbAt, res: result }));
     context.changes.notify();
     counter?.write(longBytes(1));
   });
+  background.run(work);
   return 0;
 }
 

@@ -6,6 +6,7 @@ import { MemoryFile } from '../files/mapped-files.ts';
 import { FLAG } from '../files/open-file.ts';
 import { ReadOnlyFile } from '../files/plain-files.ts';
 import { MEMORY_BYTES } from '../host.ts';
+import { Ring } from '../ring/ring.ts';
 import { int, long, struct } from '../struct.ts';
 import { addCode } from '../tasks/code.ts';
 import { replaceRandomDevice } from '../tracing/random-device.ts';
@@ -43,10 +44,11 @@ function mmap(
     return address;
   }
   const file = caller.descriptors.get(fd);
-  const mapReal = (path: string, mode: number): number =>
+  const mapReal = (path: string, mode: number, realOffset = offset): number =>
     thread.tracee.withFile(path, mode, (real) =>
-      thread.tracee.perform('mmap', at, length, rights, flags, real, offset),
+      thread.tracee.perform('mmap', at, length, rights, flags, real, realOffset),
     );
+  if (file instanceof Ring) return mapReal(file.queues.memory.path, FLAG.O_RDWR, file.queues.realOffset(offset));
   if (!file.isReadable) fail('EACCES');
   if (file.name === '/dev/zero') return thread.tracee.perform('mmap', at, length, rights, flags | MAP.ANONYMOUS, -1, 0);
   if (file instanceof ReadOnlyFile && file.entry.real !== undefined) {

@@ -13,12 +13,12 @@ import { destination, socketOf } from './sockets.ts';
 import { whenReady, writeAll } from './transfer.ts';
 
 // biome-ignore format: a table
-const MSG = {
+export const MSG = {
   OOB: 1, PEEK: 2, CTRUNC: 8, TRUNC: 0x20, DONTWAIT: 0x40, WAITALL: 0x100, ERRQUEUE: 0x2000, NOSIGNAL: 0x4000,
   WAITFORONE: 0x1_0000, FASTOPEN: 0x2000_0000, CMSG_CLOEXEC: 0x4000_0000,
 };
 // biome-ignore format: a table
-const MSGHDR = struct({
+export const MSGHDR = struct({
   msg_name: pointer, msg_namelen: int, msg_iov: pointer, msg_iovlen: long, msg_control: pointer, msg_controllen: long,
   msg_flags: int,
 });

@@ -16,6 +16,7 @@ import { MESSAGE_CALLS } from './messages.ts';
 import { NAME_CALLS } from './names.ts';
 import { PROCESS_CALLS } from './processes.ts';
 import { READINESS_CALLS } from './readiness.ts';
+import { RING_CALLS } from './ring.ts';
 import { SIGNAL_CALLS } from './signals.ts';
 import { SOCKET_CALLS } from './sockets.ts';
 import { SPLICE_CALLS } from './splice.ts';
@@ -32,6 +33,7 @@ const SIMULATED: Calls = {
   ...ATTRIBUTE_CALLS,
   ...DURABILITY_CALLS,
   ...ASYNCHRONOUS_CALLS,
+  ...RING_CALLS,
   ...MEMORY_CALLS,
   ...READINESS_CALLS,
   ...SOCKET_CALLS,

@@ -2,6 +2,8 @@ import { fail } from '../abi.ts';
 import { FLAG, type OpenFile } from './open-file.ts';
 
 export const DESCRIPTORS_MAX = 65_536;
+/** No program can have this number. */
+const LENT = DESCRIPTORS_MAX;
 
 /** The table of a process's descriptors. */
 export class Descriptors {
@@ -12,6 +14,7 @@ export class Descriptors {
   private readonly files: (OpenFile | undefined)[] = [];
   /** The files whose descriptors were closed during a call, by the thread that makes it. */
   private readonly kept = new Map<object, OpenFile>();
+  private lent: OpenFile | undefined;
 
   get numbers(): number[] {
     return this.files.flatMap((file, fd) => (file === undefined ? [] : [fd]));
@@ -22,11 +25,22 @@ export class Descriptors {
   }
 
   find(fd: number): OpenFile | undefined {
-    return this.files[fd];
+    return fd === LENT ? this.lent : this.files[fd];
   }
 
   get(fd: number): OpenFile {
-    return this.files[fd] ?? fail('EBADF');
+    return this.find(fd) ?? fail('EBADF');
+  }
+
+  /** Gives a file a number while `use` runs, so that the handler of a system call can act on a file without a descriptor. */
+  lend<Result>(file: OpenFile, use: (fd: number) => Result): Result {
+    const before = this.lent;
+    this.lent = file;
+    try {
+      return use(LENT);
+    } finally {
+      this.lent = before;
+    }
   }
 
   /** Returns the lowest free descriptor from `lowest` on. Of `flags`, O_CLOEXEC and O_NONBLOCK count. */

@@ -7,7 +7,7 @@ import type { LinuxHost } from '../host.ts';
 import { Breakpoints } from '../tracing/breakpoints.ts';
 import { Tracee } from '../tracing/tracee.ts';
 import { addFirstCode } from './code.ts';
-import { addThread, endThread } from './lifetime.ts';
+import { addThread, cancelRequests, endThread } from './lifetime.ts';
 import { IGNORE_HANDLER } from './signals.ts';
 import { ALARM_TIMER, type Process, type Thread } from './tasks.ts';
 
@@ -64,6 +64,7 @@ export function execute(
   const { path, real, argv } = binaryOf(host, process, asked, words);
   const tracee = Tracee.spawn(host.addon, real, argv, env, host.randomBytes(16));
   const { descriptors, actions, timers } = process;
+  cancelRequests(process);
   for (const thread of process.threads) endThread(host, thread);
   for (const fd of descriptors.closeOnExec) descriptors.close(fd);
   for (const [signal, { handler }] of actions) if (handler !== IGNORE_HANDLER) actions.delete(signal);

@@ -16,6 +16,7 @@ interface Shared {
   readonly mapped: MappedFiles;
   readonly unlocked: WaitQueue;
   readonly runningStack: () => CodeStack;
+  readonly isInBackground: boolean;
   readonly watches: Watches;
 }
 
@@ -46,7 +47,7 @@ export class Job implements SocketOwner {
     this.steps = surroundings.world.trace.recording
       ? new Steps(
           (event) => launch.note(sentenceOf(event), event),
-          () => shared.runningStack(),
+          () => (shared.isInBackground ? [] : shared.runningStack()),
         )
       : undefined;
     this.storage = new Storage(surroundings, this, mapped, unlocked, watches);

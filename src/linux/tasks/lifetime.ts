@@ -47,6 +47,11 @@ function stopRunning(host: LinuxHost, process: Process): void {
   for (const timer of process.timers.values()) timer.set(0);
 }
 
+/** The newest first, so that cancelling a request does not start the one that is linked behind it. */
+export function cancelRequests({ requests }: Process): void {
+  for (const request of [...requests].reverse()) request.close();
+}
+
 const processesOf = (host: LinuxHost, job: Job): Process[] =>
   [...host.processes.values()].filter((each) => each.job === job);
 
@@ -73,6 +78,7 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
   }
   if (signal !== 0) job.launch.onChildKilled?.(signalName(signal));
   stopRunning(host, process);
+  cancelRequests(process);
   process.descriptors.closeAll();
   for (const child of childrenOf(host, process)) {
     child.parent = null;
@@ -96,6 +102,7 @@ export function killJob(host: LinuxHost, job: Job): void {
 /** Closes the files and connections of a job that has been killed, as a host that still has power does. */
 export function closeJob(host: LinuxHost, job: Job): void {
   for (const process of processesOf(host, job)) {
+    cancelRequests(process);
     process.descriptors.closeAll();
     host.processes.delete(process.pid);
   }

@@ -107,6 +107,6 @@ export class Spinning {
 
   /** Whether there is nobody for whom it could be waiting. */
   private isAlone({ process }: Thread): boolean {
-    return this.host.threads.size === 1 && process.timers.size === 0;
+    return this.host.threads.size === 1 && process.timers.size === 0 && process.requests.size === 0;
   }
 }

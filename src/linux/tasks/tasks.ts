@@ -67,6 +67,8 @@ export class Process {
   breakpoints = new Breakpoints<OnHit>();
   code: readonly CodeMapping[];
   readonly aioContexts = new Map<number, AioContext>();
+  /** Its unfinished requests of io_uring. */
+  readonly requests = new Set<Closable>();
   folder: string;
   umask: number;
   niceness: number;
@@ -145,6 +147,8 @@ export class Thread implements Listener {
   /** The addresses that `set_tid_address` and `set_robust_list` were given. */
   clearsAt = 0;
   robustListAt = 0;
+  /** The instances of io_uring that it has registered, by their slots. */
+  readonly rings = new Map<number, OpenFile>();
   private readonly enqueue: (thread: Thread) => void;
 
   constructor(tid: number, process: Process, tracee: Tracee, enqueue: (thread: Thread) => void) {

@@ -17,13 +17,18 @@ export const lengthOf = (ranges: readonly Range[]): number =>
 /** The memory of a stopped thread. A bad address fails the system call with EFAULT. */
 export class Memory {
   private readonly addon: Addon;
-  private readonly pid: number;
+  private readonly realPid: number;
   private readonly word = Buffer.alloc(16);
   private fd: number | undefined;
 
   constructor(addon: Addon, pid: number) {
     this.addon = addon;
-    this.pid = pid;
+    this.realPid = pid;
+  }
+
+  /** The real thread through which it is reached. */
+  get pid(): number {
+    return this.realPid;
   }
 
   read(address: number, length: number): Buffer {

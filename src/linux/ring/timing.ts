@@ -1,0 +1,41 @@
+/**
+ * Linux hands requests for the disk to several threads and to the device's queues, so those that are not linked begin and end in any
+ * order. Here each waits for a random time before its work, and for another before its completion.
+ */
+
+import { DiskFile } from '../files/disk-file.ts';
+import { type Outcome, then } from '../waiting.ts';
+import type { Work } from './operation.ts';
+import type { Request } from './request.ts';
+
+/** Round figures of our own: a thread of the kernel usually wakes up soon, and on a busy machine now and then late. */
+const USUAL_NS_MAX = 50_000;
+const LATE_NS_MAX = 2_000_000;
+const LATE_ONE_IN = 16;
+
+function randomDelayNs({ caller: { host }, id }: Request): number {
+  const isLate = host.choose('lateRequest', LATE_ONE_IN, id) === 0;
+  return host.choose('request', isLate ? LATE_NS_MAX : USUAL_NS_MAX, id);
+}
+
+/** The fault `thread.delay` holds up the kernel's threads too. */
+function faultDelayNs({ caller: { host, thread, process }, file, name }: Request): number {
+  const { conditions, machine } = host.surroundings;
+  const delayUs = conditions.threadDelayUs(machine.id, file instanceof DiskFile);
+  if (delayUs > 0) process.job.steps?.isDelayed(thread.tid, name, file instanceof DiskFile ? file.name : '', delayUs);
+  return delayUs * 1_000;
+}
+
+export function inAnyOrder(request: Request, work: Work): Outcome {
+  const { clock } = request.caller.host;
+  const completeLater = (result: number): Outcome => ({
+    deadlineNs: clock.nowNs + randomDelayNs(request),
+    onTimeout: () => result,
+    signals: 'wait',
+  });
+  return {
+    deadlineNs: clock.nowNs + randomDelayNs(request) + faultDelayNs(request),
+    onTimeout: () => then(work(), completeLater),
+    signals: 'interrupt',
+  };
+}
