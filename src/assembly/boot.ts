@@ -63,14 +63,16 @@ function tryRareOperations(engine: Engine, definition: SystemDefinition): void {
   engine.repeat(TRY_US, () => {
     const { clients } = clusterOf(engine.world);
     const op = missingOperation(engine, definition);
-    if (op === 'dump') clients?.tryDump(definition.passive);
+    if (op === 'dump') clients?.tryDump();
     if (op === 'unwatch') clients?.tryUnwatch();
     return TRY_US;
   });
 }
 
 function pendingOf(engine: Engine, subject: ProgramsSubject, definition: SystemDefinition): string {
-  const { clients, states, nodes } = clusterOf(engine.world);
+  const cluster = clusterOf(engine.world);
+  const { clients, states } = cluster;
+  const nodes = cluster.nodes.filter(({ id }) => !cluster.isExcused(id));
   const op = missingOperation(engine, definition);
   const clientHosts = subject.surface.clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
   const ended = nodes.find(({ id }) => subject.installations[id]!.units[0]?.exitCode === 0);

@@ -1,5 +1,5 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
-import type { Engine } from '../engine/engine.ts';
+
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
@@ -8,7 +8,9 @@ import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
+import { USUAL_FAULTS } from '../system/definition/definition.ts';
 import type { Evidence } from '../system/run/evidence.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
 
 const RECENT_LINES = 200;
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
@@ -29,9 +31,12 @@ interface Interrupted {
 }
 
 export class Circumstances {
+  areFaultsOver = false;
   private readonly endings: ({ readonly atUs: Us; readonly losesPower: boolean } & Partial<Interrupted>)[] = [];
 
-  constructor({ world, nemesis }: Engine, nodes: readonly Machine[], latest: () => Action | undefined) {
+  constructor({ engine, definition }: ClusterRun, nodes: readonly Machine[], latest: () => Action | undefined) {
+    const { world, nemesis } = engine;
+    const endsWithPowerLoss = (definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
     const actionOn = (hosts: readonly number[]): Interrupted | undefined => {
       const { name, node, answeredUs } = latest() ?? {};
       if (name === undefined || !hosts.some((host) => world.machines[host]?.name === node)) return undefined;
@@ -44,7 +49,8 @@ export class Circumstances {
     };
     const { onStop } = world;
     world.onStop = (machine, cause, ...rest) => {
-      ends([machine.id], cause === 'power-loss');
+      // Without power losses among the faults, the last restart syncs all disks first, and so is only a kill.
+      ends([machine.id], cause === 'power-loss' && (endsWithPowerLoss || !this.areFaultsOver));
       onStop?.(machine, cause, ...rest);
     };
     nemesis.fireListeners.push((fault, hosts) => {

@@ -21,19 +21,19 @@ import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { mixString } from '../sim/mix.ts';
 import { type Stream, stream } from '../sim/random.ts';
-import { MS, type Us } from '../sim/time.ts';
+import { MS } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { Workload } from '../system/definition/cluster.ts';
-import { ADMIN, adapterName, clientNames, lanesOf, REMOVE, WATCHER } from '../system/definition/hosts.ts';
+import { ADMIN, adapterName, clientNames, lanesOf, WATCHER } from '../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
 import { ACTION_TIMEOUT, PLANNER_SETTINGS } from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
 import { type Action, Circumstances } from './circumstances.ts';
+import type { Membership } from './membership.ts';
 import type { Order, Result } from './messages.ts';
-import type { Reply } from './roll-call.ts';
 import { scriptOf, WHEN_UNVARIED } from './scripts.ts';
-import { finalReads } from './workloads/final-reads.ts';
 import { Pace } from './workloads/pace.ts';
 import type { Script, Steps } from './workloads/script.ts';
 import { Values } from './workloads/values.ts';
@@ -84,20 +84,18 @@ export class WorkloadClients {
   readonly history: Attempt[] = [];
   /** The acknowledged operations that show that the system accepts writes, in the order of their answers. */
   readonly writes: Attempt[] = [];
-  readonly replies = new Map<Machine, Reply>();
+  readonly script: Script;
+  readonly watchers: Watchers | undefined;
   readonly pace: Pace;
   /** The latest error of each kind of operation, the newest last. */
   private readonly errors = new Map<string, string>();
-  private readonly removals: Attempt[] = [];
   private readonly engine: Engine;
   private readonly evidence: Evidence;
   private readonly workload: Workload<unknown>;
-  private readonly nodes: readonly Machine[];
-  private readonly script: Script;
+  private readonly members: Membership;
   private readonly clients: readonly Client[];
   /** Those that send the usual operations in this run. */
   private readonly active: readonly Client[];
-  private readonly watchers: Watchers | undefined;
   private readonly values: Values;
   private readonly circumstances: Circumstances;
   /** A client turns to another node before one in so many operations, and after each that fails. */
@@ -106,13 +104,15 @@ export class WorkloadClients {
   /** The latest action of the adapter. */
   private action: Action | undefined;
 
-  constructor(engine: Engine, evidence: Evidence, workload: Workload<unknown>, nodes: readonly Machine[]) {
-    const { plan, world } = engine;
+  constructor(run: ClusterRun, nodes: readonly Machine[], members: Membership) {
+    const { engine, evidence } = run;
+    const { plan, world, nemesis } = engine;
+    const workload = run.definition.workload!;
     const shape = stream(plan.seed, 'workload');
     this.engine = engine;
     this.evidence = evidence;
     this.workload = workload;
-    this.nodes = nodes;
+    this.members = members;
     // The first run uses every function, so that a broken one is reported before any seed.
     const isFirst = plan.isBaseline === true;
     const isVaried = plan.settings?.['clients'] !== undefined;
@@ -123,17 +123,30 @@ export class WorkloadClients {
       (option, odds) => Boolean(option) && (isFirst || (isVaried && shape.chance(1, odds))),
     );
     this.loyalty = shape.pick([2, 8, 64]);
-    this.clients = clientsOf(engine, workload, nodes);
+    this.clients = clientsOf(engine, workload, members.asked);
     const activeNames = clientNames(workload).slice(0, Number(plan.settings?.['clients']) || Infinity);
     this.active = this.clients.filter(({ machine }) => activeNames.includes(machine.name));
-    this.watchers = this.watching && new Watchers(workload, this.watching, nodes, isVaried);
+    this.watchers = this.watching && new Watchers(workload, this.watching, members, isVaried);
     this.values = new Values(plan.seed, Number(plan.settings?.['valueBytes'] ?? 0));
-    this.circumstances = new Circumstances(engine, nodes, () => this.action);
+    this.circumstances = new Circumstances(run, nodes, () => this.action);
     this.pace = new Pace(world);
     if (isFirst && workload.fill) this.pace.burst(10);
+    nemesis.fireListeners.push((fault) => {
+      if (nemesis.kindOf(fault).ordinary !== 'load') this.script.keepOldData?.('some');
+    });
   }
 
-  private get watching(): Client | undefined {
+  /** The client that sends single requests, such as the final reads. */
+  get first(): Client {
+    return this.clients[0]!;
+  }
+
+  /** The history as the checkers get it. */
+  get checked(): readonly Attempt[] {
+    return this.history;
+  }
+
+  get watching(): Client | undefined {
     return this.clients.find(({ machine }) => machine.name === WATCHER);
   }
 
@@ -163,8 +176,9 @@ export class WorkloadClients {
     return this.errors.get(op) ?? this.lastError;
   }
 
-  mayHaveRemoved({ name }: Machine): boolean {
-    return this.removals.some(({ node, outcome }) => node === name && outcome !== 'not-done');
+  onFaultsOver(): void {
+    this.script.keepOldData?.('all');
+    this.circumstances.areFaultsOver = true;
   }
 
   on(host: number, lane = 0): Client | undefined {
@@ -185,7 +199,7 @@ export class WorkloadClients {
     const node = client.node.name;
     client.open = this.evidence.attempt(host, input, node);
     if (input.op !== 'action') this.history.push(client.open);
-    else if (input.name === REMOVE) this.removals.push(client.open);
+    else this.members.onActionBegin(input.name, client.node);
     if (input.op === 'action') this.action = { name: input.name, node };
     if (!isOfWatch(input)) this.engine.invokes();
     const usualMs = this.workload.timeoutMs ?? 2_000;
@@ -213,9 +227,9 @@ export class WorkloadClients {
   /** The administrator does it where there is one, so that the next action waits for it. */
   remove(): void {
     const client = this.clients.find(({ machine }) => machine.name === ADMIN) ?? this.clients[0]!;
-    const { script, nodes, writes } = this;
+    const { script, members, writes } = this;
     function* steps(): Steps {
-      client.node = nodes.find(({ name }) => name === writes.at(-1)?.node) ?? client.node;
+      client.node = members.serving.find(({ name }) => name === writes.at(-1)?.node) ?? client.node;
       if (script.remove !== undefined) yield* script.remove(client.draw);
     }
     client.tasks.push(steps());
@@ -230,19 +244,10 @@ export class WorkloadClients {
     client.tasks.push(steps());
   }
 
-  /** Lets a client send one node a read, or else whatever the workload has. */
-  ask(node: Machine): void {
-    const [client, script] = [this.clients[0]!, this.script];
-    function* steps(): Steps {
-      client.node = node;
-      yield* script.readAll?.() ?? script.turn(client.draw);
-    }
-    client.tasks.push(steps());
-  }
-
   /** Asks one node after another for its data, which a run otherwise does only in its final reads. */
-  tryDump(passive: readonly string[] = []): void {
-    const [client, nodes] = [this.clients[0]!, this.nodes.filter(({ name }) => !passive.includes(name))];
+  tryDump(): void {
+    const client = this.first;
+    const nodes = this.members.asked.filter((node) => !this.members.isPassive(node));
     function* steps(): Steps {
       for (const node of nodes) {
         client.node = node;
@@ -257,29 +262,18 @@ export class WorkloadClients {
     if (this.watching?.tasks.length === 0) this.watching.tasks.push(this.watchers!.closeAll());
   }
 
-  /** Begins the final reads. They are over when the clients are idle. A node that lags behind has time until `untilUs`. */
-  readAll(untilUs: Us, mayLag: (node: Machine) => boolean, passive: readonly string[] = []): void {
-    const { nodes, script, workload, history, engine } = this;
-    const client = this.clients[0]!;
-    const isValid = (): boolean => checkData(workload, history) === null;
-    const isLate = (): boolean => engine.world.nowUs >= untilUs;
-    const dumped = workload.dump ? nodes.filter(({ name }) => !passive.includes(name)) : [];
-    if (script.readAll !== undefined || dumped.length > 0)
-      client.tasks.push(finalReads({ client, nodes, dumped, script, isValid, isLate, mayLag }));
-  }
-
-  /** Lets leases end and watches catch up, for which they have time until `untilUs`. Returns false if there are none. */
-  conclude(untilUs: Us): boolean {
-    const isLate = (): boolean => this.engine.world.nowUs >= untilUs;
-    const ending = this.script.finish?.(isLate);
-    if (ending !== undefined) this.clients[0]!.tasks.push(ending);
-    this.watching?.tasks.push(this.watchers!.finish(this.writes, isLate));
-    return ending !== undefined || this.watchers !== undefined;
+  /** Whether the history would pass its checks if these reads had to lack nothing. */
+  passesAsFinal(reads: readonly Attempt[]): boolean {
+    const history = this.checked.map((each) => (reads.includes(each) ? { ...each, isFinal: true } : each));
+    const found = checkData(this.workload, history);
+    if (found === 'too-large') this.evidence.isUndecided = true;
+    return found === null || found === 'too-large';
   }
 
   /** Checks the history so far, and reports what it finds. Watches wait for the last check, so that they hide no loss of data. */
   check(isLast = false): void {
-    const found = (isLast ? checkWorkload : checkData)(this.workload, this.history);
+    if (!this.engine.running) return;
+    const found = (isLast ? checkWorkload : checkData)(this.workload, this.checked);
     if (found === 'too-large') this.evidence.isUndecided = true;
     if (found === null || found === 'too-large') return;
     noteAnomaly(this.engine.world, found.attempts);
@@ -321,8 +315,6 @@ export class WorkloadClients {
     const { input } = attempt;
     if (input.op === 'action')
       this.action = result.outcome === 'ok' ? { ...this.action!, answeredUs: world.nowUs } : undefined;
-    if (!isOfWatch(input))
-      this.replies.set(node, { callUs: attempt.callUs, error: 'error' in result ? result.error || 'it failed' : '' });
     if (result.outcome === 'ok') {
       const output = hasOutput(this.workload, input) ? recorded(input, result.output) : null;
       const expected = expectedOutput(this.workload, input, output);
@@ -341,8 +333,10 @@ export class WorkloadClients {
       else if (!isOfWatch(input)) this.engine.tell({ kind: 'outcome-unknown', host: machine.id });
       this.errors.delete(input.op);
       this.errors.set(input.op, cut(`${inputText(input)} on ${node.name}: ${result.error}`, 300));
-      if (this.nodes.length > 1) client.node = draw.pick(this.nodes.filter((each) => each !== node));
+      const others = this.members.asked.filter((each) => each !== node);
+      if (others.length > 0) client.node = draw.pick(others);
     }
+    if (input.op === 'action') this.members.onActionEnd(attempt.outcome);
     world.trace.fold(
       world.nowUs,
       RECORD.note,
@@ -377,7 +371,8 @@ export class WorkloadClients {
       else if (this.pace.isBursting) yield* this.pace.burstTurn(this.script, draw, this.workload.fill === true);
       else if (this.pace.isIdle) yield IDLE_MS;
       else {
-        if (draw.chance(1, this.loyalty)) client.node = draw.pick(this.nodes);
+        const { asked } = this.members;
+        if (draw.chance(1, this.loyalty) || !asked.includes(client.node)) client.node = draw.pick(asked);
         yield* this.script.turn(draw);
         if (draw.chance(1, turnsInRow))
           yield everyMs - (Math.floor(this.engine.world.nowUs / MS) % everyMs) + draw.int(0, 1);

@@ -1,9 +1,11 @@
 import { leaveNote } from '../engine/narrator.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import type { World } from '../sim/world.ts';
 import { type Definition, LYING_FSYNC } from '../system/definition/definition.ts';
 import { nodeHostsOf } from '../system/definition/hosts.ts';
 import { isStorageFault } from '../system/definition/storage-faults.ts';
 import { NODE_NOTE } from '../system/explain/notes.ts';
+import type { Membership } from './membership.ts';
 
 /** Without `damage`, a lying fsync alone may hit every host and excuses nothing. */
 export function limitsDamage({ damage, faults = [], strikes = [] }: Definition<unknown>): boolean {
@@ -20,13 +22,25 @@ export class DamageBudget {
   readonly hosts = new Set<number>();
   private readonly world: World;
   private readonly definition: Definition<unknown>;
+  private readonly members: Membership;
   /** By host: what its disk holds before the run, such as its configuration. */
   private readonly given: readonly ReadonlySet<string>[];
 
-  constructor(world: World, definition: Definition<unknown>) {
+  constructor(world: World, definition: Definition<unknown>, members: Membership) {
     this.world = world;
+    this.members = members;
     this.definition = definition;
     this.given = world.machines.map(({ disk }) => new Set(disk.files()));
+  }
+
+  /** Whether some group has no undamaged majority. A damaged service outside the cluster counts in each group. */
+  get hasTakenQuorum(): boolean {
+    const nodes = nodeHostsOf(this.definition);
+    const outside = [...this.hosts].filter((host) => !nodes.includes(host)).length;
+    return this.members.activeGroups.some((group) => {
+      const damaged = this.countIn(group) + outside;
+      return damaged > 0 && 2 * damaged >= group.length;
+    });
   }
 
   /** Returns why this damage is not allowed, or '' after counting it. */
@@ -34,10 +48,21 @@ export class DamageBudget {
     const { files } = this.definition.damage ?? {};
     if (files === undefined ? this.given[host]!.has(file) : file.search(files) < 0)
       return `${file} is not among damage.files`;
-    if (!this.hosts.has(host) && this.hosts.size >= damagedNodesMax(this.definition))
-      return 'damage.nodes allows no further node';
+    if (!this.hosts.has(host) && !this.hasRoomFor(host)) return 'damage.nodes allows no further node';
     this.hosts.add(host);
     leaveNote(this.world, `${NODE_NOTE}the damage hits ${sector < 0 ? '' : `sector ${sector} of `}${file}`, host);
     return '';
+  }
+
+  /** By default, learners and spares do not make room for further damaged voters. */
+  private hasRoomFor(host: number): boolean {
+    if (this.hosts.size >= damagedNodesMax(this.definition)) return false;
+    if (this.definition.damage?.nodes !== undefined) return true;
+    const groups = this.members.activeGroups.filter((group) => group.some(({ id }) => id === host));
+    return groups.every((group) => this.countIn(group) < Math.max(1, (group.length - 1) >> 1));
+  }
+
+  private countIn(group: readonly Machine[]): number {
+    return group.filter(({ id }) => this.hosts.has(id)).length;
   }
 }

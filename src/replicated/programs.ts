@@ -39,12 +39,13 @@ export class ClusterPrograms {
       afterEvent?.(host);
     };
     if (state === 'adapter') engine.world.network.observer = engine.world.machine(ADMIN)?.id ?? -1;
-    else if (state !== 'exposed') for (const node of cluster.nodes) this.poll(node, state);
+    else if (state !== 'exposed') for (const node of cluster.members.quorumGroup) this.poll(node, state);
   }
 
   /** Answers the driver of an adapter, `exposeState`, or the bridge of a Maelstrom node. */
   answer(host: number, question: string): unknown {
-    const { clients, nodes } = this.cluster;
+    const { clients } = this.cluster;
+    const nodes = this.cluster.members.quorumGroup;
     const asked = JSON.parse(question);
     if (asked.unlessFaulted && this.engine.nemesis.fired.length > 0) return undefined;
     if ('rejected' in asked) return this.rejectNode(host, asked.rejected);

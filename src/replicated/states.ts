@@ -10,10 +10,13 @@ import { MOMENTS } from '../system/definition/roles.ts';
 import { NODE_NOTE } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
+import type { Membership } from './membership.ts';
 
 const STATE = z
   .strictObject({
-    role: z.enum(['leader', 'follower', 'candidate', 'learner', 'removed']),
+    role: z.enum(['leader', 'follower', 'candidate', 'learner', 'spare', 'removed']),
+    voters: z.array(z.string()),
+    learners: z.array(z.string()),
     term: z.int(),
     commit_number: z.int(),
     op_number: z.int(),
@@ -34,16 +37,18 @@ export class NodeStates {
   private readonly engine: Engine;
   private readonly evidence: Evidence;
   private readonly nodes: readonly Machine[];
+  private readonly members: Membership;
   private readonly properties: Readonly<Record<string, unknown>>;
   private readonly latest = new Map<Machine, { readonly state: NodeState; readonly life: number }>();
   private readonly leaders = new Map<number, string>();
   /** Those that have led, the most recently elected first. */
   private elected: readonly Machine[] = [];
 
-  constructor(engine: Engine, evidence: Evidence, nodes: readonly Machine[], properties: NodeStates['properties']) {
+  constructor(engine: Engine, evidence: Evidence, members: Membership, properties: NodeStates['properties']) {
     this.engine = engine;
     this.evidence = evidence;
-    this.nodes = nodes;
+    this.nodes = members.quorumGroup;
+    this.members = members;
     this.current = evidence.nodes;
     this.properties = properties;
   }
@@ -89,9 +94,25 @@ export class NodeStates {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
+    this.members.onState(node, state, before?.life === life);
     this.check(node, state, before?.life === life ? before.state : {});
+    this.takeLists(node, state);
     if (before?.life !== life || before.state.role !== state.role || before.state.term !== state.term)
       sightingsOf(this.engine)?.states(node.id, this.standings());
+  }
+
+  /** A leader that has been replaced may not know the latest change. */
+  private takeLists(node: Machine, { voters, learners = [] }: NodeState): void {
+    if (voters === undefined || voters.length === 0 || node.id !== this.leader) return;
+    const term = this.current.get(node.name)!.term ?? Infinity;
+    if ([...this.leaders.keys()].some((each) => each > term)) return;
+    const names = this.nodes.map(({ name }) => name);
+    const unknown = voters.find((name) => !names.includes(name));
+    if (unknown === undefined) this.members.onLists(voters, learners);
+    else {
+      const problem = `state of ${node.name} (seed ${this.engine.plan.seed}): voters: ${unknown} is not a node`;
+      this.evidence.abandon(new UserError(problem, `list the voters by their host names: ${names.join(', ')}`));
+    }
   }
 
   /** Each node's role, and whether others are ahead of it. */
@@ -120,12 +141,13 @@ export class NodeStates {
     this.leaders.clear();
   }
 
-  isRemoved(node: Machine): boolean {
-    return this.latest.get(node)?.state.role === 'removed';
-  }
-
-  isLearner(node: Machine): boolean {
-    return this.latest.get(node)?.state.role === 'learner';
+  /** How a node shows that it follows the leader: it has got further than `committed`, or it only says so. */
+  followsBeyond({ name }: Machine, committed: number): 'committed' | 'claims' | undefined {
+    const { role, term, commit_number } = this.current.get(name) ?? {};
+    if (commit_number !== undefined) return commit_number > committed ? 'committed' : undefined;
+    const leader = this.engine.world.machines[this.leader];
+    const isInTerm = leader !== undefined && term === this.current.get(leader.name)!.term;
+    return isInTerm && (role === 'follower' || name === leader.name) ? 'claims' : undefined;
   }
 
   look({ name }: Machine): Look | null {
@@ -137,26 +159,31 @@ export class NodeStates {
   }
 
   /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */
-  disagreement(nodes: readonly Machine[], committed: number): string {
+  disagreement(members: readonly Machine[], committed: number): string {
     if (this.properties[READY.converge] === false) return '';
+    const nodes = members.filter((node) => this.nodes.includes(node));
     const unknown = nodes.find(({ name }) => !this.current.has(name));
     if (unknown !== undefined) return `the state of ${unknown.name} is not known: ${this.errors.get(unknown.name)}`;
     const leader = this.engine.world.machines[this.leader];
     if (leader === undefined && nodes.some(({ name }) => this.current.get(name)!.role !== undefined))
       return 'no node leads';
     const newest = leader && this.current.get(leader.name)!.term;
-    for (const { name } of nodes) {
+    for (const node of nodes) {
+      const { name } = node;
       const { role, term = newest, commit_number = committed } = this.current.get(name)!;
       if (role === 'leader' && name !== leader?.name) return `both ${leader?.name} and ${name} lead`;
       if (newest !== undefined && term !== newest) return `${name} is in term ${term}, and the leader in ${newest}`;
       if (commit_number < committed) return `${name} has committed ${commit_number} of ${committed}`;
+      if (role === 'removed' || role === 'spare') return `${name} is a member, but reports the role ${role}`;
+      const votes = !this.members.isPassive(node) && !this.members.isLearner(node);
+      if (role === 'candidate' && votes) return `${name} is still a candidate`;
     }
     return '';
   }
 
   /** For a run without faults. No property would fail on a node that is never read. */
   requireSeen(): void {
-    const name = this.nodes.find((node) => !this.latest.has(node))?.name;
+    const name = this.nodes.find((node) => !this.latest.has(node) && this.members.absenceOf(node) !== 'spare')?.name;
     if (name === undefined) return;
     const why = this.errors.get(name) ?? 'it does not call exposeState()';
     const remedy = 'correct `state`, or list the services that are nodes of the cluster under `nodes`';

@@ -4,6 +4,7 @@ import { hash } from 'node:crypto';
 import type { Subject } from '../engine/subject.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
+import { nodeHostsOf } from '../system/definition/hosts.ts';
 import type { AnyProgram, Release, SystemDefinition } from '../system/definition/programs.ts';
 import { isEntry } from '../system/definition/programs-form.ts';
 import { SETUP_HOST, stepsOf } from '../system/definition/startup.ts';
@@ -30,7 +31,8 @@ export async function releasesOf(
   programs: Prepared['programs'],
   compiled: (program: AnyProgram) => Promise<Compiled>,
 ): Promise<Prepared['releases']> {
-  const { services, nodes = Object.keys(services), operations = {} } = definition;
+  const { services, operations = {} } = definition;
+  const nodes = nodeHostsOf(definition).map((host) => Object.keys(services)[host]);
   const releases = new Map<string, Map<string, Compiled>>();
   for (const host of Object.keys(services)) {
     const [first] = programs.get(host)!;

@@ -24,7 +24,8 @@ export const CLUSTER_INCIDENTS: Incidents = {
 };
 
 function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<System['own']>, 'replicated'> {
-  const { services, nodes = Object.keys(services) } = definition;
+  const services = Object.keys(definition.services);
+  const nodes = definition.nodes ?? nodeHostsOf(definition).map((host) => services[host]!);
   const tags = [...(releases.get(nodes[0]!)?.keys() ?? [])];
   return {
     replicated: {

@@ -8,19 +8,25 @@ import { MARK, NEEDS_QUORUM, QUORUM_SERVES } from './terms.ts';
 
 const READS = ['get', 'read', 'list', 'committed', 'dump', 'watch', 'poll', 'unwatch'];
 
+function hasMajority(nodes: readonly Machine[], of: readonly Machine[]): boolean {
+  return 2 * of.filter((node) => nodes.includes(node)).length > of.length;
+}
+
 /** Checks the two promises about a quorum. The simulation's own hosts and links say whether there is one. */
 export class QuorumChecks {
   private readonly engine: Engine;
   private readonly cluster: Cluster;
+  private readonly checked: readonly string[];
   private readonly outageUsMax: Us;
-  /** Since when no majority of the nodes can have exchanged a message. */
+  /** Since when no majority of the voters can have exchanged a message. */
   private lostUs: Us = Infinity;
   /** The last time at which a write was acknowledged, or at which none could be demanded. */
   private excusedUs: Us = 0;
   private attemptsSeen = 0;
   private losses = 0;
 
-  constructor(engine: Engine, cluster: Cluster, outageUsMax: Us) {
+  constructor(engine: Engine, cluster: Cluster, outageUsMax: Us, checked: readonly string[]) {
+    this.checked = checked;
     this.engine = engine;
     this.cluster = cluster;
     this.outageUsMax = outageUsMax;
@@ -60,21 +66,18 @@ export class QuorumChecks {
 
   private report(property: string, site: string, args: Record<string, number | string>): void {
     const { engine } = this;
-    if (engine.running && engine.plan.properties.includes(property)) engine.report(property, site, args);
-  }
-
-  private isMajority(count: number): boolean {
-    return 2 * count > this.cluster.nodes.filter((node) => !this.cluster.states?.isRemoved(node)).length;
+    if (engine.running && this.checked.includes(property)) engine.report(property, site, args);
   }
 
   /** Any path counts here, because a node may pass messages on. */
   private mayHaveQuorum(): boolean {
     const { network } = this.engine.world;
+    const { electorates } = this.cluster.members;
     const running = this.cluster.nodes.filter(({ isUp }) => isUp);
     return running.some((first) => {
       const reached = new Set([first]);
       for (const from of reached) for (const to of running) if (!network.isCut(from.id, to.id)) reached.add(to);
-      return this.isMajority(reached.size);
+      return electorates.some((voters) => voters.length === 0 || hasMajority([...reached], voters));
     });
   }
 
@@ -84,6 +87,8 @@ export class QuorumChecks {
     const well = this.cluster.nodes.filter(({ id, isUp }) => isUp && !hit.includes(id));
     const reachesAll = (from: Machine): boolean =>
       well.every((to) => from === to || !world.network.isCut(from.id, to.id));
-    return this.isMajority(well.filter(reachesAll).length);
+    const connected = well.filter(reachesAll);
+    const { electorates, activeGroups } = this.cluster.members;
+    return [...electorates, ...activeGroups].every((group) => group.length === 0 || hasMajority(connected, group));
   }
 }

@@ -14,7 +14,7 @@ import { maintenanceOf } from '../search/repertoire.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
 import { QuorumChecks } from './quorum.ts';
-import { CLUSTER_MARKS, gapsOf, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf } from './terms.ts';
+import { CLUSTER_MARKS, gapsOf, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf, WITHOUT_QUORUM } from './terms.ts';
 import { WriteFaults } from './write-faults.ts';
 
 const LOOK_US = 50 * MS;
@@ -35,14 +35,19 @@ export class ClusterSubject extends ScenarioSubject {
 
   override operate(log: IncidentLog): Operations {
     const operations = super.operate(log);
-    const asked = [NEEDS_QUORUM, QUORUM_SERVES].filter((id) => this.engine.plan.properties.includes(id));
     return {
       ...operations,
       // These report by themselves. They are listed so that a result names them as checked.
-      properties: [...asked, 'INV-WORKLOAD'].map((id) => ({ id })),
+      properties: [...this.quorumProperties, 'INV-WORKLOAD'].map((id) => ({ id })),
       isUp: () => this.health.isHealthy,
       marks: () => [...operations.marks!(), ...CLUSTER_MARKS],
-      restsOn: () => [...operations.restsOn!(), ...gapsOf(this.cluster.states)],
+      restsOn: () => [
+        ...operations.restsOn!(),
+        ...gapsOf(this.cluster.states),
+        ...(this.engine.plan.properties.includes(NEEDS_QUORUM) && !this.quorumProperties.includes(NEEDS_QUORUM)
+          ? [WITHOUT_QUORUM]
+          : []),
+      ],
       serviceTimes: () => ({ ...this.health.times, ...(!this.isUnattended && { recoveryUs: -1 }) }),
       ...(this.isUnattended && { runUnattended: () => this.runUnattended() }),
     };
@@ -53,7 +58,12 @@ export class ClusterSubject extends ScenarioSubject {
     super.start();
     Object.assign(this.surface, { primaryHost: () => this.leader });
     this.health = new Health(engine, this.cluster);
-    this.quorum = new QuorumChecks(engine, this.cluster, tolerancesOf(this.prepared.definition).outageMs * MS);
+    this.quorum = new QuorumChecks(
+      engine,
+      this.cluster,
+      tolerancesOf(this.prepared.definition).outageMs * MS,
+      this.quorumProperties,
+    );
     this.writeFaults = new WriteFaults(engine, this.kernels);
     this.maintenance = new MaintenanceFaults(
       engine,
@@ -103,7 +113,7 @@ export class ClusterSubject extends ScenarioSubject {
     // `shell` and `runbook` on a healthy cluster have no scenario that could announce a restore.
     const { budget, faults } = this.engine.plan;
     const mayBeRestored = budget === 'declared-loss' || faults.length === 0;
-    if (mayBeRestored && !this.cluster.nodes.some(({ isUp }) => isUp)) this.cluster.states?.forgetTerms();
+    if (mayBeRestored && !this.cluster.members.voters.some(({ isUp }) => isUp)) this.cluster.states?.forgetTerms();
   }
 
   protected override boot(machine: Machine): Kernel {
@@ -133,6 +143,11 @@ export class ClusterSubject extends ScenarioSubject {
     this.hasResolved = true;
     this.health.update();
     return this.health.lack || super.lack();
+  }
+
+  private get quorumProperties(): string[] {
+    const promised = this.definition.writesNeedQuorum === false ? [QUORUM_SERVES] : [NEEDS_QUORUM, QUORUM_SERVES];
+    return promised.filter((id) => this.engine.plan.properties.includes(id));
   }
 
   private get leader(): number {

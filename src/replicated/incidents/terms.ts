@@ -29,6 +29,8 @@ export const CLUSTER_MARKS = [
 export const NEEDS_QUORUM = 'INV-WRITE-NEEDS-QUORUM';
 export const QUORUM_SERVES = 'INV-QUORUM-SERVES';
 
+export const WITHOUT_QUORUM = `${NEEDS_QUORUM} was not checked, because \`writesNeedQuorum\` is false.`;
+
 export const WITHOUT_STATE = [
   'Without `state` the leader is not known. Faults were aimed as if the node that had last acknowledged a write led.',
   'Without `state`, terms, commit numbers and the agreement of the nodes were not checked.',

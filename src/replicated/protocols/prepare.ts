@@ -113,9 +113,9 @@ class ProtocolSubject extends UserSubject {
   }
 
   private judge(host: number): void {
-    const { states, nodes, claims } = this.cluster;
+    const { states, members, claims } = this.cluster;
     const [machine, service] = [this.machine(host), this.running[host]];
-    if (states !== undefined && service !== undefined && nodes.includes(machine))
+    if (states !== undefined && service !== undefined && members.quorumGroup.includes(machine))
       states.take(machine, machine.incarnation, () => this.ambients[host]!(() => this.protocol.state!(service)));
     claims.check(host);
   }

@@ -1,7 +1,7 @@
 import { type Attempt, type InputOf, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { operationsOf, type WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import type { Stream } from '../../sim/random.ts';
-import { RETRY_MS, type Script, type Steps, type Uses } from './script.ts';
+import type { Script, Steps, Uses } from './script.ts';
 
 const ON_KEYS: readonly string[] = ['get', 'put', 'cas', 'delete'];
 /** Each key and each lease costs a read at the end of the run. */
@@ -10,6 +10,7 @@ const LEASES_MAX = 4;
 const LIVE_LEASES_MAX = 2;
 
 export class KeyValueScript implements Script {
+  readonly leaseMs: number | undefined;
   private readonly fresh: () => string;
   private readonly keys: string[];
   /** Keys that get no further value, so that nothing hides what a snapshot or a compaction does to old data. */
@@ -35,6 +36,7 @@ export class KeyValueScript implements Script {
       ON_KEYS.includes(op) ? Array<string>(shape.int(1, 3)).fill(op) : [],
     );
     this.leases = uses(workload.leaseMs, 4) ? new Leases(fresh) : undefined;
+    this.leaseMs = this.leases && workload.leaseMs;
   }
 
   *turn(draw: Stream): Steps {
@@ -65,15 +67,15 @@ export class KeyValueScript implements Script {
   }
 
   *readAll(isBrief = false): Steps<Attempt[]> {
-    const keys = isBrief ? [this.lastWritten] : [...this.keys, ...this.retired];
+    const keys = isBrief ? [...new Set([...this.keys, this.lastWritten])] : [...this.keys, ...this.retired];
     for (let at = 0; ; at++) {
       const read = yield { op: 'get', key: keys[at]! };
       if (!isOk(read) || at === keys.length - 1) return [read];
     }
   }
 
-  finish(isLate: () => boolean): Steps | undefined {
-    return this.leases?.awaitEnds(isLate);
+  readLeases(): Steps<Attempt[]> {
+    return this.leases!.readAll();
   }
 
   isProgress({ input: { op }, output }: Attempt): boolean {
@@ -133,16 +135,10 @@ class Leases {
     else if (isAbsent(yield { op: 'get', key: lease.key })) lease.isGone = true;
   }
 
-  *awaitEnds(isLate: () => boolean): Steps {
-    for (const { key } of this.granted) {
-      for (;;) {
-        const read = yield { op: 'get', key };
-        if (isAbsent(read)) break;
-        read.isFinal = isOk(read) && isLate();
-        if (read.isFinal) return;
-        yield RETRY_MS;
-      }
-    }
+  *readAll(): Steps<Attempt[]> {
+    const reads: Attempt[] = [];
+    for (const { key } of this.granted) if (reads.every(isAbsent)) reads.push(yield { op: 'get', key });
+    return reads;
   }
 }
 

@@ -12,7 +12,10 @@ interface Partition {
   end: number;
   /** The highest offset that a read has returned, or -1. */
   consumed: number;
-  hasCommit: boolean;
+  /** The last offset whose commit was acknowledged. */
+  committed?: number;
+  /** It gets no further commit, which would hide the loss of that one. */
+  keepsCommit: boolean;
 }
 
 export function partitionsOf(workload: WorkloadKind): Where[] {
@@ -25,15 +28,19 @@ export class LogScript implements Script {
   private readonly partitions: readonly Partition[];
   private readonly readsInSix: number;
   private readonly commits: boolean;
-  private readonly trims: boolean;
+  /** Whether one partition keeps its committed offset from the first fault on. */
+  private readonly retiresCommits: boolean;
+  private trims: boolean;
 
   constructor(workload: WorkloadKind & { kind: 'log' }, shape: Stream, fresh: () => string, uses: Uses) {
     this.fresh = fresh;
-    this.partitions = partitionsOf(workload).map((where) => ({ where, end: 0, consumed: -1, hasCommit: false }));
+    this.partitions = partitionsOf(workload).map((where) => ({ where, end: 0, consumed: -1, keepsCommit: false }));
     this.readsInSix = shape.int(1, 3);
     this.commits = workload.commit === true;
     // A trim would hide the loss of old entries, so half of the runs have none.
     this.trims = uses(workload.trim, 2);
+    // With a single partition, some runs must still commit during the faults.
+    this.retiresCommits = this.commits && (this.partitions.length > 1 || shape.chance(2, 3));
   }
 
   *turn(draw: Stream): Steps {
@@ -48,8 +55,7 @@ export class LogScript implements Script {
     if (last === undefined) return;
     partition.end = Math.max(partition.end, last);
     partition.consumed = Math.max(partition.consumed, last);
-    if (this.commits && draw.chance(1, 2) && isOk(yield { op: 'commit', offset: partition.consumed, ...where }))
-      partition.hasCommit = true;
+    if (this.commits && draw.chance(1, 2)) yield* commit(partition);
     if (this.commits && draw.chance(1, 4)) yield { op: 'committed', ...where };
     // Some trims leave nothing, after which the log must still know its next offset.
     if (this.trims && draw.chance(1, 5))
@@ -72,12 +78,19 @@ export class LogScript implements Script {
 
   *readAll(): Steps<Attempt[]> {
     const reads: Attempt[] = [];
-    for (const { where, hasCommit } of this.partitions) {
+    for (const { where, committed } of this.partitions) {
       reads.push(yield* readToEnd(where));
-      if (hasCommit && reads.every(isOk)) reads.push(yield { op: 'committed', ...where });
+      if (committed !== undefined && reads.every(isOk)) reads.push(yield { op: 'committed', ...where });
       if (!reads.every(isOk)) break;
     }
     return reads;
+  }
+
+  keepOldData(extent: 'some' | 'all'): void {
+    if (this.retiresCommits) this.partitions.at(-1)!.keepsCommit = true;
+    if (extent === 'some') return;
+    for (const partition of this.partitions) partition.keepsCommit = true;
+    this.trims = false;
   }
 
   isProgress({ input }: Attempt): boolean {
@@ -87,6 +100,13 @@ export class LogScript implements Script {
   private pick(draw: Stream): Partition {
     return this.partitions.length === 1 ? this.partitions[0]! : draw.pick(this.partitions);
   }
+}
+
+function* commit(partition: Partition): Steps {
+  const { where, consumed, keepsCommit, committed = 0 } = partition;
+  // The loss of offset 0 would not show, because many systems answer 0 before the first commit.
+  if (keepsCommit && committed > 0) return;
+  if (isOk(yield { op: 'commit', offset: consumed, ...where })) partition.committed = consumed;
 }
 
 function* readToEnd(where: Where): Steps<Attempt> {

@@ -17,16 +17,18 @@ export interface Script {
    * It stops at the first read that fails, and returns that one too.
    */
   readAll?(isBrief?: boolean): Steps<Attempt[]>;
-  /** Waits for what must happen by itself before the run ends. */
-  finish?(isLate: () => boolean): Steps | undefined;
+  /** Set if this run uses keys with leases. */
+  readonly leaseMs?: number | undefined;
+  /** Reads the keys that had a lease, up to the first that is not known to be gone. */
+  readLeases?(): Steps<Attempt[]>;
+  /** From now on it leaves out some or all of the operations that would hide the loss of older data. */
+  keepOldData?(extent: 'some' | 'all'): void;
   /** Whether an acknowledged operation shows that the system accepts writes. */
   isProgress(attempt: Attempt): boolean;
 }
 
 /** Says whether this run uses an optional function, which the first run and one generated plan in `odds` do. */
 export type Uses = (option: unknown, odds: number) => boolean;
-
-export const RETRY_MS = 500;
 
 /** Where a reader goes on after a read or a poll that began at `from`. */
 export function positionAfter(read: Attempt, from: number): number {

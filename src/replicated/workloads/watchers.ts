@@ -1,7 +1,17 @@
-import { type Attempt, compactionOf, isOk, partitionOf } from '../../engine/histories/workloads/attempt.ts';
+import {
+  type Attempt,
+  compactionOf,
+  isOk,
+  itemsOf,
+  type LogEntry,
+  only,
+  partitionOf,
+} from '../../engine/histories/workloads/attempt.ts';
 import type { WorkloadKind } from '../../engine/histories/workloads/check.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Stream } from '../../sim/random.ts';
+import type { Us } from '../../sim/time.ts';
+import type { Membership } from '../membership.ts';
 import { partitionsOf, type Where } from './log.ts';
 import { positionAfter, type Steps } from './script.ts';
 
@@ -14,36 +24,54 @@ interface Watcher {
   node: Machine;
   /** The name of its open watch. */
   name: string | undefined;
+  openedUs: Us;
   from: number;
+}
+
+/** By partition: the position of the last change that a watch must deliver. */
+export type Ends = ReadonlyMap<number | undefined, number>;
+
+/** A watch that is open and behind has its last `poll`. It `isNew` if it has had no time to deliver, or to fail. */
+type Progress = 'caught-up' | 'broken' | { readonly poll: Attempt; readonly isNew: boolean };
+
+/** Where appends return no offsets, the reads show them. */
+export function endsIn(history: readonly Attempt[]): Ends {
+  const ends = new Map<number | undefined, number>();
+  for (const attempt of only(history, 'put', 'cas', 'delete', 'append', 'read').filter(isOk)) {
+    const position = typeof attempt.output === 'number' ? attempt.output : itemsOf<LogEntry>(attempt).at(-1)?.offset;
+    const partition = partitionOf(attempt);
+    if (position !== undefined) ends.set(partition, Math.max(position, ends.get(partition) ?? 0));
+  }
+  for (const { input, outcome } of only(history, 'trim'))
+    if (outcome !== 'not-done' && input.before > (ends.get(input.partition) ?? 0)) ends.delete(input.partition);
+  return ends;
 }
 
 /** The watches of a run. One client holds them all, because a poll does not wait. */
 export class Watchers {
   private readonly client: { node: Machine; readonly draw: Stream };
-  private readonly nodes: readonly Machine[];
-  private readonly watchers: readonly Watcher[];
+  private readonly members: Membership;
+  private readonly partitions: readonly Where[];
+  private readonly watchers: Watcher[] = [];
   /** Offsets begin at 0, and revisions at 1. */
   private readonly start: number;
   private opened = 0;
 
-  constructor(workload: WorkloadKind, client: Watchers['client'], nodes: readonly Machine[], hasRoaming: boolean) {
+  constructor(workload: WorkloadKind, client: Watchers['client'], members: Membership, hasRoaming: boolean) {
     this.client = client;
-    this.nodes = nodes;
+    this.members = members;
+    this.partitions = partitionsOf(workload);
     this.start = workload.kind === 'log' ? 0 : 1;
-    this.watchers = [...nodes, ...(hasRoaming ? [nodes[0]!] : [])].map((node, at) => ({
-      where: client.draw.pick(partitionsOf(workload)),
-      isRoaming: at === nodes.length,
-      node,
-      name: undefined,
-      from: this.start,
-    }));
+    for (const node of members.serving) this.add(node, client.draw.pick(this.partitions), false);
+    if (hasRoaming) this.add(members.asked[0]!, client.draw.pick(this.partitions), true);
   }
 
   *turn(): Steps {
     const { draw } = this.client;
     for (const watcher of this.watchers) {
       if (watcher.name === undefined) {
-        if (draw.chance(1, watcher.isRoaming ? 4 : 2)) yield* this.open(watcher);
+        const isAsked = watcher.isRoaming || this.members.asked.includes(watcher.node);
+        if (isAsked && draw.chance(1, watcher.isRoaming ? 4 : 2)) yield* this.open(watcher);
         continue;
       }
       yield* this.poll(watcher);
@@ -59,30 +87,38 @@ export class Watchers {
     for (const watcher of this.watchers) yield* this.close(watcher);
   }
 
-  /** Lets every watcher catch up with the acknowledged `writes`. */
-  *finish(writes: readonly Attempt[], isLate: () => boolean): Steps {
-    const isBehind = ({ where, from }: Watcher): boolean =>
-      writes.some(
-        (write) => partitionOf(write) === where.partition && typeof write.output === 'number' && write.output >= from,
-      );
-    let behind = this.watchers;
-    for (let round = 1; ; round++) {
-      for (const watcher of behind) {
-        const poll = yield* this.drain(watcher, isBehind);
-        if (!isBehind(watcher)) continue;
-        if (poll !== undefined && isOk(poll) && isLate()) {
-          poll.isFinal = true;
-          return;
-        }
-        // A connection to a node that has lost power stays silent for ever, so silence counts only on new watches.
-        yield* this.close(watcher);
-        if (round > 1) watcher.node = this.nodes[round % this.nodes.length]!;
+  /** Brings a watch of each partition on this node as far towards its end as the node delivers now. */
+  *catchUp(node: Machine, ends: Ends, trustedFromUs: Us): Steps<Progress> {
+    const own = this.watchers.filter(
+      (watcher) => watcher.node === node && (!watcher.isRoaming || watcher.name !== undefined),
+    );
+    for (const where of this.partitions)
+      if (!own.some((watcher) => watcher.where === where && !watcher.isRoaming)) own.push(this.add(node, where, false));
+    const isBehind = ({ where, from }: Watcher): boolean => from <= (ends.get(where.partition) ?? -1);
+    let worst: Progress = 'caught-up';
+    for (const watcher of own) {
+      let poll = yield* this.drain(watcher, isBehind);
+      if (!isBehind(watcher)) continue;
+      // A connection to a node that has lost power stays silent for ever, so silence counts only on later watches.
+      if (watcher.openedUs < trustedFromUs) yield* this.close(watcher);
+      const hasBroken = watcher.openedUs >= trustedFromUs && poll !== undefined && !isOk(poll);
+      const isNew = watcher.name === undefined;
+      if (isNew && watcher.isRoaming) continue;
+      if (isNew && !hasBroken) {
         yield* this.open(watcher);
+        poll = yield* this.drain(watcher, isBehind);
       }
-      behind = behind.filter(isBehind);
-      if (behind.length === 0) return;
-      yield round * POLL_MS;
+      if (!isBehind(watcher)) continue;
+      if (poll === undefined || !isOk(poll)) worst = 'broken';
+      else if (worst === 'caught-up') worst = { poll, isNew };
     }
+    return worst;
+  }
+
+  private add(node: Machine, where: Where, isRoaming: boolean): Watcher {
+    const watcher: Watcher = { where, isRoaming, node, name: undefined, openedUs: -1, from: this.start };
+    this.watchers.push(watcher);
+    return watcher;
   }
 
   /** Polls for as long as that brings the watcher closer to the end. Returns the last poll. */
@@ -98,8 +134,9 @@ export class Watchers {
   private *open(watcher: Watcher): Steps {
     this.client.node = watcher.node;
     watcher.name = `w${++this.opened}`;
-    if (!isOk(yield { op: 'watch', watcher: watcher.name, from: watcher.from, ...watcher.where }))
-      yield* this.close(watcher);
+    const opening = yield { op: 'watch', watcher: watcher.name, from: watcher.from, ...watcher.where };
+    watcher.openedUs = opening.callUs;
+    if (!isOk(opening)) yield* this.close(watcher);
   }
 
   private *poll(watcher: Watcher): Steps<Attempt> {
@@ -115,6 +152,6 @@ export class Watchers {
     this.client.node = watcher.node;
     yield { op: 'unwatch', watcher: watcher.name };
     watcher.name = undefined;
-    if (watcher.isRoaming) watcher.node = this.client.draw.pick(this.nodes);
+    if (watcher.isRoaming) watcher.node = this.client.draw.pick(this.members.asked);
   }
 }

@@ -76,7 +76,11 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
     properties: z.record(z.string(), orLiteral([false], property)),
     nodes: z.array(z.string()).min(1),
     passive: z.array(z.string()),
-    damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp) }).partial(),
+    learners: z.array(z.string()),
+    spares: z.array(z.string()),
+    groups: z.record(z.string(), z.strictObject({ nodes: z.array(z.string()).min(1), quorum: flag, clients: flag })),
+    writesNeedQuorum: z.boolean(),
+    damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp), repairs: z.boolean() }).partial(),
     healQuorum: z.boolean(),
     finalRestart: z.boolean(),
   };
@@ -89,12 +93,30 @@ export function clusterRules(isOfPrograms: boolean): z.ZodType {
   });
 }
 
+function* mistakesOfMembers(definition: Definition<unknown>): Generator<string> {
+  const { services, nodes, groups, passive, learners = [], spares = [] } = definition;
+  const lists = Object.entries({ nodes, passive });
+  for (const [name, group] of Object.entries(groups ?? {})) lists.push([`groups.${name}.nodes`, group.nodes]);
+  for (const [key, names = []] of lists)
+    for (const name of names) if (!Object.hasOwn(services, name)) yield `${key}: ${name} is not a service`;
+  const all = nodeHostsOf(definition).map((host) => Object.keys(services)[host]!);
+  for (const [key, names] of Object.entries({ learners, spares }))
+    for (const name of names) if (!all.includes(name)) yield `${key}: ${name} is none of the nodes: ${all.join(', ')}`;
+  const holders = Object.values(groups ?? {}).filter(({ quorum }) => quorum);
+  const candidates = holders[0]?.nodes ?? all;
+  if (candidates.length > 0 && candidates.every((name) => learners.includes(name) || spares.includes(name)))
+    yield 'learners and spares: at least one node must be a voter';
+  if (groups === undefined) return;
+  if (nodes !== undefined) yield 'groups takes the place of `nodes`, so leave one of them out';
+  if (holders.length !== 1) yield 'groups: exactly one group must have `quorum: true`';
+  if (Object.values(groups).every(({ clients }) => clients === false))
+    yield 'groups: at least one group must serve clients';
+}
+
 function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {
-  const { services, clients = {}, workload, state, nodes = [], strikes = [], properties = {}, healQuorum } = definition;
+  const { services, clients = {}, workload, state, strikes = [], properties = {}, healQuorum } = definition;
   const ready: readonly string[] = Object.values(READY);
-  for (const name of nodes) if (!Object.hasOwn(services, name)) yield `nodes: ${name} is not a service`;
-  for (const name of definition.passive ?? [])
-    if (!Object.hasOwn(services, name)) yield `passive: ${name} is not a service`;
+  yield* mistakesOfMembers(definition);
   for (const [name, property] of Object.entries(properties)) {
     if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
     if (isOfPrograms && state === undefined) yield `properties: ${name} needs \`state\``;

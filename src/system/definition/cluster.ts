@@ -20,8 +20,11 @@ export type Workload<Adapter> = WorkloadKind & {
 
 /** Where a node stands. The checks of a field that is left out are skipped. */
 export interface NodeState {
-  /** A node that is `removed` from the cluster need not catch up. */
-  readonly role?: 'leader' | 'follower' | 'candidate' | 'learner' | 'removed';
+  /** A `learner` has no vote. A `spare` has not joined yet, and like a `removed` node it need not catch up. */
+  readonly role?: 'leader' | 'follower' | 'candidate' | 'learner' | 'spare' | 'removed';
+  /** The host names of all voters. If the leader lists them, its lists say who is a member. */
+  readonly voters?: readonly string[];
+  readonly learners?: readonly string[];
   readonly term?: number;
   /** The position of the last committed entry. */
   readonly commit_number?: number;
@@ -60,6 +63,17 @@ export interface Damage {
   readonly nodes?: number;
   /** Only files whose path matches are damaged. By default they are all files that a node has created. */
   readonly files?: RegExp;
+  /** The store repairs itself, so a damaged node must not crash, and must have all data at the end. */
+  readonly repairs?: boolean;
+}
+
+/** The nodes that have one role, such as the controllers or the brokers. A node may be in several groups. */
+export interface NodeGroup {
+  readonly nodes: readonly string[];
+  /** Exactly one group holds the quorum. Its nodes vote, and `state` is read from them. */
+  readonly quorum?: boolean;
+  /** Whether the workload sends its operations to these nodes. The default is true. */
+  readonly clients?: boolean;
 }
 
 /** The ready properties. A definition switches one off with `false` under its name. */

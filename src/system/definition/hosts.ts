@@ -10,6 +10,9 @@ export const WATCHER = 'workload-watcher';
 export const ACTION = 'action.';
 /** The action that takes its node out of the cluster. Such a node often exits, so it cannot report that itself. */
 export const REMOVE = 'remove';
+/** The actions that make their node a member, and a learner a voter. */
+export const ADD = 'add';
+export const PROMOTE = 'promote';
 
 /** Whether a kind of fault only changes the pace of the workload. */
 export const isLoad = (kind: string): boolean => kind.startsWith('load.');
@@ -33,7 +36,9 @@ export function actionFaultsOf({ faults = [], strikes = [] }: Definition<unknown
 }
 
 /** The numbers of the hosts that make up the cluster. */
-export function nodeHostsOf({ services, nodes }: Definition<unknown>): number[] {
+export function nodeHostsOf(definition: Definition<unknown>): number[] {
+  const { services, groups } = definition;
+  const nodes = groups === undefined ? definition.nodes : Object.values(groups).flatMap((group) => group.nodes);
   return Object.keys(services).flatMap((name, host) => (nodes === undefined || nodes.includes(name) ? [host] : []));
 }
 

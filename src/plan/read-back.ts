@@ -1,0 +1,63 @@
+/** What the members of a cluster have proved at the end of a run. A run keeps it in its marks, like the counts of its work. */
+import { workMark } from './work-marks.ts';
+
+/** The facts that excuse a node, each with the words that follow its name in a report. */
+export const EXCUSES = {
+  damaged: 'had a damaged disk',
+  'damaged-quorum': 'had no undamaged quorum',
+  passive: 'is passive',
+  learner: 'is a learner that serves no client',
+  'leader-only': 'refused, because only one node serves',
+  'not-asked': 'was bypassed by the adapter',
+  'maybe-removed': 'may have been removed by an action that failed',
+  'says-removed': 'was reported as removed, although no action removed it',
+  'no-data': 'has no data that this workload reads',
+  removed: 'was removed',
+  spare: 'is a spare',
+} as const;
+
+export type Excuse = keyof typeof EXCUSES;
+
+/** With any other excuse a node counts as a member that was not read back. */
+export const isNoMember = (excuse: Excuse | undefined): boolean => excuse === 'removed' || excuse === 'spare';
+
+export interface ExcusedItem {
+  readonly node: string;
+  readonly item: 'data' | 'watch';
+  readonly excuse: Excuse;
+}
+
+export interface ReadBack {
+  /** The members that have returned all data, through reads or in a dump. */
+  readonly proved: number;
+  /** The voters and learners that clients may ask. */
+  readonly members: number;
+  readonly excused: readonly ExcusedItem[];
+}
+
+const COUNT = workMark('total', 'read back ');
+const EXCUSED = workMark('total', 'unproved ');
+
+export function marksOfReadBack({ proved, members, excused }: ReadBack): string[] {
+  return [
+    `${COUNT}${proved} of ${members}`,
+    ...excused.map(({ node, item, excuse }) => `${EXCUSED}${item} ${excuse} ${node}`),
+  ];
+}
+
+/** Returns undefined for a run without a workload, and for one that has not come to its end. */
+export function readBackIn(reached: Iterable<readonly [string, number]>): ReadBack | undefined {
+  const excused: ExcusedItem[] = [];
+  let counts: number[] | undefined;
+  for (const [mark] of reached) {
+    if (mark.startsWith(COUNT)) counts = mark.slice(COUNT.length).split(' of ').map(Number);
+    if (!mark.startsWith(EXCUSED)) continue;
+    const [item, excuse, ...name] = mark.slice(EXCUSED.length).split(' ');
+    excused.push({ node: name.join(' '), item, excuse } as ExcusedItem);
+  }
+  return counts && { proved: counts[0]!, members: counts[1]!, excused };
+}
+
+export function readBackText({ proved, members }: Omit<ReadBack, 'excused'>): string {
+  return `read back from ${proved} of ${members} ${members === 1 ? 'member' : 'members'}`;
+}

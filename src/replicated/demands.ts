@@ -1,0 +1,62 @@
+import type { Machine } from '../sim/host/machine.ts';
+import type { Us } from '../sim/time.ts';
+import { lastErrorIn } from '../system/explain/last-error.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
+import { commonErrorOf } from './circumstances.ts';
+import type { WorkloadClients } from './clients.ts';
+
+interface Demanded {
+  readonly nodes: readonly Machine[];
+  readonly clients: WorkloadClients | undefined;
+  readonly mayBeUnavailable: boolean;
+}
+
+/** Waits for a cluster to make progress, and reports it if none comes. */
+export class Demands {
+  private readonly run: ClusterRun;
+  private readonly cluster: Demanded;
+
+  constructor(run: ClusterRun, cluster: Demanded) {
+    this.run = run;
+    this.cluster = cluster;
+  }
+
+  /** Lets the clients work until a write that is sent from now on has been acknowledged. */
+  write(site: string): void {
+    const { clients } = this.cluster;
+    const { world, subject } = this.run.engine;
+    if (clients === undefined) return;
+    const sinceUs = world.nowUs;
+    clients.isWorking = true;
+    clients.pace.calm();
+    if (!this.wait(() => (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
+      this.stall(site, { waitedUs: subject.restUsMax, last: clients.lastError });
+  }
+
+  /** Lets the clients end their work, and checks what they have seen. */
+  rest(): void {
+    const { clients } = this.cluster;
+    if (clients === undefined) return;
+    clients.isWorking = false;
+    this.wait(() => clients.isIdle);
+    clients.check();
+  }
+
+  /** Wrong data is the graver finding, so it is looked for first. */
+  stall(site: string, args: Readonly<Record<string, number | string>>): void {
+    const { engine, evidence } = this.run;
+    const { clients, nodes, mayBeUnavailable } = this.cluster;
+    clients?.check();
+    if (!engine.running || mayBeUnavailable) return;
+    const node = nodes.find(({ name }) => name === args['on']);
+    const printed = node === undefined ? commonErrorOf(evidence, nodes).printed : lastErrorIn(evidence.logs(node.id));
+    engine.report('INV-RECOVERS', site, { ...args, ...(printed && { printed }) });
+  }
+
+  /** Returns false if the time is over while the run goes on. */
+  wait(isOver: () => boolean, forUs: Us = this.run.engine.subject.restUsMax): boolean {
+    const { engine, waitFor } = this.run;
+    waitFor(isOver, engine.world.nowUs + forUs);
+    return !engine.running || isOver();
+  }
+}

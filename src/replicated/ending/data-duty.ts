@@ -1,0 +1,110 @@
+import { isNoMember } from '../../plan/read-back.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { SECOND } from '../../sim/time.ts';
+import { type Duty, type Open, type Outcome, type Outcomes, unanswered } from './duty.ts';
+import type { Reading } from './reader.ts';
+import { downtimeOf, type Scene } from './scene.ts';
+
+/** Until a node has run for so long, its refusal may only mean that it is still starting. */
+const START_US = 5 * SECOND;
+
+interface Options {
+  /** Another reading follows after the next write, and will demand the answers that are missing in this one. */
+  readonly isPreliminary?: boolean;
+  /** Whether the node has just shown its old data, so that the data in use is enough. */
+  isBrief?(node: Machine): boolean;
+}
+
+/** Each member owes a client an answer, and in that answer all acknowledged data. */
+export class DataDuty implements Duty {
+  readonly item = 'data';
+  readonly triesExcused = true;
+  readonly nodes: readonly Machine[];
+  private readonly scene: Scene;
+  private readonly options: Options;
+  private readonly readings = new Map<Machine, Reading>();
+  /** By node: how many readings in a row have failed. The first may only have met a stale connection. */
+  private readonly failures = new Map<Machine, number>();
+  /** Whether any node has returned all data. Before that nobody is excused, because the data may be gone. */
+  private isDataThere = false;
+
+  constructor(scene: Scene, options: Options = {}) {
+    this.scene = scene;
+    this.options = options;
+    this.nodes = scene.cluster.members.serving;
+  }
+
+  attempt(open: readonly Machine[], isLast: boolean): Outcomes {
+    const { cluster, habits } = this.scene;
+    const asked = open.filter((node) => cluster.members.asked.includes(node));
+    for (const node of asked) this.read(node);
+    const { voters, servers } = this;
+    const due = voters.filter((node) => cluster.excuseOf(node) === undefined);
+    habits.allServe ||= due.length > 1 && due.every((node) => asked.includes(node) && servers.includes(node));
+    // Nodes that have served one after the other may each have led at the time.
+    if (!habits.allServe && servers.length > 1 && servers.length < voters.length)
+      for (const node of servers.filter((each) => !asked.includes(each))) this.read(node, true);
+    return new Map(open.map((node) => [node, asked.includes(node) ? this.judge(node, isLast) : 'spare']));
+  }
+
+  private get voters(): Machine[] {
+    const { members } = this.scene.cluster;
+    return this.nodes.filter((node) => members.absenceOf(node) === undefined && !this.mayRefuse(node));
+  }
+
+  private get servers(): Machine[] {
+    return this.voters.filter((node) => this.failures.get(node) === 0);
+  }
+
+  private mayRefuse(node: Machine): boolean {
+    const { members } = this.scene.cluster;
+    return members.isPassive(node) || members.isLearner(node);
+  }
+
+  private read(node: Machine, isBrief = this.options.isBrief?.(node) === true): void {
+    const { reader, sinceUs, habits, cluster } = this.scene;
+    const reading = reader.read(node, sinceUs, isBrief);
+    this.readings.set(node, reading);
+    this.failures.set(node, reading.failed ? (this.failures.get(node) ?? 0) + 1 : 0);
+    if (reading.failed) return;
+    this.isDataThere ||= reading.lacking === undefined && !isNoMember(cluster.excuseOf(node));
+    if (this.mayRefuse(node)) habits.volunteers.add(node);
+  }
+
+  private judge(node: Machine, isLast: boolean): Outcome {
+    const { cluster, reader } = this.scene;
+    const { failed, lacking, part } = this.readings.get(node)!;
+    const excuse = cluster.excuseOf(node);
+    const unread: Open = { site: 'no-final-read', args: { last: reader.clients.lastError } };
+    if (!this.isDataThere) return lacking && !isNoMember(excuse) ? { ...unread, lacking } : unread;
+    if (!failed && !lacking && part === 'answered') return reader.clients.script.readAll ? 'proved' : 'no-data';
+    if (excuse !== undefined) return excuse;
+    if (lacking) return { ...unread, lacking };
+    if (cluster.mayBeUnavailable) return 'damaged-quorum';
+    if (isLast && this.options.isPreliminary) return 'not-asked';
+    return this.judgeUnread(node, isLast);
+  }
+
+  /** For a member that has not served, while another one has. */
+  private judgeUnread(node: Machine, isLast: boolean): Outcome {
+    const { run, cluster, habits } = this.scene;
+    const { members, states } = cluster;
+    const { failed, part, error } = this.readings.get(node)!;
+    const open = (what: string): Open => unanswered(node, downtimeOf(run, node) || `${node.name} ${what}`, error);
+    const hasState = states?.current.has(node.name) === true;
+    const hasRunLong = run.engine.world.nowUs - node.startedUs >= START_US;
+    const isSteady = isLast || this.failures.get(node)! > 1;
+    if (members.isPassive(node))
+      return isLast || !failed || !habits.volunteers.has(node) ? 'passive' : open('answers no client');
+    if (!failed) return part === 'bypassed' || hasState ? 'not-asked' : open('answers no client');
+    if (members.isLearner(node) && !habits.volunteers.has(node))
+      return isLast || (isSteady && hasRunLong) ? 'learner' : open('answers no client');
+    // A client library may fail at once for a while after it has found a node down.
+    const isThere = hasState || part === 'answered' || (part === 'bypassed' && isLast);
+    if (!isThere) return open('answers no client');
+    if (this.servers.length > 1 || members.isLearner(node) || habits.followersServe(failed.input.op))
+      return open('serves no client, although other nodes do');
+    habits.onlyOneServes ||= isLast || (isSteady && hasRunLong);
+    return habits.onlyOneServes && isSteady ? 'leader-only' : open('serves no client');
+  }
+}

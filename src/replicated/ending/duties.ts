@@ -1,0 +1,129 @@
+/** What each member owes beside its data: its state, its dump, the end of its watch and of the leases, and a running process. */
+import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
+import { difference } from '../../engine/histories/workloads/replicas.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import { READY } from '../../system/definition/cluster.ts';
+import type { NodeStates } from '../states.ts';
+import type { Steps } from '../workloads/script.ts';
+import { type Ends, endsIn, type Watchers } from '../workloads/watchers.ts';
+import { type Duty, markFinal, type Outcome, type Outcomes, unanswered } from './duty.ts';
+import { downtimeOf, type Nodes, type Scene } from './scene.ts';
+
+/** A watch may break by chance, so only so many failures are a refusal. */
+const REFUSALS_MIN = 3;
+
+function forEach(nodes: readonly Machine[], outcomeOf: (node: Machine) => Outcome): Outcomes {
+  return new Map(nodes.map((node) => [node, outcomeOf(node)]));
+}
+
+/** All members must follow one leader at the same time, with all that was committed when each had first been read. */
+export function stateDuty(cluster: Nodes, states: NodeStates): Duty {
+  const nodes = cluster.members.quorumGroup;
+  let committed: number | undefined;
+  const disagreement = (): string => {
+    const due = nodes.filter((node) => cluster.excuseOf(node) === undefined);
+    if (due.every(({ name }) => states.current.has(name))) committed ??= states.committed;
+    return states.disagreement(due, committed ?? -1);
+  };
+  return {
+    item: 'state',
+    nodes,
+    isMet: () => disagreement() === '',
+    attempt(open) {
+      const pending = disagreement();
+      return forEach(open, () => (pending === '' ? 'proved' : { site: READY.converge, args: { pending } }));
+    },
+  };
+}
+
+/** The dumps of one round must all be equal. */
+export function dumpDuty({ cluster, reader }: Scene): Duty {
+  const { clients } = reader;
+  const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));
+  function* dump(node: Machine): Steps<Attempt> {
+    clients.first.node = node;
+    return yield { op: 'dump' };
+  }
+  return {
+    item: 'dump',
+    nodes,
+    attempt(open) {
+      const due = nodes.filter((node) => cluster.excuseOf(node) === undefined);
+      const dumps = due.flatMap((node) => reader.perform(dump(node)) ?? []).filter(isOk);
+      const unread = { site: 'no-final-read', args: { last: clients.lastError } };
+      if (dumps.length < due.length) return forEach(open, () => unread);
+      if (dumps.some((each) => difference(dumps[0]!, each) !== null))
+        return forEach(open, () => ({ ...unread, lacking: dumps }));
+      markFinal(dumps);
+      return forEach(open, () => 'proved');
+    },
+  };
+}
+
+/** A watch on each member must deliver the last change. One that was opened before `trustedFromUs` may be replaced once. */
+export function watchDuty({ cluster, reader, habits }: Scene, watchers: Watchers, trustedFromUs: Us): Duty {
+  const { clients } = reader;
+  const { members } = cluster;
+  const caughtUp = new Set<Machine>();
+  const refusals = new Map<Machine, number>();
+  let ends: Ends | undefined;
+  function follow(node: Machine, isLast: boolean): Outcome {
+    ends ??= endsIn(clients.checked);
+    const progress = reader.perform(watchers.catchUp(node, ends, trustedFromUs), clients.watching);
+    const isVoter = !members.isPassive(node) && !members.isLearner(node);
+    if (progress === 'caught-up') {
+      if (isVoter) caughtUp.add(node);
+      habits.severalWatch ||= caughtUp.size > 1 && !habits.onlyOneServes;
+      return 'proved';
+    }
+    if (!isVoter && !habits.volunteers.has(node)) return members.isPassive(node) ? 'passive' : 'learner';
+    const open = unanswered(node, `${node.name} serves no watch`, clients.lastError);
+    if (typeof progress === 'object' && !(isLast && progress.isNew && refusals.has(node)))
+      return { ...open, lacking: [progress.poll] };
+    refusals.set(node, (refusals.get(node) ?? 0) + 1);
+    if (caughtUp.size === 0 || (refusals.get(node)! < REFUSALS_MIN && !isLast)) return open;
+    if (!isVoter) return members.isPassive(node) ? 'passive' : 'learner';
+    return habits.severalWatch ? open : 'leader-only';
+  }
+  return {
+    item: 'watch',
+    nodes: members.serving,
+    attempt: (open, isLast) => forEach(open, (node) => follow(node, isLast)),
+  };
+}
+
+/** Each member that serves reads must show that all leases have ended. */
+export function leaseDuty({ cluster, reader, habits }: Scene, leaseMs: number): Duty {
+  const { clients } = reader;
+  const { members } = cluster;
+  let haveEnded = false;
+  function look(node: Machine): Outcome {
+    const reads = reader.perform(reader.on(node, clients.script.readLeases!()));
+    const last = reads?.at(-1);
+    const unread = { site: 'no-final-read', args: { last: clients.lastError } };
+    if (reads?.every((read) => isOk(read) && read.output === null)) {
+      haveEnded = true;
+      return 'proved';
+    }
+    if (last !== undefined && isOk(last)) return { ...unread, lacking: [last] };
+    if (!haveEnded) return unread;
+    if (members.isPassive(node)) return 'passive';
+    if (members.isLearner(node)) return 'learner';
+    return habits.followersServe('get')
+      ? unanswered(node, `${node.name} serves no client`, clients.lastError)
+      : 'leader-only';
+  }
+  return { item: 'leases', nodes: members.serving, extraMs: leaseMs, attempt: (open) => forEach(open, look) };
+}
+
+/** This also covers the nodes that no client asks, and one that has ended after its last answer. */
+export function processDuty({ run, cluster }: Scene): Duty {
+  const look = (node: Machine): Outcome => {
+    const downtime = downtimeOf(run, node);
+    if (downtime === '') return 'proved';
+    return cluster.mayBeUnavailable ? 'damaged-quorum' : unanswered(node, downtime);
+  };
+  const nodes = cluster.nodes.filter((node) => !cluster.members.isPassive(node));
+  return { item: 'process', nodes, attempt: (open) => forEach(open, look) };
+}

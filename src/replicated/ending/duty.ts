@@ -1,0 +1,39 @@
+/** The terms of the list of what each node owes at the end of a run. */
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import type { Excuse } from '../../plan/read-back.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+
+/** An item that is still owed, with the finding that it becomes when its time is over. */
+export interface Open {
+  readonly site: string;
+  readonly args: Readonly<Record<string, string>>;
+  /** Answers that lack something. They then count as final, so that the checker can name what is lost. */
+  readonly lacking?: readonly Attempt[];
+}
+
+export type Outcome = 'proved' | Excuse | Open;
+export type Outcomes = Map<Machine, Outcome>;
+
+export const isOpen = (outcome: Outcome | undefined): outcome is Open => typeof outcome === 'object';
+
+/** One kind of item, such as the data or the dump. */
+export interface Duty {
+  readonly item: 'state' | 'data' | 'dump' | 'watch' | 'leases' | 'process';
+  readonly nodes: readonly Machine[];
+  /** How much longer than the system's `timeoutMs` it may take. */
+  readonly extraMs?: number;
+  /** Whether an excused node gets one attempt too, because it must not give a wrong answer. */
+  readonly triesExcused?: boolean;
+  /** Where that can be seen without a request: whether another attempt would succeed now. */
+  isMet?(): boolean;
+  /** Tries once more, and returns an outcome for each of these nodes. With `isLast` their time is over. */
+  attempt(open: readonly Machine[], isLast: boolean): Outcomes;
+}
+
+export function markFinal(answers: readonly Attempt[]): void {
+  for (const answer of answers) answer.isFinal = true;
+}
+
+export function unanswered({ name }: Machine, pending: string, last = ''): Open {
+  return { site: 'node-does-not-answer', args: { on: name, pending, ...(last && { last }) } };
+}

@@ -1,0 +1,146 @@
+import { marksOfReadBack } from '../../plan/read-back.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
+import type { Claims } from '../claims.ts';
+import type { WorkloadClients } from '../clients.ts';
+import type { Demands } from '../demands.ts';
+import { DataDuty } from './data-duty.ts';
+import { Debts } from './debts.ts';
+import { dumpDuty, leaseDuty, processDuty, stateDuty, watchDuty } from './duties.ts';
+import { type Duty, markFinal, type Open } from './duty.ts';
+import { Habits } from './habits.ts';
+import { Reader } from './reader.ts';
+import type { Nodes, Scene } from './scene.ts';
+
+/** The time in which a change of members that was under way takes effect, and shows in the states. */
+const CHANGE_US = 2 * SECOND;
+/** The time that a node which may have been removed gets to show that it still follows the leader. */
+const FOLLOW_US = 5 * SECOND;
+
+interface Ended extends Nodes {
+  readonly clients: WorkloadClients | undefined;
+  readonly claims: Claims;
+  readonly demands: Demands;
+}
+
+/** The end of a cluster's run: what its members owe after the faults, and again after the last restart. */
+export class Ending {
+  private readonly run: ClusterRun;
+  private readonly cluster: Ended;
+  private lasting: Omit<Scene, 'sinceUs'> | undefined;
+
+  constructor(run: ClusterRun, cluster: Ended) {
+    this.run = run;
+    this.cluster = cluster;
+  }
+
+  afterFaults(): void {
+    const { engine, definition } = this.run;
+    const { clients, states, claims, demands, members } = this.cluster;
+    const scene = this.beginScene();
+    clients?.onFaultsOver();
+    this.write();
+    if (engine.running && engine.plan.faults.length === 0) states?.requireSeen();
+    this.converge();
+    if (!demands.wait(() => claims.awaited() === undefined)) demands.stall(claims.awaited()!, { holds: 'never' });
+    if (scene === undefined) return;
+    const trustedFromUs = engine.nemesis.firstFiredUs < 0 && engine.plan.operator === null ? 0 : scene.sinceUs;
+    this.collectAll(scene, new DataDuty(scene), trustedFromUs, definition.finalRestart === false);
+    if (definition.finalRestart !== false) members.freeze(states?.has('commit_number') === true);
+  }
+
+  afterRestart(): void {
+    const scene = this.beginScene();
+    if (scene === undefined) return;
+    const { kind } = this.run.definition.workload!;
+    // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
+    const onlyGrows = kind === 'log' || kind === 'set';
+    const reads = kind === 'lock' ? [] : [new DataDuty(scene, { isPreliminary: true })];
+    const early = this.collect(onlyGrows ? [] : [...reads, ...this.dumpDuties(scene)]);
+    this.write();
+    const isBrief = (node: Machine): boolean => early.outcomeOf('data', node) === 'proved';
+    this.collectAll(scene, new DataDuty(scene, { isBrief }), scene.sinceUs, true);
+  }
+
+  /** Demands that the states of all members agree. */
+  converge(): void {
+    this.collect(this.stateDuties());
+  }
+
+  private collectAll(scene: Scene, data: Duty, trustedFromUs: Us, isLast: boolean): void {
+    const { engine } = this.run;
+    const { clients } = scene.reader;
+    const { watchers, script } = clients;
+    const debts = this.collect([
+      data,
+      ...this.dumpDuties(scene),
+      ...this.stateDuties(),
+      ...(isLast && script.leaseMs !== undefined ? [leaseDuty(scene, script.leaseMs)] : []),
+      ...(watchers === undefined ? [] : [watchDuty(scene, watchers, trustedFromUs)]),
+      processDuty(scene),
+    ]);
+    clients.check(isLast);
+    if (!isLast || !engine.running) return;
+    for (const mark of marksOfReadBack(debts.readBack(data.nodes))) engine.world.marks.set(mark, 1);
+  }
+
+  private collect(duties: readonly Duty[]): Debts {
+    const { cluster } = this;
+    const fail = ({ site, args, lacking = [] }: Open): void => {
+      markFinal(lacking);
+      if (lacking.length > 0) cluster.clients!.check(true);
+      cluster.demands.stall(site, args);
+    };
+    return new Debts(this.run, { excuseOf: (node) => cluster.excuseOf(node), fail }, duties).collect();
+  }
+
+  private stateDuties(): Duty[] {
+    const { cluster } = this;
+    return cluster.states === undefined ? [] : [stateDuty(cluster, cluster.states)];
+  }
+
+  private dumpDuties(scene: Scene): Duty[] {
+    return this.run.definition.workload!.dump ? [dumpDuty(scene)] : [];
+  }
+
+  /** Demands a write and lets the clients rest. A node that may have been removed is a member if it gets a further write. */
+  private write(): void {
+    const { engine } = this.run;
+    const { demands, members, states } = this.cluster;
+    demands.write('no-progress');
+    demands.rest();
+    if (states === undefined || members.unsettled.length === 0) return;
+    this.converge();
+    engine.advance(engine.world.nowUs + CHANGE_US);
+    const { committed } = states;
+    demands.write('no-progress');
+    demands.rest();
+    demands.wait(() => {
+      for (const node of members.unsettled) members.settle(node, states.followsBeyond(node, committed));
+      return members.unsettled.length === 0;
+    }, FOLLOW_US);
+  }
+
+  private beginScene(): Scene | undefined {
+    const { run, cluster } = this;
+    const { clients, demands } = cluster;
+    if (clients === undefined) return undefined;
+    const onStuck = (): void => demands.stall('no-final-read', { last: clients.lastError });
+    this.lasting ??= { run, cluster, reader: new Reader(run, clients, onStuck), habits: this.habitsSoFar(clients) };
+    return { ...this.lasting, sinceUs: run.engine.world.nowUs };
+  }
+
+  private habitsSoFar({ history }: WorkloadClients): Habits {
+    const { world, nemesis, plan } = this.run.engine;
+    const { members } = this.cluster;
+    // The steps with which an operator prepares an incident may move the leader about.
+    const isPrepared = plan.operator?.steps.some(({ phase }) => phase === 'prepare') === true;
+    const untilUs = isPrepared ? 0 : nemesis.firstFiredUs < 0 ? world.nowUs : nemesis.firstFiredUs;
+    const voters = members.serving.filter((node) => !members.isLearner(node) && !members.isPassive(node));
+    const calm = history.filter(
+      ({ node, callUs, returnUs }) => (returnUs ?? callUs) < untilUs && voters.some(({ name }) => name === node),
+    );
+    return new Habits(calm);
+  }
+}

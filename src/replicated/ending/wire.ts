@@ -1,0 +1,60 @@
+import type { Packet } from '../../kernel/packet.ts';
+import type { Message } from '../../sim/api.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
+
+/** The latest times at which a node had to do with the network. */
+export interface Contact {
+  /** The client has sent it a request, or has tried to connect. */
+  askedUs: Us;
+  /** It has accepted or closed a connection of the client. */
+  acceptedUs: Us;
+  closedUs: Us;
+  /** It has sent the client data. */
+  answeredUs: Us;
+  /** It has sent data to any other host. */
+  spokeUs: Us;
+}
+
+/** A message of a protocol has a kind of the user's, and always comes from the user's code. */
+const kindOf = (message: Message): Packet['kind'] => ('connection' in message ? (message as Packet).kind : 'data');
+
+/** Shows whether a node has answered a client. The wording of the client's error does not. */
+export class Wire {
+  private readonly contacts: readonly Contact[];
+  /** The connections that the client has closed first, after which the node's own close is no answer. */
+  private readonly abandoned = new Set<number>();
+
+  constructor(world: World, client: Machine) {
+    const before = world.network.tap;
+    this.contacts = world.machines.map(() => ({
+      askedUs: -1,
+      acceptedUs: -1,
+      closedUs: -1,
+      answeredUs: -1,
+      spokeUs: -1,
+    }));
+    world.network.tap = {
+      onSend: (from, to, message) => {
+        before?.onSend(from, to, message);
+        const kind = kindOf(message);
+        const hasData = kind === 'data' || kind === 'datagram';
+        const closes = kind === 'fin' || kind === 'reset';
+        const sender = this.contacts[from]!;
+        if (from === client.id && closes) this.abandoned.add((message as Packet).connection);
+        if (from === client.id && (hasData || kind === 'syn')) this.contacts[to]!.askedUs = world.nowUs;
+        if (hasData && from !== to) sender.spokeUs = world.nowUs;
+        if (to !== client.id) return;
+        if (kind === 'accept') sender.acceptedUs = world.nowUs;
+        if (hasData) sender.answeredUs = world.nowUs;
+        if (closes && !this.abandoned.has((message as Packet).connection)) sender.closedUs = world.nowUs;
+      },
+      onDeliver: (from, to, message) => before?.onDeliver(from, to, message),
+    };
+  }
+
+  contactOf({ id }: Machine): Readonly<Contact> {
+    return { ...this.contacts[id]! };
+  }
+}

@@ -1,0 +1,266 @@
+/** Who belongs to the cluster, from the definition, the adapter's actions and what the nodes report. */
+import type { Attempt } from '../engine/histories/workloads/attempt.ts';
+import type { Excuse } from '../plan/read-back.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import type { Kernel } from '../supervisor/kernel.ts';
+import type { NodeState } from '../system/definition/cluster.ts';
+import type { Definition } from '../system/definition/definition.ts';
+import { ADD, PROMOTE, REMOVE } from '../system/definition/hosts.ts';
+
+type Standing = 'voter' | 'learner' | 'spare' | 'removed';
+
+interface Entry {
+  standing: Standing;
+  /** What the node itself, or the leader's list, has last said about it. */
+  reported?: Standing;
+  /** It is outside because of an action or the definition. Many such nodes go on calling themselves followers. */
+  isHeldOut: boolean;
+  /** Since then a report has agreed, so a later one that calls it a member is news. */
+  wasReportedOut: boolean;
+  /** A removal has ended with an unknown outcome. */
+  isInDoubt: boolean;
+  /** An action whose effect is not known has been directed at it since it was last added or removed. */
+  wasActedOn: boolean;
+  /** It is known to be a member, so a report that says otherwise excuses nothing. */
+  mustStay: boolean;
+  /** It was added after its process had ended for good, and cannot take part before its next start. */
+  awaitsStart: boolean;
+}
+
+const isInside = (standing: Standing | undefined): boolean => standing === 'voter' || standing === 'learner';
+
+/** An exit with 0 is no failure of a service, and by default no restart follows it. */
+export function hasExited({ process }: Machine): boolean {
+  const units = (process as Partial<Kernel> | null)?.units ?? [];
+  return units.length > 0 && units.every(({ exitCode }) => exitCode === 0);
+}
+
+export class Membership {
+  /** The group that holds the quorum. Without `groups` it has all nodes. */
+  readonly quorumGroup: readonly Machine[];
+  /** The nodes of the groups that serve clients. */
+  readonly serving: readonly Machine[];
+  private readonly groups: readonly (readonly Machine[])[];
+  private readonly definition: Definition<unknown>;
+  private readonly hasOperator: boolean;
+  private readonly entries = new Map<Machine, Entry>();
+  /** By group: the most voters that it has had before a removal. */
+  private readonly peaks = new Map<readonly Machine[], number>();
+  private action: { readonly name: string; readonly node: Machine } | undefined;
+  private hasActed = false;
+  private hasLists = false;
+  private namesLearners = false;
+
+  constructor(nodes: readonly Machine[], definition: Definition<unknown>, hasOperator: boolean) {
+    const whole = { nodes: nodes.map(({ name }) => name), quorum: true, clients: true };
+    const groups = definition.groups === undefined ? [whole] : Object.values(definition.groups);
+    this.definition = definition;
+    this.hasOperator = hasOperator;
+    this.groups = groups.map((group) => nodes.filter(({ name }) => group.nodes.includes(name)));
+    this.quorumGroup = this.groups[groups.findIndex(({ quorum }) => quorum)]!;
+    this.serving = nodes.filter(({ name }) =>
+      groups.some((each) => each.clients !== false && each.nodes.includes(name)),
+    );
+    for (const node of nodes) {
+      const isSpare = definition.spares?.includes(node.name) === true;
+      this.entries.set(node, {
+        standing: isSpare ? 'spare' : this.firstStandingOf(node),
+        isHeldOut: isSpare,
+        wasReportedOut: false,
+        isInDoubt: false,
+        wasActedOn: false,
+        mustStay: false,
+        awaitsStart: false,
+      });
+    }
+  }
+
+  /** The nodes that certainly vote. */
+  get voters(): Machine[] {
+    return this.votersOf(this.quorumGroup);
+  }
+
+  /** Each group without its learners, spares and removed nodes. */
+  get activeGroups(): Machine[][] {
+    return this.groups.map((group) => this.votersOf(group));
+  }
+
+  /** Each set of nodes that may be the voters now. There are several while the outcome of a change is not known. */
+  get electorates(): Machine[][] {
+    let electorates = [this.voters];
+    for (const node of this.quorumGroup.filter((each) => this.mayVoteUnseen(each)))
+      electorates = electorates.flatMap((voters) => [voters, [...voters, node]]);
+    return electorates;
+  }
+
+  /** The nodes that clients ask. A removed node is among them, because real clients may not have heard of its removal. */
+  get asked(): readonly Machine[] {
+    const joined = this.serving.filter((node) => this.entries.get(node)!.standing !== 'spare');
+    return joined.length > 0 ? joined : this.serving;
+  }
+
+  /** The nodes that count as outside, but may be members. Only their states can settle that. */
+  get unsettled(): Machine[] {
+    return this.quorumGroup.filter((node) => {
+      const { isInDoubt, isHeldOut, wasActedOn, reported = 'voter' } = this.entries.get(node)!;
+      return isInside(reported) && (isInDoubt || (isHeldOut && (wasActedOn || this.hasOperator)));
+    });
+  }
+
+  isLearner(node: Machine): boolean {
+    return this.entries.get(node)?.standing === 'learner';
+  }
+
+  isPassive({ name }: Machine): boolean {
+    return this.definition.passive?.includes(name) === true;
+  }
+
+  /** Why a node is not checked as a member now. */
+  absenceOf(node: Machine): Excuse | undefined {
+    const entry = this.entries.get(node);
+    if (entry === undefined) return undefined;
+    if (entry.standing === 'spare') return 'spare';
+    if (entry.standing === 'removed') return this.mayHaveBeenChanged ? 'removed' : 'says-removed';
+    if (entry.awaitsStart && hasExited(node)) return 'removed';
+    return entry.isInDoubt || this.isUnderWay(REMOVE, node) ? 'maybe-removed' : undefined;
+  }
+
+  /** In each of its groups, a majority of the voters that the group once had together must stay. */
+  mayRemove(node: Machine): boolean {
+    return this.groups.every((group) => {
+      const voters = this.votersOf(group);
+      const peak = Math.max(voters.length, this.peaks.get(group) ?? 0);
+      this.peaks.set(group, peak);
+      return !voters.includes(node) || 2 * (voters.length - 1) > peak;
+    });
+  }
+
+  onActionBegin(name: string, node: Machine): void {
+    const entry = this.entries.get(node);
+    this.action = { name, node };
+    this.hasActed = true;
+    if (entry !== undefined && name !== ADD) entry.mustStay = false;
+  }
+
+  onActionEnd(outcome: Attempt['outcome']): void {
+    const { name, node } = this.action!;
+    const entry = this.entries.get(node);
+    this.action = undefined;
+    if (entry === undefined || outcome === 'not-done') return;
+    if (name === REMOVE && outcome === 'ok') this.remove(entry);
+    else if (name === REMOVE) entry.isInDoubt = isInside(entry.standing);
+    else if (name === ADD && outcome === 'ok') this.add(node, entry);
+    else if (name === PROMOTE && outcome === 'ok' && entry.standing === 'learner') entry.standing = 'voter';
+    else entry.wasActedOn = true;
+  }
+
+  /** Takes the state of a node. `isSameLife` says that the same process has reported before. */
+  onState(node: Machine, { role, commit_number }: NodeState, isSameLife: boolean): void {
+    if (this.hasLists) return;
+    const entry = this.entries.get(node)!;
+    const hasJoined = commit_number === undefined ? role === 'leader' || role === 'follower' : commit_number > 0;
+    if (role === 'removed' || role === 'spare') this.reportOutside(entry, role);
+    else if (role === 'learner') this.reportInside(entry, role, isSameLife, hasJoined);
+    else {
+      // A learner that looks for its leader may call itself a candidate, and some systems have no word for learners.
+      const staysLearner =
+        entry.standing === 'learner' && role !== 'leader' && (role !== 'follower' || !this.namesLearners);
+      this.reportInside(entry, staysLearner ? 'learner' : 'voter', isSameLife, hasJoined);
+    }
+    this.namesLearners ||= role === 'learner';
+  }
+
+  /** Takes the lists of the leader. From then on they count instead of what each node says about itself. */
+  onLists(voters: readonly string[], learners: readonly string[]): void {
+    this.hasLists = true;
+    for (const node of this.quorumGroup) {
+      const entry = this.entries.get(node)!;
+      if (voters.includes(node.name)) this.reportInside(entry, 'voter', true, true);
+      else if (learners.includes(node.name)) this.reportInside(entry, 'learner', true, true);
+      else this.reportOutside(entry, 'removed');
+    }
+  }
+
+  /**
+   * Takes an unsettled node for a member if the evidence is enough. It has `committed` a write that was sent after the
+   * last action, or it has no commit number and `claims` to follow the leader.
+   */
+  settle(node: Machine, evidence: 'committed' | 'claims' | undefined): void {
+    const entry = this.entries.get(node)!;
+    const isCredible = evidence === 'claims' && (entry.isInDoubt || entry.wasReportedOut);
+    if (!this.hasLists && evidence !== 'committed' && !isCredible) return;
+    entry.standing = entry.reported ?? 'voter';
+    entry.isHeldOut = false;
+    entry.isInDoubt = false;
+  }
+
+  /**
+   * Nothing removes a member after the faults, so one that then says so has forgotten its cluster. Without commit numbers,
+   * though, a node may only seem to be a member because it has not yet heard what an action has done.
+   */
+  freeze(hasCommitNumbers: boolean): void {
+    for (const [node, entry] of this.entries) {
+      entry.awaitsStart = false;
+      entry.mustStay ||= this.absenceOf(node) === undefined && (hasCommitNumbers || !entry.wasActedOn);
+    }
+  }
+
+  private get mayHaveBeenChanged(): boolean {
+    return this.hasActed || this.hasOperator;
+  }
+
+  private firstStandingOf({ name }: Machine): Standing {
+    return this.definition.learners?.includes(name) ? 'learner' : 'voter';
+  }
+
+  private votersOf(group: readonly Machine[]): Machine[] {
+    return group.filter((node) => !this.isLearner(node) && this.absenceOf(node) === undefined);
+  }
+
+  private isUnderWay(name: string, node: Machine): boolean {
+    return this.action?.name === name && this.action.node === node;
+  }
+
+  private mayVoteUnseen(node: Machine): boolean {
+    const { standing, isHeldOut, wasActedOn } = this.entries.get(node)!;
+    if (standing === 'voter') return this.absenceOf(node) !== undefined;
+    return this.action?.node === node || (isHeldOut && wasActedOn);
+  }
+
+  private remove(entry: Entry): void {
+    if (entry.standing !== 'spare') entry.standing = 'removed';
+    entry.isHeldOut = true;
+    entry.wasReportedOut = false;
+    entry.isInDoubt = false;
+    entry.wasActedOn = false;
+  }
+
+  private add(node: Machine, entry: Entry): void {
+    entry.awaitsStart = this.absenceOf(node) !== undefined && hasExited(node);
+    if (!isInside(entry.standing)) entry.standing = this.firstStandingOf(node);
+    // A removal without an answer may still take effect after this.
+    entry.mustStay = !entry.isInDoubt && !this.hasOperator;
+    entry.isHeldOut = false;
+    entry.isInDoubt = false;
+    entry.wasActedOn = false;
+  }
+
+  private reportInside(entry: Entry, standing: Standing, isSameLife: boolean, hasJoined: boolean): void {
+    // A removed node that starts again may be a follower until it has replayed its removal.
+    const hasReturned = isSameLife && entry.reported !== undefined && !isInside(entry.reported);
+    if (hasReturned || (entry.standing === 'spare' && hasJoined)) entry.isHeldOut = false;
+    if (!entry.isHeldOut) entry.standing = standing;
+    entry.reported = standing;
+  }
+
+  private reportOutside(entry: Entry, standing: Standing): void {
+    const isFirst = entry.reported === undefined;
+    const hasForgotten = standing === 'spare' && !isFirst && !entry.wasActedOn && !entry.isInDoubt && !this.hasOperator;
+    entry.reported = standing;
+    entry.wasReportedOut = true;
+    if (entry.mustStay || hasForgotten || !isInside(entry.standing)) return;
+    entry.standing = isFirst ? 'spare' : standing;
+    entry.isHeldOut = entry.isInDoubt;
+    entry.isInDoubt = false;
+  }
+}
