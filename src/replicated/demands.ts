@@ -13,6 +13,8 @@ interface Demanded {
 
 /** Waits for a cluster to make progress, and reports it if none comes. */
 export class Demands {
+  /** Ends the run as bad input if the adapter, and not the cluster, has stalled. */
+  checkAdapter: ((anyClientWillDo: boolean) => void) | undefined;
   private readonly run: ClusterRun;
   private readonly cluster: Demanded;
 
@@ -30,7 +32,7 @@ export class Demands {
     clients.isWorking = true;
     clients.pace.calm();
     if (!this.wait(() => (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
-      this.stall(site, { waitedUs: subject.restUsMax, last: clients.lastError });
+      this.stall(site, { waitedUs: subject.restUsMax, last: clients.lastError }, true);
   }
 
   /** Lets the clients end their work, and checks what they have seen. */
@@ -43,10 +45,11 @@ export class Demands {
   }
 
   /** Wrong data is the graver finding, so it is looked for first. */
-  stall(site: string, args: Readonly<Record<string, number | string>>): void {
+  stall(site: string, args: Readonly<Record<string, number | string>>, anyClientWillDo = false): void {
     const { engine, evidence } = this.run;
     const { clients, nodes, mayBeUnavailable } = this.cluster;
     clients?.check();
+    if (engine.running) this.checkAdapter?.(anyClientWillDo);
     if (!engine.running || mayBeUnavailable) return;
     const node = nodes.find(({ name }) => name === args['on']);
     const printed = node === undefined ? commonErrorOf(evidence, nodes).printed : lastErrorIn(evidence.logs(node.id));

@@ -9,6 +9,7 @@ import type { StatusRequest } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
 import { ADMIN } from '../system/definition/hosts.ts';
 import type { Answering } from '../system/run/replication.ts';
+import { rejectHungAdapter } from './adapters/hangs.ts';
 import { watchDenials } from './adapters/runtime.ts';
 import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
@@ -32,6 +33,8 @@ export class ClusterPrograms {
     this.kernels = kernels;
     this.state = state;
     this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.workload!);
+    const { clients, demands } = cluster;
+    if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
     if (state === undefined) return;
     const { afterEvent, machines } = engine.world;
     engine.world.afterEvent = (host) => {

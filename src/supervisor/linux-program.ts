@@ -30,6 +30,7 @@ export class LinuxProgram implements Running {
   private readonly watch: CrashWatch;
   private readonly startedUs: Us;
   private started: Started | undefined;
+  private unread = { bytes: 0, sinceUs: 0 };
   private hasEnded = false;
   private wasSignalled = false;
 
@@ -75,8 +76,16 @@ export class LinuxProgram implements Running {
     this.started = started;
     if (!(input instanceof End)) return;
     input.giveTo(this, () => {
+      const sinceUs = this.host.world.nowUs - this.unreadForUs;
       for (const chunk of input.inbox.splice(0)) started.input(Object(chunk).bytes ?? null);
+      this.unread = { bytes: started.unreadInputBytes(), sinceUs };
     });
+  }
+
+  /** For how long input has been waiting, without the program reading any of it. */
+  get unreadForUs(): Us {
+    const { bytes, sinceUs } = this.unread;
+    return bytes > 0 && bytes === this.started?.unreadInputBytes() ? this.host.world.nowUs - sinceUs : 0;
   }
 
   enter(action: () => void): void {

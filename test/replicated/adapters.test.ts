@@ -93,6 +93,11 @@ describe('an adapter that is a Linux program', () => {
     });
   });
 
+  it('is blamed for a stall if it has stopped reading its requests', async () => {
+    const hanging = withAdapter(inBash('sleep 999'));
+    await expect(replay(hanging, 1)).rejects.toMatchObject(badInput(/has left its requests unread for/));
+  });
+
   it('is asked to flush if it never answers', async () => {
     await expect(replay(withAdapter(IDLE), 1)).rejects.toMatchObject(badInput(/flushes stdout/));
   });

@@ -181,6 +181,7 @@ export class ClusterSubject extends ScenarioSubject {
       engine.advanceUntil(() => health.isHealthy || isStuck(), LOOK_US, Infinity);
     }
     if (engine.running) cluster.clients!.check();
+    if (engine.running && !health.isHealthy) cluster.demands.checkAdapter?.(true);
     if (!engine.running || health.isHealthy) return;
     engine.report('INV-RECOVERS', 'not-healthy', {
       waitedUs: limitUs(),
