@@ -39,6 +39,8 @@ export interface CampaignEngine {
    * twice, its results are equal.
    */
   run(job: RangeJob): Promise<readonly PoolRun[]>;
+  /** From now on, a range that no worker has taken ends without runs. Second runs are still made. */
+  withdraw?(): void;
   /** Whether nobody is there who could finish the ranges that wait. Absent: the engine has workers of its own. */
   readonly isDeserted?: boolean;
   /** Ends what still runs; ranges that have no results then never get any. */

@@ -19,6 +19,7 @@ import { firedrillIn } from '../support/firedrill.ts';
 import { samplePlan, sampleResult } from '../support/sample-plan.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
+import { PretendedEngine } from './coordinator-kit.ts';
 import { HAS_REDIS, OWN_BUILD, PrivateRedis } from './redis-kit.ts';
 
 if (!HAS_REDIS) process.stderr.write('bullmq.test.ts: skipped in part: there is no redis-server on this machine\n');
@@ -157,6 +158,43 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
   it('--for ends a campaign that has no worker, with exit code 2', () => {
     const ended = firedrillIn(userProject(), 'fuzz', '--engine', 'bullmq', '--redis', redis.url, '--for', '1s');
     expect(ended).toMatchObject({ code: 2, out: expect.stringContaining('no worker came before the time was over') });
+  });
+
+  it('withdraws the ranges that wait, and waits for a good worker although another has refused', async () => {
+    const queue = 'withdrawn';
+    const engine = await coordinator(queue, { pollMs: 50 });
+    const ranges = [0, 1, 2].map((index) => engine.run(plansJob(index)));
+    const taken = Promise.withResolvers<void>();
+    const allowed = Promise.withResolvers<void>();
+    const inner = new PretendedEngine();
+    inner.run = async (job) => {
+      taken.resolve();
+      await allowed.promise;
+      return new PretendedEngine().run(job);
+    };
+    const stop = new AbortController();
+    const options = {
+      redis: redis.url,
+      version: OWN_BUILD.firedrill,
+      queue,
+      inner,
+      ranges: 1,
+      report,
+      stop: stop.signal,
+    };
+    await serveQueue({ ...options, build: { ...OWN_BUILD, build: 'other' } });
+    const serving = serveQueue({ ...options, build: OWN_BUILD });
+    await taken.promise;
+    await expect.poll(() => said.join(), { timeout: 30_000 }).toContain('it took no part');
+    await expect.poll(() => engine.isDeserted, { timeout: 30_000 }).toBe(false);
+    let withdrawn = 0;
+    for (const range of ranges) void range.then(() => withdrawn++);
+    engine.withdraw!();
+    await expect.poll(() => withdrawn, { timeout: 30_000 }).toBe(2);
+    allowed.resolve();
+    expect(results(await Promise.all(ranges))).toHaveLength(RANGE_RUNS);
+    stop.abort();
+    await serving;
   });
 
   it.each([

@@ -43,6 +43,9 @@ export interface BullmqOptions {
 const RANGES_MIN = 64;
 /** For each range that a worker runs, one waits: it never finds the queue empty. */
 const RANGES_FOR_EACH = 2;
+/** A range that is under way cannot be withdrawn, so it holds only about so much work. */
+const RANGE_MS = 1_000;
+const RANGE_RUNS_MAX = 16;
 const POLL_MS_DEFAULT = 2_000;
 /** Lower numbers go first (BullMQ). */
 const PRIORITY = { retest: 1, rest: 2 } as const;
@@ -113,6 +116,8 @@ function retryQuietly(times: number): number {
 class BullmqEngine implements CampaignEngine {
   readonly name = 'bullmq';
   rangesMax: number;
+  rangeRuns = 1;
+  private isWithdrawn = false;
   private readonly options: BullmqOptions;
   /** With the digest of the user's code, once a range of the user's system was handed out. */
   private build: Build;
@@ -156,9 +161,9 @@ class BullmqEngine implements CampaignEngine {
     this.timer = setInterval(() => this.poll(), this.pollMs);
   }
 
-  /** The latest look found no worker that runs this build, and no result has come for a while. */
+  /** The latest look found no worker, and no result has come for a while. A worker of another build leaves at once. */
   get isDeserted(): boolean {
-    return this.workers <= this.refusals.size && performance.now() - this.answeredMs > IDLE_LOOKS * this.pollMs;
+    return this.workers === 0 && performance.now() - this.answeredMs > IDLE_LOOKS * this.pollMs;
   }
 
   /** Scenarios travel as plans: a worker has neither the user's files nor their alert rules. */
@@ -183,6 +188,11 @@ class BullmqEngine implements CampaignEngine {
       this.outstanding.set(id, entry);
       void this.add(entry);
     });
+  }
+
+  withdraw(): void {
+    this.isWithdrawn = true;
+    for (const id of this.outstanding.keys()) this.look(id);
   }
 
   async close(): Promise<void> {
@@ -246,7 +256,7 @@ class BullmqEngine implements CampaignEngine {
       return;
     }
     this.heardRefusal(job.progress);
-    if (job.finishedOn === undefined) return;
+    if (job.finishedOn === undefined) return this.takeBack(entry);
     await job.remove();
     if (job.returnvalue === null && refusalOf(job.failedReason ?? '') === undefined) {
       const { firstIndex, count } = entry.job;
@@ -255,6 +265,13 @@ class BullmqEngine implements CampaignEngine {
     } else if (sameBuild(readBuild(job.returnvalue), this.build)) {
       await this.finish(entry, readAnswer(job.returnvalue));
     } else await this.add(entry);
+  }
+
+  /** Redis does not remove a job that a worker holds. */
+  private async takeBack(entry: Outstanding): Promise<void> {
+    if (!this.isWithdrawn || entry.job.priority === 'retest' || (await this.queue.remove(entry.id)) !== 1) return;
+    this.outstanding.delete(entry.id);
+    entry.settle([]);
   }
 
   /** Redis restarted without all it knew, or somebody emptied it. */
@@ -274,6 +291,8 @@ class BullmqEngine implements CampaignEngine {
       entry.fail(new UserError(answer.text, answer.remedy));
       return;
     }
+    const slowestMs = Math.max(1, ...answer.runs.map(({ wallMs }) => wallMs));
+    this.rangeRuns = Math.min(RANGE_RUNS_MAX, Math.ceil(RANGE_MS / slowestMs));
     try {
       const plans = await (this.options.expand ?? plansOf)(job.source, job.count);
       entry.settle(runsOf(plans, answer.runs, job.firstIndex));
