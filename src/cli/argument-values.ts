@@ -7,7 +7,7 @@ const SEED_COUNT_MAX = 100_000;
 const JOBS_MAX = 256;
 const HOST_MAX = 65_535;
 
-/** `--seed N` or `--seeds A..B`, both included. */
+/** `--seed N`, `--seeds A..B` with both ends included, or `--seeds N` for 1..N. */
 export function readSeeds(
   seed: string | undefined,
   seeds: string | undefined,
@@ -24,9 +24,12 @@ export function readSeeds(
 }
 
 function readRange(text: string, countMax: number): Seeds {
-  const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
+  const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text.replace(/^[1-9]\d*$/, '1..$&')) ?? [];
   if (first === undefined || last === undefined) {
-    throw new UserError(`--seeds ${text} is not a range`, 'write the first and the last seed, such as --seeds 1..200');
+    throw new UserError(
+      `--seeds ${text} is not a number of seeds or a range`,
+      'write a range such as --seeds 1..200, or --seeds 200 for the same',
+    );
   }
   const from = readInteger('--seeds', first, 0, SEED_MAX);
   const to = readInteger('--seeds', last, 0, SEED_MAX);

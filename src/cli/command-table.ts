@@ -125,7 +125,7 @@ const RUN: CommandRow = {
     ),
     value('plan', 'run this plan file instead of scenarios'),
     value('seed', 'one seed'),
-    value('seeds', 'a range of seeds, both included, such as 1..200'),
+    value('seeds', 'a number of seeds from 1, or a range such as 1..200'),
     value('jobs', 'worker processes (default: one for each core); the results do not depend on it'),
     value(
       'without',

@@ -88,7 +88,7 @@ describe('a mistake is refused and says what to do', () => {
     ['run --seed 4294967296', /from 0 to 4294967295/],
     ['run --seed 1 --seed 2', /--seed is given 2 times/],
     ['run --seed 1 --seeds 1..2', /exclude each other/],
-    ['run --seeds 5', /such as --seeds 1\.\.200/],
+    ['run --seeds 5-9', /such as --seeds 1\.\.200/],
     ['run --seeds 9..3', /--seeds 3\.\.9/],
     ['run --seeds 1..4000000000', /at most 100000/],
     ['run --jobs 0', /--jobs "0"/],

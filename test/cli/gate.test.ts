@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { ownCommit } from '../../src/campaign/commit.ts';
 import { type Attestation, attestationText, readAttestation } from '../../src/cli/gate/attestation.ts';
 import { readGateConfig } from '../../src/cli/gate/config.ts';
+import { Estimate } from '../../src/cli/gate/estimate.ts';
 import { type GateContext, type GateOptions, gate } from '../../src/cli/gate/gate.ts';
 import { gateSeed } from '../../src/cli/gate/runs.ts';
 import type { ReportModel } from '../../src/report/model.ts';
@@ -213,4 +214,10 @@ describe('a configuration fails by what happens', () => {
       await probed('heartbeat-interval-ms: 100\nelection-timeout-ms: 1000\nfsync: true\nnetwork: {rtt-ms: 1}\n'),
     ).toBe('');
   });
+});
+
+it('says early how long the rest will take, and does not say so at every run', () => {
+  const estimate = new Estimate(11, 2, 0);
+  expect(estimate.add(6_000, 1)).toBe('at the pace of the first 1 of 11 runs, the rest will take about 30 s');
+  expect(estimate.add(6_000, 2)).toBeUndefined();
 });

@@ -18,7 +18,7 @@ export const DRILL: Row<{ readonly name: 'drill'; readonly options: DrillOptions
     value('for', 'wall time for each scenario, such as 30s or 5m (default: 60s, or no limit with --runs)'),
     value('runs', 'runs for each scenario; with the same number and --jobs, the result is the same'),
     value('seed', 'one seed'),
-    value('seeds', `a range of seeds, both included (default: ${SEEDS.from}..${SEEDS.to})`),
+    value('seeds', `a number of seeds from 1, or a range such as 1..200 (default: ${SEEDS.from}..${SEEDS.to})`),
     value('jobs', 'worker processes (default: one for each core)'),
     value('reports', 'folder for the HTML report; bundles go into its subfolder runs (default: reports)'),
     JSON_FLAG,

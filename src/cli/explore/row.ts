@@ -10,7 +10,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
   options: [
     value('system', 'only this system of the config'),
     value('seed', 'one seed'),
-    value('seeds', 'how many seeds, or a range with both ends included (default: 100)'),
+    value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 100)'),
     value('for', 'run for this long, such as 30s or 10m'),
     value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
     value(
@@ -37,7 +37,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     name: 'explore',
     options: {
       system: text(values, 'system'),
-      seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')?.replace(/^[1-9]\d*$/, '1..$&')),
+      seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')),
       forUs: readTimeUs('--for', text(values, 'for')),
       reports: text(values, 'reports'),
       jobs: readJobs(text(values, 'jobs')),

@@ -36,7 +36,8 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('scenario', 'a scenario to run on each seed; may be repeated (default: swarm, which means generated plans)'),
     value('variant', 'only this variant of the scenarios or of the generated plans', ['safe', 'literal']),
     value('profile', 'the profile of generated plans, such as as_built (default: intended)'),
-    value('seeds', 'a range of seeds, both included, such as 1..20000 (default: 1000 from a random one)'),
+    value('seed', 'one seed'),
+    value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 1000 from a random one)'),
     value('for', 'run for this long, such as 30m or 8h, instead of up to a last seed'),
     value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
     value('jobs', 'worker processes (default: one for each core); the results do not depend on it'),
@@ -74,7 +75,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
 
 function readFuzz(values: Record<string, unknown>): FuzzOptions {
   const forText = text(values, 'for');
-  const seeds = readSeeds(undefined, text(values, 'seeds'), SEED_COUNT_MAX);
+  const seeds = readSeeds(text(values, 'seed'), text(values, 'seeds'), SEED_COUNT_MAX);
   if (forText !== undefined && seeds.kind === 'range') {
     throw new UserError('--for and --seeds exclude each other', 'give a time or a last seed');
   }

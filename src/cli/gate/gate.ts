@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { absenceText } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { ownBuild } from '../../campaign/bullmq/build.ts';
 import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+import { projectFolders } from '../../campaign/config.ts';
 import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate/rules.ts';
 import { withdrawAttestation } from '../../campaign/gate/withdraw.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
@@ -32,7 +35,7 @@ import { drawnSystems, gateSeed, requiredGroups, upgradeGroups } from './runs.ts
 import { tryAll } from './try-all.ts';
 
 export interface GateOptions {
-  /** File of the policy; '' only with `configSchema` or `verify`. */
+  /** File of the policy; '' for the project's own. */
   readonly policy: string;
   /** An attestation to check against the present build, in the place of running a policy. */
   readonly verify?: string;
@@ -81,7 +84,20 @@ export async function gate(
     return EXIT.expected;
   }
   if (options.verify !== undefined) return verify(options.verify, options.json, out, engine);
-  return judge(options, out, await prepare(options, engine, pages), surroundings);
+  const found = { ...options, policy: options.policy || findPolicy(options) };
+  return judge(found, out, await prepare(found, engine, pages), surroundings);
+}
+
+/** It is looked for as the config is, and then beside the config. */
+function findPolicy({ out, accepted }: GateOptions): string {
+  const folders = [...projectFolders(resolve()), dirname(activeConfig()?.file ?? '.')];
+  const file = folders.map((folder) => relative('.', join(folder, 'firedrill.gate.yaml'))).find(existsSync);
+  if (file !== undefined) return file;
+  withdrawAttestation(out, accepted);
+  throw new UserError(
+    'a gate needs a policy, and this project has no firedrill.gate.yaml',
+    'write --policy FILE; firedrill init writes one, and examples/ci/gate.yaml is one to start from',
+  );
 }
 
 async function judge(
@@ -98,7 +114,7 @@ async function judge(
   const { races, plans } = await searchRaces(inputs, out);
   const progress = await progressOn(out, options.json);
   const from = gateSeed(commit, SEEDS_ROOM);
-  const trial = { inputs, context, builds, ledger, progress, jobs: options.jobs };
+  const trial = { inputs, context, builds, ledger, progress, out, jobs: options.jobs };
   const ran = await withCoverage(inputs.policy, (endCounting) => tryAll({ ...trial, endCounting }, from, plans));
   const evidence = {
     ...ledger.evidence(),

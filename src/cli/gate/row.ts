@@ -10,7 +10,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
   positionals: [],
   options: [
     SCENARIOS_OPTION,
-    value('policy', 'the policy, YAML (docs/reference/policy.md)'),
+    value('policy', "the policy, YAML as in docs/reference/policy.md (default: the project's firedrill.gate.yaml)"),
     value('accepted', 'attestation of the last accepted run, to compare with'),
     value('verify', 'only check that this attestation is of a gate that passed on the present build'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
@@ -21,7 +21,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
     JSON_FLAG,
   ],
   examples: [
-    ['$0 gate --policy gate.yaml', 'before a deploy'],
+    ['$0 gate', 'before a deploy'],
     [
       '$0 gate --policy gate.yaml --accepted accepted/attestation.json',
       'also reject results that are worse than the last accepted ones',
@@ -42,12 +42,6 @@ function readOptions(values: Record<string, unknown>): GateOptions {
   const verify = text(values, 'verify');
   if (verify !== undefined && policy !== '')
     throw new UserError('--verify runs no policy', 'leave out one of --verify and --policy');
-  if (policy === '' && !configSchema && verify === undefined) {
-    throw new UserError(
-      'a gate needs a policy',
-      'write --policy FILE; firedrill init writes one, and examples/ci/gate.yaml is one to start from',
-    );
-  }
   const commit = text(values, 'commit') ?? null;
   if (commit !== null && !/^[0-9a-zA-Z._/-]{1,128}$/.test(commit)) {
     throw new UserError(

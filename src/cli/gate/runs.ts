@@ -116,6 +116,7 @@ export interface DrawnOptions {
   readonly drawn: NonNullable<GatePolicy['drawn']>;
   readonly systems: readonly System[];
   readonly from: number;
+  readonly jobs: number;
   /** The plan of a seed where a configuration is tried; null: the strategies draw. */
   readonly planOf: ((seed: number) => RunPlan) | null;
 }
@@ -145,10 +146,16 @@ export async function runDrawn(
 ): Promise<number> {
   const { seeds, time } = options.drawn;
   const searches = searchesOf(options);
-  const endsMs = performance.now() + (time ?? 0) / 1_000;
+  const beganMs = performance.now();
+  const endsMs = beganMs + (time ?? 0) / 1_000;
   let done = 0;
   while (seeds === undefined ? performance.now() < endsMs : done < seeds) {
-    done = seeds === undefined ? done + 32 : Math.min(seeds, done + GENERATION);
+    // A turn cannot be cut short, so it gets only the seeds that fit into half of the time that is left.
+    const fitting = Math.floor((done * (endsMs - performance.now())) / (2 * (performance.now() - beganMs + 1)));
+    done =
+      seeds === undefined
+        ? done + Math.max(options.jobs, Math.min(done, fitting, GENERATION))
+        : Math.min(seeds, done + GENERATION);
     for (const search of searches)
       await runSearch(search, {
         width: () => 1,

@@ -11,12 +11,15 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
+import { durationText } from '../../report/duration.ts';
 import type { ReportContext } from '../report/context.ts';
+import type { CommandOutput } from '../terminal/output.ts';
 import type { Progress } from '../terminal/progress.ts';
 import type { Attestation } from './attestation.ts';
 import type { Builds } from './builds.ts';
 import { huntCanaries } from './canaries.ts';
 import { type Comparison, compare } from './comparison.ts';
+import { Estimate } from './estimate.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
 import type { CanaryRow } from './own-canaries.ts';
@@ -28,6 +31,7 @@ interface Setting {
   readonly builds: Builds;
   readonly ledger: GateLedger;
   readonly progress: Progress;
+  readonly out: CommandOutput;
   readonly jobs: number | null;
   endCounting(): void;
 }
@@ -38,7 +42,10 @@ interface Tried {
   readonly upgrade: Comparison | null;
 }
 
-function poolOf({ context: { engine }, builds, progress }: Setting, jobs: number, total: number): Pool {
+function poolOf({ context: { engine }, builds, progress, inputs, out }: Setting, jobs: number, total: number): Pool {
+  const searchUs = inputs.policy.drawn?.time ?? 0;
+  const estimate = new Estimate(total, jobs, searchUs / 1_000);
+  if (searchUs > 0) out.stderr(`gate: the search will take ${durationText(searchUs)}\n`);
   let done = 0;
   return new Pool({
     jobs,
@@ -46,10 +53,13 @@ function poolOf({ context: { engine }, builds, progress }: Setting, jobs: number
     watchdogMs: engine.watchdogMs,
     coverage: true,
     filesOf: ({ system }) => builds.candidateOf(system)?.release,
-    onRun: ({ result: { plan, verdict }, files }) => {
+    onRun: ({ result: { plan, verdict }, files, wallMs }) => {
       builds.add(plan.system, files);
+      if (plan.derived === undefined) done++;
+      const line = estimate.add(wallMs, done);
+      if (line !== undefined) out.stderr(`gate: ${line}\n`);
       // Second runs and canaries come on top, so the count goes past the total, silently.
-      if (++done > total) return;
+      if (done > total || plan.derived !== undefined) return;
       const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
       progress.show({ label: 'gate: runs', total, done, latest });
     },
@@ -129,7 +139,9 @@ export async function tryAll(setting: Setting, from: number, found: readonly Run
     const ofLast = (await pool.run(twins)).map(({ result }) => result);
     let seeds = 0;
     if (drawn !== undefined && systems.length > 0)
-      seeds = await runDrawn({ drawn, systems, from, planOf: config?.planOf ?? null }, (part) => distinct.search(part));
+      seeds = await runDrawn({ drawn, systems, from, jobs, planOf: config?.planOf ?? null }, (part) =>
+        distinct.search(part),
+      );
     for (const probe of config?.probes(from) ?? []) ledger.add(await probe(await context.engine.runPlan()));
     // A canary may be the candidate's own binary, and what only it has reached was not tested.
     setting.endCounting();
