@@ -179,10 +179,12 @@ function onClient(fault: FaultPlan): FaultPlan {
 
 /** The plan with its generated, timed faults moved close to the beginning of the clients' work. */
 export function hastened(plan: RunPlan, { fromUs }: Baseline): RunPlan {
-  const faults = plan.faults.map((fault) => {
+  const faults = plan.faults.map((fault, index) => {
     const { trigger } = fault;
     if (trigger.kind !== 'at' || trigger.atUs < fromUs || !fault.label.startsWith('f')) return fault;
-    return { ...fault, trigger: { ...trigger, atUs: fromUs + Math.floor((trigger.atUs - fromUs) / HASTE) } };
+    // However short the work is, it meets the first fault.
+    const delayUs = index === 0 ? 0 : Math.floor((trigger.atUs - fromUs) / HASTE);
+    return { ...fault, trigger: { ...trigger, atUs: fromUs + delayUs } };
   });
   return { ...plan, faults };
 }
