@@ -42,6 +42,25 @@ export function instructionsOf(
 const targetOf = (instruction: Instruction): number =>
   Number(instruction.isIpRelMemoryOperand ? instruction.ipRelMemoryAddress : instruction.nearBranchTarget);
 
+/** A jump may lead into the middle of a line's code, past its first instruction. So each target becomes a row of that line too. */
+export function withJumpTargets<Row extends { readonly address: number }>(
+  elf: Elf,
+  routine: Routine,
+  rows: readonly Row[],
+): Row[] {
+  const targets = new Set<number>();
+  const starts = instructionsOf(elf, routine, (instruction) => {
+    targets.add(Number(instruction.nearBranchTarget));
+    return true;
+  });
+  const byAddress = new Map(rows.map((row) => [row.address, row]));
+  let current: Row | undefined;
+  return starts.flatMap((address) => {
+    current = byAddress.get(address) ?? current;
+    return current !== undefined && (byAddress.has(address) || targets.has(address)) ? [{ ...current, address }] : [];
+  });
+}
+
 /** The functions that lock, their slots in the GOT, and their entries in the PLT. */
 function lockingTargets(elf: Elf, routines: readonly Routine[]): Set<number> {
   const targets = new Set(routines.filter(({ name }) => LOCKING.test(name)).map(({ from }) => from));

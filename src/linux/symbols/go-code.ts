@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { type CodeMap, CodeMapBuilder, type Frame, matcherOf } from './code-map.ts';
-import { instructionsOf } from './decoding.ts';
+import { instructionsOf, withJumpTargets } from './decoding.ts';
 import type { Elf } from './elf.ts';
 import type { GoTable } from './go-table.ts';
 
@@ -60,7 +60,8 @@ export function mapGo(elf: Elf, table: GoTable, patterns: readonly string[] | un
     if (!isChosen(routine.name) && !table.inlinedIn(routine).some(isChosen)) continue;
     // A damaged table could put a breakpoint into the middle of an instruction, and so crash a program that works.
     const starts = new Set(instructionsOf(elf, routine, () => true));
-    const [entry, lines] = [table.entryOf(routine), table.lines(routine).filter(({ address }) => starts.has(address))];
+    const entry = table.entryOf(routine);
+    const lines = withJumpTargets(elf, routine, table.lines(routine));
     builder.add({ routine, entry: starts.has(entry) ? entry : routine.from, lines });
   }
   return builder.finish(table.gofunc === undefined ? WITHOUT_INLINING : '');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../../src/library/node.ts';
 import { binaryAt } from '../../../src/linux/symbols/binaries.ts';
+import { instructionsOf } from '../../../src/linux/symbols/decoding.ts';
 import { sweep } from '../../support/sweep.ts';
 import { compiled, IDLE, needs } from '../kit.ts';
 import { explanationOf, FIXTURES, lineOf } from './kit.ts';
@@ -52,6 +53,17 @@ it('the own packages are the default, and a pattern chooses others', () => {
     );
   expect(packagesOf()).toEqual(new Set(['main']));
   expect(packagesOf(['os', 'tim*'])).toEqual(new Set(['os', 'time']));
+});
+
+it('a jump into the middle of a line, as to a defer after an inlined lock, meets a breakpoint', () => {
+  const binary = binaryAt(join(root, 'exe'))!;
+  const { addresses, entries, functions } = binary.map(undefined);
+  const routine = binary.routineAt(entries[functions.findIndex(({ name }) => name === 'main.cross')]![0]!)!;
+  const targets: number[] = [];
+  instructionsOf(binary.elf, routine, (each) => targets.push(Number(each.nearBranchTarget)) > 0);
+  const inner = targets.filter((target) => target > routine.from && target < routine.to);
+  expect(inner.length).toBeGreaterThan(1);
+  expect([...addresses]).toEqual(expect.arrayContaining(inner));
 });
 
 it('every breakpoint is at the beginning of an instruction, even where the table does not fit the code', () => {
