@@ -105,7 +105,6 @@ describe('a mistake is refused and says what to do', () => {
     ['mutants --events-max 0', /--events-max is for --compare-strategies/],
     ['mutants --compare-strategies --events-max 0', /--events-max "0"/],
     ['shrink b.json --for 0s', /--for 0s leaves no time to search/],
-    ['gate', /examples\/ci\/gate\.yaml is one to start from/],
     ['replay b.json --node 2.5', /--node "2.5"/],
     ['check-history h.log --model x', /Choices: "register", .*"kv", "log"/],
     ['check-history h.log --model register --seconds 0', /above 0/],
@@ -142,4 +141,10 @@ describe('help', () => {
       expect(await read(line.replace('$0 ', '')), line).toMatchObject({ kind: 'command' });
     }
   });
+});
+
+it.each(['run', 'fuzz', 'explore', 'drill a'])('%s takes seeds in the same forms', async (command) => {
+  expect(await read(`${command} --seeds 5`)).toMatchObject({ kind: 'command' });
+  expect(await read(`${command} --seeds 5`)).toEqual(await read(`${command} --seeds 1..5`));
+  expect(await read(`${command} --seed 5`)).toEqual(await read(`${command} --seeds 5..5`));
 });

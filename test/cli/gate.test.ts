@@ -12,6 +12,8 @@ import { gateSeed } from '../../src/cli/gate/runs.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { userProject } from '../support/user-project.ts';
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 const PAGES = { ids: [], page: () => null };
@@ -220,4 +222,14 @@ it('says early how long the rest will take, and does not say so at every run', (
   const estimate = new Estimate(11, 2, 0);
   expect(estimate.add(6_000, 1)).toBe('at the pace of the first 1 of 11 runs, the rest will take about 30 s');
   expect(estimate.add(6_000, 2)).toBeUndefined();
+});
+
+it("finds the project's policy, and says when there is none", () => {
+  const folder = userProject();
+  expect(firedrillIn(folder, 'gate')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('examples/ci/gate.yaml is one to start from'),
+  });
+  writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: found\ndrawn: {seeds: 1}\n');
+  expect(firedrillIn(folder, 'gate', '--jobs', '1').out).toContain('found (firedrill.gate.yaml)');
 });

@@ -267,9 +267,11 @@ class BullmqEngine implements CampaignEngine {
     } else await this.add(entry);
   }
 
-  /** Redis does not remove a job that a worker holds. */
+  /** Redis does not remove a job that a worker has taken meanwhile. */
   private async takeBack(entry: Outstanding): Promise<void> {
-    if (!this.isWithdrawn || entry.job.priority === 'retest' || (await this.queue.remove(entry.id)) !== 1) return;
+    if (!this.isWithdrawn || entry.job.priority === 'retest') return;
+    const state = await this.queue.getJobState(entry.id);
+    if (state === 'active' || state === 'completed' || (await this.queue.remove(entry.id)) !== 1) return;
     this.outstanding.delete(entry.id);
     entry.settle([]);
   }
