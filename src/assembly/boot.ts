@@ -18,8 +18,8 @@ import type { SystemDefinition } from '../system/definition/programs.ts';
 import { declareSecretsOf } from '../system/definition/secrets.ts';
 import { withStartup } from '../system/definition/startup-form.ts';
 import { certificateError } from '../system/prepare/certificates.ts';
-import { type Builder, builderFor, type Parts } from '../system/prepare/prepare.ts';
-import { systemFrom } from '../system/prepare/system.ts';
+import { type Parts, runnableOf } from '../system/prepare/prepare.ts';
+import { type Builder, runBaseline } from '../system/prepare/system.ts';
 import type { UnsupportedUse } from '../system/results.ts';
 import { SEE_BOOT } from '../system/run/come-up.ts';
 import { type HostDiagnosis, watchHosts } from '../system/run/diagnosis.ts';
@@ -130,9 +130,10 @@ async function attempt(name: string, definition: SystemDefinition, forUs: Us, pr
   const parts = await wholeParts(name, definition, false);
   await requireLoadableAdapter(parts);
   let booted: Booted | undefined;
+  const runnable = runnableOf(parts, REPLICATION);
   const build: Builder = (engine, ...rest) => {
     if (booted !== undefined) print(booted.atUs, 'firedrill', 'starting again, so that a spinning thread gives way');
-    const subject = builderFor(parts)(engine, ...rest);
+    const subject = runnable.build(engine, ...rest);
     const { world } = subject;
     subject.evidence.onPrint = (host, line) => print(world.nowUs, world.machines[host]!.name, line);
     subject.drive = () => {
@@ -141,8 +142,7 @@ async function attempt(name: string, definition: SystemDefinition, forUs: Us, pr
     };
     return subject;
   };
-  // Making a system runs it once without faults, and that run is all that is needed.
-  await systemFrom(name, parts.general, () => [], build, REPLICATION);
+  await runBaseline({ ...runnable, build });
   return booted!;
 }
 

@@ -4,7 +4,6 @@
  */
 import { adapterOf, runtimeOf } from '../replicated/adapters/placement.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
-import type { Builder } from '../system/prepare/prepare.ts';
 
 /** Upgrades are timed by the run without faults, and checks and Node services learn from it. */
 export function canSkipFirstRun({ services, checks, journeys, keep }: SystemDefinition): boolean {
@@ -22,13 +21,4 @@ export function withRealAdapter(definition: SystemDefinition): SystemDefinition 
   const given = workload && adapterOf(definition);
   if (given?.entry === undefined) return definition;
   return { ...definition, workload: { ...workload!, adapter: { runtime: 'real', ...given, entry: given.entry } } };
-}
-
-/** The first run ends before its first event. */
-export function skippingFirstRun(build: Builder): Builder {
-  return (engine, options, baseline) => {
-    const subject = build(engine, options, baseline);
-    if (baseline === null) subject.drive = () => subject.guarded(() => '');
-    return subject;
-  };
 }

@@ -9,8 +9,8 @@ import { type JourneySubject, journeyBuilder } from '../races/journeys/subject.t
 import { readJourneys } from '../races/journeys/system.ts';
 import { REPLICATION } from '../replicated/replication.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
-import type { Parts } from '../system/prepare/prepare.ts';
-import { systemFrom } from '../system/prepare/system.ts';
+import { type Parts, runnableOf } from '../system/prepare/prepare.ts';
+import { type Builder, runBaseline } from '../system/prepare/system.ts';
 import { pathOf } from '../system/programs/images.ts';
 import { wholeParts } from './prepare.ts';
 
@@ -87,21 +87,14 @@ async function drive<Result>(
   action: (run: JourneyRun, subject: JourneySubject) => Result,
 ): Promise<Result> {
   let result: Result | undefined;
-  const build = journeyBuilder(parts, journey, false);
-  // Making a system runs it once without faults, and that run is all that is needed.
-  await systemFrom(
-    parts.name,
-    parts.general,
-    () => [],
-    (...args) => {
-      const subject = build(...args);
-      subject.drive = () => {
-        result = subject.guarded(() => action(subject.journeys, subject));
-        return '';
-      };
-      return subject;
-    },
-    REPLICATION,
-  );
+  const build: Builder = (...args) => {
+    const subject = journeyBuilder(parts, journey, false)(...args);
+    subject.drive = () => {
+      result = subject.guarded(() => action(subject.journeys, subject));
+      return '';
+    };
+    return subject;
+  };
+  await runBaseline({ ...runnableOf(parts, REPLICATION), build });
   return result as Result;
 }

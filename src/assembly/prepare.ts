@@ -3,13 +3,13 @@
 import { z } from 'zod';
 import { type KnownSystem, knownSystem, tellWorkersOf } from '../campaign/known-systems.ts';
 import type { System } from '../engine/system.ts';
+import type { BaselineUse } from '../engine/systems/defined.ts';
 import { secondsOf, withInstances } from '../races/instances.ts';
 import { checkFirstPlay } from '../races/journeys/failure.ts';
 import type { Journey } from '../races/journeys/journey.ts';
 import { journeyBuilder } from '../races/journeys/subject.ts';
 import { joined, readJourneys, userHostsOf, withUserHosts } from '../races/journeys/system.ts';
 import { RACES, withTrials } from '../races/system.ts';
-import { requireLoadableAdapter } from '../replicated/adapters/load-check.ts';
 import { programOfAdapter, withDriver } from '../replicated/adapters/placement.ts';
 import { onFittingRuntime } from '../replicated/adapters/runtime.ts';
 import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
@@ -21,21 +21,24 @@ import { checkForm } from '../system/definition/form.ts';
 import { partsOf, withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { ENTRY, PROGRAM, programsForm } from '../system/definition/programs-form.ts';
+import { declareSecretsOf } from '../system/definition/secrets.ts';
 import { requireUsedSettings } from '../system/definition/settings.ts';
 import { STARTUP_KEYS, withStartup } from '../system/definition/startup-form.ts';
-import { blamingCertificates } from '../system/prepare/certificates.ts';
 import {
-  type Builder,
-  builderFor,
+  learnedOfPrograms,
+  NOTHING_LEARNED,
   type Parts,
   partsFor,
-  prepareWith,
+  runnableOf,
   systemOf,
   withProcessRules,
 } from '../system/prepare/prepare.ts';
 import { withGeneralFaults } from '../system/prepare/servers.ts';
+import { runBaseline } from '../system/prepare/system.ts';
+import { definitionWithout, orFallingBack } from '../system/programs/fallbacks.ts';
 import { pathOf } from '../system/programs/images.ts';
-import { canSkipFirstRun, hasRealAdapter, skippingFirstRun, withRealAdapter } from './known.ts';
+import { baselineOf } from './kept-baseline.ts';
+import { canSkipFirstRun, hasRealAdapter, withRealAdapter } from './known.ts';
 
 const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
 const FORM = programsForm({
@@ -69,48 +72,59 @@ export function wholeParts(name: string, given: SystemDefinition, hasUsers: bool
 export function preparePrograms(
   name: string,
   given: SystemDefinition,
+  use: BaselineUse = 'fresh',
   known: KnownSystem | undefined = knownSystem(name),
 ): Promise<System> {
   const whole = withStartup(given);
-  if (known !== undefined)
-    return prepareWith(name, known.hasRealAdapter ? withRealAdapter(whole) : whole, (each) =>
-      prepare(name, each, true),
-    );
+  declareSecretsOf(name, whole);
+  if (known !== undefined || use === 'none')
+    return prepare(name, known?.hasRealAdapter ? withRealAdapter(whole) : whole, 'none');
+  tellWorkersOf(name, undefined);
   return onFittingRuntime(whole, (fitting) =>
-    prepareWith(name, fitting, async (definition) => {
-      const system = await prepare(name, definition, false);
-      const isPlain = definition === fitting && canSkipFirstRun(definition);
-      tellWorkersOf(name, isPlain ? { hasRealAdapter: hasRealAdapter(definition) } : undefined);
-      return system;
-    }),
+    orFallingBack(
+      async () => {
+        const system = await prepare(name, fitting, use);
+        if (canSkipFirstRun(fitting)) tellWorkersOf(name, { hasRealAdapter: hasRealAdapter(fitting) });
+        return system;
+      },
+      (reason) => prepare(name, definitionWithout(fitting, reason), 'fresh'),
+      ({ firstRun }) => firstRun?.noWork === '' && !firstRun.hasFailed,
+    ),
   );
 }
 
-async function plainSystemOf(parts: Parts, isKnown: boolean): Promise<System> {
-  const make = (build: Builder): Promise<System> => systemOf(parts, build, REPLICATION);
-  const build = builderFor(parts);
-  if (!isKnown) return blamingCertificates(parts.hosts.flat(), build, make);
-  // No report may speak of a run that has not happened.
-  const { firstRun: _, ...system } = await make(skippingFirstRun(build));
-  return system;
+async function systemOfParts(
+  parts: Parts,
+  journeys: readonly Journey[],
+  given: SystemDefinition,
+  use: BaselineUse,
+): Promise<System> {
+  const runnable = runnableOf(parts, REPLICATION);
+  if (journeys.length === 0)
+    return systemOf(parts, runnable, use === 'none' ? NOTHING_LEARNED : await baselineOf(parts, use));
+  const systems = new Map<Journey, System>();
+  for (const journey of journeys) {
+    const playing = { ...runnable, build: journeyBuilder(parts, journey, true) };
+    const run = use === 'none' ? undefined : await runBaseline(playing);
+    const learned = run ? learnedOfPrograms(parts, run) : NOTHING_LEARNED;
+    if (run) checkFirstPlay(run.subject);
+    systems.set(journey, await systemOf(parts, playing, learned));
+  }
+  return joined(systems, given);
 }
 
-async function prepare(name: string, given: SystemDefinition, isKnown: boolean): Promise<System> {
+async function prepare(name: string, given: SystemDefinition, use: BaselineUse): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await wholeParts(name, given, journeys.length > 0);
   requireUsedSettings(given, parts.hosts.flat());
-  if (!isKnown) await requireLoadableAdapter(parts);
   const { definition, programs, servers, compiled } = parts;
-  const systems = new Map<Journey, System>();
-  for (const journey of journeys)
-    systems.set(journey, await systemOf(parts, journeyBuilder(parts, journey, true), REPLICATION, checkFirstPlay));
-  const whole = journeys.length > 0 ? joined(systems, given) : await plainSystemOf(parts, isKnown);
-  const kept = await withProcessRules(whole, parts);
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
+  const whole = await systemOfParts(parts, journeys, given, use);
+  const ruled = use === 'none' ? whole : await withProcessRules(whole, parts);
   const { ignore = [], isolate = false } = given.races ?? {};
   const settings = { ignore, isolate, seconds: secondsOf(given) };
-  return withScenarios(journeys.length > 0 ? withTrials(kept, settings) : kept, given, {
+  return withScenarios(journeys.length > 0 ? withTrials(ruled, settings) : ruled, given, {
     programs: byHost,
     servers,
     compiled,

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
+import { type BaselineUse, type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
 import { addedSystems, findSystem, register } from '../engine/systems/known.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 
@@ -45,9 +45,9 @@ export async function readConfig(file: string): Promise<Defined[]> {
 }
 
 /** Prepares these systems and adds them for all commands. */
-export async function addSystems(systems: readonly Defined[]): Promise<void> {
+export async function addSystems(systems: readonly Defined[], use?: BaselineUse): Promise<void> {
   for (const system of systems) {
-    const ready = await prepared(system)!;
+    const ready = await prepared(system, use)!;
     register(...addedSystems(), ready);
   }
 }

@@ -6,11 +6,20 @@ import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { register, systemIds } from '../cluster/registry/registry.ts';
+import type { BaselineUse } from '../engine/systems/defined.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
 const NEEDING: readonly string[] = ['run', 'fuzz', 'explore', 'boot'];
+
+/** A gate vouches for a build, so it trusts nothing that an earlier process has left. */
+const BASELINE_USE: Readonly<Record<string, BaselineUse>> = {
+  list: 'none',
+  lint: 'none',
+  explain: 'none',
+  gate: 'fresh',
+};
 
 /** Loads the config that is named or found. `tell` hears which one was found, and `add` prepares its systems. */
 export async function loadConfig(
@@ -35,7 +44,10 @@ export async function loadConfig(
     const named = systems.filter(({ name }) => name === places.system || places.named?.includes(drawnId(name)));
     // `boot` is for systems that cannot be prepared yet.
     if (command !== 'boot')
-      await add(named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems);
+      await add(
+        named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems,
+        BASELINE_USE[command],
+      );
     setActiveConfig(config);
   } catch (error) {
     if (!isFound || !isUserError(error)) throw error;

@@ -1,4 +1,4 @@
-import { defined, fileInStack } from '../engine/systems/defined.ts';
+import { type BaselineUse, defined, fileInStack } from '../engine/systems/defined.ts';
 import type { MaelstromDefinition } from '../replicated/maelstrom/definition.ts';
 import { withCallersFolder, withDefinition } from '../system/definition/defined.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
@@ -80,7 +80,8 @@ export { always, exposeState, operation, sometimes } from './probes.ts';
 export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
   definition = withCallersFolder(definition);
-  const prepare = async () => (await import('../assembly/prepare.ts')).preparePrograms(name, definition);
+  const prepare = async (use: BaselineUse) =>
+    (await import('../assembly/prepare.ts')).preparePrograms(name, definition, use);
   return withDefinition(defined(name, prepare), definition);
 }
 
@@ -88,8 +89,8 @@ export function defineSystem(definition: SystemDefinition): DefinedSystem {
 export function defineMaelstrom(definition: MaelstromDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
   const config = fileInStack(/\.(?:config|test|spec)\.[cm]?[jt]sx?/);
-  return defined(name, async () => {
+  return defined(name, async (use) => {
     const { programsOfMaelstrom } = await import('../replicated/maelstrom/prepare.ts');
-    return (await import('../assembly/prepare.ts')).preparePrograms(name, programsOfMaelstrom(definition, config));
+    return (await import('../assembly/prepare.ts')).preparePrograms(name, programsOfMaelstrom(definition, config), use);
   });
 }

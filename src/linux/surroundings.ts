@@ -8,6 +8,7 @@ import type { ProgramEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
+import type { RealTree } from './files/real-tree.ts';
 
 export interface Surroundings {
   readonly world: World;
@@ -92,6 +93,9 @@ export interface CodeFile extends Pick<Launch, 'packages'> {
 export interface Commands {
   /** The command of the service or client. Undefined for a Node program that only has tools. */
   readonly argv: readonly string[] | undefined;
+  readonly tree: RealTree;
+  /** Where the executables were found, and the variables that they get by default. */
+  readonly launching: unknown;
   /** Whether the definition names this executable. */
   has(name: string): boolean;
   start(host: Surroundings, launch: Launch): Started;

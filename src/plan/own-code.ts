@@ -70,6 +70,7 @@ export function isNamed(name: string, typed: string): boolean {
 export function functionMistakes(
   typed: string,
   binaries: readonly UserBinary[] = [],
+  hasRun = true,
 ): { problem: string; remedy: string }[] {
   const names = binaries.flatMap((each) => each.code().functions.map(({ name }) => name));
   if (names.some((name) => isNamed(name, typed))) return [];
@@ -77,6 +78,8 @@ export function functionMistakes(
   if (binaries.length === 0)
     return [{ problem, remedy: 'only the functions of a service with a `command` can be named' }];
   const near = nearestNames(typed, names);
+  // Only a run shows which scripts and libraries are loaded. Without one, only a likely typing error is reported.
+  if (!hasRun && near.length === 0) return [];
   const remedies = [
     ...(near.length > 0 ? [`the nearest names are ${near.join(', ')}`] : []),
     ...binaries.flatMap((each) => (each.code().lack ? [`${each.path} ${each.code().lack}`] : [])),
@@ -86,11 +89,16 @@ export function functionMistakes(
 }
 
 /** The same for a function at whose call a fault is to come. */
-export function callMistakes(typed: string, binaries: readonly UserBinary[] = []): ReturnType<typeof functionMistakes> {
+export function callMistakes(
+  typed: string,
+  binaries: readonly UserBinary[] = [],
+  hasRun = true,
+): ReturnType<typeof functionMistakes> {
   const lack = 'runs on the JVM, whose methods cannot trigger faults';
   return functionMistakes(
     typed,
     binaries.map((each) => (each.placesIn ? withoutCode(each.path, lack) : each)),
+    hasRun,
   );
 }
 

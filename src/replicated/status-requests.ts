@@ -9,7 +9,7 @@ import type { StatusAnswer, StatusRequest } from '../system/definition/cluster.t
 import { readExposition } from '../system/http/exposition.ts';
 import { bytesOf, responseIn } from '../system/http/wire.ts';
 
-function answerOf(node: string, text: string): StatusAnswer {
+export function answerOf(node: string, text: string): StatusAnswer {
   return {
     node,
     text,

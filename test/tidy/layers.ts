@@ -26,6 +26,9 @@ for (const [, layer = '', text = '', types] of PAGE.matchAll(/^\| `([^`|]+)` \|[
   LAYERS.push({ layer, values: text.includes('all above') ? others : [...named, ...inherited], types: namesIn(types) });
 }
 
+/** The folders of src/system as ARCHITECTURE.md numbers them. Each may import only those before it. */
+const SYSTEM_FOLDERS = [...PAGE.matchAll(/^\| \d+ \| `system\/(\w+)` \|/gm)].map(([, folder]) => folder);
+
 /** The layers of users' systems that may meet files and processes. */
 const USERS_SYSTEMS = /^src\/(system|runbooks(?!\/oncall\/)|replicated|races|assembly|explore|setup)\//;
 
@@ -133,7 +136,7 @@ function judgeOwn({ from, target, kind }: Import): string | undefined {
   if (fromLayer === undefined) return `${from} stands in no layer; see ARCHITECTURE.md and test/tidy/layers.ts`;
   const layer = target.startsWith('src/') ? layerOf(target) : undefined;
   if (layer === undefined) return `${fromLayer} may not import ${target}; see ARCHITECTURE.md`;
-  if (layer === fromLayer) return undefined;
+  if (layer === fromLayer) return layer === 'system' ? judgeInSystem(from, target) : undefined;
   if (fromLayer === 'cluster/<protocol>/properties' && OBSERVATIONS.test(target)) return undefined;
   const row = rows.get(rowOf(fromLayer));
   if (row?.values.includes(rowOf(layer))) return undefined;
@@ -141,6 +144,18 @@ function judgeOwn({ from, target, kind }: Import): string | undefined {
     return kind === 'type' ? undefined : `${fromLayer} may import only types of ${layer}; see ARCHITECTURE.md`;
   }
   return `${fromLayer} may not import ${layer}; see ARCHITECTURE.md`;
+}
+
+/** The two files at the top of src/system hold public types and functions, and count as a part of the definition. */
+const systemFolderOf = (path: string): string => /^src\/system\/([^/]+)\//.exec(path)?.[1] ?? 'definition';
+
+function judgeInSystem(from: string, target: string): string | undefined {
+  const importing = systemFolderOf(from);
+  const imported = systemFolderOf(target);
+  const unknown = [importing, imported].find((folder) => !SYSTEM_FOLDERS.includes(folder));
+  if (unknown !== undefined) return `system/${unknown} is not listed in ARCHITECTURE.md`;
+  if (SYSTEM_FOLDERS.indexOf(imported) <= SYSTEM_FOLDERS.indexOf(importing)) return undefined;
+  return `system/${importing} may not import system/${imported}; see ARCHITECTURE.md`;
 }
 
 function judgePackage({ from, target }: Import): string | undefined {

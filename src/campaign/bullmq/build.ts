@@ -8,7 +8,7 @@ const ASIDE: readonly string[] = ['cli', 'page', 'report', 'store', 'tui'];
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = ['package.json', 'scenarios/'] as const;
 
-const known = new Map<string, Build>();
+let build: string | undefined;
 
 /**
  * What tells this installation from another: the version, and a digest of the engine's own files, of the scenarios and
@@ -16,9 +16,8 @@ const known = new Map<string, Build>();
  * Reads some hundred files, once.
  */
 export function ownBuild(firedrill: string): Build {
-  let build = known.get(firedrill);
-  if (build === undefined) known.set(firedrill, (build = { firedrill, build: digestOfSources() }));
-  return build;
+  build ??= digestOfSources();
+  return { firedrill, build };
 }
 
 /** The same for runs of a user's system, whose code has this digest. */
@@ -29,7 +28,7 @@ export function buildWith(firedrill: string, code: string | undefined): Build {
 
 function digestOfSources(): string {
   const hash = createHash('sha256');
-  digest(hash, ROOT, '', /\.[jt]s$/);
+  digest(hash, ROOT, '', /\.([jt]s|[ch])$/);
   for (const path of DATA) digest(hash, fileURLToPath(new URL('../../../', import.meta.url)), path, /\.(ya?ml|json)$/);
   return hash.digest('hex').slice(0, 16);
 }

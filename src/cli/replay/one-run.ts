@@ -19,7 +19,7 @@ async function withoutFirstRun(systems: readonly Defined[], bundle: string): Pro
   if (!(await import('../../assembly/known.ts')).canSkipFirstRun(definition)) return undefined;
   const { preparePrograms } = await import('../../assembly/prepare.ts');
   const { digestOf } = await import('../../system/programs/commands.ts');
-  const system = await preparePrograms(defined!.name, definition, {
+  const system = await preparePrograms(defined!.name, definition, 'none', {
     hasRealAdapter: Object.hasOwn(environment, process.execPath),
   });
   // Only the executables are known so far. The libraries are looked for where the bundle's run has found them.

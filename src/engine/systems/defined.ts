@@ -12,11 +12,15 @@ export function isDefined(value: unknown): value is Defined {
   return PREPARE in Object(value);
 }
 
+/** Whether the run without faults is made anew, may be one that an earlier process has kept, or is not needed. */
+export type BaselineUse = 'fresh' | 'kept' | 'none';
+
 /** Defining costs nothing: programs are read and bundled when they are first needed, and once. */
-export function defined(name: string, prepare: () => Promise<System>): Defined {
-  let system: Promise<System> | undefined;
+export function defined(name: string, prepare: (use: BaselineUse) => Promise<System>): Defined {
+  const systems: Partial<Record<BaselineUse, Promise<System>>> = {};
+  const once = (use: BaselineUse = 'kept'): Promise<System> => systems.fresh ?? (systems[use] ??= prepare(use));
   const config = fileInStack(/firedrill\.config\.[cm]?[jt]s/);
-  return Object.assign({ name }, { [PREPARE]: () => (system ??= prepare()), [CONFIG]: config });
+  return Object.assign({ name }, { [PREPARE]: once, [CONFIG]: config });
 }
 
 /** The config that a system comes from, if it does: commands can then load the system, too. */
@@ -36,6 +40,6 @@ export function fileInStack(ending: RegExp): string | undefined {
 }
 
 /** Undefined for anything that {@link defined} has not made. */
-export function prepared(value: unknown): Promise<System> | undefined {
-  return Object(value)[PREPARE]?.();
+export function prepared(value: unknown, use?: BaselineUse): Promise<System> | undefined {
+  return Object(value)[PREPARE]?.(use);
 }

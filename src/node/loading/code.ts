@@ -31,7 +31,7 @@ export class Code {
   readonly resolver: Resolver;
   /** Whether module forms that Node rejects are errors. */
   readonly isStrict: boolean;
-  private readonly project: Project;
+  readonly project: Project;
   private readonly entry: string;
   private readonly loaded = new Map<string, Translated>();
   private readonly byDebugUrl = new Map<string, string>();

@@ -80,7 +80,7 @@ export function joined(systems: ReadonlyMap<Journey, System>, definition: System
     ...first,
     digest: first.digest!.replace(/^\w+/, createHash('sha256').update(digests.join()).digest('hex').slice(0, 8)),
     settings: { ...first.settings, journey: journeys[0]!.name, users: 0 },
-    firstRun: firstRunOf(systems),
+    ...(first.firstRun && { firstRun: firstRunOf(systems) }),
     draw: (seed) => planOf('portfolio', seed),
     generators: first.generators!.map((each) => ({ ...each, draw: (seed) => planOf(each.name, seed) })),
     branch: (plan, point, draw) => systemOf(plan).branch?.(plan, point, draw) ?? null,

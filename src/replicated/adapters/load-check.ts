@@ -1,9 +1,8 @@
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { adapterName, clientNames, partsOf } from '../../system/definition/hosts.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
-import type { Builder, Parts } from '../../system/prepare/prepare.ts';
-import { systemFrom } from '../../system/prepare/system.ts';
-import { ProgramsSubject } from '../../system/run/programs-subject.ts';
+import { type Parts, runnableOf } from '../../system/prepare/prepare.ts';
+import { runBaseline } from '../../system/prepare/system.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 
@@ -11,7 +10,8 @@ import { adapterOf, runtimeOf } from './placement.ts';
 const CERTAIN = /^cannot be loaded: (SyntaxError|.*Cannot find (package|module))/;
 
 /** A cluster of Linux programs may need a minute to boot. So a JavaScript adapter is first loaded on a host of its own. */
-export async function requireLoadableAdapter({ definition, programs }: Parts): Promise<void> {
+export async function requireLoadableAdapter(parts: Parts): Promise<void> {
+  const { definition, programs } = parts;
   const { workload } = definition;
   if (workload === undefined || runtimeOf(adapterOf(definition)) === 'none') return;
   if (!programs.flat().some(({ command }) => command !== undefined)) return;
@@ -19,15 +19,21 @@ export async function requireLoadableAdapter({ definition, programs }: Parts): P
   const client = programs[partsOf(definition).findIndex(([name]) => name === host)]![0]!;
   const hosts = [[{ ...client, restart: 'no' as const, args: [...client.args!, 'only-load'] }]];
   const alone: SystemDefinition = { services: { [host]: [] }, faults: [], finalRestart: false, durationMs: 1_000 };
-  let run: ProgramsSubject | undefined;
-  const build: Builder = (engine, options) =>
-    (run = new ProgramsSubject(engine, options, alone, hosts, null, [], undefined));
-  const system = await systemFrom('adapter-alone', alone, () => [], build).catch((error) => {
+  const runnable = runnableOf({
+    ...parts,
+    name: 'adapter-alone',
+    definition: alone,
+    general: alone,
+    hosts,
+    servers: [],
+    outside: undefined,
+  });
+  const run = await runBaseline(runnable).catch((error) => {
     if (!isUserError(error)) throw error;
   });
   // What is missing after a denial, such as a stand-in for an addon, may not be needed on the real node.
-  if (!system || new UnsupportedUses().addMarked(system.firstRun!.reached).list.length > 0) return;
-  const problem = run!.evidence.logs(0).find((line) => CERTAIN.test(line));
+  if (!run || new UnsupportedUses().addMarked(run.result.reached).list.length > 0) return;
+  const problem = run.subject.evidence.logs(0).find((line) => CERTAIN.test(line));
   if (problem === undefined) return;
   throw new UserError(
     `workload: ${adapterName(workload)} ${problem}`,

@@ -7,7 +7,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { clusterKeys, clusterRules } from '../../system/definition/cluster-form.ts';
 import { callable, checkForm, formOf } from '../../system/definition/form.ts';
 import { partsOf, withWorkloadHosts } from '../../system/definition/hosts.ts';
-import { systemFrom } from '../../system/prepare/system.ts';
+import { type Builder, learnedFrom, runBaseline, systemFrom } from '../../system/prepare/system.ts';
 import { UserSubject } from '../../system/run/subject.ts';
 import type { Cluster } from '../cluster.ts';
 import { REPLICATION } from '../replication.ts';
@@ -121,17 +121,12 @@ class ProtocolSubject extends UserSubject {
   }
 }
 
-export function prepareProtocol(name: string, given: Protocol): Promise<System> {
+export async function prepareProtocol(name: string, given: Protocol): Promise<System> {
   checkForm('defineProtocol', formOf(callable, clusterKeys(callable, callable)), given);
   checkForm('defineProtocol', clusterRules(false), given);
   const protocol = withWorkloadHosts(given);
-  let last: ProtocolSubject;
-  return systemFrom(
-    name,
-    protocol,
-    () => last.code(),
-    (engine, options) => (last = new ProtocolSubject(engine, options, protocol)),
-    REPLICATION,
-    'messages',
-  );
+  const build: Builder<ProtocolSubject> = (engine, options) => new ProtocolSubject(engine, options, protocol);
+  const runnable = { id: name, definition: protocol, build, replication: REPLICATION };
+  const run = await runBaseline(runnable);
+  return systemFrom(runnable, learnedFrom(run, [protocol.atEnd, ...run.subject.code()]), 'messages');
 }

@@ -111,7 +111,11 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
   ]);
   const ofMarks = marksOf(plan).flatMap(({ path, mark }) => {
     const { name = NEW_FUNCTION } = awaitedCall(mark) ?? {};
-    if (name !== NEW_FUNCTION) return callMistakes(name, system?.binaries?.()).map((each) => ({ path, ...each }));
+    if (name !== NEW_FUNCTION)
+      return callMistakes(name, system?.binaries?.(), system?.firstRun !== undefined).map((each) => ({
+        path,
+        ...each,
+      }));
     const [head = '', ...rest] = mark.split(':');
     const family = families.get(head);
     if (family !== undefined) return unknownName(path, family.what, rest.join(':'), family.names);

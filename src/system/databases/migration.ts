@@ -1,16 +1,19 @@
 /** A project's own migration program, run as a client of a database in a simulation without faults. */
 
 import { z } from 'zod';
+import { readCached, writeCached } from '../../node/cache-file.ts';
 import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Repeatable, Server } from '../../servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Entry, Program, SystemDefinition } from '../definition/programs.ts';
+import { declareSecretsOf } from '../definition/secrets.ts';
 import { excerptOf } from '../explain/excerpt.ts';
-import { builderFor, partsFor, prepareWith, systemOf, withProcessRules } from '../prepare/prepare.ts';
-import { FIRST_SEED, runOn } from '../prepare/system.ts';
+import { learnedOfPrograms, partsFor, runnableOf, systemOf } from '../prepare/prepare.ts';
+import { FIRST_SEED, runBaseline } from '../prepare/system.ts';
+import { definitionWithout, orFallingBack } from '../programs/fallbacks.ts';
+import { areUnchanged, keyOfRun, type Reading, sourcesOf, withReadings } from '../programs/readings.ts';
 import { isDebugged } from '../run/evidence.ts';
-import { MigrationCache } from './migration-cache.ts';
 
 export const SOURCE = z.union([z.string(), z.instanceof(URL)]);
 export const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
@@ -31,8 +34,24 @@ export function migrationStart(host: string, index: number, unixMs: number): { s
   return { startTime: new Date(unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
 }
 
+interface CachedMigration<Effect> {
+  readonly readings: readonly Reading[];
+  readonly effect: Effect;
+  readonly digest: string;
+}
+
+async function attempt(definition: SystemDefinition) {
+  const parts = await partsFor('migration', definition);
+  const runnable = runnableOf(parts);
+  return withReadings(sourcesOf(parts.programs[1]![0]!.image), async () => {
+    const run = await runBaseline(runnable);
+    const { digest = '' } = await systemOf(parts, runnable, learnedOfPrograms(parts, run));
+    return { ...run, digest };
+  });
+}
+
 /**
- * Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace.
+ * The migration is the run without faults of a system of its own. Returns the digest of its code and trace.
  * With `repeatable`, what an earlier process has cached may take the place of the run.
  */
 export async function runMigration<Effect>(
@@ -53,21 +72,25 @@ export async function runMigration<Effect>(
       hasEnded = true;
     },
   };
+  declareSecretsOf('migration', definition);
+  const probe = (await partsFor('migration', definition)).programs[1]![0]!;
   // Whoever debugs a migration wants it to run.
-  const probe = repeatable && !isDebugged() && (await partsFor('migration', definition)).programs[1]![0]!;
-  const cache = probe ? new MigrationCache(repeatable, probe, [host, shared, shared[FIRST_SEED]]) : undefined;
-  const cached = probe ? cache?.restore(probe.image) : undefined;
-  if (cached !== undefined) return cached;
-  const system = await prepareWith('migration', definition, async (given) => {
-    const parts = await partsFor('migration', given);
-    cache?.watch(parts.programs[1]![0]!.image);
-    return withProcessRules(await systemOf(parts, builderFor(parts)), parts);
-  });
-  if (hasEnded) {
-    cache?.keep(system.digest ?? '');
-    return system.digest ?? '';
+  const key = repeatable && !isDebugged() && keyOfRun([probe], [repeatable.state, host, shared]);
+  const cached = key ? readCached<CachedMigration<Effect>>('migrations', key) : undefined;
+  if (cached !== undefined && areUnchanged(cached.readings, sourcesOf(probe.image))) {
+    repeatable!.repeat(cached.effect);
+    return cached.digest;
   }
-  const { result, subject } = await runOn(system, system.draw(shared[FIRST_SEED]), { recording: false });
+  const { result: run, readings } = await orFallingBack(
+    () => attempt(definition),
+    (reason) => attempt(definitionWithout(definition, reason)),
+    () => hasEnded,
+  );
+  const { result, subject, digest } = run;
+  if (hasEnded) {
+    if (key) writeCached('migrations', key, { readings, effect: repeatable.effect(), digest });
+    return digest;
+  }
   const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
   const printed = subject.evidence.logs(subject.evidence.machine(client).id);
   const lines = excerptOf(printed);

@@ -1,11 +1,10 @@
 /** The simulated clocks start at a fixed date, on which a certificate that was made today is not valid yet. */
 
 import { X509Certificate } from 'node:crypto';
-import type { System } from '../../engine/system.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import type { ProgramsSubject } from '../run/programs-subject.ts';
-import type { Builder } from './prepare.ts';
+import { type BaselineRun, type Runnable, runBaseline } from './system.ts';
 
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 /** How OpenSSL, Go, rustls and Java say it. This also finds the certificates in key stores, which are not read here. */
@@ -55,12 +54,11 @@ export function certificateError(
   );
 }
 
-/** Makes a system. If its run without faults goes wrong and a certificate is too new, the error says so. */
+/** Makes the run without faults. If it goes wrong and a certificate is too new, the error says so. */
 export async function blamingCertificates(
   programs: readonly Compiled[],
-  build: Builder,
-  make: (build: Builder) => Promise<System>,
-): Promise<System> {
+  runnable: Runnable<ProgramsSubject>,
+): Promise<BaselineRun<ProgramsSubject>> {
   let first: ProgramsSubject | undefined;
   const blame = (problem: string): void => {
     if (first === undefined) return;
@@ -69,16 +67,13 @@ export async function blamingCertificates(
     const cause = certificateError(programs, lines, startUnixMs);
     if (cause !== undefined) throw new UserError(`${problem}\n${cause.problem}`, cause.remedy);
   };
-  const keepingFirst: Builder = (engine, options, baseline) => {
-    const subject = build(engine, options, baseline);
-    if (baseline === null) first = subject;
-    return subject;
-  };
-  const system = await make(keepingFirst).catch((error) => {
-    if (isUserError(error)) blame((error as UserError).problem);
-    throw error;
-  });
-  const { noWork, hasFailed, errors } = system.firstRun!;
+  const run = await runBaseline({ ...runnable, build: (...args) => (first = runnable.build(...args)) }).catch(
+    (error) => {
+      if (isUserError(error)) blame((error as UserError).problem);
+      throw error;
+    },
+  );
+  const { noWork, hasFailed, errors } = run.firstRun;
   if (hasFailed || noWork !== '') blame(noWork || `without faults, ${errors.at(-1)}`);
-  return system;
+  return run;
 }

@@ -1,29 +1,27 @@
-import type { Engine } from '../../engine/engine.ts';
-import type { BuildOptions, System } from '../../engine/system.ts';
+import type { System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { failSchemaOf } from '../../plan/user-error.ts';
+import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import { programsForm, programsOf } from '../definition/programs-form.ts';
-import { declareSecretsOf } from '../definition/secrets.ts';
 import { withSources } from '../explain/sources.ts';
-import { CALL_SETTINGS } from '../faults/call-faults.ts';
-import { crashPointStep } from '../faults/crash-points.ts';
+import { CALL_SETTINGS, type CallFaults } from '../faults/call-faults.ts';
+import { type CrashPoints, crashPointStep } from '../faults/crash-points.ts';
 import { PROGRAM_FAULTS } from '../faults/program-faults.ts';
 import { aimedEndings } from '../planner/aimed-endings.ts';
 import { diskErrorsInCalls, endingsInCalls } from '../planner/call-steps.ts';
-import type { Baseline } from '../planner/draw.ts';
-import { withFewerEpisodes } from '../planner/episodes.ts';
+import { HEAD_START_US, withFewerEpisodes } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { serverFaultGenerator } from '../planner/server-faults.ts';
 import { BOOT_SETTINGS, sharedBootFor, sharesBoots } from '../planner/shared-boots.ts';
 import { threadHolds } from '../planner/thread-holds.ts';
 import type { Compiled } from '../programs/compiled.ts';
-import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from '../programs/fallbacks.ts';
+import { NOTHING_WITHHELD } from '../programs/fallbacks.ts';
 import { withDiskSettings, withFileSystem } from '../programs/file-system.ts';
 import { givenFiles } from '../programs/files.ts';
 import { environmentOf, Images } from '../programs/images.ts';
@@ -37,7 +35,7 @@ import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { fromSavedDisks, withSavedDisks } from './saved-disks.ts';
 import { prepareServers, withGeneralFaults, withServers } from './servers.ts';
-import { systemFrom } from './system.ts';
+import { type BaselineRun, type Builder, type Learned, learnedFrom, type Runnable, systemFrom } from './system.ts';
 
 const identityOf = ({ image, upgrade, env, args, localhost }: Compiled): string =>
   JSON.stringify([image.digest, upgrade?.digest, env, args, ...(localhost ? [localhost] : [])]);
@@ -45,14 +43,15 @@ const identityOf = ({ image, upgrade, env, args, localhost }: Compiled): string 
 const FORM = programsForm({});
 
 export type Parts = Awaited<ReturnType<typeof partsFor>>;
-export type Builder<Run = ProgramsSubject> = (engine: Engine, options: BuildOptions, baseline: Baseline | null) => Run;
 
-export function builderFor({ definition, hosts, servers, outside }: Parts): Builder {
-  return (engine, options, baseline) =>
+export function runnableOf(parts: Parts, replication?: Replication): Runnable<ProgramsSubject> {
+  const { name, general, definition, hosts, servers, outside } = parts;
+  const build: Builder<ProgramsSubject> = (engine, options, baseline) =>
     new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside);
+  return { id: name, definition: general, build, replication };
 }
 
-const builderOf: Compile = async (definition) => builderFor(await partsFor('migration', definition));
+const builderOf: Compile = async (definition) => runnableOf(await partsFor('migration', definition));
 
 /** What other layers change about the preparation of a system. */
 interface Additions {
@@ -96,26 +95,39 @@ export async function partsFor(name: string, whole: SystemDefinition, additions:
   return { name, definition, general, outside, images, compiled, programs, hosts, servers };
 }
 
-/** The system with its faults. Making it takes a run without faults, which `checkFirst` may reject. */
-export async function systemOf<Run extends ProgramsSubject>(
-  parts: Parts,
-  build: Builder<Run>,
-  replication?: Replication,
-  checkFirst?: (run: Run) => void,
-): Promise<System> {
-  const { name, definition, general, outside, hosts, servers } = parts;
-  const code = () => hosts.flat().map(identityOf);
-  let first: Run | undefined;
-  const keepingFirst: Builder = (engine, options, baseline) => {
-    const subject = build(engine, options, baseline);
-    // A run in which a thread spins is begun again, and only the last attempt is complete.
-    if (baseline === null) first = subject;
-    return subject;
-  };
-  const { planning, ...system } = await systemFrom(name, general, code, keepingFirst, replication);
+export interface LearnedOfPrograms extends Learned {
+  readonly passages: readonly Passage[];
+  readonly hasAsyncAtEnd: boolean;
+  readonly callTimes: CallFaults['times'];
+  readonly crashPoints: CrashPoints['passed'];
+}
+
+/** For a system that generates no plans. It has no `firstRun`, because no report may speak of a run that has not happened. */
+export const NOTHING_LEARNED: LearnedOfPrograms = {
+  baseline: { fromUs: HEAD_START_US, untilUs: HEAD_START_US, marks: [] },
+  shown: { digest: 'unknown' },
+  passages: [],
+  hasAsyncAtEnd: false,
+  callTimes: new Map(),
+  crashPoints: new Map(),
+};
+
+export function learnedOfPrograms({ definition, hosts }: Parts, run: BaselineRun<ProgramsSubject>): LearnedOfPrograms {
   saveScripts();
   saveRemembered();
-  checkFirst?.(first!);
+  return {
+    ...learnedFrom(run, [definition.atEnd, ...hosts.flat().map(identityOf)]),
+    passages: [...run.subject.realServers.faults.passages.values()],
+    hasAsyncAtEnd: run.subject.judging !== undefined,
+    callTimes: run.subject.faults.calls.times,
+    crashPoints: run.subject.faults.calls.points.passed,
+  };
+}
+
+/** The system with its faults. */
+export async function systemOf(parts: Parts, runnable: Runnable, learned: LearnedOfPrograms): Promise<System> {
+  const { definition, outside, hosts, servers } = parts;
+  const { planning, ...system } = systemFrom(runnable, learned, 'tcp');
   // Beside binaries, the only JavaScript is that of the test, and counting in it would make each run several times slower.
   const isLinux = hosts
     .slice(0, Object.keys(definition.services).length)
@@ -127,11 +139,11 @@ export async function systemOf<Run extends ProgramsSubject>(
     );
   const faulty = withServers(
     {
-      ...withSources(system, hosts, replication),
+      ...withSources(system, hosts, runnable.replication),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
-      binaries: binariesFor(definition, hosts, first!.world.nowUs > 0),
+      binaries: binariesFor(definition, hosts, system.firstRun !== undefined),
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: { ...system.settings, ...NOTHING_WITHHELD, ...BOOT_SETTINGS, ...CALL_SETTINGS, episodes: 1 },
       shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
@@ -141,20 +153,24 @@ export async function systemOf<Run extends ProgramsSubject>(
     outside?.hosts,
   );
   const whole = withSavedDisks(withFileSystem(faulty, definition), planning.blank(0), definition);
-  return { ...whole, ...plannerOf(await planningOf(faulty, parts, first!, planning)) };
+  return { ...whole, ...plannerOf(await planningOf(faulty, parts, learned, planning)) };
 }
 
 /** What programs and real servers add to the planning that every system has. */
-async function planningOf(system: System, parts: Parts, first: ProgramsSubject, common: Planning): Promise<Planning> {
+async function planningOf(
+  system: System,
+  parts: Parts,
+  learned: LearnedOfPrograms,
+  common: Planning,
+): Promise<Planning> {
   const { definition, general, outside, hosts, servers } = parts;
-  const { baseline } = first;
-  const passages = [...first.realServers.faults.passages.values()];
+  const { baseline, passages } = learned;
   const ground = { baseline, passages, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   const single = { ...common, withServerFaults: serverFaultGenerator(ground) };
   const ofLinux = hosts.flatMap((programs, host) => (programs.some(({ image }) => image.commands) ? [host] : []));
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
-  const mustRestart = first.judging !== undefined || hasAuditors;
+  const mustRestart = learned.hasAsyncAtEnd || hasAuditors;
   return {
     ...single,
     // This comes first, because trying the episodes may load more files, and does not happen in every process.
@@ -162,8 +178,8 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
     episodes: await episodesFor({ ...system, ...plannerOf(single) }, definition, hosts),
     swarmSteps: [
       aimedEndings(definition, ofLinux, baseline),
-      endingsInCalls(definition, first.faults.calls.times, baseline.fromUs),
-      crashPointStep(definition, first.faults.calls.points, baseline.fromUs),
+      endingsInCalls(definition, learned.callTimes, baseline.fromUs),
+      crashPointStep(definition, { passed: learned.crashPoints } as CrashPoints, baseline.fromUs),
     ],
     steps: [
       (plan) => fromSavedDisks(plan, definition),
@@ -178,18 +194,4 @@ async function planningOf(system: System, parts: Parts, first: ProgramsSubject, 
 export async function withProcessRules(system: System, { definition, images }: Parts): Promise<System> {
   const placed = inOneProcess(system, () => mayChangeOuterState(definition.atEnd));
   return withColdReplays(placed, definition.keep ?? [], await Promise.all(images.compiled.values()));
-}
-
-/** Prepares a system, and does so again without a partly simulated feature if that keeps it from working. */
-export function prepareWith(
-  name: string,
-  given: SystemDefinition,
-  prepare: (definition: SystemDefinition) => Promise<System>,
-): Promise<System> {
-  declareSecretsOf(name, given);
-  return orFallingBack(
-    () => prepare(given),
-    (reason) => prepare(definitionWithout(given, reason)),
-    ({ firstRun }) => firstRun?.noWork === '' && !firstRun.hasFailed,
-  );
 }

@@ -1,11 +1,13 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
+import type { FirstRun } from '../../engine/first-run.ts';
 import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
 import { runToEnd } from '../../engine/systems/run-to-end.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
@@ -35,8 +37,6 @@ export const FIRST_SEED = Symbol('first seed');
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
   let subject: UserSubject | undefined;
   const build: System['build'] = (engine, how) => (subject = system.build(engine, how) as UserSubject);
-  if (isBuiltIn(system.id))
-    throw new UserError(`${system.id} is the name of one of firedrill's own systems`, 'choose another `name`');
   lend(system);
   return {
     ...(await runToEnd(system.id, () => runSystem({ ...system, build }, plan, options))),
@@ -44,15 +44,32 @@ export async function runOn(system: System, plan: RunPlan, options: RunOptions) 
   };
 }
 
-/** A user's definition on the contract of a system. It runs once without faults, to learn where to draw them. */
-export async function systemFrom(
-  id: string,
-  definition: Definition<unknown> & { readonly [FIRST_SEED]?: number },
-  code: () => readonly string[],
-  build: (engine: Engine, options: BuildOptions, baseline: Baseline | null) => UserSubject,
-  replication?: Replication,
-  traffic: Traffic = 'tcp',
-): Promise<System & { readonly planning: Planning }> {
+export type Builder<Run = UserSubject> = (engine: Engine, options: BuildOptions, baseline: Baseline | null) => Run;
+
+/** What is needed to run a definition. */
+export interface Runnable<Run = UserSubject> {
+  readonly id: string;
+  readonly definition: Definition<unknown> & { readonly [FIRST_SEED]?: number };
+  readonly build: Builder<Run>;
+  readonly replication?: Replication | undefined;
+}
+
+export interface BaselineRun<Run = UserSubject> {
+  readonly subject: Run;
+  readonly result: RunResult;
+  readonly firstRun: FirstRun;
+}
+
+/** What a system takes from its run without faults. It is plain data, so that it can be kept between processes. */
+export interface Learned {
+  readonly baseline: Baseline;
+  readonly shown: Pick<System, 'digest' | 'heads' | 'firstRun'>;
+}
+
+/** A user's definition on the contract of a system. Its plans have no faults yet. */
+function blankSystem({ id, definition, build, replication }: Runnable, baseline: Baseline | null): System {
+  if (isBuiltIn(id))
+    throw new UserError(`${id} is the name of one of firedrill's own systems`, 'choose another `name`');
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
@@ -61,7 +78,6 @@ export async function systemFrom(
     limits: LIMITS,
     startWallMs: startMsOf(definition),
   });
-  let baseline: Baseline | null = null;
   const system: System = {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
@@ -90,13 +106,32 @@ export async function systemFrom(
       return build(engine, options, baseline).replicatedBy(replication);
     },
   };
-  const plan: RunPlan = { ...blank(definition[FIRST_SEED] ?? 0), isBaseline: true };
+  return system;
+}
+
+/** Runs a definition once without faults, which shows where to aim them. */
+export async function runBaseline<Run extends UserSubject>(runnable: Runnable<Run>): Promise<BaselineRun<Run>> {
+  const { definition } = runnable;
+  const system = blankSystem(runnable, null);
+  const plan: RunPlan = { ...system.draw(definition[FIRST_SEED] ?? 0), isBaseline: true };
   const { subject, result } = await runOn(system, plan, { recording: false });
-  baseline = subject.baseline;
-  const planning = { blank, definition, baseline, traffic, replication };
-  const texts = [result.traceHash, definition.atEnd, ...code()];
-  const digest = createHash('sha256').update(texts.join()).digest('hex').slice(0, 8);
-  const heads = subject.cluster?.states?.heads;
-  const firstRun = judgedFirstRun(result, subject.observe(), definition);
-  return { ...system, ...plannerOf(planning), planning, heads, digest, firstRun };
+  return { subject: subject as Run, result, firstRun: judgedFirstRun(result, subject.observe(), definition) };
+}
+
+/** `code` identifies the user's code that has run. */
+export function learnedFrom({ subject, result, firstRun }: BaselineRun, code: readonly unknown[]): Learned {
+  const digest = hash('sha256', [result.traceHash, ...code].join()).slice(0, 8);
+  return { baseline: subject.baseline, shown: { digest, heads: subject.cluster?.states?.heads, firstRun } };
+}
+
+export function systemFrom(
+  runnable: Runnable,
+  { baseline, shown }: Learned,
+  traffic: Traffic,
+): System & { readonly planning: Planning } {
+  const { definition, replication } = runnable;
+  const system = blankSystem(runnable, baseline);
+  const planning = { blank: system.draw, definition, baseline, traffic, replication };
+  lend(system);
+  return { ...system, ...plannerOf(planning), ...shown, planning };
 }

@@ -77,10 +77,28 @@ const digests = new Map<string, string>();
 
 export function digestOf(path: string): string {
   const status = statSync(path, { throwIfNoEntry: false });
-  const key = `${path} ${status?.size} ${status?.mtimeMs}`;
+  const key = `${path} ${status?.size} ${status?.ctimeMs}`;
   if (!digests.has(key))
     digests.set(key, status?.isFile() ? `sha256:${hash('sha256', readFileSync(path))}` : 'missing');
   return digests.get(key)!;
+}
+
+/** By real path. Undefined if one of the files has changed since `sinceMs`, because a run may have read either version. */
+export function digestsOfRead(
+  trees: readonly Pick<RealTree, 'loaded' | 'opened'>[],
+  sinceMs: number,
+): Map<string, string> | undefined {
+  const loaded = trees.flatMap((tree) => [...tree.loaded.values()]);
+  try {
+    // Linux itself reads the dynamic loader that an executable names.
+    const loaders = loaded.flatMap((path) => binaryAt(path)?.elf.section('.interp').toString().split('\0')[0] || []);
+    const paths = [...loaded, ...loaders.filter(existsSync), ...trees.flatMap((tree) => [...tree.opened.values()])];
+    const read = new Map(paths.map((path) => [path, digestOf(path)]));
+    return paths.every((path) => statSync(path).ctimeMs < sinceMs) ? read : undefined;
+  } catch {
+    // A file is gone, or is too large to be hashed.
+    return undefined;
+  }
 }
 
 /** Libraries choose their code by the family and the feature bits of the processor. */
@@ -114,6 +132,8 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
   for (const real of tree.loaded.values()) binaryAt(real);
   return {
     argv,
+    tree,
+    launching: [located, usual],
     code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages })),
     opened: tree.opened,
     has: (name) => located.has(name),

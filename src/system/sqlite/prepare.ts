@@ -1,8 +1,6 @@
 /** The databases with which a program's host starts: from `sqlite.setup`, `sqlite.migrate` and a journey's `@setup`. */
 
 import { posix } from 'node:path';
-import type { Engine } from '../../engine/engine.ts';
-import type { BuildOptions } from '../../engine/system.ts';
 import { HOME } from '../../kernel/calls.ts';
 import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
 import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
@@ -13,11 +11,9 @@ import { mixString } from '../../sim/mix.ts';
 import { startMsOf } from '../definition/form.ts';
 import type { AnyProgram, Program, SystemDefinition } from '../definition/programs.ts';
 import { excerptOf } from '../explain/excerpt.ts';
-import type { Baseline } from '../planner/draw.ts';
-import { FIRST_SEED, systemFrom } from '../prepare/system.ts';
+import { FIRST_SEED, type Runnable, runBaseline } from '../prepare/system.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import type { GivenFile } from '../programs/files.ts';
-import type { UserSubject } from '../run/subject.ts';
 import { requireBuild } from './build.ts';
 
 /** The preparation lies so far before the start of a run. */
@@ -31,9 +27,8 @@ const NO_SERVER: Server = {
 };
 
 type Files = Map<string, GivenFile[1]>;
-type Builder = (engine: Engine, options: BuildOptions, baseline: Baseline | null) => UserSubject;
 /** Compiles the programs of a definition. It is passed in, because its module imports this one. */
-export type Compile = (definition: SystemDefinition) => Promise<Builder>;
+export type Compile = (definition: SystemDefinition) => Promise<Runnable>;
 
 export async function databasesOf(
   program: AnyProgram,
@@ -126,14 +121,10 @@ async function migrated(
     // With a seed of its own, no run generates a migrated row's UUID again.
     [FIRST_SEED]: mixString(index, MIGRATION) >>> 0,
   };
-  const build = await compile(definition);
-  let run: { engine: Engine; subject: UserSubject } | undefined;
-  const keeping: Builder = (engine, ...rest) => (run = { engine, subject: build(engine, ...rest) }).subject;
-  await systemFrom(MIGRATION, definition, () => [], keeping);
-  const { engine, subject } = run!;
+  const { subject, result } = await runBaseline(await compile(definition));
   const { disk, id } = subject.evidence.machine(MIGRATION);
-  const [finding] = engine.findings;
-  if (finding !== undefined || engine.exhausted) {
+  const [finding] = result.findings;
+  if (result.verdict !== 'passed') {
     const words = finding === undefined ? ['it does not end'] : [finding.site, ...Object.values(finding.args)];
     const lines = [`sqlite: the migration fails: ${words.join(', ')}`, ...excerptOf(subject.evidence.logs(id))];
     throw new UserError(
