@@ -128,7 +128,6 @@ async function prepare(name: string, given: SystemDefinition, use: BaselineUse):
     programs: byHost,
     servers,
     compiled,
-    pathOf,
     replication: REPLICATION,
     incidents: given.workload && CLUSTER_INCIDENTS,
   });

@@ -7,7 +7,6 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
-import type { TraceRecord } from '../sim/trace.ts';
 import type { Deriver } from './deriver.ts';
 import type { Engine } from './engine.ts';
 import type { FirstRun } from './first-run.ts';
@@ -111,8 +110,6 @@ export interface System {
   readonly mutants: readonly PlantedBug[];
   /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
   readonly meanings: Readonly<Record<string, string>>;
-  /** The whole of a recorded run in its own words, a line each. */
-  story?(plan: RunPlan, records: readonly TraceRecord[]): string[];
   /** Its words for the explanation of a failure. Absent: faults, commands, alerts and the finding are all there is. */
   readonly narrator?: Narrator;
   readonly shrinking?: Shrinking;

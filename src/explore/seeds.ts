@@ -7,6 +7,7 @@ import { UserError } from '../plan/user-error.ts';
 import { explanation } from '../report/findings.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
 import { checkForm } from '../system/definition/form.ts';
+import { storyLines } from '../system/explain/story.ts';
 import { runOn } from '../system/prepare/system.ts';
 import { orFallingBack, planWithout } from '../system/programs/fallbacks.ts';
 import type { Replayed } from '../system/results.ts';
@@ -45,7 +46,7 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
     hash: result.traceHash,
     unsupported: uses.list,
     caveats: [...uses.caveats],
-    story: system.story?.(result.plan, records).join('\n') ?? '',
+    story: storyLines(system, result.plan, records).join('\n'),
     logs: (host) => subject.evidence.logs(subject.evidence.machine(host).id),
   };
 }

@@ -2,16 +2,16 @@
 
 import type { HttpRequest, HttpResponse } from '../system/http/messages.ts';
 import { changedCells, isDistinct, leavesOf } from './compare.ts';
-import { type Change, parsed } from './effects.ts';
+import type { Change } from './effects.ts';
 import { fieldsOf } from './journeys/fields.ts';
-import type { Step } from './journeys/journey.ts';
+import { jsonOf, type Step } from './journeys/journey.ts';
 import { isSecret } from './reads.ts';
 
 /** Errors that lie deeper in an answer are data, such as those of an import that the answer lists. */
 const ERROR_CODE_DEPTH_MAX = 3;
 
 function reportsError(body: string): boolean {
-  const answer = body.startsWith('{') ? Object(parsed(body)) : {};
+  const answer = body.startsWith('{') ? Object(jsonOf(body)) : {};
   const hasCode = ([path, value]: [string, unknown]): boolean =>
     /(^|\.)error_?code$/i.test(path) && path.split('.').length <= ERROR_CODE_DEPTH_MAX && Boolean(value);
   return (
@@ -36,7 +36,7 @@ export const asReceived = (response: HttpResponse): HttpResponse => ({
 /** The texts in the body of a request. Short ones and numbers are left out, because they equal other values by chance. */
 export function textsOf({ body }: HttpRequest): string[] {
   const text = body.toString();
-  const content = parsed(text) ?? Object.fromEntries(new URLSearchParams(text));
+  const content = jsonOf(text) ?? Object.fromEntries(new URLSearchParams(text));
   return leavesOf(content).flatMap(([, value]) => (typeof value === 'string' && /\D{3}/.test(value) ? [value] : []));
 }
 
@@ -49,7 +49,7 @@ function handedOutIn(response: HttpResponse): string {
   const signed = [...text.matchAll(/\beyJ[\w-]+\.([\w-]+)\./g)].map(([, payload]) =>
     Buffer.from(payload!, 'base64url').toString(),
   );
-  return [text, ...signed.flatMap((each) => leavesOf(parsed(each)).map(([, value]) => String(value)))].join(' ');
+  return [text, ...signed.flatMap((each) => leavesOf(jsonOf(each)).map(([, value]) => String(value)))].join(' ');
 }
 
 const isIn = (text: string, value: unknown): boolean =>

@@ -1,8 +1,8 @@
 /** Turns effects into outcomes, which are equal when the effects differ only in generated values and times. */
 import { hash } from 'node:crypto';
 import { type Contents, EXPIRES, type Table } from '../servers/data.ts';
-import { type Change, type Effects, parsed } from './effects.ts';
-import { NESTING_MAX } from './journeys/journey.ts';
+import type { Change, Effects } from './effects.ts';
+import { jsonOf, NESTING_MAX } from './journeys/journey.ts';
 import type { SystemProfile } from './profile.ts';
 
 const YEAR_MS = 365 * 86_400_000;
@@ -39,7 +39,7 @@ const GENERATED = '<generated>';
 
 /** The leaves of a value by their paths, so that JSON is treated like columns. */
 export function leavesOf(value: unknown, path = '', depth = 0): [path: string, value: unknown][] {
-  const inner = typeof value === 'string' && /^[[{]/.test(value) ? (parsed(value) ?? value) : value;
+  const inner = typeof value === 'string' && /^[[{]/.test(value) ? (jsonOf(value) ?? value) : value;
   if (inner === null || typeof inner !== 'object') return [[path, inner]];
   // What is nested deeper than any journey may be would overflow the stack.
   if (depth > NESTING_MAX) return [[path, '...']];

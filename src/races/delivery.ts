@@ -2,8 +2,8 @@
 import type { Contents } from '../servers/data.ts';
 import { headerOf } from '../system/http/messages.ts';
 import { isStored, leavesOf } from './compare.ts';
-import { parsed } from './effects.ts';
 import { fieldsOf } from './journeys/fields.ts';
+import { jsonOf } from './journeys/journey.ts';
 import { plainName } from './reads.ts';
 import type { Sending } from './runner.ts';
 
@@ -31,7 +31,7 @@ export function deliveryOf(
   if (step.isEvent !== undefined) return step.isEvent ? asEvent('') : undefined;
   const header = request.headers.find(([name]) => EVENT_HEADER.test(name));
   if (header !== undefined) return asEvent(`it has the header ${header[0]}`);
-  const leaves = leavesOf(parsed(`${request.body}`) ?? Object.fromEntries(new URLSearchParams(`${request.body}`)));
+  const leaves = leavesOf(jsonOf(`${request.body}`) ?? Object.fromEntries(new URLSearchParams(`${request.body}`)));
   const isOfUser =
     headerOf(request.headers, 'cookie') !== undefined || /\{\{/.test(headerOf(step.headers, 'authorization') ?? '');
   const isEventId = ([path, value]: [string, unknown]): boolean =>

@@ -2,6 +2,7 @@
 import type { Contents } from '../servers/data.ts';
 import type { OutsideRequest } from '../servers/outside/protocol.ts';
 import type { Steerable } from './driver.ts';
+import { jsonOf } from './journeys/journey.ts';
 
 type Cells = Readonly<Record<string, unknown>>;
 
@@ -24,14 +25,6 @@ export interface Effects {
   readonly untilMs: number;
   /** The texts that the requests have sent. */
   readonly given: ReadonlySet<string>;
-}
-
-export function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /** A table that only one side has counts as empty on the other. */
@@ -74,7 +67,7 @@ export function callsAsChanges(calls: readonly OutsideRequest[]): Change[] {
   return [...distinct.values()].map((call) => {
     const { url, path, headers, body } = call;
     const isForm = headers['content-type']?.includes('urlencoded') === true;
-    const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : (parsed(body) ?? body);
+    const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : (jsonOf(body) ?? body);
     const now = {
       path: path.split('/').filter(isId),
       query: Object.fromEntries(new URL(url).searchParams),

@@ -1,7 +1,7 @@
 /** What the journey's own reads return after a trial. That is the part of the data that users can see. */
 import type { HttpResponse } from '../system/http/messages.ts';
 import { leavesOf } from './compare.ts';
-import { parsed } from './effects.ts';
+import { jsonOf } from './journeys/journey.ts';
 
 /** Times, and words that look generated. They differ between any two trials. */
 const VOLATILE = /\d{4}-\d\d-\d\d[T ][\d:.]+(Z|[+-][\d:]+)?|(?=[\w-]*\d)[\w-]{7,}/g;
@@ -27,7 +27,7 @@ export const plainName = (path: string): string =>
 export const isSecret = (path: string): boolean => /pass|secret|hash|token/.test(plainName(path));
 
 export function linesOf(read: string, route: string, { status, body }: HttpResponse): Reading['lines'] {
-  const fields = leavesOf(parsed(body) ?? body).map(([path, value]) => ({
+  const fields = leavesOf(jsonOf(body) ?? body).map(([path, value]) => ({
     read,
     route,
     field: path.replace(/(^|\.)\d+(?=\.|$)/g, '$1*') || 'body',

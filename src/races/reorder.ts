@@ -1,8 +1,8 @@
 /** A request that names the same things in another order. */
 
 import type { HttpRequest } from '../system/http/messages.ts';
-import { parsed } from './effects.ts';
 import { fieldsOf, withFields } from './journeys/fields.ts';
+import { jsonOf } from './journeys/journey.ts';
 
 export const REORDERINGS = ['lists', 'parties'] as const;
 
@@ -80,8 +80,8 @@ function withPartiesSwapped(request: HttpRequest, body: Record<string, unknown>)
 
 /** Returns the same object if the request has nothing to reorder. */
 export function reordered(request: HttpRequest, what: (typeof REORDERINGS)[number]): HttpRequest {
-  const content = parsed(request.body.toString());
+  const content = jsonOf(request.body.toString());
   const changed = what === 'lists' ? withListsReversed(request, content) : withPartiesSwapped(request, Object(content));
-  const textOf = ({ url, body }: HttpRequest): string => JSON.stringify([url, parsed(`${body}`) ?? `${body}`]);
+  const textOf = ({ url, body }: HttpRequest): string => JSON.stringify([url, jsonOf(`${body}`) ?? `${body}`]);
   return textOf(changed) === textOf(request) ? request : changed;
 }

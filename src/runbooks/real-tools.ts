@@ -77,11 +77,7 @@ class ToolProcess implements RealProcess {
   }
 
   private act(action: () => void): void {
-    if (this.code !== null) return;
-    this.kernel.machine.act(() => {
-      action();
-      this.kernel.finishEvent();
-    });
+    if (this.code === null) this.kernel.act(action);
   }
 }
 

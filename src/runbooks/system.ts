@@ -12,10 +12,11 @@ import type { RunPlan } from '../plan/plan.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
-import type { AnyProgram, Entry, SystemDefinition } from '../system/definition/programs.ts';
-import { storyLines } from '../system/explain/story.ts';
+import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
+import { programsOf } from '../system/definition/programs-form.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
+import { pathOf } from '../system/programs/images.ts';
 import type { Replication } from '../system/run/replication.ts';
 import type { PlacedServer } from '../system/run/servers.ts';
 import { fileReaderOf } from './files-read.ts';
@@ -50,16 +51,12 @@ export interface Made {
   readonly replication: Replication;
   readonly incidents: Incidents | undefined;
   compiled(program: AnyProgram): Promise<Compiled>;
-  pathOf(entry: Entry): string;
 }
-
-const programOf = <Part extends object>(part: Entry | Part) =>
-  (typeof part === 'string' || part instanceof URL ? { entry: part } : part) as Part;
 
 async function preparedOf(definition: SystemDefinition, { servers, compiled, ...made }: Made): Promise<Prepared> {
   const { load = {}, tools = [] } = definition.operations ?? {};
   const programs = new Map(made.programs);
-  for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programOf(part))]);
+  for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programsOf(part)[0]!)]);
   const releases = await releasesOf(definition, programs, compiled);
   const keepProblem = (error: unknown): UserError => {
     if (!isUserError(error)) throw error;
@@ -97,12 +94,12 @@ export async function withScenarios(system: System, definition: SystemDefinition
     return { operated: true, replicaCount: count('replica'), clientCount: count('client') };
   };
   const rules = [definition.operations?.rules ?? []].flat().map((entry) => {
-    const file = relative('.', made.pathOf(entry));
+    const file = relative('.', pathOf(entry));
     return { file, text: readText(file, 'rule') };
   });
   const { incidents, replication } = made;
   const { faults, faultKinds } = faultsOf(system, prepared, incidents);
-  const whole: System = {
+  return {
     ...system,
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
     own: {
@@ -123,7 +120,6 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
     faults,
     hosts: (plan) => (plan.cluster.operated ? layout().hosts : system.hosts(plan)),
-    story: (plan, records) => storyLines(whole, plan, records),
     build(engine, options) {
       const { cluster } = engine.plan;
       if (cluster.operated === undefined) return onItsRelease(system.build(engine, options), prepared, engine.plan);
@@ -139,7 +135,6 @@ export async function withScenarios(system: System, definition: SystemDefinition
       return new Run(engine, options, prepared, withFirstRelease(layout(), engine.plan)).replicatedBy(replication);
     },
   };
-  return whole;
 }
 
 /** A bundle that ends otherwise after a change of the rules or of `operations` is no sign of nondeterminism. */

@@ -16,20 +16,17 @@ export class Traffic {
 
   constructor(world: World, services: number, clients: readonly number[]) {
     const exchanges = new Exchanges(world, services);
-    const before = world.network.tap;
     const isClients = (from: number, to: number): boolean => clients.includes(from) || clients.includes(to);
     this.world = world;
     this.exchanges = exchanges;
-    world.network.tap = {
+    world.network.taps.unshift({
       onSend(from, to, packet) {
         if (isClients(from, to)) exchanges.onSend(from, to, packet as Packet);
-        before?.onSend(from, to, packet);
       },
       onDeliver(from, to, packet) {
         if (isClients(from, to)) exchanges.onDeliver(from, to, packet as Packet);
-        before?.onDeliver(from, to, packet);
       },
-    };
+    });
   }
 
   requests(): ReturnType<Exchanges['requests']> {

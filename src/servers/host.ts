@@ -46,10 +46,7 @@ export class ServerKernel extends Kernel {
 
   /** Calls into the server from outside its own events. */
   actOnServer(action: (server: ServerProcess) => void): void {
-    this.machine.act(() => {
-      this.host.enter(() => this.server !== null && action(this.server));
-      this.finishEvent();
-    });
+    this.act(() => this.host.enter(() => this.server !== null && action(this.server)));
   }
 
   stopServer(cause: StopCause | 'end-of-run'): void {

@@ -234,6 +234,14 @@ export class Kernel implements Process, Facilities {
     this.closeAll(programs);
   }
 
+  /** Does something on this host from outside its own events. */
+  act(action: () => void): void {
+    this.machine.act(() => {
+      action();
+      this.finishEvent();
+    });
+  }
+
   /** Does what the event has left: I/O for programs, what they do after it, packets, and the timer. */
   finishEvent(): void {
     const { ready, afterIo, sockets, clock } = this;

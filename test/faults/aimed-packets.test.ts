@@ -6,10 +6,10 @@ import { type FaultBench, fault, faultBench } from './bench.ts';
 /** When each ping of host 1 reaches host 0, with its number. Every host pings every 10 ms. */
 function arrivals({ world }: FaultBench) {
   const arrived: { atUs: number; id: number }[] = [];
-  world.network.tap = {
+  world.network.taps.push({
     onSend() {},
     onDeliver: (from, to, { id0 }) => void (from === 1 && to === 0 && arrived.push({ atUs: world.nowUs, id: id0 })),
-  };
+  });
   return arrived;
 }
 

@@ -55,10 +55,10 @@ describe('delivery', () => {
     const core = new FakeCore(1);
     const network = calmNetwork(core, 2);
     const seen: string[] = [];
-    network.tap = {
+    network.taps.push({
       onSend: (from, to, message) => seen.push(`send ${from}->${to} ${message.id0}`),
       onDeliver: (from, to, message) => seen.push(`deliver ${from}->${to} ${message.id0}`),
-    };
+    });
     network.send(0, 1, messageOf(7));
     network.configure(0, 1, { lossPer65536: 65536 });
     network.send(0, 1, messageOf(8));

@@ -84,14 +84,14 @@ export class ClusterCore {
   private listen(): void {
     const { world, replicaHosts } = this.cluster;
     const isReplica = (host: number): boolean => host >= 0 && host < replicaHosts.length;
-    world.network.tap = {
+    world.network.taps.push({
       onSend: (from, to, message) => {
         const sent = { from, to, message: message as VsrMessage };
         if (this.recorded?.(sent)) this.sent.push(sent);
         this.properties.onSend(from, to, sent.message);
       },
       onDeliver: () => {},
-    };
+    });
     world.afterEvent = (host) => {
       const seen = isReplica(host) ? this.cluster.observation(host) : null;
       if (seen !== null) this.properties.onState(seen);

@@ -1,5 +1,6 @@
 import { readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../plan/attempt.ts';
 
 const REPORTS = ['report.json', 'junit.xml', 'summary.md', 'annotations.txt', 'report.html'];
 
@@ -20,9 +21,5 @@ export function withdrawAttestation(folder: string, accepted: string | null): vo
 }
 
 function isSameFile(path: string, other: string | null): boolean {
-  try {
-    return other !== null && realpathSync(path) === realpathSync(other);
-  } catch {
-    return false;
-  }
+  return attempt(() => other !== null && realpathSync(path) === realpathSync(other), false);
 }

@@ -1,4 +1,5 @@
 import { StringDecoder } from 'node:string_decoder';
+import { attempt } from '../../plan/attempt.ts';
 import { LimitReached } from '../abi.ts';
 import { SeekableFile } from '../files/open-file.ts';
 import { madeUpStatus, type Status } from '../files/status.ts';
@@ -54,9 +55,5 @@ export class AssertionFile extends SeekableFile {
 }
 
 function isWhole(text: string): boolean {
-  try {
-    return text.endsWith('}') && Boolean(parseSdkJson(text));
-  } catch {
-    return false;
-  }
+  return attempt(() => text.endsWith('}') && Boolean(parseSdkJson(text)), false);
 }

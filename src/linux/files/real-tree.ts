@@ -2,6 +2,7 @@ import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync } from
 import { posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { Project, Real } from '../../kernel/overlay.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { PAGE_BYTES } from '../abi.ts';
 import type { Entry } from './open-file.ts';
 import { madeUpStatus } from './status.ts';
@@ -19,15 +20,6 @@ const isInProject = (path: string): boolean => [HOME, '/node_modules', '/linked'
 const PACKAGE = /\/node_modules\/(@[^/]+\/)?[^/]+$/;
 const folderAt = (path: string): Entry => ({ status: madeUpStatus('folder', path, 0o755, PAGE_BYTES) });
 
-/** What cannot be read counts as absent. */
-function attempt<Value>(read: () => Value): Value | null {
-  try {
-    return read();
-  } catch {
-    return null;
-  }
-}
-
 /** The real files that Linux programs can read: installed software at its own paths, and the project at /app. */
 export class RealTree implements Project {
   /** The real paths of the executables and libraries that have been loaded, by the paths that programs use. */
@@ -43,7 +35,7 @@ export class RealTree implements Project {
 
   constructor(project: Project, mounts: readonly string[]) {
     this.project = project;
-    this.mounts = [...SYSTEM_FOLDERS, ...mounts].filter((path) => attempt(() => lstatSync(path)));
+    this.mounts = [...SYSTEM_FOLDERS, ...mounts].filter((path) => attempt(() => lstatSync(path), null));
     this.ends = [...this.mounts, ...EMPTY_FOLDERS.split(' '), HOME];
   }
 
@@ -72,7 +64,7 @@ export class RealTree implements Project {
     if (isInProject(folder)) return this.project.names(folder);
     if (!this.listings.has(folder)) {
       const prefix = posix.join(folder, '/');
-      const real = this.isMounted(folder) ? (attempt(() => readdirSync(folder)) ?? []) : [];
+      const real = this.isMounted(folder) ? attempt(() => readdirSync(folder), []) : [];
       const leading = this.ends
         .filter((end) => end.startsWith(prefix))
         .map((end) => end.slice(prefix.length).split('/')[0]!);
@@ -86,7 +78,7 @@ export class RealTree implements Project {
     if (real === undefined) return null;
     // A rename or a change of mode copies a file to the simulated disk, where programs then read it.
     this.opened.set(file, real);
-    return attempt(() => readFileSync(real));
+    return attempt(() => readFileSync(real), null);
   }
 
   private isMounted(path: string): boolean {
@@ -97,7 +89,7 @@ export class RealTree implements Project {
   private linkToInstalled(path: string): Entry | null {
     const folder = this.project.at(posix.dirname(path))?.path;
     const link = `${folder}/${posix.basename(path)}`;
-    const target = folder ? attempt(() => realpathSync(link)) : null;
+    const target = folder ? attempt(() => realpathSync(link), null) : null;
     if (target === null || target === link || !this.isMounted(target)) return null;
     const status = this.entry(target)?.status;
     if (status?.kind !== 'file' || !(status.mode & 0o100)) return null;
@@ -114,7 +106,7 @@ export class RealTree implements Project {
     // Node looks for a package's dependencies from where its link leads, which pnpm relies on.
     if (target !== path && PACKAGE.test(path))
       return { status: madeUpStatus('link', path, 0o777, target.length), target };
-    const found = attempt(() => lstatSync(real, { throwIfNoEntry: false }));
+    const found = attempt(() => lstatSync(real, { throwIfNoEntry: false }), null);
     if (!found) return null;
     if (found.isDirectory()) return folderAt(path);
     if (found.isSymbolicLink())

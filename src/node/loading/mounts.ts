@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { memo } from './memo.ts';
 
 /** Where packages and modules appear that are outside the project's folder. */
@@ -25,11 +26,7 @@ export const isWithin = (path: string, folder: string, separator: string = sep):
 function manifestIn(folder: string): Manifest | null {
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return null;
-  try {
-    return Object(JSON.parse(readFileSync(file, 'utf8').replace(/^\ufeff/, '')));
-  } catch {
-    return {};
-  }
+  return attempt(() => Object(JSON.parse(readFileSync(file, 'utf8').replace(/^\ufeff/, ''))), {});
 }
 
 /** The folder of the package that an entry file belongs to. For a file in node_modules, the folder that installed it. */

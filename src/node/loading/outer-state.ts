@@ -1,5 +1,6 @@
 /** Whether the text of a function shows that it changes no variable outside itself. */
 import type { AnyNode, Program } from 'acorn';
+import { attempt } from '../../plan/attempt.ts';
 import { library } from './libraries.ts';
 import { childrenOf } from './points.ts';
 import { usesIn } from './references.ts';
@@ -33,9 +34,5 @@ const allIn = (node: AnyNode): AnyNode[] => [node, ...childrenOf(node).flatMap(a
 
 /** A bound function has no text, and a method is no expression. */
 function parsed(text: string): Program | undefined {
-  try {
-    return library('acorn').parse(text, { ecmaVersion: 'latest' });
-  } catch {
-    return undefined;
-  }
+  return attempt(() => library('acorn').parse(text, { ecmaVersion: 'latest' }), undefined);
 }

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { basename, dirname, join, posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { memo } from './memo.ts';
 import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
 
@@ -105,14 +106,5 @@ export class Project {
     if (names === null || names.some((name) => CODE.test(name))) return false;
     const isOurs = names.some((name) => /^(runs|gate)$/.test(name));
     return isOurs || this.mounts.manifestIn(join(real, '..')) !== null || dirname(virtual) === HOME;
-  }
-}
-
-/** What cannot be read counts as absent. */
-function attempt<Value, Other>(read: () => Value, otherwise: Other): Value | Other {
-  try {
-    return read();
-  } catch {
-    return otherwise;
   }
 }

@@ -1,4 +1,5 @@
 import type { AnyNode } from 'acorn';
+import { attempt } from '../../plan/attempt.ts';
 import type { Surroundings } from '../sources.ts';
 import { library } from './libraries.ts';
 import { memo } from './memo.ts';
@@ -7,11 +8,7 @@ import { childrenOf } from './points.ts';
 const UNKNOWN: Surroundings = { mayCatch: true, isTopLevel: false, isAwaited: false };
 
 const parsed = memo((script): AnyNode | null => {
-  try {
-    return library('acorn').parse(script, { ecmaVersion: 'latest' });
-  } catch {
-    return null;
-  }
+  return attempt(() => library('acorn').parse(script, { ecmaVersion: 'latest' }), null);
 });
 
 /** What surrounds a call in the script of a module, whose outermost function is the module itself. */

@@ -37,7 +37,7 @@ export class Call {
 
   constructor(way: Way, request: HttpRequest) {
     this.way = way;
-    this.act(() => {
+    this.way.kernel.act(() => {
       this.timer = way.kernel.agenda.after(PATIENCE_US, () => this.end(noAnswer(TIMED_OUT)));
       this.send(request);
     });
@@ -45,15 +45,7 @@ export class Call {
 
   /** The user gives up and closes the connection. */
   abort(): void {
-    this.act(() => this.end(noAnswer('the user gave up')));
-  }
-
-  private act(action: () => void): void {
-    const { kernel } = this.way;
-    kernel.machine.act(() => {
-      action();
-      kernel.finishEvent();
-    });
+    this.way.kernel.act(() => this.end(noAnswer('the user gave up')));
   }
 
   private send(request: HttpRequest): void {

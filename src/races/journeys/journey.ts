@@ -1,4 +1,6 @@
 /** A journey is a list of HTTP requests that work, read from an `.http` file. docs/reference/journeys.md has the format. */
+
+import { attempt } from '../../plan/attempt.ts';
 import { type Header, type HttpRequest, type HttpResponse, headerOf } from '../../system/http/messages.ts';
 
 /** How deep a JSON body may be nested, and variables that use variables. */
@@ -75,9 +77,5 @@ export const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 /** Undefined for a text that is no JSON. */
 export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(text), undefined);
 }

@@ -1,6 +1,8 @@
 /** What can stand between `{{` and `}}`. */
+
 import dayjs from 'dayjs';
 import utc from 'dayjs/plugin/utc.js';
+import { attempt } from '../../plan/attempt.ts';
 
 dayjs.extend(utc);
 
@@ -15,11 +17,7 @@ export const ATTRIBUTE_PATH = /^\/\/([\w*-]+)\[@([\w:-]+)\s*=\s*["'](.*)["']\]\/
 /** A regular expression between slashes, which is our own addition. Undefined for any other path, and for a wrong one. */
 export function patternOf(path: string): RegExp | undefined {
   const source = /^\/([^/].*)\/$/.exec(path)?.[1];
-  try {
-    return source === undefined ? undefined : new RegExp(source);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => (source === undefined ? undefined : new RegExp(source)), undefined);
 }
 
 export const OF_ENVIRONMENT = /^\$(?:(processEnv|dotenv)\s+|env\.)([\w.-]+)$/;

@@ -1,7 +1,7 @@
 import type { HttpRequest, HttpResponse } from '../../system/http/messages.ts';
 import { leavesOf } from '../compare.ts';
-import { parsed } from '../effects.ts';
 import { type Field, fieldsOf, withFields } from '../journeys/fields.ts';
+import { jsonOf } from '../journeys/journey.ts';
 import { plainName } from '../reads.ts';
 import type { Sending } from '../runner.ts';
 import type { TrialSetup } from './kind.ts';
@@ -44,7 +44,7 @@ export class Feed {
       known = this.items.size;
       const call = runner.send(this.next);
       if (!runner.driver.wait(ms, () => call.response !== undefined)) return void call.abort();
-      for (const item of itemsIn(parsed(call.response!.body))) this.items.add(JSON.stringify(item));
+      for (const item of itemsIn(jsonOf(call.response!.body))) this.items.add(JSON.stringify(item));
       this.next = this.asInJourney(this.next, call.response!) ?? this.withCursorOf(this.next, call.response!);
     }
   }
@@ -62,7 +62,7 @@ export class Feed {
   /** The cursor is a field of the answer, or else the compared column of the last item. */
   private withCursorOf(read: Sending, { body }: HttpResponse): Sending {
     const parameter = cursorParameterOf(read.request);
-    const leaves = leavesOf(parsed(body));
+    const leaves = leavesOf(jsonOf(body));
     const column = plainName(this.setup.attempt.feed!.column);
     const [, cursor] =
       leaves.find(([path]) => !/(^|\.)\d+(\.|$)/.test(path) && CURSOR_FIELD.test(plainName(path))) ??

@@ -3,8 +3,8 @@ import type { HttpResponse } from '../../system/http/messages.ts';
 import { Watch } from '../acts.ts';
 import { type Attempt, type Case, distinct, type JourneyFacts, movesBefore } from '../cases.ts';
 import { leavesOf } from '../compare.ts';
-import { parsed } from '../effects.ts';
 import { interleaved } from '../interleave.ts';
+import { jsonOf } from '../journeys/journey.ts';
 import type { KnownStep } from '../learn.ts';
 import { isOk, type Move, PROMPT_MS, SKEW_MS, type TrialRunner } from '../runner.ts';
 import { HOLD_MS, isSameRequest } from '../trials.ts';
@@ -19,7 +19,7 @@ type Answers = readonly HttpResponse[];
 
 /** The fields of a JSON answer with their values, or the words of any other answer. */
 function valuesOf({ body }: HttpResponse): string[] {
-  const content = parsed(body);
+  const content = jsonOf(body);
   if (content === undefined) return body.match(/[\p{L}\d][\p{L}\d@._-]+/gu) ?? [];
   return leavesOf(content).map(
     ([path, value]) => `${path.replace(/(^|\.)\d+(?=\.|$)/g, '$1*') || 'body'} = ${JSON.stringify(value)}`,

@@ -27,7 +27,6 @@ export class Wire {
   private readonly abandoned = new Set<number>();
 
   constructor(world: World, client: Machine) {
-    const before = world.network.tap;
     this.contacts = world.machines.map(() => ({
       askedUs: -1,
       acceptedUs: -1,
@@ -35,9 +34,8 @@ export class Wire {
       answeredUs: -1,
       spokeUs: -1,
     }));
-    world.network.tap = {
+    world.network.taps.push({
       onSend: (from, to, message) => {
-        before?.onSend(from, to, message);
         const kind = kindOf(message);
         const hasData = kind === 'data' || kind === 'datagram';
         const closes = kind === 'fin' || kind === 'reset';
@@ -50,8 +48,8 @@ export class Wire {
         if (hasData) sender.answeredUs = world.nowUs;
         if (closes && !this.abandoned.has((message as Packet).connection)) sender.closedUs = world.nowUs;
       },
-      onDeliver: (from, to, message) => before?.onDeliver(from, to, message),
-    };
+      onDeliver() {},
+    });
   }
 
   contactOf({ id }: Machine): Readonly<Contact> {

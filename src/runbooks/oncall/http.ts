@@ -2,10 +2,9 @@
 import type { HttpAnswer, HttpRequest } from '../../platform/host/host-fleet.ts';
 import type { Steps } from '../../platform/host/tool.ts';
 import type { Us } from '../../sim/time.ts';
+import { headerOf } from '../../system/http/messages.ts';
+import { TLS_HELLO, undecodedIn } from '../../system/http/wire.ts';
 import type { Link } from './link.ts';
-
-/** The simulated TLS has one line in each direction, and plain bytes after them. */
-const TLS_HELLO = 'FIREDRILL-TLS hello {}\n';
 
 export interface Asking extends HttpRequest {
   /** The header `Host`. */
@@ -27,37 +26,13 @@ function requestText({ method, path, query, headers, body, authority, agent }: A
   return [`${method} ${target} HTTP/1.1`, ...usual, ...headers, '', body].join('\r\n');
 }
 
-/** The body of chunks; null while the last one is missing. */
-function unchunked(text: string): string | null {
-  let body = '';
-  for (let at = 0; ; ) {
-    const lineEnd = text.indexOf('\r\n', at);
-    const size = lineEnd < 0 ? Number.NaN : Number.parseInt(text.slice(at, lineEnd), 16);
-    if (size === 0) return body;
-    if (!(size > 0)) return null;
-    at = lineEnd + 2 + size + 2;
-    if (at > text.length) return null;
-    body += text.slice(lineEnd + 2, at - 2);
-  }
-}
-
 /** Null while the answer is incomplete. `text` has one character for each byte. */
 function answerIn(text: string, method: string, isOver: boolean): HttpAnswer | null {
-  const head =
-    /^(?:FIREDRILL-TLS .*\n)?(?:HTTP\/1\.[01] 1\d\d.*?\r\n\r\n)*?HTTP\/1\.[01] ([2-9]\d\d)[^\r]*\r\n((?:[^\r]+\r\n)*)\r\n/s.exec(
-      text,
-    );
-  if (head === null) return null;
-  const [whole, status, fields = ''] = head;
-  const field = (name: string): string | undefined => new RegExp(`^${name}: *([^\r]*)`, 'im').exec(fields)?.[1];
-  const [code, rest, length] = [Number(status), text.slice(whole.length), field('content-length')];
-  let body: string | null = isOver ? rest : null;
-  if (method === 'HEAD' || code === 204 || code === 304) body = '';
-  else if (/chunked/i.test(field('transfer-encoding') ?? '')) body = unchunked(rest);
-  else if (length !== undefined) body = rest.length >= Number(length) ? rest.slice(0, Number(length)) : null;
-  if (body === null) return null;
-  const headers = fields.split('\r\n').filter((line) => !/^(content-(type|length):|$)/i.test(line));
-  return { code, contentType: field('content-type') ?? '', headers, body: Buffer.from(body, 'latin1').toString() };
+  const answer = undecodedIn(text, method, isOver);
+  if (answer === undefined) return null;
+  const headers = answer.fields.split('\r\n').filter((line) => !/^(content-(type|length):|$)/i.test(line));
+  const contentType = headerOf(answer.headers, 'content-type') ?? '';
+  return { code: answer.status, contentType, headers, body: answer.bytes.toString() };
 }
 
 /** Sends one request and closes the connection. Null when no whole answer has come by `endUs`. */

@@ -111,11 +111,6 @@ export class Link implements Owner {
   }
 
   private act(action: () => void): void {
-    const { kernel } = this;
-    if (kernel.machine.process !== kernel) return;
-    kernel.machine.act(() => {
-      action();
-      kernel.finishEvent();
-    });
+    if (this.kernel.machine.process === this.kernel) this.kernel.act(action);
   }
 }

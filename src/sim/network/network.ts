@@ -41,7 +41,7 @@ interface Degradation {
  */
 export class Network {
   /** Observer of the wire: `onSend` before the fate is decided, `onDeliver` when a message reaches its host. */
-  tap: Tap | null;
+  taps: Tap[] = [];
   /** Rules in installation order, consulted before anything random; the first that does not pass decides. */
   readonly rules: FateRule[];
   /** When set, damaged messages are delivered altered instead of being dropped. */
@@ -68,7 +68,6 @@ export class Network {
   /** Throws when `defaults` are out of range. Links come into being at their first use. */
   constructor(core: WorldCore, hostCount: number, defaults: LinkOptions) {
     checkLinkOptions('network defaults', defaults);
-    this.tap = null;
     this.rules = [];
     this.alter = null;
     this.describe = null;
@@ -93,7 +92,7 @@ export class Network {
     if (link.to !== to) this.indexOf(from, to); // throws: the number of a host that does not exist met another link
     trace.fold(core.nowUs, RECORD.send, from, to * 256 + message.tag, message.id0, message.digest);
     if (trace.recording) this.record(RECORD.send, link, message, message.id0, message.digest, '');
-    if (this.tap !== null) this.tap.onSend(from, to, message);
+    for (const tap of this.taps) tap.onSend(from, to, message);
     link.sent++;
     if (this.isDirect(from, to)) {
       link.inFlight++;
@@ -150,7 +149,7 @@ export class Network {
       return false;
     }
     link.delivered++;
-    if (this.tap !== null) this.tap.onDeliver(from, to, message);
+    for (const tap of this.taps) tap.onDeliver(from, to, message);
     return true;
   }
 

@@ -14,7 +14,7 @@ export class Repetition {
   constructor(kernel: Kernel, { service, address, port, sent }: Exchange) {
     this.kernel = kernel;
     const owner = { isAlive: true, opened: new Set<Closable>(), enter: (action: () => void) => action() };
-    this.act(() => {
+    this.kernel.act(() => {
       const end = kernel.sockets.connect(
         owner,
         { address, port, host: service },
@@ -38,13 +38,6 @@ export class Repetition {
   }
 
   close(): void {
-    this.act(() => this.connection?.close());
-  }
-
-  private act(action: () => void): void {
-    this.kernel.machine.act(() => {
-      action();
-      this.kernel.finishEvent();
-    });
+    this.kernel.act(() => this.connection?.close());
   }
 }

@@ -1,4 +1,3 @@
-import type { Packet } from '../../kernel/packet.ts';
 import type { World } from '../../sim/world.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { Baseline, BuiltInChecks, type Checked } from './checks.ts';
@@ -22,17 +21,7 @@ export function watch(
 ): Watch {
   if (!definition.checks && definition.atEnd === undefined) return { exchanges: undefined, checks: undefined };
   const exchanges = new Exchanges(world, run.services.length);
-  const before = world.network.tap;
-  world.network.tap = {
-    onSend(from, to, packet) {
-      exchanges.onSend(from, to, packet as Packet);
-      before?.onSend(from, to, packet);
-    },
-    onDeliver(from, to, packet) {
-      exchanges.onDeliver(from, to, packet as Packet);
-      before?.onDeliver(from, to, packet);
-    },
-  };
+  world.network.taps.unshift(exchanges);
   if (!definition.checks) return { exchanges, checks: undefined };
   const isFirst = !baselines.has(system);
   if (isFirst) baselines.set(system, new Baseline());

@@ -147,10 +147,7 @@ function onFirst(
     if (!action) continue;
     // The fault comes before its effects in the trace.
     own.engine.nemesis.onFired(strike.fault.label);
-    machine.act(() => {
-      action();
-      kernel.finishEvent();
-    });
+    kernel.act(action);
     return fired();
   }
   return later(lack);

@@ -3,7 +3,7 @@ import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { type Header, type HttpRequest, type HttpResponse, headerOf, noAnswer } from './messages.ts';
 
 /** The simulated TLS has one line in each direction, and plain bytes after them. */
-const TLS_HELLO = 'FIREDRILL-TLS hello {}\n';
+export const TLS_HELLO = 'FIREDRILL-TLS hello {}\n';
 const HEAD =
   /^(?:FIREDRILL-TLS [^\n]*\n)?(?:HTTP\/1\.[01] 1\d\d.*?\r\n\r\n)*?HTTP\/1\.[01] ([2-9]\d\d)[^\r]*\r\n((?:[^\r]+\r\n)*)\r\n/s;
 
@@ -26,7 +26,7 @@ export function bytesOf({ method, url, headers, body }: HttpRequest): Buffer {
 }
 
 /** The answer in `text`, which has one character for each byte; undefined while it is incomplete. */
-export function responseIn(text: string, method: string, isOver: boolean): HttpResponse | undefined {
+export function undecodedIn(text: string, method: string, isOver: boolean) {
   const [head, code, fields = ''] = HEAD.exec(text) ?? [];
   if (head === undefined) return undefined;
   const headers = [...fields.matchAll(/^([^:\r\n]+):[ \t]*([^\r]*)/gm)].map(
@@ -37,8 +37,15 @@ export function responseIn(text: string, method: string, isOver: boolean): HttpR
   if (method === 'HEAD' || status === 204 || status === 304) body = '';
   else if (/chunked/i.test(headerOf(headers, 'transfer-encoding') ?? '')) body = unchunked(rest);
   else if (length !== undefined) body = rest.length >= Number(length) ? rest.slice(0, Number(length)) : undefined;
-  if (body === undefined) return undefined;
-  const [bytes, encoding] = [Buffer.from(body, 'latin1'), body && headerOf(headers, 'content-encoding')];
+  return body === undefined ? undefined : { status, fields, headers, bytes: Buffer.from(body, 'latin1') };
+}
+
+/** The same with its body decompressed. */
+export function responseIn(text: string, method: string, isOver: boolean): HttpResponse | undefined {
+  const answer = undecodedIn(text, method, isOver);
+  if (answer === undefined) return undefined;
+  const { status, headers, bytes } = answer;
+  const encoding = bytes.length > 0 && headerOf(headers, 'content-encoding');
   const decode = encoding === 'br' ? brotliDecompressSync : /^(gzip|deflate)$/.test(`${encoding}`) ? unzipSync : null;
   try {
     return { status, headers, body: (decode?.(bytes) ?? bytes).toString() };

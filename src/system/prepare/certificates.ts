@@ -1,6 +1,7 @@
 /** The simulated clocks start at a fixed date, on which a certificate that was made today is not valid yet. */
 
 import { X509Certificate } from 'node:crypto';
+import { attempt } from '../../plan/attempt.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import type { ProgramsSubject } from '../run/programs-subject.ts';
@@ -21,11 +22,7 @@ function filesOf({ given, image }: Compiled): [path: string, text: string][] {
 }
 
 function validFromMs(pem: string): number {
-  try {
-    return Date.parse(new X509Certificate(pem).validFrom);
-  } catch {
-    return 0;
-  }
+  return attempt(() => Date.parse(new X509Certificate(pem).validFrom), 0);
 }
 
 /** For a run without faults that has gone wrong. `lines` are its error and all that it has printed. */

@@ -7,7 +7,6 @@ import { STORES } from '../../servers/stores.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { isServerPart, type LoadingOptions } from '../definition/servers.ts';
-import { storyLines } from '../explain/story.ts';
 import type { Suffering } from '../planner/server-choices.ts';
 import type { PlacedServer } from '../run/servers.ts';
 
@@ -61,15 +60,12 @@ export function withServers(
   const kinds = new Map(hosts.flatMap(({ server }) => server.faults.map((fault) => [fault.kind, fault] as const)));
   const versions = servers.map(({ server }) => `${server.product}-${server.version}-${server.digest.slice(0, 8)}`);
   const caveats = new Set(servers.flatMap(({ server: { caveat } }) => (caveat === undefined ? [] : [`(${caveat})`])));
-  const whole: System = {
+  return {
     ...system,
     digest: [system.digest, ...versions].join('.'),
     subject: (profiles) => [system.subject(profiles), ...caveats].join(' '),
     faults: [...(system.faults ?? []), ...[...kinds.values()].map(faultKindOf)],
-    // The trace needs the words of these faults.
-    story: (plan, records) => storyLines(whole, plan, records),
   };
-  return whole;
 }
 
 function checkFaults({ faults = [], strikes = [] }: Definition<unknown>, hosts: readonly Suffering[]): void {

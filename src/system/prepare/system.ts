@@ -16,7 +16,6 @@ import { partsOf } from '../definition/hosts.ts';
 import { usualSettings } from '../definition/settings.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
 import { narratorWith } from '../explain/narrator.ts';
-import { storyLines } from '../explain/story.ts';
 import type { Traffic } from '../planner/aimed.ts';
 import type { Baseline } from '../planner/draw.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
@@ -78,7 +77,7 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
     limits: LIMITS,
     startWallMs: startMsOf(definition),
   });
-  const system: System = {
+  return {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
@@ -91,7 +90,6 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
     guards: [],
     mutants: [],
     meanings: {},
-    story: (plan, records) => storyLines(system, plan, records),
     narrator: { ...narratorWith(replication), ...(definition.state !== undefined && { isReplicated: true }) },
     build(engine, options) {
       const { cluster } = engine.plan;
@@ -106,7 +104,6 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
       return build(engine, options, baseline).replicatedBy(replication);
     },
   };
-  return system;
 }
 
 /** Runs a definition once without faults, which shows where to aim them. */

@@ -37,19 +37,17 @@ export function watchHosts({ world, evidence, installations, servers }: Programs
   const { network, machines } = world;
   const refused = machines.map(() => new Map<string, number>());
   const attempts = new Set<string>();
-  const before = network.tap!;
-  network.tap = {
-    onDeliver: (from, to, message) => before.onDeliver(from, to, message),
+  network.taps.unshift({
+    onDeliver() {},
     onSend(from, to, message) {
       const { kind, connection, address, fromPort } = message as Packet;
-      before.onSend(from, to, message);
       if (kind === 'syn') attempts.add(`${from} ${to} ${connection}`);
       if ((kind !== 'accept' && kind !== 'reset') || !attempts.delete(`${to} ${from} ${connection}`)) return;
       const place = fromPort === 0 ? address : `${isLoopback(address) ? address : machines[from]!.name}:${fromPort}`;
       if (kind === 'accept') refused[to]!.delete(place);
       else refused[to]!.set(place, (refused[to]!.get(place) ?? 0) + 1);
     },
-  };
+  });
   return () =>
     installations.flatMap(({ kernel, units: [unit] }, id) => {
       if (kernel === undefined) return [];

@@ -8,18 +8,18 @@ import type { World } from '../../sim/world.ts';
 import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
 import type { OutsideApi, SystemDefinition } from '../definition/programs.ts';
+import { ENTRY, isEntry } from '../definition/programs-form.ts';
 import type { Suffering } from '../planner/server-choices.ts';
 import { hosted } from '../programs/hosted.ts';
 
 /** The program that serves a handler. */
 const SERVE = new URL(`../../servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
 
-const isEntry = (value: unknown): boolean => typeof value === 'string' || value instanceof URL;
 const apiOf = (part: unknown) => (isEntry(part) ? { entry: part } : part) as OutsideApi;
 
 const API = z.strictObject(
   {
-    entry: z.custom(isEntry, 'expected the URL or path of a file'),
+    entry: ENTRY,
     env: z.record(z.string(), z.string()).optional(),
     ports: z.array(z.int().min(1).max(65_535)).optional(),
   },

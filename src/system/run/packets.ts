@@ -14,8 +14,9 @@ export function watchPackets(world: World, kernels: readonly Kernel[], disturban
     else if (answer !== null) world.network.send(to, from, answer);
   };
   world.describe = describePacket;
-  world.network.tap = {
+  // This tap sends answers, so taps that must see a packet before its answer go in front of it.
+  world.network.taps.push({
     onSend: (from, to, packet) => disturbances.notePacket(from, to, packet as Packet),
     onDeliver: (from, to, packet) => answerForTheDead(from, to, packet as Packet),
-  };
+  });
 }

@@ -119,11 +119,7 @@ export class Steering {
     let isInEvent = true;
     const act = (action: () => void) => (): void => {
       if (isInEvent) action();
-      else if (program.isAlive)
-        kernel.machine.act(() => {
-          action();
-          kernel.finishEvent();
-        });
+      else if (program.isAlive) kernel.act(action);
     };
     this.steer({ when, statement, go: act(go), cut: act(cut) });
     isInEvent = false;

@@ -121,18 +121,15 @@ export class Meter {
 
   private watchNetwork(): void {
     const { network } = this.world;
-    const before = network.tap;
-    network.tap = {
+    network.taps.unshift({
       onSend: (from, to, message) => {
         if (this.isCounting && from !== to) this.sent(from, to, message);
-        before?.onSend(from, to, message);
       },
       onDeliver: (from, to, message) => {
         if (this.isCounting && this.programs !== undefined && this.clients.includes(to))
           this.requests.onDeliver(from, to, message as Packet);
-        before?.onDeliver(from, to, message);
       },
-    };
+    });
   }
 
   private sent(from: number, to: number, message: Message): void {

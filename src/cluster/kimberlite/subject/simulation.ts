@@ -107,7 +107,7 @@ export abstract class Simulation {
     relay.simulation = this;
     relay.set = this.heard;
     this.samples = new Float64Array(this.cluster.serverHosts.length * FIELDS).fill(-1);
-    world.network.tap = {
+    world.network.taps.push({
       onSend: (from, to, message) => {
         if (this.injectedViolations.size > 0 && this.injectedViolations.has(from)) {
           this.report('INV-NO-CORRUPT-SERVE', 'sent-after-memory-corruption', { replica: from, kind: message.kind });
@@ -115,7 +115,7 @@ export abstract class Simulation {
         this.heard.onSend(from, to, message as VsrMessage);
       },
       onDeliver: (from, to, message) => this.heard.onDeliver(from, to, message),
-    };
+    });
     world.afterEvent = (host) => {
       if (host < 0 || host >= this.cluster.serverHosts.length) return;
       if (this.injectedViolations.size > 0) this.judgeInjected(host);

@@ -19,28 +19,25 @@ const LOOK_US = 100_000;
 class Capture {
   readonly lines: string[];
   private readonly fleet: HostFleet;
-  private readonly before: Tap | null;
+  private readonly tap: Tap;
 
   constructor(fleet: HostFleet, own: number, listening: boolean) {
     this.lines = [];
     this.fleet = fleet;
-    const { network } = fleet.world;
-    this.before = network.tap;
-    const { before } = this;
-    network.tap = {
+    this.tap = {
       onSend: (from, to, message) => {
-        before?.onSend(from, to, message);
         if (listening && from === own) this.add(from, to, message);
       },
       onDeliver: (from, to, message) => {
-        before?.onDeliver(from, to, message);
         if (listening && to === own) this.add(from, to, message);
       },
     };
+    fleet.world.network.taps.push(this.tap);
   }
 
   close(): void {
-    this.fleet.world.network.tap = this.before;
+    const { network } = this.fleet.world;
+    network.taps = network.taps.filter((each) => each !== this.tap);
   }
 
   private add(from: number, to: number, message: Message): void {
