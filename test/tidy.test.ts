@@ -285,11 +285,7 @@ describe('the layer test refuses', () => {
       'left-pad is not listed in test/tidy/layers.ts: say there which layers may import it',
     ],
     ['src/system/a.ts', `import '../replicated/b.ts'`, 'system may not import replicated; see ARCHITECTURE.md'],
-    [
-      'src/system/planner/a.ts',
-      `import type { B } from '../run/b.ts'`,
-      'system/planner may not import system/run; see ARCHITECTURE.md',
-    ],
+    ['src/system/http/a.ts', `import '../run/b.ts'`, 'system/http may not import system/run; see ARCHITECTURE.md'],
     ['src/system/run/a.ts', `import '../odd/b.ts'`, 'system/odd is not listed in ARCHITECTURE.md'],
     ['src/odd/a.ts', `import './b.ts'`, 'src/odd/a.ts stands in no layer; see ARCHITECTURE.md and test/tidy/layers.ts'],
   ])('%s: %s', (path, text, message) => {

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { partsFor, runnableOf } from '../../src/system/prepare/prepare.ts';
 import { runBaseline } from '../../src/system/prepare/system.ts';
+import { SQLITE } from '../../src/system/sqlite/prepare.ts';
 
 const { values, positionals } = parseArgs({ options: { keep: { type: 'string' } }, allowPositionals: true });
 const MODULES =
@@ -37,7 +38,7 @@ function outside(module) {
 async function inside(module, first = 0) {
   const clients = { tests: { command: [...PYTHON, 'runner.py', module, `${first}`], env: ENV } };
   const definition = { root: ROOT, services: { idle: { command: ['sleep', 'infinity'] } }, clients, timeoutMs: 36e6 };
-  const { subject } = await runBaseline(runnableOf(await partsFor('cpython', definition)));
+  const { subject } = await runBaseline(runnableOf(await partsFor('cpython', definition, SQLITE)));
   const text = subject.evidence.logs(1).join('\n');
   if (linesIn(text).length === 0 && !text.includes('@ end')) throw new Error(text);
   return text.includes('@ end') ? text : `${text}\n${await inside(module, Number(linesIn(text).at(-1)[1]) + 1)}`;

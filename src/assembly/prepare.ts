@@ -37,6 +37,7 @@ import { withGeneralFaults } from '../system/prepare/servers.ts';
 import { runBaseline } from '../system/prepare/system.ts';
 import { definitionWithout, orFallingBack } from '../system/programs/fallbacks.ts';
 import { pathOf } from '../system/programs/images.ts';
+import { SQLITE } from '../system/sqlite/prepare.ts';
 import { baselineOf } from './kept-baseline.ts';
 import { canSkipFirstRun, hasRealAdapter, withRealAdapter } from './known.ts';
 
@@ -57,7 +58,7 @@ function withWorkload(given: SystemDefinition): SystemDefinition {
 /** The parts of a definition with the hosts of its workload, or with `hasUsers` those of a journey's users. */
 export function wholeParts(name: string, given: SystemDefinition, hasUsers: boolean): Promise<Parts> {
   const whole = withInstances(hasUsers ? withUserHosts(given) : withWorkload(given));
-  return partsFor(name, whole, {
+  return partsFor(name, whole, SQLITE, {
     check(general) {
       // The form asks for a program on each host, and those of the users have none.
       const users = hasUsers && Object.fromEntries(userHostsOf(given).map((host) => [host, 'none']));
@@ -118,16 +119,15 @@ async function prepare(name: string, given: SystemDefinition, use: BaselineUse):
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await wholeParts(name, given, journeys.length > 0);
   requireUsedSettings(given, parts.hosts.flat());
-  const { definition, programs, servers, compiled } = parts;
+  const { definition, programs } = parts;
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
   const whole = await systemOfParts(parts, journeys, given, use);
   const ruled = use === 'none' ? whole : await withProcessRules(whole, parts);
   const { ignore = [], isolate = false } = given.races ?? {};
   const settings = { ignore, isolate, seconds: secondsOf(given) };
   return withScenarios(journeys.length > 0 ? withTrials(ruled, settings) : ruled, given, {
+    ...parts,
     programs: byHost,
-    servers,
-    compiled,
     replication: REPLICATION,
     incidents: given.workload && CLUSTER_INCIDENTS,
   });

@@ -8,7 +8,7 @@ import { workloadHostsOf } from '../system/definition/hosts.ts';
 import type { OperatedService, SystemDefinition } from '../system/definition/programs.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { givenFiles } from '../system/programs/files.ts';
-import type { PlacedServer } from '../system/run/servers.ts';
+import type { RunParts } from '../system/run/parts.ts';
 import type { Endpoint, Service, Setup } from './oncall/site.ts';
 
 /** The hosts of a Node service under Docker and Kubernetes. The empty ones are for scaling up and for rolling updates. */
@@ -22,13 +22,11 @@ const SERVERS = {
 } as const;
 
 /** A system whose programs are compiled and whose servers run. */
-export interface Prepared {
-  readonly definition: SystemDefinition;
+export interface Prepared extends Pick<RunParts, 'definition' | 'servers' | 'embedded'> {
   /** By the name of a host, also those of `load`. */
   readonly programs: ReadonlyMap<string, readonly Compiled[]>;
   /** By the name of a service's host and then by tag, the first release included. */
   readonly releases: ReadonlyMap<string, ReadonlyMap<string, Compiled>>;
-  readonly servers: readonly PlacedServer[];
   /** What starts `operations.tools`, or why one of them is missing. Only runs with an operator need them. */
   readonly tools: Compiled | UserError | undefined;
 }

@@ -85,7 +85,7 @@ export class ScenarioSubject extends ProgramsSubject {
 
   constructor(engine: Engine, options: BuildOptions, prepared: Prepared, layout: Layout) {
     const { whole, programs, outside } = widened(prepared, layout);
-    super(engine, options, whole, programs, null, prepared.servers, outside);
+    super(engine, options, { ...prepared, definition: whole, hosts: programs, outside }, null);
     this.prepared = prepared;
     this.layout = layout;
     const { tools } = prepared;

@@ -18,7 +18,6 @@ import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
 import { pathOf } from '../system/programs/images.ts';
 import type { Replication } from '../system/run/replication.ts';
-import type { PlacedServer } from '../system/run/servers.ts';
 import { fileReaderOf } from './files-read.ts';
 import { checkOperations, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from './oncall/fault-kinds.ts';
@@ -44,16 +43,14 @@ export interface Incidents {
 }
 
 /** What preparing the system has made, and its ways to make more. */
-export interface Made {
-  /** By the name of a host. */
-  readonly programs: ReadonlyMap<string, readonly Compiled[]>;
-  readonly servers: readonly PlacedServer[];
+export interface Made extends Pick<Prepared, 'programs' | 'servers' | 'embedded'> {
   readonly replication: Replication;
   readonly incidents: Incidents | undefined;
   compiled(program: AnyProgram): Promise<Compiled>;
 }
 
-async function preparedOf(definition: SystemDefinition, { servers, compiled, ...made }: Made): Promise<Prepared> {
+async function preparedOf(definition: SystemDefinition, made: Made): Promise<Prepared> {
+  const { servers, embedded, compiled } = made;
   const { load = {}, tools = [] } = definition.operations ?? {};
   const programs = new Map(made.programs);
   for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programsOf(part)[0]!)]);
@@ -63,7 +60,7 @@ async function preparedOf(definition: SystemDefinition, { servers, compiled, ...
     return error as UserError;
   };
   const real = tools.length === 0 ? undefined : await compiled({ command: [tools[0]!], tools }).catch(keepProblem);
-  return { definition, programs, releases, servers, tools: real };
+  return { definition, programs, releases, servers, embedded, tools: real };
 }
 
 function faultsOf(

@@ -29,7 +29,7 @@ export class JourneySubject extends ProgramsSubject {
   readonly journeys: JourneyRun;
 
   constructor(engine: Engine, options: BuildOptions, parts: Parts, baseline: Baseline | null, journey: KnownJourney) {
-    super(engine, options, parts.definition, parts.hosts, baseline, parts.servers, parts.outside, journey);
+    super(engine, options, parts, baseline, journey);
     const around = {
       engine,
       services: this.servers,

@@ -14,6 +14,7 @@ import { FIRST_SEED, runBaseline } from '../prepare/system.ts';
 import { definitionWithout, orFallingBack } from '../programs/fallbacks.ts';
 import { areUnchanged, keyOfRun, type Reading, sourcesOf, withReadings } from '../programs/readings.ts';
 import { isDebugged } from '../run/evidence.ts';
+import { SQLITE } from '../sqlite/prepare.ts';
 
 export const SOURCE = z.union([z.string(), z.instanceof(URL)]);
 export const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
@@ -41,7 +42,7 @@ interface CachedMigration<Effect> {
 }
 
 async function attempt(definition: SystemDefinition) {
-  const parts = await partsFor('migration', definition);
+  const parts = await partsFor('migration', definition, SQLITE);
   const runnable = runnableOf(parts);
   return withReadings(sourcesOf(parts.programs[1]![0]!.image), async () => {
     const run = await runBaseline(runnable);
@@ -73,7 +74,7 @@ export async function runMigration<Effect>(
     },
   };
   declareSecretsOf('migration', definition);
-  const probe = (await partsFor('migration', definition)).programs[1]![0]!;
+  const probe = (await partsFor('migration', definition, SQLITE)).programs[1]![0]!;
   // Whoever debugs a migration wants it to run.
   const key = repeatable && !isDebugged() && keyOfRun([probe], [repeatable.state, host, shared]);
   const cached = key ? readCached<CachedMigration<Effect>>('migrations', key) : undefined;

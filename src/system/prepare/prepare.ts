@@ -2,7 +2,6 @@ import type { System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
-import { failSchemaOf } from '../../plan/user-error.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { checkForm } from '../definition/form.ts';
@@ -27,9 +26,9 @@ import { givenFiles } from '../programs/files.ts';
 import { environmentOf, Images } from '../programs/images.ts';
 import { launchesOf } from '../programs/launches.ts';
 import { watchdog } from '../programs/runaway.ts';
+import type { EmbeddedDatabase } from '../run/parts.ts';
 import { ProgramsSubject } from '../run/programs-subject.ts';
 import type { Replication } from '../run/replication.ts';
-import { type Compile, databasesOf } from '../sqlite/prepare.ts';
 import { withColdReplays } from './cold-replays.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
@@ -45,13 +44,10 @@ const FORM = programsForm({});
 export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 export function runnableOf(parts: Parts, replication?: Replication): Runnable<ProgramsSubject> {
-  const { name, general, definition, hosts, servers, outside } = parts;
   const build: Builder<ProgramsSubject> = (engine, options, baseline) =>
-    new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside);
-  return { id: name, definition: general, build, replication };
+    new ProgramsSubject(engine, options, parts, baseline);
+  return { id: parts.name, definition: parts.general, build, replication };
 }
-
-const builderOf: Compile = async (definition) => runnableOf(await partsFor('migration', definition));
 
 /** What other layers change about the preparation of a system. */
 interface Additions {
@@ -67,7 +63,12 @@ const NO_ADDITIONS: Additions = {
 };
 
 /** Checks a definition, compiles its programs and starts its servers. */
-export async function partsFor(name: string, whole: SystemDefinition, additions: Additions = NO_ADDITIONS) {
+export async function partsFor(
+  name: string,
+  whole: SystemDefinition,
+  embedded: EmbeddedDatabase,
+  additions = NO_ADDITIONS,
+) {
   const outside =
     whole?.outside === undefined ? undefined : new (await import('../run/outside.ts')).OutsideHosts(whole);
   const definition = outside?.definition ?? whole;
@@ -78,9 +79,7 @@ export async function partsFor(name: string, whole: SystemDefinition, additions:
   const compiled = async (program: AnyProgram): Promise<Compiled> => {
     const own = { given: givenFiles(program), image: await images.of(program) };
     const upgrade = await images.ofUpgrade(program);
-    const databases = await databasesOf(program, own, definition, builderOf).catch((error) =>
-      failSchemaOf('sqlite', error),
-    );
+    const databases = await embedded.filesOf(program, own, definition);
     return { ...program, ...own, upgrade, databases };
   };
   const programs = await Promise.all(
@@ -92,7 +91,7 @@ export async function partsFor(name: string, whole: SystemDefinition, additions:
   const hosts: readonly (readonly Compiled[])[] = outside?.served(programs) ?? programs;
   const servers = await prepareServers(definition);
   await online;
-  return { name, definition, general, outside, images, compiled, programs, hosts, servers };
+  return { name, definition, general, outside, images, compiled, programs, hosts, servers, embedded };
 }
 
 export interface LearnedOfPrograms extends Learned {

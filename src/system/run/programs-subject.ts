@@ -17,7 +17,6 @@ import type { RunContext, Unit } from '../../supervisor/unit.ts';
 import { StartupRun } from '../boot/startup.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
-import type { SystemDefinition } from '../definition/programs.ts';
 import { requestsTo } from '../definition/servers.ts';
 import { withSettings } from '../definition/settings.ts';
 import { hasStartup } from '../definition/startup.ts';
@@ -29,11 +28,10 @@ import { Fallbacks } from '../programs/fallbacks.ts';
 import { formatDisks, writesBack } from '../programs/file-system.ts';
 import { besideEntry, type GivenFile } from '../programs/files.ts';
 import { mayBeHang, runawayAssumption, runawayError, runawayPlace, watchdog } from '../programs/runaway.ts';
-import { SqliteRun } from '../sqlite/run.ts';
 import type { ProgramHosts } from '../work/meter.ts';
 import { Crashes, ON_EXCUSED_NODE } from './crashes.ts';
-import type { OutsideHosts } from './outside.ts';
 import { watchPackets } from './packets.ts';
+import type { EmbeddedRun, RunParts } from './parts.ts';
 import type { Answering } from './replication.ts';
 import { type PlacedServer, RunningServers } from './servers.ts';
 import { UserSubject } from './subject.ts';
@@ -48,7 +46,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   readonly crashes: Crashes;
   private readonly isFirstRun: boolean;
   readonly faults: ProgramFaults;
-  readonly sqlite: SqliteRun;
+  readonly sqlite: EmbeddedRun;
   readonly fallbacks: Fallbacks;
   onDenial?: (diagnosis: Diagnosis) => void;
   private readonly isStrict: boolean;
@@ -67,11 +65,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   constructor(
     engine: Engine,
     options: BuildOptions,
-    definition: SystemDefinition,
-    hosts: readonly (readonly Compiled[])[],
+    { definition, hosts, servers, outside, embedded }: RunParts,
     baseline: Baseline | null,
-    servers: readonly PlacedServer[],
-    outside: OutsideHosts | undefined,
     /** Runs with the same key share what the first of them has learned. */
     key: object = hosts,
   ) {
@@ -105,7 +100,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     const { installations, realServers } = this;
     this.faults.installations = installations;
     if (hasStartup(definition)) this.startup = new StartupRun(engine, definition, installations, this.view);
-    this.sqlite = new SqliteRun({ engine, world, definition, installations, servers: realServers }, key);
+    this.sqlite = embedded.beginRun({ engine, world, definition, installations, servers: realServers }, key);
     Object.assign(this.view, { sql: this.sqlite.sql });
     if (baseline === null) this.upgrades.length = 0;
     watchPackets(world, this.kernels, this.crashes.disturbances);

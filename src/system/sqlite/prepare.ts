@@ -4,17 +4,20 @@ import { posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
 import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { failSchemaOf, UserError } from '../../plan/user-error.ts';
 import type { Server } from '../../servers/server.ts';
 import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
 import { mixString } from '../../sim/mix.ts';
 import { startMsOf } from '../definition/form.ts';
 import type { AnyProgram, Program, SystemDefinition } from '../definition/programs.ts';
 import { excerptOf } from '../explain/excerpt.ts';
-import { FIRST_SEED, type Runnable, runBaseline } from '../prepare/system.ts';
+import { partsFor, runnableOf } from '../prepare/prepare.ts';
+import { FIRST_SEED, runBaseline } from '../prepare/system.ts';
 import type { Compiled } from '../programs/compiled.ts';
 import type { GivenFile } from '../programs/files.ts';
+import type { EmbeddedDatabase } from '../run/parts.ts';
 import { requireBuild } from './build.ts';
+import { SqliteRun } from './run.ts';
 
 /** The preparation lies so far before the start of a run. */
 const EARLIER_MS = 60_000;
@@ -27,14 +30,16 @@ const NO_SERVER: Server = {
 };
 
 type Files = Map<string, GivenFile[1]>;
-/** Compiles the programs of a definition. It is passed in, because its module imports this one. */
-export type Compile = (definition: SystemDefinition) => Promise<Runnable>;
 
-export async function databasesOf(
+export const SQLITE: EmbeddedDatabase = {
+  filesOf: (...given) => databasesOf(...given).catch((error) => failSchemaOf('sqlite', error)),
+  beginRun: (around, key) => new SqliteRun(around, key),
+};
+
+async function databasesOf(
   program: AnyProgram,
   { given, image }: Pick<Compiled, 'given' | 'image'>,
   definition: SystemDefinition,
-  compile: Compile,
 ): Promise<GivenFile[]> {
   const { file, setup, migrate } = program.sqlite ?? {};
   let files: Files = new Map();
@@ -59,7 +64,7 @@ export async function databasesOf(
       ...own,
       files: { ...program.files, ...asOption(files), ...own.files },
     };
-    files = new Map([...files, ...(await migrated(client, index, definition, compile)).filter(isWanted)]);
+    files = new Map([...files, ...(await migrated(client, index, definition)).filter(isWanted)]);
   }
   return [...files];
 }
@@ -104,12 +109,7 @@ function asOption(files: Files): NonNullable<Program['files']> {
 }
 
 /** Runs a migration as the only client of a system without faults, and returns what it has left on its disk. */
-async function migrated(
-  client: Program,
-  index: number,
-  outer: SystemDefinition,
-  compile: Compile,
-): Promise<GivenFile[]> {
+async function migrated(client: Program, index: number, outer: SystemDefinition): Promise<GivenFile[]> {
   const { substitutes, strictModules, root, exclude } = outer;
   const shared = Object.entries({ substitutes, strictModules, root, exclude }).filter(([, each]) => each !== undefined);
   const definition = {
@@ -121,7 +121,7 @@ async function migrated(
     // With a seed of its own, no run generates a migrated row's UUID again.
     [FIRST_SEED]: mixString(index, MIGRATION) >>> 0,
   };
-  const { subject, result } = await runBaseline(await compile(definition));
+  const { subject, result } = await runBaseline(runnableOf(await partsFor(MIGRATION, definition, SQLITE)));
   const { disk, id } = subject.evidence.machine(MIGRATION);
   const [finding] = result.findings;
   if (result.verdict !== 'passed') {

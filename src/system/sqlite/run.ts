@@ -1,6 +1,5 @@
 /** SQLite in one run: it follows the programs' connections for traces, checks and queries. */
 import { posix } from 'node:path';
-import type { Engine } from '../../engine/engine.ts';
 import { HOME } from '../../kernel/calls.ts';
 import type { Owner } from '../../kernel/owner.ts';
 import { CAVEAT } from '../../node/sources.ts';
@@ -13,12 +12,9 @@ import { UserError } from '../../plan/user-error.ts';
 import type { SessionState } from '../../servers/server.ts';
 import { POINT } from '../../servers/sqlite/store.ts';
 import type { Us } from '../../sim/time.ts';
-import type { World } from '../../sim/world.ts';
-import type { Installation } from '../../supervisor/kernel.ts';
 import { partsOf } from '../definition/hosts.ts';
-import type { SystemDefinition } from '../definition/programs.ts';
 import type { Queries } from '../definition/servers.ts';
-import type { RunningServers } from '../run/servers.ts';
+import type { Surroundings } from '../run/parts.ts';
 import { SqliteData } from './data.ts';
 import { Steering } from './steering.ts';
 import { errorOf, outcomeOf, shortened, textOf, verbOf } from './words.ts';
@@ -39,14 +35,6 @@ interface Session {
   statement: string;
   /** Of an asynchronous driver, those that have not answered yet. */
   jobs: number;
-}
-
-interface Surroundings {
-  readonly engine: Engine;
-  readonly world: World;
-  readonly definition: SystemDefinition;
-  readonly installations: readonly Installation[];
-  readonly servers: RunningServers;
 }
 
 /** By system, the data of its first run. A program may open its database only when a request needs it. */
