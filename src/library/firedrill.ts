@@ -19,7 +19,7 @@ export {
 export type { DiskOp, Host, LogLevel, Message, Process } from '../sim/api.ts';
 export type { Us } from '../sim/time.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../system/check.ts';
-export type { Damage, NodeState, Workload } from '../system/definition/cluster.ts';
+export type { Damage, NodeGroup, NodeState, Workload } from '../system/definition/cluster.ts';
 export {
   type DefinedSystem,
   type Definition,

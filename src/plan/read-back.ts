@@ -7,7 +7,7 @@ export const EXCUSES = {
   'damaged-quorum': 'had no undamaged quorum',
   passive: 'is passive',
   learner: 'is a learner that serves no client',
-  'leader-only': 'refused, because only one node serves',
+  'leader-only': 'refused while one other node served',
   'not-asked': 'was bypassed by the adapter',
   'maybe-removed': 'may have been removed by an action that failed',
   'says-removed': 'was reported as removed, although no action removed it',

@@ -33,6 +33,7 @@ import type { ClusterRun } from '../system/run/replication.ts';
 import { type Action, Circumstances } from './circumstances.ts';
 import type { Membership } from './membership.ts';
 import type { Order, Result } from './messages.ts';
+import { afterRestore, beforeIncident, type Loss } from './restored-history.ts';
 import { scriptOf, WHEN_UNVARIED } from './scripts.ts';
 import { Pace } from './workloads/pace.ts';
 import type { Script, Steps } from './workloads/script.ts';
@@ -100,6 +101,7 @@ export class WorkloadClients {
   private readonly circumstances: Circumstances;
   /** A client turns to another node before one in so many operations, and after each that fails. */
   private readonly loyalty: number;
+  private loss: Loss | undefined;
   private calls = 0;
   /** The latest action of the adapter. */
   private action: Action | undefined;
@@ -143,7 +145,7 @@ export class WorkloadClients {
 
   /** The history as the checkers get it. */
   get checked(): readonly Attempt[] {
-    return this.history;
+    return this.loss === undefined ? this.history : afterRestore(this.history, this.loss);
   }
 
   get watching(): Client | undefined {
@@ -174,6 +176,13 @@ export class WorkloadClients {
 
   errorOf(op: string): string {
     return this.errors.get(op) ?? this.lastError;
+  }
+
+  /** Checks the time before the incident, and from then on leaves out what the restore may have lost. */
+  giveUp(loss: Loss): void {
+    this.check(true, beforeIncident(this.history, loss));
+    this.loss = loss;
+    this.watching?.tasks.push(this.watchers!.rewind());
   }
 
   onFaultsOver(): void {
@@ -271,9 +280,9 @@ export class WorkloadClients {
   }
 
   /** Checks the history so far, and reports what it finds. Watches wait for the last check, so that they hide no loss of data. */
-  check(isLast = false): void {
+  check(isLast = false, history = this.checked): void {
     if (!this.engine.running) return;
-    const found = (isLast ? checkWorkload : checkData)(this.workload, this.checked);
+    const found = (isLast ? checkWorkload : checkData)(this.workload, history);
     if (found === 'too-large') this.evidence.isUndecided = true;
     if (found === null || found === 'too-large') return;
     noteAnomaly(this.engine.world, found.attempts);

@@ -1,5 +1,7 @@
 /** What runs have exercised, from the counts in their marks. */
+import { readBackIn } from '../plan/read-back.ts';
 import { type Counted, isWorkMark, workMark } from '../plan/work-marks.ts';
+import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
 
 /** Stands for the routes beyond the limit of a run or a campaign. */
 export const OTHER_ROUTES = 'other routes';
@@ -62,6 +64,8 @@ export interface Exercised {
   readonly excusedCrashes?: Readonly<Record<string, number>>;
   /** What those programs printed last. Lines that differ only in their numbers count as one. The most frequent first. */
   readonly excusedLines?: readonly ExcusedLine[];
+  /** From how many members the runs of a workload have read all data back at their ends. */
+  readonly readBack?: ReadBackTotals;
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -74,11 +78,13 @@ interface Run {
 export class ExerciseSum {
   private readonly counts = new Map<string, number>();
   private readonly routes = new Set<string>();
+  private readonly readBack = new ReadBackSum();
   private runs = 0;
   private operations = 0;
 
   add({ reached, acknowledged }: Run): this {
     this.runs++;
+    this.readBack.add(readBackIn(reached));
     this.operations += acknowledged;
     for (const [mark, count] of reached) {
       if (!isWorkMark(mark) && !mark.startsWith('fault:')) continue;
@@ -103,6 +109,7 @@ export class ExerciseSum {
     const excused = this.after(workMark('excused', ''));
     const counts = {
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
+      ...this.readBack.result(),
       runs: this.runs,
       isCounted: total('runs') > 0,
       routes: this.routeList(),
@@ -210,6 +217,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
       : [`Work: ${work.join('; ') || 'no request, operation or message was seen'}`]),
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
+    ...readBackLines(exercised),
     ...excusedLines(exercised),
   ];
 }

@@ -19,8 +19,15 @@ function missingFault({ plan, reason, faultsFired }: RunResult): string[] {
   return reason === 'vacuous' && fault ? [`The fault ${fault.label} (${fault.kind}) did not take effect.`] : [];
 }
 
+const APPROVAL =
+  'A restore may lose only the writes after its backup, and only after `approve --what data-loss`. docs/reference/members.md says how `loses_data` names the steps.';
+
+function approvalNote({ plan, property }: RunResult): string[] {
+  return plan.budget === 'declared-loss' && property === 'INV-WORKLOAD' ? [APPROVAL] : [];
+}
+
 export function incidentNotes(result: RunResult): string[] {
   const replicated = findSystem(result.plan.system)?.own?.replicated;
   if (replicated === undefined || result.course === undefined || result.verdict === 'passed') return [];
-  return [...needOf(result), ...missingFault(result), ...replicated.caveats];
+  return [...needOf(result), ...missingFault(result), ...approvalNote(result), ...replicated.caveats];
 }

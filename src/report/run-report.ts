@@ -1,4 +1,5 @@
 import type { LiteralFinding, Procedure } from '../plan/classified.ts';
+import { type ReadBack, readBackIn } from '../plan/read-back.ts';
 import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult, ServiceTimes } from '../plan/result.ts';
 import { incidentNotes } from './incident-notes.ts';
 
@@ -50,6 +51,8 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly notes?: readonly string[];
   /** Of a scenario of a system with a workload. */
   readonly service?: ServiceTimes;
+  /** Of a run of a workload that has come to its end. */
+  readonly readBack?: ReadBack;
   readonly findings: readonly Finding[];
   readonly certificates: readonly Certificate[];
   readonly alertToRecoveryUs: number;
@@ -68,6 +71,7 @@ export interface Totals {
 
 export function runReport({ result, expected, wallMs, bundle, again, finding, procedure }: JudgedRun): RunReport {
   const notes = incidentNotes(result);
+  const readBack = readBackIn(result.reached);
   return {
     system: result.plan.system,
     scenario: result.plan.scenario,
@@ -88,6 +92,7 @@ export function runReport({ result, expected, wallMs, bundle, again, finding, pr
     ...(result.restsOn && { restsOn: result.restsOn }),
     ...(result.course?.service && { service: result.course.service }),
     ...(notes.length > 0 && { notes }),
+    ...(readBack && { readBack }),
     findings: result.findings,
     certificates: result.certificates,
     alertToRecoveryUs: result.alertToRecoveryUs,

@@ -51,6 +51,17 @@ const failure = run({
 });
 const vague = (reason: string, seed = 8): GateRun => run({ verdict: 'inconclusive', reason, expected: false, seed });
 
+const partlyRead = run({
+  readBack: {
+    proved: 2,
+    members: 3,
+    excused: [
+      { node: 'n3', item: 'data', excuse: 'damaged' },
+      { node: 'n4', item: 'data', excuse: 'spare' },
+    ],
+  },
+});
+
 function evidence(runs: readonly GateRun[] = [run()], changes: Partial<GateEvidence> = {}): GateEvidence {
   return {
     today: '2026-11-21',
@@ -109,6 +120,7 @@ describe('policies that keep it shut, each rule once', () => {
     ],
     ['required-run-missing', policy('inconclusive_max: 100%\n'), evidence([vague('excused')])],
     ['no-fault', policy(), evidence([run()], { systems: [system, { ...system, id: 'b', faultsFired: 0 }] })],
+    ['not-read-back', policy('read_back: all\n'), evidence([partlyRead])],
     [
       'canary-survived',
       policy('canaries: {mutants: [ack-before-sync]}\n'),
@@ -137,6 +149,22 @@ describe('policies that keep it shut, each rule once', () => {
 
   it.each(cases)('%s', (rule, given, found) => {
     expect(gateReasons(given, found).map((each) => each.rule)).toEqual([rule]);
+  });
+
+  it.each([
+    ['2', partlyRead, ''],
+    ['"2"', partlyRead, ''],
+    ['{except: [damaged]}', partlyRead, ''],
+    ['3', partlyRead, 'read back from 2 of 3 members; n3 had a damaged disk (damaged)'],
+    ['{members: all, except: [passive]}', partlyRead, 'did not read back from all members'],
+    ['all', run(), 'no run of a system with a workload has passed'],
+  ])('read_back: %s', (demand, given, text) => {
+    const texts = gateReasons(policy(`read_back: ${demand}\n`), evidence([given])).map((each) => each.text);
+    expect(texts).toEqual(text === '' ? [] : [expect.stringContaining(text)]);
+  });
+
+  it('read_back takes no other word', () => {
+    expect(() => policy('read_back: most\n')).toThrow(/gate.yaml:5.*is neither all nor a number/s);
   });
 
   it('nothing ran', () => {

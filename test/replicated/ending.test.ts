@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { ExerciseSum } from '../../src/report/exercised.ts';
 import { endOf, type Moment, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
 import { type Json, LEASE_MS, REFUSED } from './stores.ts';
 
@@ -185,4 +186,13 @@ describe('later commits do not hide the loss of committed offsets', () => {
     for (let seed = 1; seed <= 4; seed++) ends.push(await endOf({ ...forgetful, more }, seed));
     expect(ends).toContain('lost commit');
   });
+});
+
+it('the summary counts the members that were read back, and names the others', async () => {
+  const whole = await resultOfSketch({});
+  const partial = await resultOfSketch({ answer: leaderOnly });
+  expect(new ExerciseSum().add(partial).add(whole).add(whole).result().lines.slice(-2)).toEqual([
+    'Members: read back from 3 of 3 members in 2 runs; read back from 1 of 3 members in 1 run',
+    '  not read back, because the node refused while one other node served: n2 in 1 run, n3 in 1 run',
+  ]);
 });

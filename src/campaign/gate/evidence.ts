@@ -1,3 +1,4 @@
+import type { ReadBack } from '../../plan/read-back.ts';
 import type { KeyedFailure, Waiver } from '../waivers.ts';
 
 /** One run as a gate judges it. Times are virtual microseconds; -1: none. */
@@ -19,6 +20,7 @@ export interface GateRun {
   /** From the first fault to each alert that had to fire and did. */
   readonly alerts: readonly { readonly id: string; readonly severity: string; readonly afterUs: number }[];
   readonly again: string;
+  readonly readBack?: ReadBack | undefined;
   /** Of a failure in a runbook or a rule file: `FILE:LINE: what is wrong`. */
   readonly placed?: string;
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { EXCUSES, type Excuse } from '../../plan/read-back.ts';
 import { duration } from '../../scenarios/format/schema-values.ts';
 import { STRATEGIES } from '../strategy.ts';
 import { DAY, WAIVER, WORDS } from '../waivers.ts';
@@ -65,6 +66,33 @@ const upgrade = z.strictObject({
   seeds: z.int().min(1).max(10_000).default(3).describe('seeds of each kind of upgrade and rollback'),
 });
 
+const NO_MEMBERS = 'is neither all nor a number of members';
+const members = z.union(
+  [
+    z.literal('all'),
+    z.int().min(1),
+    z
+      .string()
+      .regex(/^[1-9]\d*$/, NO_MEMBERS)
+      .transform(Number),
+  ],
+  { error: NO_MEMBERS },
+);
+
+const readBack = z.union(
+  [
+    members.transform((given) => ({ members: given, except: [] as Excuse[] })),
+    z.strictObject({
+      members: members.default('all'),
+      except: z
+        .array(z.enum(Object.keys(EXCUSES) as Excuse[]))
+        .default([])
+        .describe('a member with such an excuse counts as read back'),
+    }),
+  ],
+  { error: `${NO_MEMBERS}, nor a map with members and except, which takes: ${Object.keys(EXCUSES).join(', ')}` },
+);
+
 /** A release must not wait for a known failure for ever, or with nobody to ask. */
 const waiver = WAIVER.extend({ owner: WORDS, expires: DAY });
 
@@ -79,6 +107,7 @@ export const policySchema = z.strictObject({
     .enum(['some', 'none'])
     .default('some')
     .describe('with none, the gate can pass although no fault took effect'),
+  read_back: readBack.optional().describe('from how many members each run of a workload must read all data back'),
   allow: z
     .array(z.enum(INCONCLUSIVE_WORDS))
     .default([...INCONCLUSIVE_WORDS])

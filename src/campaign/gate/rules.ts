@@ -3,6 +3,7 @@ import { covers } from '../signature.ts';
 import { hasExpired, type Waiver, waives } from '../waivers.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
+import { readBackReasons } from './read-back-rule.ts';
 import { workReasons } from './work-rules.ts';
 
 /** Rules of a gate, the weightiest first: reasons are told in this order. */
@@ -14,6 +15,7 @@ export const GATE_RULES = [
   'no-work',
   'required-run-missing',
   'no-fault',
+  'not-read-back',
   'canary-survived',
   'waiver-expired',
   'waiver-unused',
@@ -42,6 +44,7 @@ export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateRea
     ...lostRuns(evidence),
     ...unexpectedRuns(policy, evidence),
     ...workReasons(policy, evidence),
+    ...readBackReasons(policy, evidence),
     ...missingRuns(evidence),
     ...survivingCanaries(evidence),
     ...waiverReasons(policy, evidence),

@@ -241,6 +241,7 @@ const CODES: Partial<Record<GateRule, number>> = {
   'lost-run': EXIT.internal,
   'no-work': EXIT.inconclusive,
   'no-fault': EXIT.inconclusive,
+  'not-read-back': EXIT.inconclusive,
   'verdict-not-allowed': EXIT.inconclusive,
   'too-many-inconclusive': EXIT.inconclusive,
 };

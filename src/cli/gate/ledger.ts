@@ -14,6 +14,7 @@ import type { System } from '../../engine/system.ts';
 import { planOfSeed } from '../../engine/systems/generators.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
+import { readBackIn } from '../../plan/read-back.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
@@ -108,7 +109,7 @@ export class GateLedger {
     if (length > 0) this.suppressed.runs++;
     this.suppressed.faults += length;
     const { bundle, again } = this.keep(gated);
-    this.runs.push({ ...run, again });
+    this.runs.push({ ...run, again, readBack: readBackIn(result.reached) });
     const accepted = this.acceptedBy(run);
     const shown = runOfResult(result, { expected: run.expected || accepted !== undefined, wallMs, bundle, again });
     const row: ReportRun = {

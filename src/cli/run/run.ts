@@ -12,6 +12,7 @@ import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { ExerciseSum, excusedLines } from '../../report/exercised.ts';
 import { painter } from '../../report/paint.ts';
+import { readBackLines } from '../../report/read-back.ts';
 import { restsOnLines } from '../../report/rests-on.ts';
 import { runCourse } from '../../report/run-course.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
@@ -261,7 +262,7 @@ function report(
   out.stdout((course === null ? layout : runVerdicts)(judged, painter(out.colour), columnsOf(out)), 'painted');
   for (const line of serviceLines(judged.map(({ result }) => result))) out.stdout(`${line}\n`);
   const exercised = judged.reduce((sum, { result }) => sum.add(result), new ExerciseSum()).result();
-  for (const line of excusedLines(exercised)) out.stdout(`${line}\n`);
+  for (const line of [...readBackLines(exercised), ...excusedLines(exercised)]) out.stdout(`${line}\n`);
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   for (const { bundle, expected } of judged) {
     if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);

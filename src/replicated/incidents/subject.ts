@@ -11,6 +11,7 @@ import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-faults.ts';
 import type { Cluster } from '../cluster.ts';
 import { maintenanceOf } from '../search/repertoire.ts';
+import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
 import { QuorumChecks } from './quorum.ts';
@@ -31,23 +32,24 @@ export class ClusterSubject extends ScenarioSubject {
   private quorum!: QuorumChecks;
   private writeFaults!: WriteFaults;
   private maintenance!: MaintenanceFaults;
+  private approved!: ApprovedLoss;
   private hasResolved = false;
 
   override operate(log: IncidentLog): Operations {
     const operations = super.operate(log);
+    this.approved = new ApprovedLoss(this.engine, operations.acts ?? [], log.commands);
     return {
       ...operations,
       // These report by themselves. They are listed so that a result names them as checked.
       properties: [...this.quorumProperties, 'INV-WORKLOAD'].map((id) => ({ id })),
       isUp: () => this.health.isHealthy,
       marks: () => [...operations.marks!(), ...CLUSTER_MARKS],
-      restsOn: () => [
-        ...operations.restsOn!(),
-        ...gapsOf(this.cluster.states),
-        ...(this.engine.plan.properties.includes(NEEDS_QUORUM) && !this.quorumProperties.includes(NEEDS_QUORUM)
-          ? [WITHOUT_QUORUM]
-          : []),
-      ],
+      restsOn: () => [...operations.restsOn!(), ...this.unchecked()],
+      finish: () => {
+        const loss = this.approved.find();
+        if (loss !== undefined) this.cluster.clients!.giveUp(loss);
+        operations.finish!();
+      },
       serviceTimes: () => ({ ...this.health.times, ...(!this.isUnattended && { recoveryUs: -1 }) }),
       ...(this.isUnattended && { runUnattended: () => this.runUnattended() }),
     };
@@ -117,6 +119,9 @@ export class ClusterSubject extends ScenarioSubject {
   }
 
   protected override boot(machine: Machine): Kernel {
+    const { asked } = this.cluster.members;
+    const isCold = asked.includes(machine) && asked.every((node) => node === machine || !node.isUp);
+    if (isCold && !this.isFinishing) this.approved.coldStartsUs.push(this.world.nowUs);
     this.health.deploying.delete(machine.id);
     return super.boot(machine);
   }
@@ -143,6 +148,17 @@ export class ClusterSubject extends ScenarioSubject {
     this.hasResolved = true;
     this.health.update();
     return this.health.lack || super.lack();
+  }
+
+  private unchecked(): string[] {
+    const loss = this.approved.find();
+    const skipsQuorum =
+      this.definition.writesNeedQuorum === false && this.engine.plan.properties.includes(NEEDS_QUORUM);
+    return [
+      ...gapsOf(this.cluster.states),
+      ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
+      ...(loss ? [lossText(loss)] : []),
+    ];
   }
 
   private get quorumProperties(): string[] {

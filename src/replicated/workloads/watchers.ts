@@ -87,6 +87,12 @@ export class Watchers {
     for (const watcher of this.watchers) yield* this.close(watcher);
   }
 
+  /** After a restore, their positions may lie beyond the end. */
+  *rewind(): Steps {
+    yield* this.closeAll();
+    for (const watcher of this.watchers) watcher.from = this.start;
+  }
+
   /** Brings a watch of each partition on this node as far towards its end as the node delivers now. */
   *catchUp(node: Machine, ends: Ends, trustedFromUs: Us): Steps<Progress> {
     const own = this.watchers.filter(

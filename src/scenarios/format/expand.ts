@@ -75,7 +75,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     faultPhaseUs: chosen.fault_phase ?? scenario.fault_phase ?? FAULT_PHASE_US,
     limits: LIMITS_DEFAULT,
     rarities: false,
-    ...(scenario.loses_data === true ? { budget: 'declared-loss' as const } : {}),
+    ...lossOf(scenario),
     ...hostsOf(scenario),
     ...batchingOf(scenario),
     ...compactionOf(scenario),
@@ -83,6 +83,14 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     ...gatesOf(chosen.gates ?? scenario.gates),
     ...overrides,
   };
+}
+
+function lossOf({ loses_data }: Scenario): Pick<RunPlan, 'budget' | 'loss'> {
+  if (loses_data === undefined) return {};
+  if (loses_data === true) return { budget: 'declared-loss' };
+  const { backup, restore, last } = loses_data;
+  const loss = { ...(backup && { backup }), ...(restore && { restore }), ...(last !== undefined && { lastUs: last }) };
+  return { budget: 'declared-loss', loss };
 }
 
 function draw(range: Range, seed: number, label: string): number {

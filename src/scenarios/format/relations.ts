@@ -88,7 +88,21 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
     }
   }
   if (literal !== undefined) judgeLiteral(scenario, say);
-  return found;
+  return [...found, ...lossMistakes(scenario)];
+}
+
+function* lossMistakes(scenario: Scenario): Generator<Mistake> {
+  if (typeof scenario.loses_data !== 'object') return;
+  const { backup, restore, last } = scenario.loses_data;
+  const path = ['loses_data'];
+  const steps = stepIds(scenario);
+  if (!isUsers(scenario.system))
+    yield { path, problem: 'has keys that a built-in model does not take', remedy: 'write true' };
+  if (backup !== undefined && last !== undefined)
+    yield { path, problem: 'has both backup and last', remedy: 'leave one out' };
+  for (const [key, step] of Object.entries({ backup, restore }))
+    if (step !== undefined && !steps.includes(step))
+      yield { path: [...path, key], problem: `step ${step} is not known`, remedy: suggestion(step, steps) };
 }
 
 type Say = (path: Path, problem: string, remedy: string) => void;

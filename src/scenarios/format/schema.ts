@@ -240,7 +240,19 @@ export const scenarioSchema = z.strictObject({
   properties: z.array(property).optional(),
   heals_alone: text.optional().describe('why the incident ends without its repair steps'),
   loses_data: z
-    .literal(true)
+    .union(
+      [
+        z.literal(true),
+        z.strictObject({
+          backup: text.optional().describe('the step that takes the backup; by default the last under prepare'),
+          last: duration
+            .optional()
+            .describe('instead of a step: the time before the first fault whose writes may be lost'),
+          restore: text.optional().describe('the step after which no write may be lost'),
+        }),
+      ],
+      { error: 'is neither true nor a map with backup, last or restore' },
+    )
     .optional()
     .describe('every disk may be lost, because the scenario is about an approved loss of data'),
   fault_phase: duration.optional().describe('how long faults may be injected'),

@@ -1,0 +1,35 @@
+/** The rule of a gate about the members from which its runs have read the data back. */
+import { EXCUSES, isNoMember, readBackText } from '../../plan/read-back.ts';
+import type { GateEvidence } from './evidence.ts';
+import type { GatePolicy } from './policy.ts';
+
+interface Reason {
+  readonly rule: 'not-read-back';
+  readonly text: string;
+  readonly replay: string | null;
+}
+
+export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
+  if (wanted === undefined) return [];
+  const rule = 'not-read-back';
+  const passed = runs.filter(({ verdict, readBack }) => verdict === 'passed' && readBack !== undefined);
+  if (passed.length === 0)
+    return [
+      { rule, text: 'the policy has read_back, but no run of a system with a workload has passed', replay: null },
+    ];
+  const short = passed.flatMap((run) => {
+    const { members, excused } = run.readBack!;
+    const unread = excused.filter(
+      ({ item, excuse }) => item === 'data' && !isNoMember(excuse) && !wanted.except.includes(excuse),
+    );
+    return members - unread.length < (wanted.members === 'all' ? members : wanted.members) ? [{ run, unread }] : [];
+  });
+  if (short.length === 0) return [];
+  const { run, unread } = short[0]!;
+  const facts = [
+    `${short.length} of ${passed.length} passed runs did not read back from ${wanted.members} members`,
+    `${run.scenario} seed ${run.seed} ${readBackText(run.readBack!)}`,
+    ...unread.map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
+  ];
+  return [{ rule, text: facts.join('; '), replay: run.again || null }];
+}

@@ -1,0 +1,141 @@
+import { describe, expect, it } from 'vitest';
+import { type NodeState, replay } from '../../src/library/firedrill.ts';
+import { endOf, type Moment, resultOfSketch, SILENCE, type Sketch, sketched } from './members-store.ts';
+import { type Json, REFUSED } from './stores.ts';
+
+/** Schedules actions such as `remove n3`, one after another. */
+const acting = (...actions: string[]) => ({
+  strikes: actions.map((action, at) => {
+    const [name, host] = action.split(' ');
+    return { fault: `action.${name}`, host, atMs: 500 + 500 * at };
+  }),
+  durationMs: 3_000,
+});
+
+const isOut = ({ node, store }: Moment): boolean =>
+  /^(remove|leave)/.test(store.actions.findLast((each) => each.endsWith(node)) ?? '');
+const roles = (moment: Moment): NodeState | false => isOut(moment) && { role: 'removed' };
+const commits = (moment: Moment): NodeState => ({ commit_number: isOut(moment) ? 0 : moment.store.log.length });
+const FALLING = { properties: { 'commit_number never falls': false } };
+const emptyN3 = ({ op }: Json, { node }: Moment) => (node === 'n3' && op === 'read' ? [] : undefined);
+
+/** The answer to the action `remove` is lost, after or before it has taken effect. */
+const unanswered = (takesEffect: boolean) => (input: Json, moment: Moment) => {
+  if (input.name !== 'remove') return emptyN3(input, moment);
+  if (takesEffect) moment.store.perform(input, moment.node);
+  return SILENCE;
+};
+
+describe('n3 serves an empty log', () => {
+  const lists = ({ store }: Moment): NodeState => ({
+    voters: ['n1', 'n2', ...(store.actions.length === 1 ? [] : ['n3'])],
+  });
+  const afterRestart =
+    (role: 'removed' | 'spare') =>
+    ({ node, hasRestarted }: Moment) =>
+      node === 'n3' && hasRestarted && { role };
+  const emptyLater = (input: Json, moment: Moment) => (moment.hasRestarted ? emptyN3(input, moment) : undefined);
+  it.each<[string, string, Sketch]>([
+    ['it was removed', '2 of 2, n3 removed', { more: acting('remove n3') }],
+    [
+      'and still calls itself a follower',
+      '2 of 2, n3 removed',
+      { state: () => false, more: acting('remove n3', 'snapshot n3') },
+    ],
+    ['it was added again', 'lost', { more: acting('remove n3', 'add n3') }],
+    ['and removed once more', '2 of 2, n3 removed', { state: roles, more: acting('remove n3', 'add n3', 'remove n3') }],
+    ['its role shows that it is back', 'lost', { state: roles, more: acting('remove n3', 'join n3') }],
+    ['its commit number does', 'lost', { state: commits, more: { ...FALLING, ...acting('remove n3', 'join n3') } }],
+    [
+      'it has not noticed that it was added',
+      'nodes converge',
+      {
+        state: ({ node, store }) => node === 'n3' && store.actions.length > 0 && { role: 'removed' },
+        more: acting('remove n3', 'add n3'),
+      },
+    ],
+    [
+      'its removal was refused',
+      'lost',
+      { answer: (input, at) => (input.name ? REFUSED : emptyN3(input, at)), more: acting('remove n3') },
+    ],
+    [
+      'an unanswered removal had no effect',
+      'lost',
+      { answer: unanswered(false), state: roles, more: acting('remove n3') },
+    ],
+    ['which its commit number shows', 'lost', { answer: unanswered(false), state: commits, more: acting('remove n3') }],
+    ['it had an effect', '2 of 2, n3 removed', { answer: unanswered(true), state: roles, more: acting('remove n3') }],
+    [
+      'which nothing shows',
+      '2 of 3, n3 maybe-removed',
+      { answer: unanswered(true), state: commits, more: { ...FALLING, ...acting('remove n3') } },
+    ],
+    ['the leader does not list it', '2 of 2, n3 removed', { state: lists, more: acting('leave n3') }],
+    ['the leader lists it again', 'lost', { state: lists, more: acting('leave n3', 'join n3') }],
+    ['it is a spare', '2 of 2, n3 spare', { more: { spares: ['n3'] } }],
+    ['by its role', '2 of 2, n3 spare', { state: ({ node }) => node === 'n3' && { role: 'spare' } }],
+    ['that has joined', 'lost', { more: { spares: ['n3'], ...acting('add n3') } }],
+    ['it is a learner', 'lost', { state: ({ node }) => node === 'n3' && { role: 'learner' } }],
+    [
+      'it says that it is removed after the last restart',
+      'lost',
+      { answer: emptyLater, state: afterRestart('removed') },
+    ],
+    [
+      'it says that it is a spare after a crash',
+      'nodes converge',
+      { state: afterRestart('spare'), more: { strikes: [{ fault: 'process.crash', host: 'n3', atMs: 500 }] } },
+    ],
+    [
+      'it has left by itself',
+      '2 of 3, n3 says-removed',
+      { state: ({ node, store }) => node === 'n3' && store.log.length > 3 && { role: 'removed' } },
+    ],
+  ])('%s: %s', async (_, expected, sketch) => {
+    expect(await endOf({ answer: emptyN3, ...sketch })).toBe(expected);
+  });
+});
+
+it('a correct node that was added again is read back', async () => {
+  expect(await endOf({ state: roles, more: acting('remove n3', 'add n3') })).toBe('3 of 3');
+});
+
+it('clients leave a spare alone, which has none of their keys', async () => {
+  const answer = (_: Json, { node }: Moment) => (node === 'n3' ? null : undefined);
+  const sketch: Sketch = { workload: { kind: 'key-value', cas: false }, answer, more: { spares: ['n3'] } };
+  expect(await endOf(sketch)).toBe('2 of 2, n3 spare');
+});
+
+it.each([
+  [{ spares: ['n4'] }, ['remove n3', 'remove n2'], ['s1']],
+  [{ learners: ['n4'] }, ['remove n3', 'remove n4', 'remove n2'], ['s1', 's2']],
+  [{ spares: ['n4'] }, ['remove n3', 'add n4', 'remove n2'], ['s1', 's2', 's3']],
+  [{ learners: ['n4'] }, ['remove n3', 'promote n4', 'remove n2'], ['s1', 's2', 's3']],
+])('with %j, a majority of the voters stays after %j', async (more, actions, fired) => {
+  const result = await resultOfSketch({ size: 4, more: { ...more, ...acting(...actions) } });
+  expect(result).toMatchObject({ verdict: 'passed', faultsFired: fired });
+});
+
+it('a quorum is healed among the voters that are left', async () => {
+  const { verdict, faultsFired } = await resultOfSketch({
+    size: 4,
+    more: { healQuorum: true, ...acting('remove n4') },
+  });
+  expect([verdict, faultsFired]).toEqual(['passed', ['s1', 'lasting-1']]);
+});
+
+it.each([
+  [{ spares: ['n9'] }, 'spares: n9 is none of the nodes'],
+  [{ spares: ['n1'], learners: ['n2', 'n3'] }, 'at least one node must be a voter'],
+  [{ groups: { a: { nodes: ['n1'] } } }, 'exactly one group'],
+  [{ groups: { a: { nodes: ['n9'], quorum: true } } }, 'groups.a.nodes: n9 is not a service'],
+  [{ groups: { a: { nodes: ['n1'], quorum: true, clients: false } } }, 'must serve clients'],
+  [{ groups: { a: { nodes: ['n1'], quorum: true } }, nodes: ['n1'] }, 'takes the place of `nodes`'],
+  [{ state: () => ({ role: 'leader', voters: ['1'] }) }, 'voters: 1 is not a node'],
+])('%j is bad input', async (more, text) => {
+  await expect(replay(sketched({ more }), 1)).rejects.toMatchObject({
+    code: 'bad-input',
+    message: expect.stringContaining(text),
+  });
+});
