@@ -33,7 +33,14 @@ export type { PostgresOptions, SqlSource } from '../system/databases/postgres-op
 export { type RedisOptions, redis } from '../system/databases/redis.ts';
 export { smtp } from '../system/databases/smtp.ts';
 export type { Checks, ClientRequest } from '../system/definition/checks.ts';
-export type { Damage, NodeState, StatusAnswer, StatusRequest, Workload } from '../system/definition/cluster.ts';
+export type {
+  Damage,
+  NodeGroup,
+  NodeState,
+  StatusAnswer,
+  StatusRequest,
+  Workload,
+} from '../system/definition/cluster.ts';
 export {
   CLIENT_FAULTS,
   type DefinedSystem,

@@ -13,6 +13,8 @@ interface Entry {
   standing: Standing;
   /** What the node itself, or the leader's list, has last said about it. */
   reported?: Standing;
+  /** It was seen to be a voter, so what it served then says nothing about learners. */
+  hasVoted?: boolean;
   /** It is outside because of an action or the definition. Many such nodes go on calling themselves followers. */
   isHeldOut: boolean;
   /** Since then a report has agreed, so a later one that calls it a member is news. */
@@ -102,13 +104,17 @@ export class Membership {
   /** The nodes that count as outside, but may be members. Only their states can settle that. */
   get unsettled(): Machine[] {
     return this.quorumGroup.filter((node) => {
-      const { isInDoubt, isHeldOut, wasActedOn, reported = 'voter' } = this.entries.get(node)!;
-      return isInside(reported) && (isInDoubt || (isHeldOut && (wasActedOn || this.hasOperator)));
+      const { isInDoubt, isHeldOut, wasActedOn, wasReportedOut, reported = 'voter' } = this.entries.get(node)!;
+      return isInside(reported) && (isInDoubt || (isHeldOut && (wasActedOn || wasReportedOut || this.hasOperator)));
     });
   }
 
   isLearner(node: Machine): boolean {
     return this.entries.get(node)?.standing === 'learner';
+  }
+
+  hasVoted(node: Machine): boolean {
+    return this.entries.get(node)!.hasVoted === true;
   }
 
   isPassive({ name }: Machine): boolean {
@@ -246,9 +252,12 @@ export class Membership {
   }
 
   private reportInside(entry: Entry, standing: Standing, isSameLife: boolean, hasJoined: boolean): void {
-    // A removed node that starts again may be a follower until it has replayed its removal.
-    const hasReturned = isSameLife && entry.reported !== undefined && !isInside(entry.reported);
+    // A removed node that starts again passes through its earlier roles while it replays its log.
+    const mayBeAdded =
+      entry.standing === 'spare' || entry.wasActedOn || this.action !== undefined || this.hasOperator || this.hasLists;
+    const hasReturned = mayBeAdded && isSameLife && entry.reported !== undefined && !isInside(entry.reported);
     if (hasReturned || (entry.standing === 'spare' && hasJoined)) entry.isHeldOut = false;
+    entry.hasVoted ||= standing === 'voter' && hasJoined;
     if (!entry.isHeldOut) entry.standing = standing;
     entry.reported = standing;
   }

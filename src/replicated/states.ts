@@ -150,8 +150,8 @@ export class NodeStates {
     return isInTerm && (role === 'follower' || name === leader.name) ? 'claims' : undefined;
   }
 
-  look({ name }: Machine): Look | null {
-    const state = this.current.get(name);
+  look(node: Machine): Look | null {
+    const state = !this.nodes.includes(node) && node.isUp ? {} : this.current.get(node.name);
     if (state === undefined) return null;
     const { role = 'node', term = 0, commit_number: settled = 0, op_number: held = 0 } = state;
     const look = { leads: role === 'leader', role, term, held, settled };

@@ -16,6 +16,7 @@ const NODE = `import { appendFileSync, existsSync, readFileSync } from 'node:fs'
   if (mode === 'exits') process.exit(0);
   createServer(async ({ url }, response) => {
     if (mode === 'refuses') response.writeHead(503).end();
+    if (mode === 'closes') response.destroy();
     if (mode === 'forwards') response.end(await (await fetch('http://n1' + url)).text());
     if (mode !== 'stores') return;
     appendFileSync('set', url, { flush: true });
@@ -45,12 +46,25 @@ function cluster(followers: string, n3Later: string, more: object = {}, adapter 
 
 it.each([
   ['refuses', 'refuses', {}, 'passed'],
+  ['closes', 'closes', {}, 'passed'],
   ['forwards', 'forwards', {}, 'passed'],
   ['refuses', 'hangs', {}, 'n3 answers no client'],
   ['forwards', 'refuses', {}, 'n3 serves no client'],
   ['refuses', 'hangs', { passive: ['n3'] }, 'passed'],
 ])('if a follower %s, and after a restart n3 %s, with %j: %s', async (followers, later, more, expected) => {
   const { verdict, reason } = await replay(cluster(followers, later, more), 1);
+  expect(verdict === 'failed' ? reason : verdict).toContain(expected);
+});
+
+it.each([
+  ['refuses', ADAPTER.replace('not the leader', 'timed out waiting for a leader'), 'passed'],
+  [
+    'hangs',
+    ADAPTER.replace('{ signal })', '{ signal: AbortSignal.timeout(100) }).catch(() => ({}))'),
+    'n3 answers no client',
+  ],
+])('the wording of an error does not decide about a node that %s', async (later, adapter, expected) => {
+  const { verdict, reason } = await replay(cluster('refuses', later, {}, adapter), 1);
   expect(verdict === 'failed' ? reason : verdict).toContain(expected);
 });
 

@@ -43,6 +43,19 @@ describe('each member owes its data', () => {
       '3 of 3',
       { workload: KEYS, answer: () => (Math.random() < 0.2 ? REFUSED : undefined) },
     ],
+    [
+      'a learner is silent',
+      'node-does-not-answer',
+      { answer: always('n3', { read: SILENCE }), more: { learners: ['n3'] } },
+    ],
+    [
+      'a learner stops serving',
+      'node-does-not-answer',
+      {
+        answer: (_, { node, store }) => (node === 'n3' && store.log.length > 40 ? REFUSED : undefined),
+        more: { learners: ['n3'], durationMs: 6_000 },
+      },
+    ],
     ['a witness', '2 of 3, n3 passive', { answer: always('n3', { read: SILENCE }), more: { passive: ['n3'] } }],
     [
       'a learner refuses',

@@ -40,7 +40,9 @@ export class DataDuty implements Duty {
     for (const node of asked) this.read(node);
     const { voters, servers } = this;
     const due = voters.filter((node) => cluster.excuseOf(node) === undefined);
-    habits.allServe ||= due.length > 1 && due.every((node) => asked.includes(node) && servers.includes(node));
+    habits.allServe ||=
+      due.length > 1 &&
+      due.every((node) => asked.includes(node) && servers.includes(node) && !this.readings.get(node)!.lacking);
     // Nodes that have served one after the other may each have led at the time.
     if (!habits.allServe && servers.length > 1 && servers.length < voters.length)
       for (const node of servers.filter((each) => !asked.includes(each))) this.read(node, true);
@@ -97,11 +99,11 @@ export class DataDuty implements Duty {
     if (members.isPassive(node))
       return isLast || !failed || !habits.volunteers.has(node) ? 'passive' : open('answers no client');
     if (!failed) return part === 'bypassed' || hasState ? 'not-asked' : open('answers no client');
-    if (members.isLearner(node) && !habits.volunteers.has(node))
-      return isLast || (isSteady && hasRunLong) ? 'learner' : open('answers no client');
     // A client library may fail at once for a while after it has found a node down.
     const isThere = hasState || part === 'answered' || (part === 'bypassed' && isLast);
     if (!isThere) return open('answers no client');
+    if (members.isLearner(node) && !habits.volunteers.has(node))
+      return isLast || (isSteady && hasRunLong) ? 'learner' : open('serves no client');
     if (this.servers.length > 1 || members.isLearner(node) || habits.followersServe(failed.input.op))
       return open('serves no client, although other nodes do');
     habits.onlyOneServes ||= isLast || (isSteady && hasRunLong);

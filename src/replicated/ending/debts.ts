@@ -75,8 +75,8 @@ export class Debts {
       for (const [node, outcome] of duty.attempt(this.owing(duty), isLast)) outcomes.set(node, outcome);
       const owing = this.owing(duty);
       if (owing.length === 0 || !engine.running) return;
-      if (isLast && owing.length === owedAtFirst) {
-        const items = owing.map((node) => outcomes.get(node)).filter(isOpen);
+      const items = owing.map((node) => outcomes.get(node)).filter(isOpen);
+      if (isLast && items.length >= owedAtFirst) {
         // Missing data is the graver finding.
         this.creditor.fail(items.find(({ lacking }) => lacking !== undefined) ?? items[0]!);
         for (const node of owing) outcomes.set(node, 'damaged-quorum');

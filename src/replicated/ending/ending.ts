@@ -1,3 +1,4 @@
+import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
 import { marksOfReadBack } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -141,6 +142,14 @@ export class Ending {
     const calm = history.filter(
       ({ node, callUs, returnUs }) => (returnUs ?? callUs) < untilUs && voters.some(({ name }) => name === node),
     );
-    return new Habits(calm);
+    const habits = new Habits(calm);
+    const served = new Set(
+      only(history, 'get', 'read', 'list', 'transact')
+        .filter(isOk)
+        .map(({ node }) => node),
+    );
+    for (const node of members.serving)
+      if (members.isLearner(node) && !members.hasVoted(node) && served.has(node.name)) habits.volunteers.add(node);
+    return habits;
   }
 }

@@ -79,7 +79,8 @@ export class StartupRun {
 
   private get nodes(): Machine[] {
     const { world, subject } = this.engine;
-    return nodeHostsOf(this.definition).flatMap((id) => (subject.isSpare?.(id) ? [] : world.machines[id]!));
+    const nodes = nodeHostsOf(this.definition).map((id) => world.machines[id]!);
+    return nodes.filter(({ id, name }) => !subject.isSpare?.(id) && !this.definition.spares?.includes(name));
   }
 
   private poll(): void {
