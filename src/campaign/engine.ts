@@ -32,8 +32,8 @@ export interface CampaignEngine {
   readonly name: string;
   /** How many ranges it wants to hold at once (back-pressure). */
   readonly rangesMax: number;
-  /** Runs of a range at most; without it 16. One for an engine beside us, so that each result is stored at once. */
-  readonly rangeRuns?: number;
+  /** Runs of a range at most. One for an engine beside us, so that each result is stored at once. */
+  readonly rangeRuns: number;
   /**
    * Runs one range; resolves with its runs in order. At-least-once delivery is the engine's affair: a range may run
    * twice, its results are equal.

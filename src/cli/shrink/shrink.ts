@@ -26,6 +26,7 @@ import type { RunOutcome } from '../../scenarios/run.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
+import { interruptOfProcess } from '../fuzz/interrupt.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -101,14 +102,14 @@ async function search(
   engine: Engine,
 ): Promise<Shrunk | null> {
   const progress = await progressOn(out, options.json);
-  const interrupt = onInterrupt();
+  const interrupt = interruptOfProcess();
   try {
     return await shrink(plan, await engine.runPlan(), {
       hasSlowRuns: environmentOf(plan.system) !== undefined,
       runsMax: options.runsMax,
       wallMs: options.seconds * 1_000,
       nowMs: () => performance.now(),
-      cancelled: interrupt.cancelled,
+      cancelled: () => interrupt.signal.aborted,
       breathe: () => new Promise((resolve) => setImmediate(resolve)),
       onPass: ({ pass, runs, counts: { faults, decisions, operations } }) => {
         const latest = `${pass}: ${faults} faults, ${decisions} decisions, ${operations} operations`;
@@ -119,17 +120,6 @@ async function search(
     interrupt.release();
     progress.end();
   }
-}
-
-/** The first Ctrl-C keeps the best plan so far; a second one ends the process as ever. */
-function onInterrupt(): { readonly cancelled: () => boolean; readonly release: () => void } {
-  let interrupted = false;
-  const hear = (): void => {
-    interrupted = true;
-    process.off('SIGINT', hear);
-  };
-  process.on('SIGINT', hear);
-  return { cancelled: () => interrupted, release: () => void process.off('SIGINT', hear) };
 }
 
 interface Kept {
