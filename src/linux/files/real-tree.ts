@@ -13,6 +13,9 @@ const EMPTY_FOLDERS =
   '/tmp /var/tmp /var/lib /var/log /var/run /var/cache /run /mnt /srv /home/user /dev/shm /proc /sys';
 /** Settings and secrets of the real machine. */
 const HIDDEN = /^\/etc\/(localtime|ld\.so\.preload|g?shadow-?|ssh|ssl\/private|gai\.conf|host\.conf)(\/|$)/;
+/** The loader maps its whole cache, which grows with each installed library. So programs see its size rounded up. */
+const LOADER_CACHE = '/etc/ld.so.cache';
+const LOADER_CACHE_UNIT = 1 << 20;
 
 const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
 /** Node packages may also lie above the project, or be linked into it. */
@@ -114,6 +117,7 @@ export class RealTree implements Project {
     if (!found.isFile()) return null;
     // Python takes its compiled library for stale unless each source has the time that its package gave it.
     const timeMs = !isOfProject && path.endsWith('.py') ? Math.floor(found.mtimeMs / 1_000) * 1_000 : undefined;
-    return { status: madeUpStatus('file', path, found.mode & 0o100 ? 0o755 : 0o644, found.size, timeMs), real };
+    const size = path === LOADER_CACHE ? Math.ceil(found.size / LOADER_CACHE_UNIT) * LOADER_CACHE_UNIT : found.size;
+    return { status: madeUpStatus('file', path, found.mode & 0o100 ? 0o755 : 0o644, size, timeMs), real };
   }
 }
