@@ -53,6 +53,7 @@ export class LinuxHost implements TcpTable, UnixTable {
   /** The real memory of the instances of io_uring, and the number of their requests so far. */
   readonly ringMemories = new Set<MemoryFile>();
   requestCount = 0;
+  readonly ringCompletions = new WaitQueue();
   /** Told of each executable and library before its code runs, so that they can set breakpoints in it. */
   readonly onCode: ((thread: Thread, code: CodeMapping) => void)[] = [];
   /** Puts a thread into the scheduler's queue. */

@@ -121,6 +121,12 @@ export class Scheduler {
   private hold(thread: Thread): void {
     const { holdNs, tid } = thread;
     if (!canRun(thread)) return;
+    if (thread.spinsOnRing && !thread.isAtBreakpoint && this.host.threads.size === 1) {
+      // Only a completion or a signal can end its loop, and both wake it.
+      this.lines.set(thread, () => `[${tid}] --- has spun on an io_uring ---`);
+      this.settle(thread, { on: [this.host.ringCompletions], retry: () => NO_RESULT, signals: 'interrupt' });
+      return;
+    }
     if (this.surroundings.world.onSystemCall !== null)
       this.lines.set(thread, () => `[${tid}] --- held for ${holdNs} ns ---`);
     this.settle(thread, { deadlineNs: this.host.clock.nowNs + holdNs, onTimeout: () => NO_RESULT, signals: 'wait' });

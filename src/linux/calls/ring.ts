@@ -8,6 +8,7 @@ import { Queues } from '../ring/queues.ts';
 import { COMMANDS } from '../ring/registration.ts';
 import { Ring } from '../ring/ring.ts';
 import { submit } from '../ring/submission.ts';
+import { afterCatchingUp } from '../ring/timing.ts';
 import { timeAt } from '../ring/waits.ts';
 import { array, int, pointer, struct, u32 } from '../struct.ts';
 import { blockDuringCall } from '../tasks/signals.ts';
@@ -85,7 +86,11 @@ function io_uring_enter(
     ring.checkIssuer(thread);
     taken = submit(caller, ring, count >>> 0);
   }
-  if (taken !== count || !(flags & ENTER.GETEVENTS) || !process.job.isAlive) return taken;
+  if (taken !== count || !process.job.isAlive) return taken;
+  if (flags & ENTER.GETEVENTS) queues.flushOverflow();
+  if (!(flags & ENTER.GETEVENTS) || wanted === 0)
+    return thread.spinsOnRing ? afterCatchingUp(caller, ring, taken) : taken;
+  thread.spinsOnRing = false;
 
   const { expiries } = ring;
   const retry = (): number | undefined => {

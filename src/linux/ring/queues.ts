@@ -122,6 +122,7 @@ export class Queues {
     this.write(HEADER.size + this.cqeBytes * (this.cqTail % this.cqEntries), CQE.encode(cqe));
     this.cqTail = (this.cqTail + 1) >>> 0;
     this.set('cqTail', this.cqTail);
+    this.host.ringCompletions.notify();
   }
 
   private get(field: Field): number {

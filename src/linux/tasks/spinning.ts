@@ -84,6 +84,7 @@ export class Spinning {
     stepper.step((stepsToStart + this.host.choose('spin', length)) % length);
     if (this.isAlone(thread)) throw spinsAt(thread);
     this.cycles.set(thread, length);
+    thread.spinsOnRing = thread.process.requests.size > 0;
     cycleLengths.set(thread.process.executable, length);
     return this.hold(thread, CYCLE_DOUBLINGS_MAX);
   }
@@ -92,6 +93,7 @@ export class Spinning {
     const stepper = new Stepper(thread.tracee);
     while (this.loops.stepsLeft > 0 && stepper.step()) this.loops.stepsLeft--;
     this.cycles.delete(thread);
+    thread.spinsOnRing = false;
     return stepper.stop === STOP.stepped ? this.hold(thread, BREAKPOINT_DOUBLINGS_MAX) : stepper.stop;
   }
 
