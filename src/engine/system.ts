@@ -51,6 +51,8 @@ export interface System {
   readonly environment?: Readonly<Record<string, string>>;
   launches?(plan: RunPlan): readonly Launch[];
   readonly firstRun?: FirstRun;
+  /** Whether `atEnd` may change variables of the config. In a further job, such a change would be lost. */
+  needsOneProcess?(): boolean;
   /** Whether a user's definition has one of the ready workloads. */
   readonly hasWorkload?: boolean;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */

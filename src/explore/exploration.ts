@@ -25,7 +25,6 @@ import { explanation } from '../report/findings.ts';
 import { errorLines, noWorkText } from '../report/first-run.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
-import { needsOneProcess } from '../system/prepare/one-process.ts';
 import { runOn } from '../system/prepare/system.ts';
 import {
   type Explored,
@@ -86,7 +85,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   if (options.only !== 'races')
     await exploration.runSeeds(
       config,
-      options.jobs ?? (caller.usesAllCores && !needsOneProcess(system) ? { prepareMs } : 1),
+      options.jobs ?? (caller.usesAllCores && !system.needsOneProcess?.() ? { prepareMs } : 1),
     );
   if (!isStepped) await exploration.runWithoutFaults();
   return exploration.end();

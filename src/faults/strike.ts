@@ -70,11 +70,7 @@ export function refused(reason: string): Outcome {
  * the one before it is again. So faults do not end each other.
  */
 export class Layers {
-  private readonly stacks: Map<string, { readonly label: string; readonly value: number }[]>;
-
-  constructor() {
-    this.stacks = new Map();
-  }
+  private readonly stacks = new Map<string, { readonly label: string; readonly value: number }[]>();
 
   /** Puts a value on top; returns it. */
   push(setting: string, host: number, label: string, value: number): number {
@@ -129,6 +125,15 @@ export class Strike {
 
   choice(name: string): string {
     return this.param(name) as string;
+  }
+
+  /** Gives a setting of each host the value of a parameter until the fault ends. */
+  override(param: string, usual: number, set: (host: number, value: number) => void): Outcome {
+    const { kind, label } = this.fault;
+    for (const host of this.hosts) set(host, this.layers.push(kind, host, label, this.number(param)));
+    return fired(() => {
+      for (const host of this.hosts) set(host, this.layers.remove(kind, host, label, usual));
+    });
   }
 
   private param(name: string): number | string {

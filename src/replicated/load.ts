@@ -1,5 +1,5 @@
 /** How the load of a workload differs from seed to seed. All of it is in the plan, so that it replays and shrinks. */
-import { type FaultKind, HOUR_US, number } from '../faults/kind.ts';
+import { type FaultKind, HOUR_US, number, partOf } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
 import { fired } from '../faults/strike.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../plan/plan.ts';
@@ -7,7 +7,7 @@ import { stream } from '../sim/random.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { Workload } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
-import { clientNames, isLoad, partsOf } from '../system/definition/hosts.ts';
+import { clientNames, partsOf } from '../system/definition/hosts.ts';
 import { withChosenSettings } from '../system/definition/settings.ts';
 import type { Baseline } from '../system/planner/draw.ts';
 import { clusterOf } from './cluster.ts';
@@ -76,7 +76,7 @@ export function withLoad(given: RunPlan, definition: Definition<unknown>, { from
   const clients = draw.chance(1, 4) ? draw.int(1, all) : all;
   const valueBytes = draw.chance(1, 2) ? (workload.valueBytesMax ?? 0) >> draw.pick([0, 3, 6]) : 0;
   const settings = { ...plan.settings, clients, ...(valueBytes > 0 && { valueBytes }) };
-  if (plan.faults.length === 0 || plan.faults.some(({ kind }) => isLoad(kind))) return { ...plan, settings };
+  if (plan.faults.length === 0 || plan.faults.some(({ kind }) => partOf(kind) === 'load')) return { ...plan, settings };
   const faults = [...plan.faults];
   // A change of load matters most when a fault meets it.
   const times = faults.flatMap(({ trigger }) => (trigger.kind === 'at' ? [trigger.atUs] : []));

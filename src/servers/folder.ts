@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cacheFolder } from '../node/cache-folder.ts';
+import { attempt } from '../plan/attempt.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 
 /** The path of a Unix socket has at most 103 bytes on macOS, and the folder's and the socket's own names take 60. */
@@ -55,12 +56,8 @@ function cleanUpAtEnd(prefix: string): void {
 
 /** Containers may share a temporary folder, and a process id means something only inside one of them. */
 function machineKey(): string {
-  let namespace = '';
-  try {
-    namespace = readlinkSync('/proc/self/ns/pid');
-  } catch {
-    // Only Linux has it.
-  }
+  // Only Linux has it.
+  const namespace = attempt(() => readlinkSync('/proc/self/ns/pid'), '');
   return hash('sha256', hostname() + namespace).slice(0, 6);
 }
 

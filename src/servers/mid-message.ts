@@ -11,8 +11,6 @@ import { writeMessages } from './sockets.ts';
 /** Not every write is torn, so that a client also gets through its handshake and back to work. */
 const TORN_ONE_IN = 4;
 
-export const isMidMessage = (kind: string): boolean => /\.(fragments|reset-midway)$/.test(kind);
-
 /** They are no part of the usual mixture. Runs that aim at them have them alone. */
 export const midMessageFaults = (store: string): ServerFault[] => [
   {
@@ -20,12 +18,14 @@ export const midMessageFaults = (store: string): ServerFault[] => [
     words: 'whatever the server sends arrives in two pieces, cut at any byte',
     when: 'lasting',
     isOptIn: true,
+    isMidMessage: true,
   },
   {
     kind: `${store}.reset-midway`,
     words: 'connections are reset when only a part of a reply or message has been sent',
     when: 'lasting',
     isOptIn: true,
+    isMidMessage: true,
   },
 ];
 

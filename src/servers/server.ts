@@ -92,6 +92,7 @@ export interface ServerFault {
    * server passes that point for the nth time, and `ServerHost.pass` returns it.
    */
   readonly when: 'instant' | 'lasting' | { readonly point: string };
+  readonly isMidMessage?: true;
   readonly params?: readonly ParamSpec[];
   /** Generates its parameters. `faultMsMax` is the longest fault that the user wants. */
   draw?(random: Stream, faultMsMax: number): FaultParams;

@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, lstatSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '../../plan/attempt.ts';
 import { STEP } from './bisect.ts';
 
 type StepCode = (typeof STEP)[keyof typeof STEP];
@@ -86,12 +87,8 @@ function replay(tree: string, planFile: string, reports: string): string {
 
 /** Reads the document of `firedrill run --plan FILE --json`, of whatever version, for the property. */
 export function judge(text: string, property: string): StepCode {
-  let document: unknown;
-  try {
-    document = JSON.parse(text);
-  } catch {
-    return STEP.skip;
-  }
+  const document: unknown = attempt(() => JSON.parse(text), undefined);
+  if (document === undefined) return STEP.skip;
   const { runs } = Object(document) as { readonly runs?: unknown };
   const [run] = Array.isArray(runs) ? (runs as readonly ReplayedRun[]) : [];
   if (run?.verdict === 'passed') return STEP.passes;

@@ -1,6 +1,6 @@
-import { readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '../../plan/attempt.ts';
+import { sameFile } from '../../plan/input/write-file.ts';
 
 const REPORTS = ['report.json', 'junit.xml', 'summary.md', 'annotations.txt', 'report.html'];
 
@@ -12,14 +12,10 @@ export function withdrawAttestation(folder: string, accepted: string | null): vo
   const path = join(folder, 'attestation.json');
   try {
     if (!readFileSync(path, 'utf8').includes('"firedrill-attestation"')) return;
-    if (isSameFile(path, accepted)) renameSync(path, join(folder, 'attestation.previous.json'));
+    if (accepted !== null && sameFile(path, accepted)) renameSync(path, join(folder, 'attestation.previous.json'));
     else rmSync(path);
     for (const name of REPORTS) rmSync(join(folder, name), { force: true });
   } catch {
     // There is none, or the folder cannot be written, which the gate reports before it runs anything.
   }
-}
-
-function isSameFile(path: string, other: string | null): boolean {
-  return attempt(() => other !== null && realpathSync(path) === realpathSync(other), false);
 }

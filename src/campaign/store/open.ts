@@ -54,7 +54,7 @@ function switchToWal(database: Database.Database, busyMs: number): unknown {
 export function openToRead(path: string, busyMs: number = BUSY_MS): Database.Database {
   let database: Database.Database | null = null;
   try {
-    if (firstBytes(path) !== MAGIC) throw notDatabaseError(path);
+    if (!beginsAsDatabase(path)) throw notDatabaseError(path);
     database = canHaveCompanions(path)
       ? new Database(resolve(path), { timeout: busyMs, readonly: true })
       : new Database(withoutLog(readFileSync(path)), { readonly: true });
@@ -106,14 +106,14 @@ function checkPlace(path: string): void {
   } catch (error) {
     throw readOnlyError(path, systemReason(error));
   }
-  if (found !== undefined && found.size > 0 && firstBytes(path) !== MAGIC) throw notDatabaseError(path);
+  if (found !== undefined && found.size > 0 && !beginsAsDatabase(path)) throw notDatabaseError(path);
 }
 
-function firstBytes(path: string): string {
+export function beginsAsDatabase(path: string): boolean {
   const bytes = Buffer.alloc(MAGIC.length);
   const file = openSync(path, 'r');
   try {
-    return bytes.toString('latin1', 0, readSync(file, bytes));
+    return bytes.toString('latin1', 0, readSync(file, bytes)) === MAGIC;
   } finally {
     closeSync(file);
   }

@@ -3,6 +3,7 @@ import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { Canary, GateBaseline } from '../../campaign/gate/evidence.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
 import type { FilesRead } from '../../engine/system.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
@@ -122,12 +123,9 @@ const ACCEPTED = 'name the attestation.json of a gate that passed, or leave out 
 /** Reads an attestation. Throws a `UserError` for another document, or one whose hash does not match. */
 export function readAttestation(path: string): Attestation {
   const text = readText(path, 'attestation');
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
+  const value: unknown = attempt(() => JSON.parse(text), undefined);
+  if (value === undefined)
     throw new UserError(`${path} is not JSON`, 'name an attestation.json that firedrill gate wrote');
-  }
   const { sha256: hash, ...rest } = (
     typeof value === 'object' && value !== null ? value : {}
   ) as Partial<Attestation> & {

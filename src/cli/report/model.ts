@@ -1,4 +1,5 @@
-import { closeSync, openSync, readSync } from 'node:fs';
+import { beginsAsDatabase } from '../../campaign/store/open.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
@@ -30,20 +31,5 @@ export async function reportModel(options: ReportOptions, context: ReportContext
   }
 }
 
-/** First bytes of every SQLite file (sqlite.org/fileformat2.html). */
-const MAGIC = 'SQLite format 3';
-
-export function isDatabase(path: string): boolean {
-  const bytes = Buffer.alloc(MAGIC.length);
-  try {
-    const file = openSync(path, 'r');
-    try {
-      return bytes.toString('latin1', 0, readSync(file, bytes)) === MAGIC;
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    // Told by whoever reads it next.
-    return false;
-  }
-}
+/** A file that cannot be read is reported by whoever reads it next. */
+export const isDatabase = (path: string): boolean => attempt(() => beginsAsDatabase(path), false);

@@ -14,16 +14,7 @@ export const DISK_SLOW = defineKind({
   params: [number('factorPermille', 1, 10_000_000, 5_000)],
   drawn: [{ weight: 3, params: { factorPermille: [2_000, 5_000, 20_000] }, durationUsMax: 4 * SECOND }],
   strike(strike) {
-    const { label } = strike.fault;
-    for (const host of strike.hosts) {
-      const value = strike.layers.push('slow', host, label, strike.number('factorPermille'));
-      strike.disk(host).queue.slowFactorPermille = value;
-    }
-    return fired(() => {
-      for (const host of strike.hosts) {
-        strike.disk(host).queue.slowFactorPermille = strike.layers.remove('slow', host, label, 1_000);
-      }
-    });
+    return strike.override('factorPermille', 1_000, (host, to) => (strike.disk(host).queue.slowFactorPermille = to));
   },
 });
 
@@ -37,13 +28,7 @@ export const DISK_IOPS_CAP = defineKind({
   params: [number('iops', 1, 1_000_000, 100)],
   drawn: [{ weight: 1, params: { iops: between(50, 500) }, durationUsMax: 3 * SECOND }],
   strike(strike) {
-    const { label } = strike.fault;
-    for (const host of strike.hosts) {
-      strike.disk(host).queue.iopsMax = strike.layers.push('iops', host, label, strike.number('iops'));
-    }
-    return fired(() => {
-      for (const host of strike.hosts) strike.disk(host).queue.iopsMax = strike.layers.remove('iops', host, label, 0);
-    });
+    return strike.override('iops', 0, (host, to) => (strike.disk(host).queue.iopsMax = to));
   },
 });
 

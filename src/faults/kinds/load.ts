@@ -151,11 +151,7 @@ export const LOAD_WRITE = defineKind({
   strike(strike) {
     const { load } = strike.surface;
     if (load === undefined) return refused('this system has no clients that could be paced');
-    const { label } = strike.fault;
-    for (const host of strike.hosts) load.pace(host, strike.layers.push('pace', host, label, strike.number('thinkUs')));
-    return fired(() => {
-      for (const host of strike.hosts) load.pace(host, strike.layers.remove('pace', host, label, -1));
-    });
+    return strike.override('thinkUs', -1, (host, to) => load.pace(host, to));
   },
 });
 

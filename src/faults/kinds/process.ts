@@ -92,15 +92,7 @@ export const PROCESS_SLOW_CPU = defineKind({
   params: [number('cpuUsPerEvent', 1, 10_000_000, 2_000)],
   drawn: [{ weight: 2, params: { cpuUsPerEvent: between(100, 1_500) }, durationUsMax: 3 * SECOND }],
   strike(strike) {
-    const { label } = strike.fault;
-    for (const host of strike.hosts) {
-      strike.machine(host).cpu.usPerEvent = strike.layers.push('cpu', host, label, strike.number('cpuUsPerEvent'));
-    }
-    return fired(() => {
-      for (const host of strike.hosts) {
-        strike.machine(host).cpu.usPerEvent = strike.layers.remove('cpu', host, label, 0);
-      }
-    });
+    return strike.override('cpuUsPerEvent', 0, (host, to) => (strike.machine(host).cpu.usPerEvent = to));
   },
 });
 

@@ -5,11 +5,6 @@ import { FLAG } from '../files/open-file.ts';
 import { findExisting } from '../files/paths.ts';
 import type { Caller, Calls } from './call.ts';
 
-function inotifyOf({ descriptors }: Caller, fd: number): Inotify {
-  const file = descriptors.get(fd);
-  return file instanceof Inotify ? file : fail('EINVAL');
-}
-
 function inotify_init1({ host, descriptors }: Caller, flags: number): number {
   if (flags & ~(FLAG.O_NONBLOCK | FLAG.O_CLOEXEC)) fail('EINVAL');
   return descriptors.add(new Inotify(host.watches), flags);
@@ -17,7 +12,7 @@ function inotify_init1({ host, descriptors }: Caller, flags: number): number {
 
 function inotify_add_watch(caller: Caller, fd: number, pathAt: number, mask: number): number {
   const { watches } = caller.host;
-  const inotify = inotifyOf(caller, fd);
+  const inotify = caller.descriptors.getAs(Inotify, fd);
   if (mask === 0 || (mask & IN.MASK_ADD && mask & IN.MASK_CREATE)) fail('EINVAL');
   const { path, entry } = findExisting(caller, caller.memory.text(pathAt), !(mask & IN.DONT_FOLLOW));
   if (mask & IN.ONLYDIR && entry.status.kind !== 'folder') fail('ENOTDIR');
@@ -31,7 +26,9 @@ function inotify_add_watch(caller: Caller, fd: number, pathAt: number, mask: num
 
 function inotify_rm_watch(caller: Caller, fd: number, wd: number): number {
   const { watches } = caller.host;
-  return watches.remove(watches.of(inotifyOf(caller, fd)).find((each) => each.wd === wd) ?? fail('EINVAL'));
+  return watches.remove(
+    watches.of(caller.descriptors.getAs(Inotify, fd)).find((each) => each.wd === wd) ?? fail('EINVAL'),
+  );
 }
 
 export const INOTIFY_CALLS: Calls = {

@@ -100,14 +100,9 @@ function select(
   });
 }
 
-function epollOf({ descriptors }: Caller, fd: number): Epoll {
-  const file = descriptors.get(fd);
-  return file instanceof Epoll ? file : fail('EINVAL');
-}
-
 function epoll_ctl(caller: Caller, epfd: number, operation: number, fd: number, at: number): number {
   const file = caller.descriptors.get(fd);
-  const epoll = epollOf(caller, epfd);
+  const epoll = caller.descriptors.getAs(Epoll, epfd);
   if (operation === EPOLL_CTL_ADD) epoll.add(fd, file, caller.memory.read(at, EVENT_BYTES));
   else if (operation === EPOLL_CTL_MOD) epoll.modify(fd, file, caller.memory.read(at, EVENT_BYTES));
   else if (operation === EPOLL_CTL_DEL) epoll.remove(fd, file);
@@ -123,7 +118,7 @@ function epoll_pwait(
   timeoutNs: number,
   maskAt: number,
 ): Outcome {
-  const epoll = maxevents <= 0 ? fail('EINVAL') : epollOf(caller, fd);
+  const epoll = maxevents <= 0 ? fail('EINVAL') : caller.descriptors.getAs(Epoll, fd);
   return untilAny(caller, [epoll], timeoutNs, maskAt, () => {
     const events = epoll.collect(maxevents);
     if (events.length > 0) caller.memory.write(at, Buffer.concat(events));

@@ -120,13 +120,8 @@ function timer_delete(caller: Caller, id: number): number {
   return 0;
 }
 
-function timerFileOf({ descriptors }: Caller, fd: number): TimerFile {
-  const file = descriptors.get(fd);
-  return file instanceof TimerFile ? file : fail('EINVAL');
-}
-
 function timerfd_settime(caller: Caller, fd: number, flags: number, at: number, oldAt: number): number {
-  const file = timerFileOf(caller, fd);
+  const file = caller.descriptors.getAs(TimerFile, fd);
   file.expiries = 0;
   return timer_settime(caller, file.timer, flags, at, oldAt);
 }
@@ -159,5 +154,5 @@ export const TIME_CALLS: Calls = {
     ({ host, descriptors }, id, flags) => descriptors.add(new TimerFile(host.clock, timerClock(id)), flags),
   ],
   timerfd_settime: ['fxpp', timerfd_settime],
-  timerfd_gettime: ['fp', (caller, fd, at) => timer_gettime(caller, timerFileOf(caller, fd).timer, at)],
+  timerfd_gettime: ['fp', (caller, fd, at) => timer_gettime(caller, caller.descriptors.getAs(TimerFile, fd).timer, at)],
 };

@@ -32,6 +32,11 @@ export class Descriptors {
     return this.find(fd) ?? fail('EBADF');
   }
 
+  getAs<File extends OpenFile>(kind: new (...args: never[]) => File, fd: number): File {
+    const file = this.get(fd);
+    return file instanceof kind ? file : fail('EINVAL');
+  }
+
   /** Gives a file a number while `use` runs, so that the handler of a system call can act on a file without a descriptor. */
   lend<Result>(file: OpenFile, use: (fd: number) => Result): Result {
     const before = this.lent;

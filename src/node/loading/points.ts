@@ -1,6 +1,7 @@
 import { Script } from 'node:vm';
 import type { AnyNode } from 'acorn';
 import { HOME } from '../../kernel/calls.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { Edits } from './edits.ts';
 import { library } from './libraries.ts';
 import type { Translated } from './translate.ts';
@@ -85,12 +86,8 @@ export function withPoints(path: string, translated: Translated): Translated {
 }
 
 function pointsOf(text: string): Map<AnyNode, boolean> {
-  try {
-    return pointsIn(library('acorn').parse(text, { ecmaVersion: 'latest', locations: true }));
-  } catch {
-    // V8 has compiled the file, so it has syntax that acorn does not know yet. It runs without points.
-    return new Map();
-  }
+  // V8 has compiled the file, so it has syntax that acorn does not know yet. It runs without points.
+  return attempt(() => pointsIn(library('acorn').parse(text, { ecmaVersion: 'latest', locations: true })), new Map());
 }
 
 function unshifted(column: number, shifts: readonly (readonly [number, number])[]): number {

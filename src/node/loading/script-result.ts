@@ -1,4 +1,4 @@
-import type { Program } from 'acorn';
+import { attempt } from '../../plan/attempt.ts';
 import { library } from './libraries.ts';
 
 /**
@@ -6,12 +6,8 @@ import { library } from './libraries.ts';
  * statement is neither an expression nor a declaration is returned as it is.
  */
 export function throwingResult(code: string, mark: string): string {
-  let program: Program;
-  try {
-    program = library('acorn').parse(code, { ecmaVersion: 'latest' });
-  } catch {
-    return code;
-  }
+  const program = attempt(() => library('acorn').parse(code, { ecmaVersion: 'latest' }), undefined);
+  if (program === undefined) return code;
   const opening = `;throw [${JSON.stringify(mark)}, `;
   const statements = program.body.filter(({ type }) => type !== 'EmptyStatement' && type !== 'FunctionDeclaration');
   const last = statements.at(-1);

@@ -1,5 +1,6 @@
 import { Script } from 'node:vm';
 import type { TsconfigCompilerOptions } from 'oxc-resolver';
+import { attempt } from '../../plan/attempt.ts';
 import type { CommonNames, Form } from '../sources.ts';
 import { library } from './libraries.ts';
 import { remembered } from './remembered.ts';
@@ -96,12 +97,8 @@ function fromCommonJs(setting: Setting, text: string): Translated {
 }
 
 function namesExportedBy(text: string): CommonNames {
-  try {
-    return library('cjs-module-lexer').parse(text);
-  } catch {
-    // Node, too, then offers only the default export.
-    return { exports: [], reexports: [] };
-  }
+  // Node, too, then offers only the default export.
+  return attempt(() => library('cjs-module-lexer').parse(text), { exports: [], reexports: [] });
 }
 
 function fromModule(setting: Setting, text: string): Translated {

@@ -1,4 +1,5 @@
 import type { AnyNode } from 'acorn';
+import { attempt } from '../../plan/attempt.ts';
 import { library } from './libraries.ts';
 import { childrenOf } from './points.ts';
 
@@ -35,10 +36,9 @@ function wrappersIn(node: AnyNode, parameters: readonly string[], found: Set<num
  */
 export function wrapperLines(script: string): ReadonlySet<number> {
   if (script.length > CHARACTERS_MAX) return new Set();
-  try {
-    return wrappersIn(library('acorn').parse(script, { ecmaVersion: 'latest', locations: true }), [], new Set());
-  } catch {
-    // V8 has compiled the file, so it has syntax that acorn does not know yet.
-    return new Set();
-  }
+  // V8 has compiled the file, so it has syntax that acorn does not know yet.
+  return attempt(
+    () => wrappersIn(library('acorn').parse(script, { ecmaVersion: 'latest', locations: true }), [], new Set()),
+    new Set(),
+  );
 }

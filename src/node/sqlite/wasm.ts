@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { attempt } from '../../plan/attempt.ts';
 import type { Internal } from '../outside.ts';
 
 const PACKAGE = '@sqlite.org/sqlite-wasm';
@@ -56,12 +57,8 @@ export function buildFor(root: string): Build | null {
 }
 
 function load(from: string): Build | null {
-  let file: string;
-  try {
-    file = createRequire(from).resolve(`${PACKAGE}/sqlite3.wasm`);
-  } catch {
-    return null;
-  }
+  const file = attempt(() => createRequire(from).resolve(`${PACKAGE}/sqlite3.wasm`), undefined);
+  if (file === undefined) return null;
   if (!builds.has(file)) {
     const module = new Wasm.Module(readFileSync(file));
     const isUsable = Wasm.Module.exports(module).some(({ name }: { name: string }) => name === NEWEST_EXPORT);

@@ -1,5 +1,6 @@
 import { chmodSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { attempt } from '../attempt.ts';
 import { systemReason, UserError } from '../user-error.ts';
 
 /**
@@ -69,13 +70,9 @@ export function refuseOwnInput(input: string, output: string | null, option: str
   throw new UserError(`${option} ${output} is the very file that is read`, `name another file with ${option}`);
 }
 
-function sameFile(one: string, other: string): boolean {
-  try {
-    return realpathSync(one) === realpathSync(other);
-  } catch {
-    // One of them is not there, which is told by whoever reads it.
-    return false;
-  }
+export function sameFile(one: string, other: string): boolean {
+  // One of them is not there, which is told by whoever reads it.
+  return attempt(() => realpathSync(one) === realpathSync(other), false);
 }
 
 /** Refuses a place that a file of ours would destroy: a symbolic link, a folder, a pipe, a device. */

@@ -1,4 +1,5 @@
 import { extract } from 'letterparser';
+import { attempt } from '../../plan/attempt.ts';
 import { unescaped } from './entities.ts';
 import type { Mail, MailLink } from './mail.ts';
 
@@ -16,12 +17,8 @@ export function contentOf(raw: string): Omit<Mail, 'from' | 'to' | 'client' | 'a
 }
 
 function partsOf(raw: string): { subject?: string; text?: string; html?: string } {
-  try {
-    return /\r?\n\r?\n/.test(raw) ? extract(raw) : { text: raw };
-  } catch {
-    // A real server also accepts a message that is not valid MIME.
-    return { text: raw };
-  }
+  // A real server also accepts a message that is not valid MIME.
+  return attempt(() => (/\r?\n\r?\n/.test(raw) ? extract(raw) : { text: raw }), { text: raw });
 }
 
 function linkOf(url: string): MailLink[] {

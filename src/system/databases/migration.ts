@@ -2,13 +2,11 @@
 
 import { z } from 'zod';
 import { readCached, writeCached } from '../../node/cache-file.ts';
-import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
-import { UserError } from '../../plan/user-error.ts';
 import type { Repeatable, Server } from '../../servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Entry, Program, SystemDefinition } from '../definition/programs.ts';
 import { declareSecretsOf } from '../definition/secrets.ts';
-import { excerptOf } from '../explain/excerpt.ts';
+import { migrationError } from '../explain/excerpt.ts';
 import { learnedOfPrograms, partsFor, runnableOf, systemOf } from '../prepare/prepare.ts';
 import { FIRST_SEED, runBaseline } from '../prepare/system.ts';
 import { definitionWithout, orFallingBack } from '../programs/fallbacks.ts';
@@ -92,14 +90,7 @@ export async function runMigration<Effect>(
     if (key) writeCached('migrations', key, { readings, effect: repeatable.effect(), digest });
     return digest;
   }
-  const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
   const printed = subject.evidence.logs(subject.evidence.machine(client).id);
-  const lines = excerptOf(printed);
-  throw new UserError(
-    [`${definedBy}: the migration of ${host} fails: ${[site, ...Object.values(args)].join(', ')}`, ...lines].join(
-      '\n  ',
-    ),
-    `correct it; it reaches the database as ${url}, and must end by itself`,
-    diagnosisOfMigration(result.findings[0]),
-  );
+  const remedy = `correct it; it reaches the database as ${url}, and must end by itself`;
+  throw migrationError(`${definedBy}: the migration of ${host}`, result, printed, remedy);
 }

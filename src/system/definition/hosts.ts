@@ -14,9 +14,6 @@ export const REMOVE = 'remove';
 export const ADD = 'add';
 export const PROMOTE = 'promote';
 
-/** Whether a kind of fault only changes the pace of the workload. */
-export const isLoad = (kind: string): boolean => kind.startsWith('load.');
-
 export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
   return Array.from({ length: clients }, (_, at) => `workload-${at + 1}`);
 }

@@ -1,5 +1,9 @@
 /** The part of a program's output that explains why it has failed. */
 
+import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { UserError } from '../../plan/user-error.ts';
+
 const ERROR = /error\b|\bERR_|exception|fatal|cannot|could not|unable|failed/i;
 /** The lines of a printed error after its first. */
 const CONTINUATION = /^(\s|[}\]]|- |Require stack:)/;
@@ -21,4 +25,10 @@ export function excerptOf(printed: readonly string[]): string[] {
   const end = lines.findIndex((line, at) => at >= first + ERROR_LINES && !CONTINUATION.test(line));
   if (end < 0 || end >= last) return lines.slice(Math.min(first, last));
   return [...lines.slice(first, end), `(${last - end} more lines)`, ...lines.slice(last)];
+}
+
+export function migrationError(name: string, result: RunResult, printed: readonly string[], remedy: string): UserError {
+  const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
+  const lines = [`${name} fails: ${[site, ...Object.values(args)].join(', ')}`, ...excerptOf(printed)];
+  return new UserError(lines.join('\n  '), remedy, diagnosisOfMigration(result.findings[0]));
 }

@@ -6,7 +6,6 @@ import { IO_MARK } from '../../faults/rare-points.ts';
 import { following, next } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { markOf, type Passage } from '../../servers/faults.ts';
-import { isMidMessage } from '../../servers/mid-message.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MINUTE, MS, type Us } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../definition/definition.ts';
@@ -51,8 +50,10 @@ export class Focused {
     const isWanted = (kind: string): boolean => ground.definition.faults?.some((each) => each === kind) ?? true;
     this.midMessage = ground.hosts
       .filter(({ host }) => ground.passages.some((each) => each.host === host))
-      .flatMap(({ host, server }) => server.faults.map(({ kind }) => ({ kind, target: on(host) })))
-      .filter(({ kind }) => isMidMessage(kind) && isWanted(kind));
+      .flatMap(({ host, server }) =>
+        server.faults.flatMap(({ kind, isMidMessage }) => (isMidMessage ? { kind, target: on(host) } : [])),
+      )
+      .filter(({ kind }) => isWanted(kind));
   }
 
   /** The faults of a run that has an aim, or null for an ordinary run. `general` are the faults that it would have. */

@@ -30,7 +30,6 @@ import type { EmbeddedDatabase } from '../run/parts.ts';
 import { ProgramsSubject } from '../run/programs-subject.ts';
 import type { Replication } from '../run/replication.ts';
 import { withColdReplays } from './cold-replays.ts';
-import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { fromSavedDisks, withSavedDisks } from './saved-disks.ts';
 import { prepareServers, withGeneralFaults, withServers } from './servers.ts';
@@ -191,6 +190,6 @@ async function planningOf(
 
 /** Says in which processes the system's runs may happen, and which of them need freshly loaded modules. */
 export async function withProcessRules(system: System, { definition, images }: Parts): Promise<System> {
-  const placed = inOneProcess(system, () => mayChangeOuterState(definition.atEnd));
+  const placed = { ...system, needsOneProcess: () => mayChangeOuterState(definition.atEnd) };
   return withColdReplays(placed, definition.keep ?? [], await Promise.all(images.compiled.values()));
 }

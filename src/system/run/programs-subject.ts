@@ -33,7 +33,7 @@ import { Crashes, ON_EXCUSED_NODE } from './crashes.ts';
 import { watchPackets } from './packets.ts';
 import type { EmbeddedRun, RunParts } from './parts.ts';
 import type { Answering } from './replication.ts';
-import { type PlacedServer, RunningServers } from './servers.ts';
+import { RunningServers } from './servers.ts';
 import { UserSubject } from './subject.ts';
 import { UnsupportedUses } from './unsupported-uses.ts';
 import { type Upgrade, upgradeInTurn } from './upgrades.ts';
@@ -50,7 +50,6 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   readonly fallbacks: Fallbacks;
   onDenial?: (diagnosis: Diagnosis) => void;
   private readonly isStrict: boolean;
-  private readonly placed: readonly PlacedServer[];
   protected readonly uses = new UnsupportedUses();
   readonly installations: readonly Installation[];
   protected readonly kernels: Kernel[] = [];
@@ -73,7 +72,6 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     super(engine, options, definition);
     const { world } = this;
     this.startUnixMs = engine.plan.startWallMs;
-    this.placed = servers;
     this.realServers = new RunningServers(engine, world, servers);
     this.outside =
       outside?.beginRun(world, this.realServers.faults, (error) => this.evidence.abandon(error)) ?? new Map();
@@ -138,7 +136,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   protected override programHosts(): ProgramHosts {
     const ports = (host: number) => this.kernels[host]?.sockets.ports ?? [];
     const isReplicated = this.definition.workload !== undefined;
-    return { servers: this.placed, faults: this.realServers.faults, isReplicated, ports };
+    return { servers: this.realServers.placed, faults: this.realServers.faults, isReplicated, ports };
   }
 
   protected override converges(): boolean {

@@ -31,7 +31,7 @@ export class RunningServers {
   /** The data of the databases that run inside programs, by host. */
   embedded: ReadonlyMap<number, ServerData> = new Map();
   private readonly world: World;
-  private readonly placed: readonly PlacedServer[];
+  readonly placed: readonly PlacedServer[];
   private readonly runs = new Map<number, ServerRun>();
   private readonly kernels = new Map<number, ServerKernel>();
 

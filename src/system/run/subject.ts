@@ -6,6 +6,7 @@ import type { Subject } from '../../engine/subject.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import type { Judging } from '../../engine/systems/run-to-end.ts';
 import { worldOf } from '../../engine/world-of.ts';
+import { partOf } from '../../faults/kind.ts';
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
@@ -18,7 +19,7 @@ import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import type { StartupRun } from '../boot/startup.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition/definition.ts';
-import { isLoad, partsOf } from '../definition/hosts.ts';
+import { partsOf } from '../definition/hosts.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
 import { lastErrorIn } from '../explain/last-error.ts';
 import { LAST_RESTART } from '../explain/notes.ts';
@@ -153,7 +154,7 @@ export abstract class UserSubject implements Subject, Judging {
     if (evidence.isUndecided) return 'the history is too large to check; use fewer clients or a shorter run';
     // Actions and bursts that only set the scene for a fault prove nothing without it.
     const faults = engine.plan.faults.filter(
-      ({ kind, label }) => !(this.definition.workload && (isLoad(kind) || label.startsWith(SETTING_LABEL))),
+      ({ kind, label }) => !(this.definition.workload && (partOf(kind) === 'load' || label.startsWith(SETTING_LABEL))),
     );
     return faults.length > 0 && !faults.some(({ label }) => engine.nemesis.fired.includes(label))
       ? 'no fault took effect before the clients had ended'

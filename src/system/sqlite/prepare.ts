@@ -3,14 +3,13 @@
 import { posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
-import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
 import { failSchemaOf, UserError } from '../../plan/user-error.ts';
 import type { Server } from '../../servers/server.ts';
 import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
 import { mixString } from '../../sim/mix.ts';
 import { startMsOf } from '../definition/form.ts';
 import type { AnyProgram, Program, SystemDefinition } from '../definition/programs.ts';
-import { excerptOf } from '../explain/excerpt.ts';
+import { migrationError } from '../explain/excerpt.ts';
 import { partsFor, runnableOf } from '../prepare/prepare.ts';
 import { FIRST_SEED, runBaseline } from '../prepare/system.ts';
 import type { Compiled } from '../programs/compiled.ts';
@@ -123,16 +122,9 @@ async function migrated(client: Program, index: number, outer: SystemDefinition)
   };
   const { subject, result } = await runBaseline(runnableOf(await partsFor(MIGRATION, definition, SQLITE)));
   const { disk, id } = subject.evidence.machine(MIGRATION);
-  const [finding] = result.findings;
-  if (result.verdict !== 'passed') {
-    const words = finding === undefined ? ['it does not end'] : [finding.site, ...Object.values(finding.args)];
-    const lines = [`sqlite: the migration fails: ${words.join(', ')}`, ...excerptOf(subject.evidence.logs(id))];
-    throw new UserError(
-      lines.join('\n  '),
-      'correct `sqlite.migrate`; the program must end by itself',
-      diagnosisOfMigration(finding),
-    );
-  }
+  const remedy = 'correct `sqlite.migrate`; the program must end by itself';
+  if (result.verdict !== 'passed')
+    throw migrationError('sqlite: the migration', result, subject.evidence.logs(id), remedy);
   const names = disk.files().filter((name) => !name.startsWith('#'));
   const contentOf = (name: string) => disk.peekCached(name, 0, disk.fileSizeBytes(name))!;
   return names.map((name) => (name.endsWith('/') ? [name.slice(0, -1), 'folder'] : [name, contentOf(name)]));

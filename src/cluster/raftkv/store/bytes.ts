@@ -1,22 +1,11 @@
 import type { ByteSlab } from '../../../sim/slab.ts';
 import { crc32c } from '../../storage/checksum.ts';
+import { read32, write32 } from '../../storage/record.ts';
 
 export const CRC_BYTES = 4;
 
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
-
-/** Little-endian. A DataView for each record would cost more than the record. */
-export function putWord(bytes: Uint8Array, at: number, word: number): void {
-  bytes[at] = word;
-  bytes[at + 1] = word >>> 8;
-  bytes[at + 2] = word >>> 16;
-  bytes[at + 3] = word >>> 24;
-}
-
-export function wordAt(bytes: Uint8Array, at: number): number {
-  return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0;
-}
 
 /** `spareBytes` are left free behind the text. */
 export function toJson(value: unknown, slab: ByteSlab, spareBytes = 0): Uint8Array {
@@ -33,12 +22,12 @@ export function fromJson<Value>(bytes: Uint8Array): Value {
 
 /** Ends `bytes[start, end)` with the checksum of the rest. */
 export function seal(bytes: Uint8Array, start: number, end: number): void {
-  putWord(bytes, end - CRC_BYTES, crc32c(bytes, start, end - CRC_BYTES));
+  write32(bytes, end - CRC_BYTES, crc32c(bytes, start, end - CRC_BYTES));
 }
 
 export function isSealed(bytes: Uint8Array, start: number, end: number): boolean {
   if (end > bytes.length || end - start <= CRC_BYTES) return false;
-  return wordAt(bytes, end - CRC_BYTES) === crc32c(bytes, start, end - CRC_BYTES);
+  return read32(bytes, end - CRC_BYTES) === crc32c(bytes, start, end - CRC_BYTES);
 }
 
 /** The content of a file that is written as a whole. */

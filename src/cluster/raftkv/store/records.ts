@@ -1,5 +1,6 @@
 import type { ByteSlab } from '../../../sim/slab.ts';
-import { CRC_BYTES, isSealed, putWord, seal, wordAt } from './bytes.ts';
+import { read32, write32 } from '../../storage/record.ts';
+import { CRC_BYTES, isSealed, seal } from './bytes.ts';
 
 /**
  * A record of the WAL or of Raft's log. The header has the 32 bytes of RaftKV's: magic, version and type, then the numbers
@@ -40,12 +41,12 @@ export function encodeRecords(records: readonly LogRecord[], slab: ByteSlab): Ui
   let at = 0;
   for (const { version, type, sequence, batch, index, term, data } of records) {
     const end = at + sizeOf(data.length);
-    putWord(bytes, at, MAGIC | (version << 16) | (type << 24));
-    putWord(bytes, at + AT.sequence, sequence);
-    putWord(bytes, at + AT.batch, batch);
-    putWord(bytes, at + AT.index, index);
-    putWord(bytes, at + AT.term, term);
-    putWord(bytes, at + AT.length, data.length);
+    write32(bytes, at, MAGIC | (version << 16) | (type << 24));
+    write32(bytes, at + AT.sequence, sequence);
+    write32(bytes, at + AT.batch, batch);
+    write32(bytes, at + AT.index, index);
+    write32(bytes, at + AT.term, term);
+    write32(bytes, at + AT.length, data.length);
     bytes.set(data, at + HEADER_BYTES);
     seal(bytes, at, end);
     at = end;
@@ -60,18 +61,18 @@ export function encodeRecords(records: readonly LogRecord[], slab: ByteSlab): Ui
 export function readRecords(bytes: Uint8Array, searches: boolean): FoundRecord[] {
   const records: FoundRecord[] = [];
   for (let at = 0; at + HEADER_BYTES <= bytes.length; ) {
-    const hasMagic = (wordAt(bytes, at) & 0xffff) === MAGIC;
-    const dataBytes = wordAt(bytes, at + AT.length);
+    const hasMagic = (read32(bytes, at) & 0xffff) === MAGIC;
+    const dataBytes = read32(bytes, at + AT.length);
     const endBytes = at + (hasMagic ? sizeOf(dataBytes) : HEADER_BYTES);
     const isIntact = hasMagic && isSealed(bytes, at, endBytes);
     if (isIntact) {
       records.push({
         version: bytes[at + AT.version]!,
         type: bytes[at + AT.type]!,
-        sequence: wordAt(bytes, at + AT.sequence),
-        batch: wordAt(bytes, at + AT.batch),
-        index: wordAt(bytes, at + AT.index),
-        term: wordAt(bytes, at + AT.term),
+        sequence: read32(bytes, at + AT.sequence),
+        batch: read32(bytes, at + AT.batch),
+        index: read32(bytes, at + AT.index),
+        term: read32(bytes, at + AT.term),
         data: bytes.subarray(at + HEADER_BYTES, at + HEADER_BYTES + dataBytes),
         endBytes,
       });
