@@ -29,6 +29,7 @@ const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 /** These pages also ask the reader to edit files or to install packages, so each has a test of its own. */
 const TESTED_ELSEWHERE = [
   'docs/guides/first-bug.md',
+  'docs/guides/your-images.md',
   'docs/guides/your-services.md',
   'docs/guides/rehearse-your-system.md',
 ];

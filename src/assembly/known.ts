@@ -3,12 +3,16 @@
  * process that only runs given plans can do without it, if another process has found that the definition works.
  */
 import { adapterOf, runtimeOf } from '../replicated/adapters/placement.ts';
+import { hasImage } from '../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 
 /** Upgrades are timed by the run without faults, and checks and Node services learn from it. */
 export function canSkipFirstRun({ services, checks, journeys, keep }: SystemDefinition): boolean {
   const parts = Object.values(services ?? {}).flat();
-  return !(checks || journeys || keep) && parts.every((part) => Object(part).command && !Object(part).upgradeTo);
+  return (
+    !(checks || journeys || keep) &&
+    parts.every((part) => (Object(part).command || hasImage(part)) && !Object(part).upgradeTo)
+  );
 }
 
 export function hasRealAdapter(definition: SystemDefinition): boolean {

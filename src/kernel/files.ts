@@ -4,7 +4,7 @@ import { isOrphan, type Journal } from '../sim/disk/journal/journal.ts';
 import type { SyncScope } from '../sim/disk/sector.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
-import { type Allocation, type DiskStatus, type FileCalls, type FileStatus, HOME, OPEN } from './calls.ts';
+import { type Allocation, type DiskStatus, type FileCalls, type FileStatus, OPEN } from './calls.ts';
 import type { FileChanges } from './file-changes.ts';
 import { type Inode, type Inodes, newInode, statusOf } from './inodes.ts';
 import { Space } from './space.ts';
@@ -12,9 +12,6 @@ import { Space } from './space.ts';
 const BLOCK_BYTES = 4_096;
 /** ext4 numbers the blocks of a file with 32 bits. */
 const FILE_BYTES_MAX = (2 ** 32 - 1) * BLOCK_BYTES;
-
-/** Folders that every host has. */
-const FOLDERS = ['/', HOME, '/tmp'];
 
 export interface OpenFile {
   /** Its name on the disk: the path; with a closing slash for a folder; `#…` once it has none. */
@@ -242,7 +239,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
       return undefined;
     }
     if (to.startsWith(name)) return 'EINVAL';
-    if (FOLDERS.includes(path)) return 'EBUSY';
+    if (this.inodes.builtInFolders.includes(path)) return 'EBUSY';
     if (this.below(`${to}/`).length > 0) return 'ENOTEMPTY';
     this.move(name, `${to}/`);
     return undefined;
@@ -263,7 +260,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   rmdir(path: string): undefined | string {
     const names = this.scandir(path);
     if (typeof names === 'string') return names;
-    if (FOLDERS.includes(path)) return 'EBUSY';
+    if (this.inodes.builtInFolders.includes(path)) return 'EBUSY';
     return names.length > 0 ? 'ENOTEMPTY' : this.remove(`${path}/`);
   }
 
@@ -271,7 +268,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     const name = this.nameOf(path);
     if (name === null) return this.absent(path);
     if (!isFolder(name)) return 'ENOTDIR';
-    const names = [...this.below(name), ...(path === '/' ? FOLDERS.slice(1) : [])];
+    const names = [...this.below(name), ...(path === '/' ? this.inodes.builtInFolders.slice(1) : [])];
     const sorted = [...new Set(names.map((each) => each.slice(name.length).split('/')[0] as string))].sort();
     return inOwnOrder ? this.inOwnOrder(sorted) : sorted;
   }
@@ -285,7 +282,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   private nameOf(file: string | number): string | null {
     if (typeof file === 'number') return this.descriptors.get(file)?.name ?? null;
     if (file === '/' || this.disk.fileExists(file)) return file;
-    return FOLDERS.includes(file) || this.disk.fileExists(`${file}/`) ? `${file}/` : null;
+    return this.inodes.builtInFolders.includes(file) || this.disk.fileExists(`${file}/`) ? `${file}/` : null;
   }
 
   private absent(file: string | number): string {
@@ -333,7 +330,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   private create(name: string, mode?: number): undefined | string {
     if ((isFolder(name) || this.journal.rules().creationNeedsRoom) && this.disk.lacks(BLOCK_BYTES)) return 'ENOSPC';
     this.disk.createFile(name, 0);
-    const inode = this.inode(name);
+    const inode = Object.assign(this.inode(name), this.inodes.creator);
     inode.mode = (mode ?? inode.mode) & 0o7777;
     this.renamed(name);
     return undefined;

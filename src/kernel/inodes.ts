@@ -1,4 +1,4 @@
-import type { FileStatus } from './calls.ts';
+import { type FileStatus, HOME } from './calls.ts';
 
 export interface Inode {
   readonly ino: number;
@@ -14,7 +14,9 @@ export interface Inode {
   target: string;
 }
 
-/** The one user of a host. */
+export type Attributes = Partial<Pick<Inode, 'mode' | 'uid' | 'gid'>>;
+
+/** The one user of a host without an image. */
 const USER = 1_000;
 
 export function newInode(ino: number, kind: Inode['kind'], nowMs: number): Inode {
@@ -36,6 +38,13 @@ export class Inodes {
   readonly used = new Set<string>();
   /** Paths that the definition names and folders that programs made: what is absent there is meant to be. */
   readonly claimed = new Set<string>();
+  /** The folders that exist without being on the disk. In a container, that is only the first. */
+  readonly builtInFolders = ['/', HOME, '/tmp'];
+  /** The container image that lies below the disk, or '', and the owners and modes that programs have given its files. */
+  imageDigest = '';
+  readonly changedInImage = new Map<string, Attributes>();
+  /** Who owns the next new file. */
+  creator: Attributes = {};
   hasSymlinks = false;
   count = 0;
 }

@@ -41,6 +41,7 @@ export type {
   StatusRequest,
   Workload,
 } from '../system/definition/cluster.ts';
+export type { Composed, ComposeOptions } from '../system/definition/compose.ts';
 export {
   CLIENT_FAULTS,
   type DefinedSystem,
@@ -57,10 +58,14 @@ export {
   type World,
 } from '../system/definition/definition.ts';
 export { dotenvOf, secretsIn } from '../system/definition/dotenv.ts';
+export type { ImageOptions, Volume } from '../system/definition/image-programs.ts';
+export { compose } from '../system/definition/lazy-compose.ts';
 export type {
   CommandAdapter,
   Entry,
   FileAdapter,
+  ImageAdapter,
+  ImageProgram,
   LinuxProgram,
   MetricsEndpoint,
   OperatedService,

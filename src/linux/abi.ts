@@ -9,7 +9,7 @@ export type ErrorName = keyof typeof ERRNO;
 
 export const PAGE_BYTES = 4_096;
 export const PROT = { NONE: 0, READ: 1, WRITE: 2, EXEC: 4 };
-/** The one user and group of a host. */
+/** The one user and group of a host without an image. */
 export const USER_ID = 1_000;
 
 /** Ends a system call with an error. It is no `Error`, because taking a stack trace costs more than the call. */

@@ -1,9 +1,10 @@
 import { getSystemErrorName } from 'node:util';
 import { UserError } from '../plan/user-error.ts';
-import { CallFailure, LimitReached, SIGNAL } from './abi.ts';
+import { CallFailure, fail, LimitReached, SIGNAL } from './abi.ts';
 import { FLAG } from './files/open-file.ts';
+import { findExisting, isExecutable } from './files/paths.ts';
 import { Output, Pipe, PipeEnd } from './files/pipe.ts';
-import type { RealTree } from './files/real-tree.ts';
+import type { Tree } from './files/tree.ts';
 import type { LinuxHost } from './host.ts';
 import { Scheduler } from './scheduler.ts';
 import type { Launch, Started, Surroundings } from './surroundings.ts';
@@ -11,14 +12,14 @@ import { execute } from './tasks/exec.ts';
 import { Job } from './tasks/job.ts';
 import { addProcess, closeJob, killJob } from './tasks/lifetime.ts';
 import { SI, send, signalOf } from './tasks/signals.ts';
-import type { Process } from './tasks/tasks.ts';
+import { INIT_PID, type Process } from './tasks/tasks.ts';
 import type { Addon } from './tracing/addon.ts';
 
 /** An executable, with what it may see of the real machine. */
 export interface Executable {
   readonly addon: Addon;
-  readonly tree: RealTree;
-  /** As the program sees it. */
+  readonly tree: Tree;
+  /** As the program sees it. A name is looked up in the program's PATH. */
   readonly path: string;
   readonly cores: number;
   /** Gets the host before the program starts there. */
@@ -36,6 +37,10 @@ const WHY_NOT: Readonly<Record<string, readonly [problem: string, remedy: string
     'build it for linux/amd64, or put its interpreter first in `command`',
   ],
 };
+const NOT_IN_IMAGE = [
+  'it, or the interpreter or loader that it names, is not in its image',
+  'check the entrypoint, the command, the health check and PATH; programs of this machine are not available there',
+] as const;
 
 const hosts = new WeakMap<Surroundings, LinuxHost>();
 
@@ -52,6 +57,29 @@ function openStreams(host: LinuxHost, { descriptors, job: { launch } }: Process)
   return input;
 }
 
+function inPath(host: LinuxHost, process: Process, name: string): string {
+  const candidates = (process.job.launch.env['PATH'] ?? '').split(':').map((folder) => `${folder || '.'}/${name}`);
+  const isProgram = (path: string): boolean => {
+    try {
+      const found = findExisting({ host, process }, path);
+      return found.entry.status.kind === 'file' && isExecutable(process, found);
+    } catch (error) {
+      if (error instanceof CallFailure) return false;
+      throw error;
+    }
+  };
+  return candidates.find(isProgram) ?? fail('ENOENT');
+}
+
+/** A program that joins a running container, such as a health check, is an ordinary process there. */
+function addFirstProcess(host: LinuxHost, job: Job): Process {
+  const { container } = job;
+  const isRunning = [...host.processes.values()].some((each) => each.job.container !== undefined);
+  if (container === undefined || isRunning) return addProcess(host, job, null);
+  container.prepareDisk();
+  return addProcess(host, job, null, container.options.hasInit ? host.nextPid() : INIT_PID);
+}
+
 function executeFirst(host: LinuxHost, process: Process, path: string): void {
   const { argv, env } = process.job.launch;
   const variables = Object.entries(env).map(([name, value]) => Buffer.from(`${name}=${value}`));
@@ -60,7 +88,7 @@ function executeFirst(host: LinuxHost, process: Process, path: string): void {
     execute(
       host,
       process,
-      path,
+      path.includes('/') ? path : inPath(host, process, path),
       argv.map((word) => Buffer.from(word)),
       variables,
     );
@@ -68,7 +96,8 @@ function executeFirst(host: LinuxHost, process: Process, path: string): void {
     if (error instanceof LimitReached) host.surroundings.conditions.giveUp(`${who} ${error.message}`);
     else if (error instanceof CallFailure) {
       const errno = getSystemErrorName(error.result);
-      const [problem, remedy] = WHY_NOT[errno] ?? [errno, 'check `command`'];
+      const why = errno === 'ENOENT' && process.job.container ? NOT_IN_IMAGE : WHY_NOT[errno];
+      const [problem, remedy] = why ?? [errno, 'check `command`'];
       throw new UserError(`cannot start ${who}: ${problem}`, remedy);
     } else throw error;
   }
@@ -85,7 +114,7 @@ export function start(
   host.clock.update();
   onHost(host);
   const job = new Job(host, launch, tree, cores);
-  const process = addProcess(host, job, null);
+  const process = addFirstProcess(host, job);
   job.firstPid = process.pid;
   const input = openStreams(host, process);
   executeFirst(host, process, path);

@@ -8,7 +8,7 @@ import type { ProgramEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
-import type { RealTree } from './files/real-tree.ts';
+import type { Tree } from './files/tree.ts';
 
 export interface Surroundings {
   readonly world: World;
@@ -87,15 +87,31 @@ export interface Started {
 export interface CodeFile extends Pick<Launch, 'packages'> {
   readonly path: string;
   readonly real: string;
+  /** Its real path then means nothing to the user. */
+  readonly isInImage?: boolean;
+}
+
+/** What the rest of a run knows about a program that runs from an image. */
+export interface ContainerFacts {
+  readonly digest: string;
+  /** A text that changes with its user, its volumes and its other options. */
+  readonly settings: string;
+  /** Further names of its host. */
+  readonly names: readonly string[];
+  readonly healthCheck: readonly string[];
+  readonly dependsOn: Readonly<Record<string, string>>;
+  /** Resolves a path from its working folder, through the links of the image. */
+  placeOf(name: string): string;
 }
 
 /** The Linux programs that a definition names for one host. */
 export interface Commands {
   /** The command of the service or client. Undefined for a Node program that only has tools. */
   readonly argv: readonly string[] | undefined;
-  readonly tree: RealTree;
+  readonly tree: Pick<Tree, 'entry' | 'names' | 'loaded' | 'opened'>;
   /** Where the executables were found, and the variables that they get by default. */
   readonly launching: unknown;
+  readonly container?: ContainerFacts;
   /** Whether the definition names this executable. */
   has(name: string): boolean;
   start(host: Surroundings, launch: Launch): Started;

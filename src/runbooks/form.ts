@@ -7,6 +7,7 @@ const port = z.int().min(1).max(65_535);
 const tag = z.string().regex(/^\w[\w.-]*$/, 'expected a tag such as v1.4.2');
 const name = z.string().regex(/^[a-z][a-z0-9.@-]*$/, 'expected lower-case letters, digits, dots and dashes');
 const labels = z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string());
+const RELEASE_KEYS = { entry: true, command: true, image: true, entrypoint: true, env: true, args: true } as const;
 
 const span = z.int().min(1).max(3_600_000);
 const TOLERANCES = z
@@ -42,10 +43,7 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
     readiness: probe,
     liveness: probe,
   });
-  const releases = z.record(
-    tag,
-    orFile(z.strictObject(program.shape).pick({ entry: true, command: true, env: true, args: true }).partial()),
-  );
+  const releases = z.record(tag, orFile(z.strictObject(program.shape).pick(RELEASE_KEYS).partial()));
   const service = z.strictObject({
     name,
     metrics: z.preprocess((value) => (typeof value === 'number' ? { port: value } : value), endpoint),

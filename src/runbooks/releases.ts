@@ -2,26 +2,27 @@
 
 import { hash } from 'node:crypto';
 import type { Subject } from '../engine/subject.ts';
+import type { Image } from '../node/realm/image.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
+import { checkForm } from '../system/definition/form.ts';
 import { nodeHostsOf } from '../system/definition/hosts.ts';
 import type { AnyProgram, Release, SystemDefinition } from '../system/definition/programs.ts';
-import { isEntry } from '../system/definition/programs-form.ts';
+import { isEntry, PROGRAM } from '../system/definition/programs-form.ts';
 import { SETUP_HOST, stepsOf } from '../system/definition/startup.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { pathOf } from '../system/programs/images.ts';
 import type { ProgramsSubject } from '../system/run/programs-subject.ts';
 import { firstReleaseOf, type Layout, type Prepared } from './layout.ts';
 
-/** A single file in the place of a command keeps the arguments. */
-function programOf(first: Compiled, release: Release): AnyProgram {
+/** A single file in the place of a command or an image keeps the arguments. */
+function programOf({ defined: first }: Compiled, release: Release): AnyProgram {
   const { entry: _, command, ...shared } = first;
-  if (!isEntry(release))
-    return {
-      ...((release.entry ?? release.command) ? shared : first),
-      ...release,
-      env: { ...first.env, ...release.env },
-    };
+  if (!isEntry(release)) {
+    const replacesStart = release.entry ?? release.command ?? (first.image === undefined ? release.image : undefined);
+    return { ...(replacesStart ? shared : first), ...release, env: { ...first.env, ...release.env } };
+  }
+  if (first.image !== undefined) return { ...first, image: release };
   if (command === undefined) return { ...first, entry: release };
   return { ...first, command: [release instanceof URL ? pathOf(release) : release, ...command.slice(1)] };
 }
@@ -39,7 +40,11 @@ export async function releasesOf(
     if (first === undefined) continue;
     const byTag = new Map([[firstReleaseOf(definition, host), first]]);
     const given = { ...(nodes.includes(host) && operations.releases), ...operations.services?.[host]?.releases };
-    for (const [tag, release] of Object.entries(given)) byTag.set(tag, await compiled(programOf(first, release)));
+    for (const [tag, release] of Object.entries(given)) {
+      const program = programOf(first, release);
+      checkForm(`defineSystem: the release ${tag} of ${host}`, PROGRAM, program);
+      byTag.set(tag, await compiled(program));
+    }
     releases.set(host, byTag);
   }
   return releases;
@@ -69,9 +74,13 @@ export function onItsRelease(subject: Subject, { releases }: Prepared, { setting
   return subject;
 }
 
-function settingsOf(name: string, { command, args, env, given }: Compiled): [string, string] {
+function settingsOf(name: string, { command, args, env, given, image }: Compiled): [string, string] {
+  const container = image.commands?.container;
   const files = given.map(([path, content]) => [path, hash('sha256', content)]);
-  const settings = hash('sha256', JSON.stringify([command, args ?? [], env ?? {}, files]));
+  const settings = hash(
+    'sha256',
+    JSON.stringify([command, args ?? [], env ?? {}, files, ...(container ? [container.settings] : [])]),
+  );
   return [`the arguments, variables and files of ${name}`, `sha256:${settings}`];
 }
 
@@ -84,13 +93,45 @@ function partsOf(name: string, program: Compiled): [string, string][] {
   return [settingsOf(name, program), ...Object.entries(parts)];
 }
 
+function imageDigest(name: string, image: Image | null): [string, string][] {
+  const digest = image?.commands?.container?.digest;
+  return digest === undefined ? [] : [[`image of ${name}`, digest]];
+}
+
+/** The digests of the container images on all hosts in a release. */
+function imageDigestsIn({ programs, releases }: Prepared, tag: string): [string, string][] {
+  return [...programs].flatMap(([host, own]) =>
+    own.flatMap((program, at) => {
+      const { image, upgrade } = (at === 0 && releases.get(host)?.get(tag)) || program;
+      const name = at === 0 ? host : `program ${at + 1} on ${host}`;
+      return [...imageDigest(name, image), ...imageDigest(`${name} after its upgrade`, upgrade)];
+    }),
+  );
+}
+
+/** For bundles: the digests of all container images that a plan may run. */
+export function imageDigestsOf(prepared: Prepared): Record<string, string> {
+  const first = Object.fromEntries(imageDigestsIn(prepared, ''));
+  const tags = new Set([...prepared.releases.values()].flatMap((byTag) => [...byTag.keys()]));
+  const others = [...tags].flatMap((tag) =>
+    imageDigestsIn(prepared, tag)
+      .filter(([name, digest]) => first[name] !== digest)
+      .map(([name, digest]) => [`${name} in the release ${tag}`, digest]),
+  );
+  return { ...first, ...Object.fromEntries(others) };
+}
+
 /** What the services are made of in a release, as far as runs in this process have loaded it. */
-export function digestsOf({ definition, programs, releases }: Prepared, tag: string): Record<string, string> {
+export function digestsOf(prepared: Prepared, tag: string): Record<string, string> {
+  const { definition, programs, releases } = prepared;
   const parts = [...releases].flatMap(([host, byTag]) => {
     const main = byTag.get(tag) ?? byTag.get(firstReleaseOf(definition, host))!;
     const others = programs.get(host)!.slice(1);
     return [partsOf(host, main), ...others.map((each, at) => partsOf(`program ${at + 2} on ${host}`, each))].flat();
   });
+  for (const [name, digest] of imageDigestsIn(prepared, tag)) parts.push([`the ${name}`, digest]);
+  for (const job of Object.keys(definition.jobs ?? {}))
+    parts.push(settingsOf(`the job ${job}`, programs.get(job)![0]!));
   // The steps and the values of `settings` configure the services as much as their own arguments do.
   for (const [at, [key]] of stepsOf(definition).entries())
     parts.push(settingsOf(`step ${at + 1} (${key})`, programs.get(SETUP_HOST)![at]!));

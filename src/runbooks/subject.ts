@@ -163,8 +163,8 @@ export class ScenarioSubject extends ProgramsSubject {
     return super.pending(hosts.filter((host) => !this.isSpare(host)));
   }
 
-  route(name: string): number | undefined {
-    return this.onCall.platform.route?.(name)?.id;
+  override route(name: string): number | undefined {
+    return this.onCall.platform.route?.(name)?.id ?? super.route(name);
   }
 
   override print(host: number, line: string): void {

@@ -21,7 +21,7 @@ import type { Replication } from '../system/run/replication.ts';
 import { fileReaderOf } from './files-read.ts';
 import { checkOperations, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from './oncall/fault-kinds.ts';
-import { digestsOf, onItsRelease, releasesOf, withFirstRelease } from './releases.ts';
+import { digestsOf, imageDigestsOf, onItsRelease, releasesOf, withFirstRelease } from './releases.ts';
 import type { ScenarioSubject } from './subject.ts';
 
 /** `require` loads an ES module at once, and a system is built without a promise. */
@@ -99,6 +99,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
   return {
     ...system,
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
+    ...(system.environment && { environment: { ...system.environment, ...imageDigestsOf(prepared) } }),
     own: {
       cluster: operated,
       settings: (seed) => diskSettings(seed, definition),
@@ -136,13 +137,15 @@ export async function withScenarios(system: System, definition: SystemDefinition
 
 /** A bundle that ends otherwise after a change of the rules or of `operations` is no sign of nondeterminism. */
 function digestOf({ definition, releases }: Prepared, rules: readonly { readonly text: string }[]): string {
+  const programs = [...releases.values()].flatMap((byTag) => [...byTag.values()]);
   const contentOf = (_: string, value: unknown): unknown => {
     if (typeof value === 'function') return String(value);
     if (typeof value !== 'string' || !value.startsWith('file:')) return value;
+    // An image is too large to read, and has a digest of its own.
+    if (programs.some(({ defined }) => String(defined.image) === value)) return '';
     const path = fileURLToPath(value);
     return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, 'latin1') : '';
   };
-  const programs = [...releases.values()].flatMap((byTag) => [...byTag.values()]);
   const binaries = programs.flatMap(({ image }) => (image.commands ? [image.digest] : []));
   const text = JSON.stringify([definition.operations, rules.map((each) => each.text), ...binaries], contentOf);
   return createHash('sha256').update(text).digest('hex').slice(0, 8);

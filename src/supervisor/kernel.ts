@@ -282,7 +282,7 @@ export class Kernel implements Process, Facilities {
   }
 
   private launch(unit: Unit): void {
-    if (this.running.has(unit) || this.isHalted) return;
+    if (this.running.has(unit) || this.isHalted || unit.isHeld) return;
     this.starts.set(unit, { atUs: this.world.nowUs, quickFailures: this.starts.get(unit)?.quickFailures ?? 0 });
     unit.lives++;
     unit.exitCode = null;

@@ -21,6 +21,8 @@ export interface Unit {
   readonly isService?: boolean;
   /** For a child process or a worker thread, which has one life. */
   readonly birth?: Birth;
+  /** Its first start waits for other services. */
+  isHeld?: boolean;
   lives: number;
   /** Of its latest life; null while that lasts, or has not begun. */
   exitCode: number | null;
@@ -53,7 +55,7 @@ export interface RunContext {
   isServer(host: number): boolean;
   /** Whether the run wants to hear of the coverage points in the code of a host's programs. */
   hearsCode(host: number): boolean;
-  /** The host to which a name leads now, where a platform balances it over several. */
+  /** The host to which a name leads now, if it is an alias or a platform balances it over several. */
   route?(name: string): number | undefined;
   print(host: number, line: string): void;
   /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */

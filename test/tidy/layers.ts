@@ -41,7 +41,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|kernel|linux|node|supervisor|servers|campaign(?!\/selfcheck\/))\//,
+      /^src\/(cli|containers|kernel|linux|node|supervisor|servers|campaign(?!\/selfcheck\/))\//,
       USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
@@ -70,6 +70,8 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
   { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/races\/journeys\//] },
+  { name: /^tar(\/.*)?$/, from: [/^src\/containers\/images\/tar-file/] },
+  { name: /^(yaml|zod)$/, from: [/^src\/containers\//] },
   { name: /^iced-x86$/, from: [/^src\/linux\//] },
   { name: /^dotenv$/, from: [/^src\/system\/definition\/dotenv/] },
   { name: /^@secretlint\//, from: [/^src\/setup\/record\//] },

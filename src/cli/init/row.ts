@@ -17,6 +17,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'java',
       'python',
     ]),
+    value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),
     value('entry', 'the file that starts the service (default: from the scripts of package.json)'),
     value('package', 'at the root of a workspace: the folder of the package that has the service'),
     value('name', 'the name of the system in reports (default: that of the package)'),
@@ -27,7 +28,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
     value('mysql', 'whether it needs MySQL', YES_OR_NO),
     value('migrations', 'an SQL file, a folder of SQL files, a migration program, or none'),
     value('openapi', 'the OpenAPI document for the journey (default: the one that the service serves), or none'),
-    value('env', 'NAME=VALUE: a variable of the service; may be repeated'),
+    value('env', 'NAME=VALUE: a variable of the service or of the Compose file; may be repeated'),
     value('header', "'Name: value': a header for every request of the journey, such as a key; may be repeated"),
     value('runner', 'the test runner', ['vitest', 'jest', 'node']),
     value('ci', 'the CI service to write files for', ['github', 'gitlab', 'none']),
@@ -40,7 +41,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
   ],
   notes:
-    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that. In a Go, Rust, Java or Python project it writes a config and an adapter to fill in. With a config of Linux programs it writes only the policy and the CI files.',
+    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that. Beside the Compose file of a cluster, or in a Go, Rust, Java or Python project, it writes a config and an adapter to fill in. With a config of Linux programs it writes only the policy and the CI files.',
   read: (values) => ({ name: 'init', options: readInit(values) }),
 };
 
@@ -52,6 +53,7 @@ function readInit(values: Record<string, unknown>): InitOptions {
   return {
     name: text(values, 'name'),
     language: text(values, 'language') as InitOptions['language'],
+    compose: text(values, 'compose'),
     package: text(values, 'package'),
     entry: text(values, 'entry'),
     port: port === undefined ? undefined : readInteger('--port', port, 1, 65_535),

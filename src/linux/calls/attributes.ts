@@ -1,7 +1,7 @@
 /** The calls that read and change what is known about a file. */
 
 import type { ChangingCall } from '../../kernel/file-requests.ts';
-import { checked, ERRNO, fail, TIMESPEC, USER_ID } from '../abi.ts';
+import { checked, ERRNO, fail, TIMESPEC } from '../abi.ts';
 import { ASSERTION_PATH } from '../debugging/assertion-file.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { type Mount, mountOf } from '../files/mounts.ts';
@@ -9,6 +9,7 @@ import { changeAt } from '../files/opening.ts';
 import { AT_FDCWD, findExisting, isExecutable } from '../files/paths.ts';
 import { type Status, statBytes, statxBytes } from '../files/status.ts';
 import { array, long, struct } from '../struct.ts';
+import { CAPABILITY } from '../tasks/credentials.ts';
 import type { Outcome } from '../waiting.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { fromHere } from './names.ts';
@@ -17,6 +18,7 @@ const [AT_SYMLINK_NOFOLLOW, AT_EMPTY_PATH] = [0x100, 0x1000];
 const [UTIME_NOW, UTIME_OMIT] = [(1 << 30) - 1, (1 << 30) - 2];
 const INODES = 1_000_000;
 const X_OK = 1;
+const W_OK = 2;
 const [NAME_MAX, ST_VALID] = [255, 0x20];
 // biome-ignore format: a table
 const STATFS = struct({
@@ -55,11 +57,34 @@ function change(caller: Caller, call: ChangingCall): Outcome {
 
 const stat = ({ memory }: Caller, { status, mount }: Target, at: number, encode = statBytes): number =>
   memory.write(at, encode(status, mount));
-const chmod = (caller: Caller, { file }: Target, mode: number): Outcome => change(caller, ['chmod', file, mode]);
 
-/** Programs do not run as root, so they cannot give a file away. */
-function chown(_target: Target, ...ids: number[]): number {
-  return ids.every((id) => id === -1 || id === USER_ID) ? 0 : fail('EPERM');
+function isInImage({ process: { job } }: Caller, file: Target['file']): boolean {
+  return (
+    typeof file === 'string' &&
+    file.startsWith('/') &&
+    Boolean(job.container?.entry(file)) &&
+    !job.storage.files.knows(file)
+  );
+}
+
+function chmod(caller: Caller, { file }: Target, mode: number): Outcome {
+  if (!isInImage(caller, file)) return change(caller, ['chmod', file, mode]);
+  return caller.process.job.container!.changeAttributes(String(file), { mode: mode & 0o7777 });
+}
+
+function chown(caller: Caller, { file, status }: Target, user: number, group: number): number {
+  const { credentials, job } = caller.process;
+  const uid = user === -1 ? status.uid : user;
+  const gid = group === -1 ? status.gid : group;
+  if (uid === status.uid && gid === status.gid) return 0;
+  const isOwner = uid === status.uid && uid === credentials.owner.uid;
+  const isMember = gid === credentials.owner.gid || credentials.groups.includes(gid);
+  if (!credentials.has(CAPABILITY.CHOWN) && !(isOwner && isMember)) fail('EPERM');
+  if (isInImage(caller, file)) return job.container!.changeAttributes(String(file), { uid, gid });
+  // Scripts also give their standard output away, whose owner does not matter here.
+  if (typeof file === 'number' || (file.startsWith('/') && job.storage.files.knows(file)))
+    job.storage.now(['chown', file, uid, gid]);
+  return 0;
 }
 
 /** `unitNs` is 1 for two of `timespec`, and 1,000 for two of `timeval`, which has the same layout. */
@@ -78,6 +103,7 @@ function utimensat(caller: Caller, dirfd: number, pathAt: number, at: number, fl
 
 function faccessat2(caller: Caller, dirfd: number, pathAt: number, mode: number, flags: number): number {
   const found = findExisting(caller, caller.memory.text(pathAt), !(flags & AT_SYMLINK_NOFOLLOW), dirfd);
+  if (mode & W_OK && caller.process.job.container?.isReadOnly(found.path)) fail('EROFS');
   return mode & X_OK && !isExecutable(caller.process, found) ? fail('EACCES') : 0;
 }
 
@@ -135,12 +161,15 @@ export const ATTRIBUTE_CALLS: Calls = {
   chmod: ['sx', (caller, pathAt, mode) => chmod(caller, named(caller, pathAt), mode)],
   fchmod: ['fx', (caller, fd, mode) => chmod(caller, opened(caller, fd), mode)],
   fchmodat: ['fsx', (caller, dirfd, pathAt, mode) => chmod(caller, named(caller, pathAt, 0, dirfd), mode)],
-  chown: ['sii', (caller, pathAt, user, group) => chown(named(caller, pathAt), user, group)],
-  lchown: ['sii', (caller, pathAt, user, group) => chown(named(caller, pathAt, AT_SYMLINK_NOFOLLOW), user, group)],
-  fchown: ['fii', (caller, fd, user, group) => chown(opened(caller, fd), user, group)],
+  chown: ['sii', (caller, pathAt, user, group) => chown(caller, named(caller, pathAt), user, group)],
+  lchown: [
+    'sii',
+    (caller, pathAt, user, group) => chown(caller, named(caller, pathAt, AT_SYMLINK_NOFOLLOW), user, group),
+  ],
+  fchown: ['fii', (caller, fd, user, group) => chown(caller, opened(caller, fd), user, group)],
   fchownat: [
     'fsiix',
-    (caller, dirfd, pathAt, user, group, flags) => chown(named(caller, pathAt, flags, dirfd), user, group),
+    (caller, dirfd, pathAt, user, group, flags) => chown(caller, named(caller, pathAt, flags, dirfd), user, group),
   ],
   utimes: ['sp', (caller, pathAt, at) => utimes(caller, named(caller, pathAt), at, 1_000)],
   utimensat: ['fspx', utimensat],

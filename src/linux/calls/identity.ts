@@ -1,6 +1,6 @@
-/** What a program learns about its user, its limits and its machine. None of it comes from the real ones. */
+/** What a program learns about its limits and its machine. None of it comes from the real ones. */
 
-import { fail, ints, longBytes, padded, USER_ID, unsupported } from '../abi.ts';
+import { fail, ints, longBytes, padded, unsupported } from '../abi.ts';
 import { constantName } from '../constant-names.ts';
 import { DESCRIPTORS_MAX } from '../files/descriptors.ts';
 import { ENDLESS_READ_BYTES } from '../files/plain-files.ts';
@@ -8,6 +8,7 @@ import { RESIDENT_BYTES, TICK_NS } from '../files/process-folder.ts';
 import { KERNEL_RELEASE, MEMORY_BYTES } from '../host.ts';
 import { TIMER_SLACK_NS } from '../lateness.ts';
 import { array, chars, int, long, struct, u16, u64 } from '../struct.ts';
+import { LAST_CAPABILITY, ROOT_CAPABILITIES } from '../tasks/credentials.ts';
 import { checkedSignal } from '../tasks/signals.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { processOf, RUSAGE } from './processes.ts';
@@ -32,16 +33,19 @@ const SYSINFO = struct({
   totalswap: long, freeswap: long, procs: u16, totalhigh: long, freehigh: long, mem_unit: int,
 });
 const TMS = struct({ tms_utime: long, tms_stime: long, tms_cutime: long, tms_cstime: long });
-const CAP_USER_DATA = array(struct({ effective: int, permitted: int, inheritable: int }), 2);
 const [SCHED_OTHER, SCHED_FIFO, SCHED_RR] = [0, 1, 2];
 const TASK_COMM_LEN = 16;
 const [PR_SET_PDEATHSIG, PR_SET_NAME, PR_GET_NAME] = [1, 15, 16];
+const PR_SET_KEEPCAPS = 8;
+const PR_CAPBSET_READ = 23;
+const PR_SET_CHILD_SUBREAPER = 36;
+const PR_GET_CHILD_SUBREAPER = 37;
+/** Scripts in images raise their limit of descriptors up to Docker's. */
+const DOCKER_DESCRIPTORS = 1n << 20n;
 /** The answers to the operations of `prctl` that change nothing in a simulation. */
 const FIXED_ANSWERS = new Map([
   [3, 1], // PR_GET_DUMPABLE
   [4, 0], // PR_SET_DUMPABLE
-  [8, 0], // PR_SET_KEEPCAPS
-  [23, 0], // PR_CAPBSET_READ
   [27, 0], // PR_GET_SECUREBITS
   [29, 0], // PR_SET_TIMERSLACK
   [30, TIMER_SLACK_NS], // PR_GET_TIMERSLACK
@@ -56,13 +60,14 @@ const FIXED_ANSWERS = new Map([
 
 /** Only the limit on descriptors is enforced. */
 function prlimit64(caller: Caller, pid: number, resource: number, at: number, oldAt: number): number {
-  const { limits, descriptors } = processOf(caller, pid);
+  const { limits, descriptors, job } = processOf(caller, pid);
   if (resource < 0 || resource >= RLIM_NLIMITS) fail('EINVAL');
   const before = limits.get(resource) ?? USUAL_LIMITS.get(resource) ?? UNLIMITED;
   if (at !== 0) {
     const asked = caller.memory.get(RLIMIT, at);
     if (asked.rlim_cur > asked.rlim_max) fail('EINVAL');
-    if (asked.rlim_max > before.rlim_max) fail('EPERM');
+    const mayRaise = job.container && resource === RLIMIT_NOFILE && asked.rlim_max <= DOCKER_DESCRIPTORS;
+    if (asked.rlim_max > before.rlim_max && !mayRaise) fail('EPERM');
     limits.set(resource, asked);
     if (resource === RLIMIT_NOFILE) descriptors.limit = Number(asked.rlim_cur);
   }
@@ -77,14 +82,19 @@ function prctl({ thread, process, memory }: Caller, operation: number, argument:
       .split('\0')[0]!;
   else if (operation === PR_GET_NAME) memory.write(argument, padded(TASK_COMM_LEN, Buffer.from(thread.name)));
   else if (operation === PR_SET_PDEATHSIG) process.parentDeathSignal = checkedSignal(argument);
+  else if (operation === PR_SET_KEEPCAPS) process.credentials.keepsCapabilities = argument !== 0;
+  else if (operation === PR_SET_CHILD_SUBREAPER) process.isSubreaper = argument !== 0;
+  else if (operation === PR_GET_CHILD_SUBREAPER) memory.write(argument, ints(Number(process.isSubreaper)));
+  else if (operation === PR_CAPBSET_READ)
+    return argument > LAST_CAPABILITY ? fail('EINVAL') : Math.floor(ROOT_CAPABILITIES / 2 ** argument) % 2;
   else return FIXED_ANSWERS.get(operation) ?? unsupported(`prctl with ${constantName('PR_', operation)}`, 'EINVAL');
   return 0;
 }
 
-function uname({ host, memory }: Caller, at: number): number {
+function uname({ process, memory }: Caller, at: number): number {
   const bytes = UTSNAME.encode({
     sysname: 'Linux',
-    nodename: host.surroundings.machine.name,
+    nodename: process.job.hostname,
     release: KERNEL_RELEASE,
     version: '#1 SMP',
     machine: 'x86_64',
@@ -134,12 +144,6 @@ function getrandom({ host, memory }: Caller, at: number, length: number): number
     : memory.scatter([[at, length]], host.randomBytes(Math.min(length, ENDLESS_READ_BYTES)));
 }
 
-/** A user who is not root can only stay who they are. */
-const setIds = (count: number): Calls[string] => [
-  'i'.repeat(count),
-  (_caller, ...ids) => (ids.slice(0, count).every((id) => id === -1 || id === USER_ID) ? 0 : fail('EPERM')),
-];
-
 const fillWith =
   (value: number): Handler =>
   ({ memory }, ...addresses) => {
@@ -148,21 +152,6 @@ const fillWith =
   };
 
 export const IDENTITY_CALLS: Calls = {
-  getuid: ['', () => USER_ID],
-  geteuid: ['', () => USER_ID],
-  getgid: ['', () => USER_ID],
-  getegid: ['', () => USER_ID],
-  getresuid: ['ppp', fillWith(USER_ID)],
-  getresgid: ['ppp', fillWith(USER_ID)],
-  getgroups: ['ip', () => 0],
-  setgroups: ['ip', () => fail('EPERM')],
-  setuid: setIds(1),
-  setgid: setIds(1),
-  setreuid: setIds(2),
-  setregid: setIds(2),
-  setresuid: setIds(3),
-  setresgid: setIds(3),
-  capget: ['pp', ({ memory }, _headerAt, at) => memory.writeIfAsked(at, Buffer.alloc(CAP_USER_DATA.size))],
   umask: ['x', umask],
   getrlimit: ['ip', (caller, resource, at) => prlimit64(caller, 0, resource, 0, at)],
   setrlimit: ['ip', (caller, resource, at) => prlimit64(caller, 0, resource, at, 0)],

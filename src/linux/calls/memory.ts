@@ -1,6 +1,6 @@
 /** Mappings of files, and shared memory. Of anonymous mappings, only large parts of a heap get here. */
 
-import { fail, PAGE_BYTES, PROT, USER_ID } from '../abi.ts';
+import { fail, PAGE_BYTES, PROT } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { MemoryFile } from '../files/mapped-files.ts';
 import { FLAG } from '../files/open-file.ts';
@@ -55,8 +55,9 @@ function mmap(
     const address = mapReal(file.entry.real, FLAG.O_RDONLY);
     if (address < 0 || !(rights & PROT.EXEC)) return address;
     process.job.tree.loaded.set(file.name, file.entry.real);
-    replaceRandomDevice(thread.tracee, file.entry.real, { address, length, offset, rights });
-    addCode(host, thread, { path: file.name, real: file.entry.real, address, length, offset });
+    const code = { path: file.name, real: file.entry.real, address, length, offset };
+    replaceRandomDevice(thread.tracee, { ...code, rights });
+    addCode(host, thread, code);
     return address;
   }
   if (!(file instanceof DiskFile) || file.inode.kind !== 'file') fail('ENODEV');
@@ -122,12 +123,13 @@ function shmdt({ process, thread }: Caller, at: number): number {
   return thread.tracee.perform('munmap', at, length);
 }
 
-function shmctl({ host, memory }: Caller, id: number, command: number, at: number): number {
+function shmctl({ host, memory, process }: Caller, id: number, command: number, at: number): number {
   const segment = host.segments.get(id) ?? fail('EINVAL');
   if (command === IPC.RMID) segment.key = IPC.PRIVATE;
   if ((command & 0xff) !== IPC.STAT) return 0;
   const mappings = [...host.processes.values()].flatMap((each) => (each.hasEnded ? [] : [...each.mappings.values()]));
-  const shm_perm = { key: segment.key, uid: USER_ID, gid: USER_ID, cuid: USER_ID, cgid: USER_ID, mode: 0o600 };
+  const { uid, gid } = process.credentials.owner;
+  const shm_perm = { key: segment.key, uid, gid, cuid: uid, cgid: gid, mode: 0o600 };
   const shm_nattch = mappings.filter((each) => each.segment === id).length;
   return memory.write(at, SHMID_DS.encode({ shm_perm, shm_segsz: segment.size, shm_nattch }));
 }

@@ -141,7 +141,8 @@ function getcwd(caller: Caller, at: number, size: number): number {
 
 /** It is a deleted file on the disk, so it takes space there. */
 function memfd_create(caller: Caller, _nameAt: number, flags: number): Outcome {
-  const path = `/tmp/.memfd-${caller.host.nextId()}`;
+  // An image need not have /tmp.
+  const path = `${caller.process.job.container ? '/dev/shm' : '/tmp'}/.memfd-${caller.host.nextId()}`;
   const how = FLAG.O_RDWR | FLAG.O_CREAT | FLAG.O_TRUNC | (flags & MFD_CLOEXEC ? FLAG.O_CLOEXEC : 0);
   return then(openAt(caller, { path, entry: null }, how, 0o777), (fd) => changeAt(caller, ['unlink', path], () => fd));
 }

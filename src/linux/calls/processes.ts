@@ -157,7 +157,7 @@ export const PROCESS_CALLS: Calls = {
   wait4: ['ipxp', wait4],
   waitid: ['iipx', waitid],
   getpid: ['', ({ process }) => process.pid],
-  getppid: ['', ({ process }) => process.parent?.pid ?? 1],
+  getppid: ['', ({ process }) => process.parentPid],
   getpgrp: ['', ({ process }) => process.group],
   getpgid: ['i', (caller, pid) => processOf(caller, pid).group],
   getsid: ['i', (caller, pid) => processOf(caller, pid).session],

@@ -38,7 +38,7 @@ export function destination(caller: Caller, socket: Socket, at: number, length: 
 function newSocket({ host, process }: Caller, family: number, typeAndFlags: number, protocol: number): Socket {
   const type = typeAndFlags & SOCK_TYPE_MASK;
   if (family === AF.UNIX && (type === SOCK.STREAM || type === SOCK.DGRAM || type === SOCK.SEQPACKET))
-    return new UnixSocket(host, type, process.pid);
+    return new UnixSocket(host, type, { pid: process.pid, ...process.credentials.owner });
   if (family === AF.NETLINK && protocol === 0) return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
   if (family === AF.NETLINK) unsupported(`a socket for ${constantName('NETLINK_', protocol)}`, 'EPROTONOSUPPORT');
   if (family !== AF.INET && family !== AF.INET6)

@@ -23,6 +23,7 @@ import { SPLICE_CALLS } from './splice.ts';
 import { THREAD_CALLS } from './threads.ts';
 import { TIME_CALLS } from './time.ts';
 import { TRANSFER_CALLS } from './transfer.ts';
+import { USER_CALLS } from './users.ts';
 
 const SIMULATED: Calls = {
   ...TRANSFER_CALLS,
@@ -43,6 +44,7 @@ const SIMULATED: Calls = {
   ...THREAD_CALLS,
   ...PROCESS_CALLS,
   ...IDENTITY_CALLS,
+  ...USER_CALLS,
 };
 
 /**

@@ -7,10 +7,11 @@ import { KERNEL_RELEASE, type LinuxHost, MEMORY_BYTES } from '../host.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
 import { BUFFER_BYTES_MAX } from '../net/options.ts';
 import { SOCKET_TABLES } from '../net/tables.ts';
-import type { Process } from '../tasks/tasks.ts';
+import { LAST_CAPABILITY } from '../tasks/credentials.ts';
+import { INIT_PID, type Process } from '../tasks/tasks.ts';
 import type { Entry, OpenFile } from './open-file.ts';
 import { DEVICES, Device } from './plain-files.ts';
-import { PROCESS_FILES } from './process-folder.ts';
+import { PROCESS_FILES, RESIDENT_BYTES } from './process-folder.ts';
 import { madeUpStatus } from './status.ts';
 
 /** Who looks at a path. */
@@ -22,7 +23,7 @@ export interface Viewer {
 const perCore = ({ process }: Viewer, text: (core: number) => string): string =>
   Array.from({ length: process.job.cores }, (_, core) => text(core)).join('\n');
 const coreList = ({ process: { job } }: Viewer): string => (job.cores === 1 ? '0' : `0-${job.cores - 1}`);
-const hostName = ({ host }: Viewer): string => host.surroundings.machine.name;
+const hostName = ({ process }: Viewer): string => process.job.hostname;
 const uuid = (hex: string): string => hex.replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 const machineId = ({ host }: Viewer, boot = 0): string => `f${host.surroundings.machine.id}f${boot}`.padStart(32, '1');
 const KILOBYTES = MEMORY_BYTES / 1_024;
@@ -64,6 +65,7 @@ const TEXTS = new Map<string, string | ((viewer: Viewer) => string)>([
   ['/proc/filesystems', 'nodev\tproc\nnodev\ttmpfs\n\text4'],
   ['/proc/sys/kernel/hostname', hostName],
   ['/proc/sys/kernel/osrelease', KERNEL_RELEASE],
+  ['/proc/sys/kernel/cap_last_cap', `${LAST_CAPABILITY}`],
   ['/proc/sys/kernel/pid_max', '4194304'],
   ['/proc/sys/kernel/random/uuid', ({ host }) => uuid(host.randomBytes(16).toString('hex'))],
   ['/proc/sys/kernel/random/boot_id', (viewer) => uuid(machineId(viewer, viewer.host.surroundings.machine.boot.atUs))],
@@ -76,6 +78,10 @@ const TEXTS = new Map<string, string | ((viewer: Viewer) => string)>([
   ['/sys/devices/system/cpu/online', coreList],
   ['/sys/devices/system/cpu/possible', coreList],
   ['/sys/devices/system/cpu/present', coreList],
+  ['/sys/fs/cgroup/cgroup.controllers', 'cpu memory'],
+  ['/sys/fs/cgroup/cpu.max', 'max 100000'],
+  ['/sys/fs/cgroup/memory.max', 'max'],
+  ['/sys/fs/cgroup/memory.current', `${RESIDENT_BYTES}`],
   ['/sys/kernel/mm/transparent_hugepage/enabled', 'always madvise [never]'],
 ]);
 
@@ -113,8 +119,18 @@ function processEntry(process: Process, path: string, name: string): Entry | nul
   return opened === undefined ? null : descriptorLink(path, opened);
 }
 
+/** A container has its own /etc, and only a container has a control group. */
+const isMadeUpFor = ({ process }: Viewer, path: string): boolean =>
+  process.job.container ? isKernelPath(path) && path !== '/dev/shm' : !path.startsWith('/sys/fs');
+
+/** The init of a container is no process here. Scripts write to its output, which is that of its child. */
+function processAt({ host, process: { job } }: Viewer, pid: number): Process | undefined {
+  return host.processes.get(pid === INIT_PID && job.container?.options.hasInit ? job.firstPid : pid);
+}
+
 export function madeUpEntry(viewer: Viewer, path: string): Entry | null {
   const { host } = viewer;
+  if (!isMadeUpFor(viewer, path)) return null;
   const text = TEXTS.get(path);
   if (text !== undefined) {
     const read = (): string => `${typeof text === 'string' ? text : text(viewer)}\n`;
@@ -136,14 +152,15 @@ export function madeUpEntry(viewer: Viewer, path: string): Entry | null {
       open: () => new Device(path, (length) => host.randomBytes(length)),
     };
   const [, pid, name = ''] = OF_PROCESS.exec(path) ?? [];
-  const process = host.processes.get(Number(pid));
+  const process = processAt(viewer, Number(pid));
   if (process !== undefined) return processEntry(process, path, name);
   return PATHS.some((each) => each.startsWith(`${path}/`)) ? folder(path) : null;
 }
 
-export function madeUpNames({ host }: Viewer, path: string): string[] {
+export function madeUpNames(viewer: Viewer, path: string): string[] {
+  const { host } = viewer;
   const [, pid, name] = OF_PROCESS.exec(path) ?? [];
-  const process = host.processes.get(Number(pid));
+  const process = processAt(viewer, Number(pid));
   if (process === undefined) {
     const fixed = PATHS.filter((each) => each.startsWith(`${path}/`)).map(
       (each) => each.slice(path.length + 1).split('/')[0]!,

@@ -21,18 +21,26 @@ export function changeAt(
   finish?: (result: number) => Outcome,
   instead?: Instead,
 ): Outcome {
-  const { overlay, storage } = viewer.process.job;
+  const { overlay, storage, container } = viewer.process.job;
   const path = call[1] as string;
   const before = entryAt(viewer, path);
   const hasSecondPath = call[0] === 'rename' || call[0] === 'link';
-  if (isKernelPath(path) || before?.text !== undefined || (hasSecondPath && isKernelPath(call[2]))) fail('EACCES');
+  if (before?.text !== undefined && container === undefined) fail('EACCES');
+  for (const changed of hasSecondPath ? [path, call[2]] : [path]) {
+    if (isKernelPath(changed)) fail('EACCES');
+    container?.requireWritable(changed);
+  }
   const answer = overlay.answer(call);
   if (answer !== PASSED) checked(answer);
   const reportAndFinish = (result: number): Outcome => {
     viewer.host.watches.changedName(call, before);
     return finish?.(result) ?? 0;
   };
-  return storage.change(call, reportAndFinish, instead);
+  return storage.change(call, reportAndFinish, () => {
+    // Other users may have made files while this call waited for the disk.
+    storage.files.inodes.creator = viewer.process.credentials.owner;
+    return instead?.();
+  });
 }
 
 /** Makes the file of a Unix socket or of a named pipe, and gives `finish` its inode number. */

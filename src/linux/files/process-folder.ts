@@ -1,6 +1,7 @@
 /** The contents of /proc/PID. */
 
-import { PAGE_BYTES, USER_ID } from '../abi.ts';
+import { PAGE_BYTES } from '../abi.ts';
+import type { Ids } from '../tasks/credentials.ts';
 import type { Process } from '../tasks/tasks.ts';
 import { mountinfoText, mountsText } from './mounts.ts';
 
@@ -15,25 +16,25 @@ const nameOf = ({ threads }: Process): string => [...threads][0]?.name ?? '';
 const terminated = (words: readonly Buffer[]): string => words.map((word) => `${word}\0`).join('');
 
 function stat(process: Process): string {
-  const { pid, parent, group, session, threads, usedNs, startedNs } = process;
+  const { pid, parentPid, group, session, threads, usedNs, startedNs } = process;
   const ticks = (ns: number): number => Math.floor(ns / TICK_NS);
-  const identity = `${pid} (${nameOf(process)}) ${process.hasEnded ? 'Z' : 'S'} ${parent?.pid ?? 1} ${group} ${session} 0 -1 0`;
+  const identity = `${pid} (${nameOf(process)}) ${process.hasEnded ? 'Z' : 'S'} ${parentPid} ${group} ${session} 0 -1 0`;
   const usage = `0 0 0 0 ${ticks(usedNs)} 0 0 0 20 0 ${threads.size} 0 ${ticks(startedNs)}`;
   const memory = `${VIRTUAL_BYTES} ${RESIDENT_BYTES / PAGE_BYTES} 18446744073709551615 0 0 ${STACK_TOP}`;
   return `${identity} ${usage} ${memory}${' 0'.repeat(24)}\n`;
 }
 
 function status(process: Process): string {
-  const ids = Array(4).fill(USER_ID).join('\t');
+  const ids = ({ real, effective, saved }: Ids): string => [real, effective, saved, effective].join('\t');
   const fields = {
     Name: nameOf(process),
     State: process.hasEnded ? 'Z (zombie)' : 'S (sleeping)',
     Tgid: process.pid,
     Pid: process.pid,
-    PPid: process.parent?.pid ?? 1,
+    PPid: process.parentPid,
     TracerPid: 0,
-    Uid: ids,
-    Gid: ids,
+    Uid: ids(process.credentials.user),
+    Gid: ids(process.credentials.group),
     VmSize: `${VIRTUAL_BYTES / 1_024} kB`,
     VmRSS: `${RESIDENT_BYTES / 1_024} kB`,
     Threads: process.threads.size,

@@ -6,6 +6,7 @@ import { attempt } from '../../plan/attempt.ts';
 import { PAGE_BYTES } from '../abi.ts';
 import type { Entry } from './open-file.ts';
 import { madeUpStatus } from './status.ts';
+import type { Tree } from './tree.ts';
 
 /** Installed software. The rest of the real machine holds state, on which a run must not depend. */
 const SYSTEM_FOLDERS = ['/bin', '/sbin', '/lib', '/lib64', '/usr', '/etc', '/opt', '/nix/store'];
@@ -24,10 +25,8 @@ const PACKAGE = /\/node_modules\/(@[^/]+\/)?[^/]+$/;
 const folderAt = (path: string): Entry => ({ status: madeUpStatus('folder', path, 0o755, PAGE_BYTES) });
 
 /** The real files that Linux programs can read: installed software at its own paths, and the project at /app. */
-export class RealTree implements Project {
-  /** The real paths of the executables and libraries that have been loaded, by the paths that programs use. */
+export class RealTree implements Tree {
   readonly loaded = new Map<string, string>();
-  /** The same for all real files that have been opened, such as scripts and JAR files. */
   readonly opened = new Map<string, string>();
   private readonly project: Project;
   private readonly mounts: readonly string[];

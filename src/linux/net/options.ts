@@ -61,7 +61,10 @@ const READ_ONLY: readonly (readonly [level: number, number: number, name: string
       SOCKET,
       17,
       'SO_PEERCRED',
-      (socket) => ints(socket instanceof UnixSocket ? (socket.peer?.pid ?? 0) : 0, USER_ID, USER_ID),
+      (socket) => {
+        const maker = socket instanceof UnixSocket ? socket.peer?.maker : undefined;
+        return maker ? ints(maker.pid, maker.uid, maker.gid) : ints(0, USER_ID, USER_ID);
+      },
     ],
     [SOCKET, 30, 'SO_ACCEPTCONN', ({ backlog }) => ints(Number(backlog !== null))],
     [SOCKET, 38, 'SO_PROTOCOL', (socket) => ints(protocolOf(socket))],

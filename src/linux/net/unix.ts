@@ -19,8 +19,8 @@ export interface UnixTable {
 
 /** A Unix socket. Like a pipe it is a buffer in memory, and no fault of the network reaches it. */
 export class UnixSocket extends Socket {
-  /** Of the process that made it, for SO_PEERCRED. */
-  readonly pid: number;
+  /** The process that made it, for SO_PEERCRED. */
+  readonly maker: { readonly pid: number; readonly uid: number; readonly gid: number };
   peer: UnixSocket | null = null;
   private readonly table: UnixTable;
   private readonly queue: Message[] = [];
@@ -29,10 +29,10 @@ export class UnixSocket extends Socket {
   private hasReadAll = false;
   private hasWrittenAll = false;
 
-  constructor(table: UnixTable, type: number, pid: number) {
+  constructor(table: UnixTable, type: number, maker: UnixSocket['maker']) {
     super(table.nextId(), AF.UNIX, type);
     this.table = table;
-    this.pid = pid;
+    this.maker = maker;
     this.local = UNNAMED;
   }
 
@@ -81,7 +81,7 @@ export class UnixSocket extends Socket {
     }
     if (other.backlog === null) fail('ECONNREFUSED');
     if (this.peer !== null) fail('EISCONN');
-    const accepted = new UnixSocket(this.table, this.type, other.pid);
+    const accepted = new UnixSocket(this.table, this.type, other.maker);
     accepted.local = other.local;
     this.pairWith(accepted);
     other.backlog.push(accepted);

@@ -21,7 +21,8 @@ export function addCode(host: LinuxHost, thread: Thread, code: CodeMapping): voi
 export function addFirstCode(host: LinuxHost, thread: Thread, real: string): void {
   const mappings = thread.tracee.mappings().filter(({ rights, inode }) => rights.endsWith('xp') && inode !== 0);
   for (const { from, to, offset, inode, path } of mappings) {
-    const file = inode === mappings[0]!.inode ? { path: thread.process.executable, real } : { path, real: path };
+    const seen = [...(thread.process.job.container?.loaded ?? [])].find(([, each]) => each === path)?.[0] ?? path;
+    const file = inode === mappings[0]!.inode ? { path: thread.process.executable, real } : { path: seen, real: path };
     addCode(host, thread, { ...file, address: from, length: to - from, offset });
   }
 }

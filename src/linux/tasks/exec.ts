@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
 import { OPEN } from '../../kernel/calls.ts';
 import { checked, fail } from '../abi.ts';
+import { loaderOf, mapProgram } from '../container/loader.ts';
 import { type Found, findExisting, isExecutable } from '../files/paths.ts';
 import { readReal } from '../files/plain-files.ts';
 import type { LinuxHost } from '../host.ts';
 import { Breakpoints } from '../tracing/breakpoints.ts';
-import { Tracee } from '../tracing/tracee.ts';
+import { AUXILIARY, Tracee } from '../tracing/tracee.ts';
 import { addFirstCode } from './code.ts';
 import { addThread, cancelRequests, endThread } from './lifetime.ts';
 import { IGNORE_HANDLER } from './signals.ts';
@@ -37,17 +38,26 @@ function binaryOf(
   asked: string,
   argv: readonly Buffer[],
   depth = 0,
-): { path: string; real: string; argv: readonly Buffer[] } {
+): Found & { real: string; argv: readonly Buffer[] } {
   const found = findExisting({ host, process }, asked);
   if (found.entry.status.kind !== 'file' || !isExecutable(process, found)) fail('EACCES');
   const real = realPathOf(host, process, found);
   const head = readReal(real, 0, HEAD_BYTES);
-  if (head.toString('latin1', 0, 5) === '\x7fELF\x02' && head[18] === MACHINE_X86_64)
-    return { path: found.path, real, argv };
+  if (head.toString('latin1', 0, 5) === '\x7fELF\x02' && head[18] === MACHINE_X86_64) return { ...found, real, argv };
   const [, interpreter = '', option = ''] = /^#![ \t]*([^ \t\n]+)([^\n]*)/.exec(head.toString()) ?? fail('ENOEXEC');
   if (depth === SCRIPTS_MAX) fail('ELOOP');
   const words = [interpreter, option.trim(), asked].filter((word) => word !== '').map((word) => Buffer.from(word));
   return binaryOf(host, process, interpreter, [...words, ...argv.slice(1)], depth + 1);
+}
+
+/** The real path of the loader that a binary in a container names. Linux itself finds that of any other binary. */
+function loaderIn(host: LinuxHost, process: Process, real: string): string | undefined {
+  const named = process.job.container && loaderOf(real);
+  if (named === undefined) return undefined;
+  const found = findExisting({ host, process }, named);
+  const loader = found.entry.status.kind === 'file' ? realPathOf(host, process, found) : fail('EACCES');
+  // Linux would look for the loader's own loader on the real machine.
+  return loaderOf(loader) === undefined ? loader : fail('ENOEXEC');
 }
 
 /**
@@ -61,8 +71,23 @@ export function execute(
   words: readonly Buffer[],
   env: readonly Buffer[],
 ): Thread {
-  const { path, real, argv } = binaryOf(host, process, asked, words);
-  const tracee = Tracee.spawn(host.addon, real, argv, env, host.randomBytes(16));
+  const { path, entry, real, argv } = binaryOf(host, process, asked, words);
+  const loader = loaderIn(host, process, real);
+  const tracee = Tracee.spawn(host.addon, loader ?? real, argv, env, host.randomBytes(16));
+  try {
+    if (loader !== undefined) mapProgram(tracee, real, loader);
+  } catch (error) {
+    tracee.end();
+    throw error;
+  }
+  process.credentials.execute(entry.status);
+  const { user, group } = process.credentials;
+  tracee.setAuxiliary({
+    [AUXILIARY.UID]: user.real,
+    [AUXILIARY.EUID]: user.effective,
+    [AUXILIARY.GID]: group.real,
+    [AUXILIARY.EGID]: group.effective,
+  });
   const { descriptors, actions, timers } = process;
   cancelRequests(process);
   for (const thread of process.threads) endThread(host, thread);

@@ -1,10 +1,11 @@
 import type { Closable } from '../../kernel/calls.ts';
 import { Overlay } from '../../kernel/overlay.ts';
 import type { CodeStack } from '../../sim/events.ts';
+import { Container } from '../container/container.ts';
 import type { Watches } from '../files/inotify.ts';
 import type { MappedFiles } from '../files/mapped-files.ts';
-import type { RealTree } from '../files/real-tree.ts';
 import { Storage } from '../files/storage.ts';
+import type { Tree } from '../files/tree.ts';
 import type { SocketOwner } from '../net/socket.ts';
 import { Steps, sentenceOf } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
@@ -24,7 +25,9 @@ interface Shared {
 export class Job implements SocketOwner {
   readonly surroundings: Surroundings;
   readonly launch: Launch;
-  readonly tree: RealTree;
+  readonly tree: Tree;
+  /** Undefined unless it runs from an image. */
+  readonly container: Container | undefined;
   /** The number of cores that its processes see. */
   readonly cores: number;
   readonly overlay: Overlay;
@@ -37,11 +40,12 @@ export class Job implements SocketOwner {
   isAlive = true;
   firstPid = 0;
 
-  constructor(shared: Shared, launch: Launch, tree: RealTree, cores: number) {
+  constructor(shared: Shared, launch: Launch, tree: Tree, cores: number) {
     const { surroundings, mapped, unlocked, watches } = shared;
     this.surroundings = surroundings;
     this.launch = launch;
     this.tree = tree;
+    this.container = tree instanceof Container ? tree : undefined;
     this.cores = cores;
     this.overlay = new Overlay(tree, surroundings.files.files);
     this.steps = surroundings.world.trace.recording
@@ -51,6 +55,10 @@ export class Job implements SocketOwner {
         )
       : undefined;
     this.storage = new Storage(surroundings, this, mapped, unlocked, watches);
+  }
+
+  get hostname(): string {
+    return this.container?.hostname ?? this.surroundings.machine.name;
   }
 
   /** The shared kernel's callbacks only fill buffers and wake threads. No code of the program runs in them. */

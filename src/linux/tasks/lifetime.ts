@@ -4,12 +4,12 @@ import type { LinuxHost } from '../host.ts';
 import type { Tracee } from '../tracing/tracee.ts';
 import type { Job } from './job.ts';
 import { ACTION, IGNORE_HANDLER, SI, send, signalName, signalOf, tellParent } from './signals.ts';
-import { Process, Thread } from './tasks.ts';
+import { INIT_PID, Process, Thread } from './tasks.ts';
 
 const THREADS_MAX = 1_000;
 
-export function addProcess(host: LinuxHost, job: Job, parent: Process | null): Process {
-  const process = new Process(host.nextPid(), job, parent, host.clock.nowNs);
+export function addProcess(host: LinuxHost, job: Job, parent: Process | null, pid = host.nextPid()): Process {
+  const process = new Process(pid, job, parent, host.clock.nowNs);
   host.processes.set(process.pid, process);
   process.descriptors.onClose = (file) => {
     for (const thread of process.threads) if (thread.file === file) process.descriptors.keepFor(thread, file);
@@ -58,6 +58,10 @@ const processesOf = (host: LinuxHost, job: Job): Process[] =>
 export const childrenOf = (host: LinuxHost, parent: Process): Process[] =>
   [...host.processes.values()].filter((each) => each.parent === parent);
 
+function adopterAbove({ parent }: Process): Process | null {
+  return parent === null || parent.isSubreaper || parent.pid === INIT_PID ? parent : adopterAbove(parent);
+}
+
 /** `status` is what `wait` reports. */
 export function endProcess(host: LinuxHost, process: Process, status: number): void {
   const { job, parent } = process;
@@ -81,8 +85,9 @@ export function endProcess(host: LinuxHost, process: Process, status: number): v
   cancelRequests(process);
   process.descriptors.closeAll();
   for (const child of childrenOf(host, process)) {
-    child.parent = null;
-    if (child.hasEnded) host.processes.delete(child.pid);
+    child.parent = adopterAbove(process);
+    if (child.hasEnded && child.parent !== null) tellParent(child, child.unreported!);
+    else if (child.hasEnded) host.processes.delete(child.pid);
     else if (child.parentDeathSignal !== 0) send(child, signalOf(child.parentDeathSignal, SI.USER, process.pid));
   }
   const action = parent?.actions.get(SIGNAL.SIGCHLD);

@@ -2,7 +2,7 @@
 
 import { fail, SIGNAL, USER_ID } from '../abi.ts';
 import { int, struct, u64 } from '../struct.ts';
-import type { PendingSignal, Process, Thread } from './tasks.ts';
+import { INIT_PID, type PendingSignal, type Process, type Thread } from './tasks.ts';
 
 const DEFAULT_HANDLER = 0;
 export const IGNORE_HANDLER = 1;
@@ -24,6 +24,8 @@ export const [CONTINUED, STOPPED] = [0xffff, 0x7f];
 /** Real-time signals are queued. Each of the others is pending at most once. */
 const FIRST_QUEUED = 32;
 const IGNORED: readonly number[] = [SIGNAL.SIGCHLD, SIGNAL.SIGCONT, SIGNAL.SIGURG, SIGNAL.SIGWINCH];
+/** Pid 1 ignores the signals for which it has no handler. Linux would let it crash in another way after the last two. */
+const ENDING_INIT: readonly number[] = [SIGNAL.SIGKILL, SIGNAL.SIGABRT, SIGNAL.SIGSEGV];
 export const STOPPING: readonly number[] = [SIGNAL.SIGSTOP, SIGNAL.SIGTSTP, SIGNAL.SIGTTIN, SIGNAL.SIGTTOU];
 
 export const checkedSignal = (number: number): number => (number < 0 || number > SIGRTMAX ? fail('EINVAL') : number);
@@ -54,7 +56,8 @@ export function childSignal(pid: number, status: number): PendingSignal {
 
 export function isIgnored(process: Process, number: number): boolean {
   const handler = process.actions.get(number)?.handler ?? DEFAULT_HANDLER;
-  return handler === IGNORE_HANDLER || (handler === DEFAULT_HANDLER && IGNORED.includes(number));
+  if (handler !== DEFAULT_HANDLER) return handler === IGNORE_HANDLER;
+  return process.pid === INIT_PID ? !ENDING_INIT.includes(number) : IGNORED.includes(number);
 }
 
 export function discard(process: Process, numbers: readonly number[]): void {

@@ -7,6 +7,7 @@ import type { OpenFile } from '../files/open-file.ts';
 import { Breakpoints } from '../tracing/breakpoints.ts';
 import type { Tracee } from '../tracing/tracee.ts';
 import { type Listener, type Wait, WaitQueue } from '../waiting.ts';
+import { Credentials } from './credentials.ts';
 import type { Job } from './job.ts';
 
 export interface SignalAction {
@@ -56,7 +57,7 @@ export class Process {
   readonly pid: number;
   readonly job: Job;
   readonly startedNs: number;
-  /** Null for the first process of a job, and for an orphan. */
+  /** Null for the first process of a job, and for an orphan that nobody has adopted. */
   parent: Process | null;
   group: number;
   session: number;
@@ -69,6 +70,7 @@ export class Process {
   readonly aioContexts = new Map<number, AioContext>();
   /** Its unfinished requests of io_uring. */
   readonly requests = new Set<Closable>();
+  readonly credentials: Credentials;
   folder: string;
   umask: number;
   niceness: number;
@@ -84,6 +86,8 @@ export class Process {
   /** By the id of `timer_create`. The timer of `alarm` has {@link ALARM_TIMER}. */
   readonly timers = new Map<number, IntervalTimer>();
   parentDeathSignal = 0;
+  /** Whether it adopts the orphans among its descendants, as pid 1 does. */
+  isSubreaper = false;
   /** Notified when one of its children calls exec, stops, continues or ends. */
   readonly childChanges = new WaitQueue();
   /** The status that `wait` has not reported yet. */
@@ -102,6 +106,7 @@ export class Process {
     this.group = parent?.group ?? pid;
     this.session = parent?.session ?? pid;
     this.folder = parent?.folder ?? job.launch.folder;
+    this.credentials = parent?.credentials.copy() ?? new Credentials(job.container?.options.user);
     this.umask = parent?.umask ?? 0o022;
     this.niceness = parent?.niceness ?? 0;
     this.executable = parent?.executable ?? '';
@@ -112,8 +117,14 @@ export class Process {
     this.actions = new Map(parent?.actions);
     if (parent !== null) this.descriptors.inherit(parent.descriptors);
   }
+
+  get parentPid(): number {
+    return this.parent?.pid ?? (this.pid === INIT_PID ? 0 : INIT_PID);
+  }
 }
 
+/** Only the first process of a container has it. */
+export const INIT_PID = 1;
 export const ALARM_TIMER = -1;
 
 export class Thread implements Listener {

@@ -45,6 +45,9 @@ function offsetIn(elf: Buffer): number {
 }
 
 interface CodeMapping {
+  /** As the program sees it, and on the real machine. */
+  readonly path: string;
+  readonly real: string;
   readonly address: number;
   readonly length: number;
   readonly offset: number;
@@ -54,12 +57,11 @@ interface CodeMapping {
 /** To be called when a thread has mapped code from a real file. The mapping is private, so the file stays as it is. */
 export function replaceRandomDevice(
   tracee: Tracee,
-  path: string,
-  { address, length, offset, rights }: CodeMapping,
+  { path, real, address, length, offset, rights }: CodeMapping,
 ): void {
   if (!LIBRARY.test(path)) return;
-  if (!offsets.has(path)) offsets.set(path, offsetIn(readFileSync(path)));
-  const at = offsets.get(path)! - offset;
+  if (!offsets.has(real)) offsets.set(real, offsetIn(readFileSync(real)));
+  const at = offsets.get(real)! - offset;
   if (at < 0 || at + REPLACEMENT.length > length || tracee.perform('mprotect', address, length, READ_AND_WRITE) < 0)
     return;
   tracee.memory.write(address + at, REPLACEMENT);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { getSystemErrorName } from 'node:util';
 import { UserError } from '../../plan/user-error.ts';
-import { type ErrorName, fail, LimitReached, longBytes, SIGNAL, USER_ID } from '../abi.ts';
+import { type ErrorName, fail, LimitReached, longBytes, SIGNAL } from '../abi.ts';
 import { pointer, struct, u16 } from '../struct.ts';
 import { type Addon, ARGUMENTS_OFFSET, FIRST_LOOK_MS, GATE_OFFSET, SHARED_AT } from './addon.ts';
 import { CALL_NUMBERS } from './call-names.ts';
@@ -24,7 +24,11 @@ const [PID_OFFSET, SIGNAL_OFFSET, STATE_BYTES] = [216, 224, 352];
 /** The `si_code` of the SIGTRAP that `int3` causes. */
 const [SI_CODE_OFFSET, SI_KERNEL] = [SIGNAL_OFFSET + 8, 0x80];
 const VECTOR_BYTES_MAX = 16_384;
-const [AT_UID, AT_EGID, AT_RANDOM, AT_SYSINFO_EHDR] = [11, 14, 25, 33];
+/** The keys of the auxiliary vector. */
+// biome-ignore format: a table
+export const AUXILIARY = {
+  PHDR: 3, PHNUM: 5, BASE: 7, ENTRY: 9, UID: 11, EUID: 12, GID: 13, EGID: 14, RANDOM: 25, SYSINFO_EHDR: 33,
+} as const;
 const [SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, ARCH_SET_CPUID] = [1, 4, 0x1012];
 const FILTER = filterBytes(SHARED_AT + GATE_OFFSET + 2);
 const NUL = Buffer.alloc(1);
@@ -46,6 +50,8 @@ export class Tracee {
   readonly state: Buffer;
   private readonly halves: Int32Array;
   private readonly pid: number;
+  /** The addresses of the values in the auxiliary vector, by their keys. */
+  private auxiliary = new Map<number, number>();
 
   /** Starts a real executable, and leaves it before its first instruction. `random` is 16 bytes. */
   static spawn(addon: Addon, path: string, argv: readonly Buffer[], env: readonly Buffer[], random: Buffer): Tracee {
@@ -111,7 +117,9 @@ export class Tracee {
     const state = Buffer.alloc(STATE_BYTES);
     const result = this.addon.duplicate(this.state, state, Number(sharesMemory));
     if (result < 0) throw new LimitReached(`could not get a real thread (${getSystemErrorName(result)})`);
-    return new Tracee(this.addon, state);
+    const copy = new Tracee(this.addon, state);
+    copy.auxiliary = this.auxiliary;
+    return copy;
   }
 
   end(): void {
@@ -146,8 +154,14 @@ export class Tracee {
     if (this.addon.vectors(this.pid, bytes, 1) < 0) fail('EFAULT');
   }
 
+  /** As the program has got it. Linux's own copy lacks our changes. */
   auxiliaryVector(): Buffer {
-    return readFileSync(`/proc/${this.pid}/auxv`);
+    const pairs = [...this.auxiliary].flatMap(([key, at]) => [longBytes(key), this.memory.peek(at, 8)]);
+    return Buffer.concat([...pairs, Buffer.alloc(16)]);
+  }
+
+  setAuxiliary(values: Readonly<Record<number, number>>): void {
+    for (const [key, at] of this.auxiliary) if (key in values) this.memory.write(at, longBytes(values[key]!));
   }
 
   /** The lines of its real /proc/PID/maps. */
@@ -171,11 +185,9 @@ export class Tracee {
     let at = this.get(REGISTER.rsp) + 8;
     // The auxiliary vector follows the arguments and the environment, each of which ends with a null pointer.
     for (let ends = 0; ends < 2; at += 8) if (memory.long(at) === 0) ends++;
-    for (let key = memory.long(at); key !== 0; key = memory.long((at += 16))) {
-      if (key === AT_SYSINFO_EHDR) memory.write(at + 8, longBytes(SHARED_AT));
-      else if (key === AT_RANDOM) memory.write(memory.long(at + 8), random);
-      else if (key >= AT_UID && key <= AT_EGID) memory.write(at + 8, longBytes(USER_ID));
-    }
+    for (let key = memory.long(at); key !== 0; key = memory.long((at += 16))) this.auxiliary.set(key, at + 8);
+    this.setAuxiliary({ [AUXILIARY.SYSINFO_EHDR]: SHARED_AT });
+    memory.write(memory.long(this.auxiliary.get(AUXILIARY.RANDOM)!), random);
     // Only some processors can trap `cpuid`. On the others this fails, and programs see the real answer.
     this.perform('arch_prctl', ARCH_SET_CPUID, 0);
     const programAt = SHARED_AT + ARGUMENTS_OFFSET;

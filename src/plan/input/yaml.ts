@@ -11,7 +11,9 @@ import {
   isSeq,
   Lexer,
   type Node,
+  type ParseOptions,
   Parser,
+  type SchemaOptions,
 } from 'yaml';
 import type { z } from 'zod';
 import { InputError, Located, MISTAKES_MAX, type Mistake, type Parsed, type Path, wholeFile } from './diagnostics.ts';
@@ -26,10 +28,14 @@ const NESTING_MAX = 64;
 const ALIASED_MAX = 50_000;
 
 /** Reads one document of YAML 1.2 as nodes. @throws InputError */
-function parseYamlNodes(text: string, file: string): Parsed<Document> {
+export function parseYamlNodes(
+  text: string,
+  file: string,
+  options: ParseOptions & SchemaOptions = {},
+): Parsed<Document> {
   if (text.length > LENGTH_MAX) throw wholeFile(file, 'is larger than 16 MiB', 'split it');
   const located: Located = new Located(file, text, (path, atKey) => offsetOf(document, path, atKey));
-  const composer = new Composer({ version: '1.2', stringKeys: true });
+  const composer = new Composer({ version: '1.2', stringKeys: true, ...options });
   const [first, ...others] = composer.compose(tokens(text, located), true, text.length);
   const document = first!;
   const broken = [...document.errors, ...document.warnings]

@@ -18,8 +18,8 @@ const beside = (name: string): URL => new URL(`./${name}${EXTENSION}`, import.me
 
 export const adapterOf = ({ workload }: SystemDefinition): AnyAdapter => programsOf(workload!.adapter)[0]!;
 
-export function runtimeOf({ command, runtime, tools = [] }: AnyAdapter): 'simulated' | 'real' | 'none' {
-  if (command !== undefined) return 'none';
+export function runtimeOf({ command, image, runtime, tools = [] }: AnyAdapter): 'simulated' | 'real' | 'none' {
+  if (command !== undefined || image !== undefined) return 'none';
   return runtime ?? (tools.length > 0 ? 'real' : 'simulated');
 }
 

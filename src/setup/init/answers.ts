@@ -17,6 +17,8 @@ export interface InitOptions {
   readonly name: string | undefined;
   readonly language?: 'go' | 'rust' | 'java' | 'python' | undefined;
   readonly package: string | undefined;
+  /** The path of a Compose file, or `none`. */
+  readonly compose?: string | undefined;
   readonly entry: string | undefined;
   readonly port: number | undefined;
   readonly postgres: boolean | undefined;

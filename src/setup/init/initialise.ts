@@ -3,15 +3,16 @@
 import { basename, dirname } from 'node:path';
 import { findConfig, readConfig } from '../../campaign/config.ts';
 import { shellWord } from '../../plan/shell-word.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import type { Program, SystemDefinition } from '../../system/definition/programs.ts';
 import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
 import { type Boot, boot, Systems, serviceHostOf } from './boot.ts';
+import { composeFileOf, initialiseCompose } from './compose-project.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
-import { languageOf, writeTemplates } from './languages.ts';
+import { CLUSTER_CONFIG, hasNodeService, languageOf, writeTemplates } from './languages.ts';
 import { executablesOf, initialiseLinux } from './linux-project.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
 import { neededChanges } from './repairs/rules.ts';
@@ -56,11 +57,19 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   const present = findConfig();
   const config = present !== undefined && dirname(present) === '.' ? present : CONFIG;
   const hasConfig = config === present;
+  if (hasConfig && (given.compose ?? 'none') !== 'none')
+    throw new UserError(
+      `--compose writes a config, and there is ${config} already`,
+      'remove it, or call compose() in it',
+    );
+  const composeFile = hasConfig ? undefined : composeFileOf(given);
+  if (composeFile !== undefined) return initialiseCompose(composeFile, given);
   const language = languageOf(given);
   if (language !== undefined && (!hasConfig || given.language !== undefined))
     return writeTemplates(language, hasConfig ? config : undefined, given);
   // Such a project's broken config is the error to report, not its lack of a Node service.
-  if (language !== undefined && !mayWrite(config)) await readConfig(config);
+  if ((language !== undefined || (config === CLUSTER_CONFIG && !hasNodeService())) && !mayWrite(config))
+    await readConfig(config);
   const own = mayWrite(config) ? undefined : await definitionIn(config);
   if (own !== undefined && executablesOf(own).length > 0) return initialiseLinux(own, config, given);
   return initialiseNode(config, given, ask, tell);

@@ -20,7 +20,7 @@ interface Template {
   readonly server: readonly string[];
 }
 
-const CONFIG = 'firedrill.config.mjs';
+export const CLUSTER_CONFIG = 'firedrill.config.mjs';
 const FOLDER = 'firedrill-adapter';
 const SYSTEM_PYTHON = '/usr/bin/python3';
 const OWN_PYTHON = '.venv/bin/python';
@@ -61,7 +61,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
 };
 
 /** Any project has a package.json once firedrill is installed in it. */
-function hasNodeService(): boolean {
+export function hasNodeService(): boolean {
   if (!isFile('package.json')) return false;
   const here = new Package('.');
   return [here, ...here.members()].some(serviceOf) || isFile(mainFileOf(here));
@@ -75,24 +75,34 @@ export function languageOf(options: InitOptions): Language | undefined {
   return found === undefined || hasNodeService() ? undefined : found;
 }
 
-const read = (name: string): string =>
+export const readTemplate = (name: string): string =>
   readFileSync(new URL(`../../../examples/adapters/${name}`, import.meta.url), 'utf8');
 
 const listed = (words: readonly string[]): string =>
   words.map((word) => quoted(word === SYSTEM_PYTHON && existsSync(OWN_PYTHON) ? OWN_PYTHON : word)).join(', ');
 
+/** The files of an adapter to fill in, the main one first, and how a config names it. Without a language it is JavaScript. */
+export function adapterTemplate(language: Language | undefined): { expression: string; texts: [string, string][] } {
+  if (language === undefined) {
+    const path = `${FOLDER}/adapter.mjs`;
+    return { expression: `new URL('./${path}', import.meta.url)`, texts: [[path, readTemplate('node/adapter.mjs')]] };
+  }
+  const { files, adapter, build, server } = TEMPLATES[language];
+  const sources = files.map((name): [string, string] => [`${FOLDER}/${name}`, readTemplate(`${language}/${name}`)]);
+  return {
+    expression: `{ command: [${listed(adapter)}] }`,
+    texts: [...sources, [BUILD_SCRIPT, buildScript(build, server)]],
+  };
+}
+
 /** `present` is a config that the project has already. It is kept. */
 export function writeTemplates(language: Language, present: string | undefined, options: InitOptions) {
   const template = TEMPLATES[language];
-  const config = read('config.template')
+  const config = readTemplate('config.template')
     .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))
     .replace('$SERVER', listed(template.server))
     .replace('$ADAPTER', listed(template.adapter));
-  const texts = new Map([
-    [present ?? CONFIG, config],
-    ...template.files.map((name) => [`${FOLDER}/${name}`, read(`${language}/${name}`)] as const),
-    [BUILD_SCRIPT, buildScript(template.build, template.server)],
-  ]);
+  const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapterTemplate(language).texts]);
   const files = new Files();
   for (const [path, text] of texts) files.write(path, text);
   const { written, kept } = files;

@@ -34,14 +34,16 @@ export function buildScript(more: readonly string[], programs: readonly string[]
   return [about, 'set -e', ...(usual ? [usual] : []), ...more, ''].join('\n');
 }
 
-/** The executables that a definition names. There are none if one of its services is a Node program. */
+/** The executables and images that a definition names. There are none if one of its services is a Node program. */
 export function executablesOf({ services = {}, operations }: SystemDefinition): string[] {
   const programs = Object.values(services)
     .flat()
     .map(Object)
     .filter((part) => !('server' in part));
-  if (programs.length === 0 || !programs.every(({ command }) => Array.isArray(command))) return [];
-  return [...new Set([...programs.map(({ command }) => String(command[0])), ...(operations?.tools ?? [])])];
+  if (programs.length === 0 || !programs.every(({ command, image }) => image || Array.isArray(command))) return [];
+  return [
+    ...new Set([...programs.map(({ command, image }) => String(image ?? command[0])), ...(operations?.tools ?? [])]),
+  ];
 }
 
 export async function initialiseLinux(definition: SystemDefinition, config: string, options: InitOptions) {

@@ -9,6 +9,7 @@ import type { World } from '../definition/definition.ts';
 import { nodeHostsOf } from '../definition/hosts.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { isReadiness, SETUP_HOST, stepsOf } from '../definition/startup.ts';
+import { StartOrder } from './start-order.ts';
 import { Step } from './step.ts';
 
 const POLL_US = 50 * MS;
@@ -24,6 +25,7 @@ export class StartupRun {
   private readonly installations: readonly Installation[];
   private readonly view: World;
   private host: Machine | undefined;
+  private order: StartOrder | undefined;
   /** The steps of `setup`, and then those of `ready`. */
   private once: Step[] = [];
   private readonly afterStart = new Map<Machine, { readonly step: Step; starts: number }>();
@@ -40,6 +42,13 @@ export class StartupRun {
   start(): void {
     const { engine, definition } = this;
     const steps = stepsOf(definition);
+    if (this.installations.some(({ units }) => units[0]?.image.commands?.container)) {
+      this.order = new StartOrder(engine, this.installations, Object.keys(definition.jobs ?? {}), this.isRestored);
+      engine.repeat(POLL_US, () => {
+        this.order!.poll();
+        return POLL_US;
+      });
+    }
     if (steps.length === 0) return;
     this.host = engine.world.machine(SETUP_HOST)!;
     const installation = this.installations[this.host.id]!;
@@ -58,9 +67,9 @@ export class StartupRun {
     });
   }
 
-  /** The failure of a step is no finding, because the step is repeated. */
+  /** The failure of a step or job is no finding, because it is repeated. */
   contextOf(machine: Machine, around: RunContext): RunContext {
-    if (machine !== this.host) return around;
+    if (machine !== this.host && !Object.hasOwn(this.definition.jobs ?? {}, machine.name)) return around;
     const crashed: RunContext['crashed'] = (host, _unit, error, _code, site) =>
       around.print(host, site === '' ? error : `${error} (${site})`);
     return Object.assign(Object.create(around), { crashed, failed() {} });
@@ -69,7 +78,8 @@ export class StartupRun {
   /** Why the clients cannot start yet; '' when they can. */
   pending(): string {
     const steps = [...this.once, ...this.nodes.flatMap((node) => this.afterStart.get(node)?.step ?? [])];
-    return steps.find(({ isDone }) => !isDone)?.pending ?? (this.asksReady ? this.unmetCondition() : '');
+    const step = this.order?.hasStartedAll === false ? undefined : steps.find(({ isDone }) => !isDone);
+    return step?.pending || this.order?.pending() || (this.asksReady ? this.unmetCondition() : '');
   }
 
   /** `ready` may wait for something that only a first boot shows. After a restart, the workload's first write is enough. */
@@ -84,6 +94,7 @@ export class StartupRun {
   }
 
   private poll(): void {
+    if (this.order?.hasStartedAll === false) return;
     const kernel = this.installations[this.host!.id]!.kernel!;
     this.once.find(({ isDone }) => !isDone)?.poll(kernel);
     for (const [node, after] of this.afterStart) {

@@ -1,11 +1,14 @@
 /** Fetches coverage from JaCoCo's agent in a JVM. By itself the agent writes only at an orderly exit, which runs seldom have. */
-import { resolve } from 'node:path';
+
+import { globSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { keepJacocoData } from '../../campaign/code-coverage/reached.ts';
 import type { Commands } from '../../linux/surroundings.ts';
 import type { Process } from '../../linux/tasks/tasks.ts';
 import { MS } from '../../sim/time.ts';
 import { type Jvm, JvmClasses } from './jvm-classes.ts';
 
+const CLI = /^(jacococli|.*jacoco\.cli.*nodeps)\.jar$/;
 const AGENT = /-javaagent:(\S*jacoco[^\s=]*)=(\S*output=tcpserver\S*)/;
 const MAIN = / (?:-jar (\S+)|(?:(?:-m|--module) \S+\/)?((?:[a-z_]\w*\.)*[A-Z][\w$]*))(?= |$)/;
 const DEFAULT_PORT = 6_300;
@@ -63,10 +66,21 @@ export function watchJacoco(process: Process): void {
     excludes,
   } = Object.fromEntries(options.split(',').map((each) => each.split('=')));
   const [, jar, main = 'java'] = MAIN.exec(argv.join(' ')) ?? [];
-  const real = (path: string): string => job.tree.entry(resolve(folder, path))?.real ?? resolve(folder, path);
-  latest.set(job.tree.opened, {
-    java: real(executable),
+  const { tree, container } = job;
+  const placeOf = (path: string): string =>
+    container?.options.tree.resolve(resolve(folder, path)) ?? resolve(folder, path);
+  const real = (path: string): string => tree.entry(placeOf(path))?.real ?? (container ? '' : placeOf(path));
+  const shown = container ? placeOf : real;
+  const beside = dirname(shown(agent));
+  const cli = (container ? tree.names(beside) : globSync('*.jar', { cwd: beside }).sort()).find((name) =>
+    CLI.test(name),
+  );
+  latest.set(tree.opened, {
+    // The classes are read outside the simulation, where the JVM of an image cannot run.
+    java: container ? 'java' : real(executable),
     agent: real(agent),
+    cli: cli && (container ? real(join(beside, cli)) : join(beside, cli)),
+    shown: { agent: shown(agent), main: jar ? shown(jar) : main },
     main: jar ? real(jar) : main,
     packages: job.launch.packages,
     includes,

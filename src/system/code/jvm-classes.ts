@@ -1,6 +1,5 @@
 /** The user's own classes in a JVM with JaCoCo's agent, in the form in which coverage knows a binary. */
 import { spawnSync } from 'node:child_process';
-import { globSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CodeFunction, CodeLine, OwnCode, UserBinary } from '../../plan/own-code.ts';
@@ -14,13 +13,16 @@ const JAVA_OPTIONS = [
   '-Dstdout.encoding=UTF-8',
 ];
 const OUTPUT_BYTES_MAX = 500_000_000;
-const CLI = '{jacococli,*jacoco.cli*nodeps}.jar';
 const SAMPLED = 'is asked for its coverage twice a second, so the last half second of each JVM is missing';
 
 /** How a JVM was started. All paths are real. */
 export interface Jvm {
   readonly java: string;
   readonly agent: string;
+  /** JaCoCo's command-line tool, if it is beside the agent. */
+  readonly cli: string | undefined;
+  /** How messages name the agent and the main class or file. */
+  readonly shown: { readonly agent: string; readonly main: string };
   /** The main class, or the JAR file that names it. */
   readonly main: string;
   readonly packages: readonly string[] | undefined;
@@ -69,12 +71,11 @@ export class JvmClasses implements UserBinary {
 
   /** `files` are the JAR files and class files that the JVM has opened. */
   constructor(jvm: Jvm, files: readonly string[]) {
-    const [cli] = globSync(CLI, { cwd: dirname(jvm.agent) }).sort();
-    this.path = jvm.main;
+    this.path = jvm.shown.main;
     this.key = JSON.stringify(jvm);
     this.jvm = jvm;
     this.files = files;
-    this.cli = cli && join(dirname(jvm.agent), cli);
+    this.cli = jvm.cli;
   }
 
   code(): OwnCode {
@@ -92,7 +93,11 @@ export class JvmClasses implements UserBinary {
 
   private read(): OwnCode {
     if (this.cli === undefined)
-      return { functions: [], places: [], lack: `needs JaCoCo's jacococli.jar in the folder of ${this.jvm.agent}` };
+      return {
+        functions: [],
+        places: [],
+        lack: `needs JaCoCo's jacococli.jar in the folder of ${this.jvm.shown.agent}`,
+      };
     const methods = this.analyse([])[0]!;
     const places: CodeLine[][] = [];
     for (const [index, { own, lines }] of methods.entries())
@@ -107,12 +112,17 @@ export class JvmClasses implements UserBinary {
     const args = [...JAVA_OPTIONS, '-cp', this.cli!, PROGRAM, classPattern(this.jvm), packages || includes ? '' : main];
     const input = [...this.files, ...execFiles].join('\n');
     // The user's variables could start the agent in this JVM too.
-    const options = { env: { LC_ALL: 'C.UTF-8' }, input, encoding: 'utf8', maxBuffer: OUTPUT_BYTES_MAX } as const;
+    const options = {
+      env: { LC_ALL: 'C.UTF-8', PATH: process.env['PATH'] },
+      input,
+      encoding: 'utf8',
+      maxBuffer: OUTPUT_BYTES_MAX,
+    } as const;
     const { stdout, stderr, status, error } = spawnSync(java, args, options);
     if (status === 0) return stdout.split(/^run\n/m).map((rows) => rows.split('\n').slice(0, -1).map(methodIn));
     throw new UserError(
-      `${this.cli} cannot read the classes of ${main}: ${stderr?.split('\n')[0] || error?.message}`,
-      'run the service with a whole JDK 17 or newer, and use a JaCoCo that supports its version',
+      `${this.cli} cannot read the classes of ${this.path}: ${stderr?.split('\n')[0] || error?.message}`,
+      'run the service with a whole JDK 17 or newer, or for an image put one in PATH, and use a JaCoCo that supports its version',
     );
   }
 }

@@ -17,8 +17,12 @@ import type { Definition } from '../definition/definition.ts';
 import { classesOf } from './jacoco.ts';
 
 const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
+/** The entrypoints of images start a server through these. */
+const WRAPPER = /^(gosu|su-exec|tini|tini-static|dumb-init)$/;
 const LIBRARY = /\.so[.\d]*$/;
 const READERS = new URL('../../linux/symbols/', import.meta.url);
+
+const shownPathOf = ({ path, real, isInImage }: CodeFile): string => (isInImage ? path : real);
 
 export class OwnBinary implements UserBinary {
   readonly binary: Binary;
@@ -28,11 +32,11 @@ export class OwnBinary implements UserBinary {
   private map: CodeMap | undefined;
   private locks: Float64Array | undefined;
 
-  constructor(binary: Binary, key: string, packages: CodeFile['packages']) {
+  constructor(binary: Binary, key: string, file: CodeFile) {
     this.binary = binary;
-    this.path = binary.elf.path;
+    this.path = shownPathOf(file);
     this.key = key;
-    this.packages = packages;
+    this.packages = file.packages;
   }
 
   code(): CodeMap {
@@ -70,13 +74,14 @@ export class OwnBinary implements UserBinary {
 const known = new Map<string, OwnBinary>();
 
 /** Undefined for a file without symbols, an interpreter, and a library without any of the user's code. */
-function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
-  if (INTERPRETER.test(basename(path))) return undefined;
+function ownBinary(file: CodeFile): OwnBinary | undefined {
+  const { path, real, packages } = file;
+  if (INTERPRETER.test(basename(path)) || WRAPPER.test(basename(path))) return undefined;
   if (LIBRARY.test(path) && !path.startsWith(`${HOME}/`) && packages === undefined) return undefined;
   const binary = binaryAt(real);
   if (!binary?.hasSymbols) return undefined;
   const key = JSON.stringify([binary.key, packages]);
-  if (!known.has(key)) known.set(key, new OwnBinary(binary, key, packages));
+  if (!known.has(key)) known.set(key, new OwnBinary(binary, key, file));
   const own = known.get(key)!;
   return LIBRARY.test(path) && own.code().functions.length === 0 ? undefined : own;
 }
@@ -84,7 +89,9 @@ function ownBinary({ path, real, packages }: CodeFile): OwnBinary | undefined {
 const ofMappings = new WeakMap<CodeMapping, OwnBinary | undefined>();
 
 export function ownBinaryIn({ process }: Thread, code: CodeMapping): OwnBinary | undefined {
-  if (!ofMappings.has(code)) ofMappings.set(code, ownBinary({ ...code, packages: process.job.launch.packages }));
+  const { launch, container } = process.job;
+  if (!ofMappings.has(code))
+    ofMappings.set(code, ownBinary({ ...code, packages: launch.packages, isInImage: container !== undefined }));
   return ofMappings.get(code);
 }
 
@@ -100,10 +107,10 @@ function lackOf(files: readonly CodeFile[]): string {
 function binariesOf(images: readonly Image[]): UserBinary[] {
   const programs = images.flatMap(({ commands }) => commands ?? []);
   const all = programs.flatMap((program): UserBinary[] => {
-    const files = program.code();
+    const files = program.code().filter(({ path }) => !WRAPPER.test(basename(path)));
     const own = [...classesOf(program, programs), ...files.flatMap((file) => ownBinary(file) ?? [])];
     if (own.length > 0 || files.length === 0 || program.argv === undefined) return own;
-    return [withoutCode(files[0]!.real, lackOf(files))];
+    return [withoutCode(shownPathOf(files[0]!), lackOf(files))];
   });
   return [...new Map(all.map((each) => [each.key, each])).values()];
 }

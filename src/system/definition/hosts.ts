@@ -21,8 +21,8 @@ export function clientNames({ clients = 3 }: Workload<unknown>): string[] {
 /** For messages: the adapter with its file or executable. */
 export function adapterName({ adapter }: Workload<unknown>): string {
   if (typeof adapter === 'function') return 'the adapter';
-  const { entry = adapter, command } = Object(adapter);
-  return `the adapter ${String(command?.[0] ?? entry)
+  const { entry = adapter, command, image } = Object(adapter);
+  return `the adapter ${String(image ?? command?.[0] ?? entry)
     .split('/')
     .at(-1)}`;
 }

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { clusterKeys, STATE_OF_PROGRAMS } from './cluster-form.ts';
 import { CLIENT_FAULTS } from './definition.ts';
 import { formOf, milliseconds, START_TIME } from './form.ts';
+import { checkImageKeys, IMAGE_KEYS } from './image-programs.ts';
 import type { AnyProgram, Entry } from './programs.ts';
 import { isServerPart } from './servers.ts';
 import { SQLITE } from './sqlite.ts';
@@ -14,12 +15,13 @@ export const programsOf = (part: unknown) =>
 export const ENTRY = z.custom(isEntry, 'expected the URL or path of a file');
 const PATTERNS = z.array(z.instanceof(RegExp));
 const WORD = z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL');
-const COMMAND = z
-  .array(WORD, "expected a list of words, such as ['etcd', '--name', 'n1']")
-  .refine(([first]) => Boolean(first), 'expected an executable as the first word');
+const WORDS = z.array(WORD, "expected a list of words, such as ['etcd', '--name', 'n1']");
+const NO_EXECUTABLE = 'expected an executable as the first word';
+const COMMAND = WORDS.refine(([first]) => Boolean(first), NO_EXECUTABLE);
 const PROGRAM_KEYS = z.strictObject({
   entry: ENTRY.optional(),
-  command: COMMAND.optional(),
+  command: WORDS.optional(),
+  ...IMAGE_KEYS,
   tools: z.array(z.string().min(1)).optional(),
   mounts: z
     .array(
@@ -42,7 +44,12 @@ const PROGRAM_KEYS = z.strictObject({
   instances: z.int().min(1).optional(),
 });
 
-function requireOneStart({ entry, command }: { entry?: unknown; command?: unknown }, context: z.RefinementCtx): void {
+function requireOneStart(program: z.output<typeof PROGRAM_KEYS>, context: z.RefinementCtx): void {
+  const { entry, command, image } = program;
+  checkImageKeys(program, context);
+  if (image !== undefined) return;
+  if (command !== undefined && !command[0])
+    context.addIssue({ code: 'custom', path: ['command'], message: NO_EXECUTABLE });
   if ((entry === undefined) !== (command === undefined)) return;
   const message =
     entry === undefined
@@ -60,6 +67,11 @@ const ADAPTER = z.preprocess(
         ...PROGRAM_KEYS.pick({
           entry: true,
           command: true,
+          image: true,
+          entrypoint: true,
+          user: true,
+          workingDir: true,
+          volumes: true,
           tools: true,
           mounts: true,
           cores: true,
@@ -75,7 +87,10 @@ const ADAPTER = z.preprocess(
       },
     )
     .superRefine(requireOneStart)
-    .refine(({ command, runtime }) => !(command && runtime), '`runtime` is only for an adapter with an `entry`'),
+    .refine(
+      ({ command, image, runtime }) => !((command || image) && runtime),
+      '`runtime` is only for an adapter with an `entry`',
+    ),
 );
 
 const flag = z.boolean().optional();

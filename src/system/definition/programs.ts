@@ -2,6 +2,7 @@ import type { Checks, ClientRequest } from './checks.ts';
 import type { NodeState, StatusRequest, Workload } from './cluster.ts';
 import type { ContainerSettings } from './containers.ts';
 import type { CLIENT_FAULTS, Definition, Outcome, Property } from './definition.ts';
+import type { ImageOptions } from './image-programs.ts';
 import type { OutsideQueries, Queries, ServerPart } from './servers.ts';
 import type { SqliteOptions } from './sqlite.ts';
 import type { Startup } from './startup.ts';
@@ -59,6 +60,18 @@ export interface LinuxProgram extends Omit<Program, 'entry' | 'upgradeTo' | 'sql
   readonly upgradeTo?: Entry | readonly string[];
 }
 
+/** A program that runs from a container image (docs/reference/images.md). Paths in `files` begin at its working folder. */
+export interface ImageProgram extends Omit<Program, 'entry' | 'sqlite' | 'tools' | 'mounts'>, ImageOptions {
+  /** The next image. */
+  readonly upgradeTo?: Entry;
+}
+
+/** An adapter that runs from a container image. */
+export type ImageAdapter = Pick<
+  ImageProgram,
+  'image' | 'entrypoint' | 'command' | 'user' | 'workingDir' | 'volumes' | 'env' | 'root' | 'files' | 'cores'
+>;
+
 /** An adapter in any language, which reads and writes lines of JSON (docs/reference/adapters.md). */
 export type CommandAdapter = Pick<LinuxProgram, 'command' | 'env' | 'root' | 'files' | 'tools' | 'mounts' | 'cores'>;
 
@@ -69,8 +82,8 @@ export interface FileAdapter extends Omit<CommandAdapter, 'command'> {
   readonly runtime?: 'simulated' | 'real';
 }
 
-/** A program whose form has been checked: it has either `entry` or `command`. */
-export type AnyProgram = Partial<LinuxProgram & Pick<Program, 'entry' | 'sqlite'>>;
+/** A program whose form has been checked: it has `entry`, `command` or `image`. */
+export type AnyProgram = Partial<LinuxProgram & ImageOptions & Pick<Program, 'entry' | 'sqlite'>>;
 
 /** A stand-in for somebody else's HTTP API. */
 export interface OutsideApi {
@@ -89,11 +102,20 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
 
 /** Hosts that each run one or several Node or Linux programs, or a real server. */
 export interface SystemDefinition
-  extends Definition<Entry | Program | LinuxProgram | readonly (Entry | Program | LinuxProgram)[] | ServerPart>,
-    Startup<Entry | Program | LinuxProgram> {
+  extends Definition<
+      | Entry
+      | Program
+      | LinuxProgram
+      | ImageProgram
+      | readonly (Entry | Program | LinuxProgram | ImageProgram)[]
+      | ServerPart
+    >,
+    Startup<Entry | Program | LinuxProgram | ImageProgram> {
   atEnd?(outcome: SystemOutcome): unknown;
+  /** Containers that run once at the first start, each on a host of its own. A job is repeated until it exits with 0. */
+  readonly jobs?: Readonly<Record<string, ImageProgram>>;
   /** The adapter is a JavaScript file or any Linux program, whatever the language of the services is. */
-  readonly workload?: Workload<Entry | FileAdapter | CommandAdapter>;
+  readonly workload?: Workload<Entry | FileAdapter | CommandAdapter | ImageAdapter>;
   /** A request for a node's status, `adapter` for the adapter's operation `state`, or `exposed` for Node programs that call `exposeState`. */
   readonly state?: StatusRequest | 'adapter' | 'exposed';
   readonly properties?: Readonly<Record<string, Property<NodeState> | false>>;
@@ -190,8 +212,10 @@ export interface MetricsEndpoint {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** Another version of a service: its entry file or executable, or what differs from the program under `services`. */
-export type Release = Entry | Partial<Pick<Program, 'entry' | 'env' | 'args'> & Pick<LinuxProgram, 'command'>>;
+/** Another version of a service: its entry file, executable or image, or what differs from the program under `services`. */
+export type Release =
+  | Entry
+  | Partial<Pick<Program, 'entry' | 'env' | 'args'> & Pick<ImageOptions, 'command' | 'image' | 'entrypoint'>>;
 
 /** One service as its operators know it. */
 export interface OperatedService {
@@ -254,7 +278,7 @@ export interface OperationsDefinition {
   /** In-house commands by name, each as the shell script that stands in for it. An empty one just succeeds. */
   readonly stubs?: Readonly<Record<string, string>>;
   /** The traffic during a scenario, in the place of `clients`. These programs may run for ever. */
-  readonly load?: Readonly<Record<string, Entry | Program | LinuxProgram>>;
+  readonly load?: Readonly<Record<string, Entry | Program | LinuxProgram | ImageProgram>>;
   /** The pause before a client that has ended starts again. The default is 5,000. */
   readonly pauseMs?: number;
   /** Checks the end of a scenario, in the place of the system's `atEnd`. */

@@ -26,9 +26,11 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
 /** The variables and arguments of every kind of program, wherever it is: a service, a migration, a release or a stand-in. */
 function variablesIn(part: unknown, key: string, depth: number): Variable[] {
   if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part) || depth > DEPTH_MAX) return [];
-  if (Array.isArray(part) && /^(args|command|upgradeTo)$/.test(key)) return optionsIn(part.map(String), key);
+  if (Array.isArray(part) && /^(args|command|entrypoint|healthCheck|upgradeTo)$/.test(key))
+    return optionsIn(part.map(String), key);
   return Object.entries(part).flatMap(([name, value]): Variable[] => {
     if (key === 'files') return settingsIn(name, value);
+    if (name === 'source' && value instanceof URL) return settingsIn(value.pathname, value);
     if (typeof value !== 'string') return variablesIn(value, name, depth + 1);
     return key === 'env' || name === 'password' ? [[name, value]] : [];
   });

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { addressOf } from '../../kernel/packet.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { awaitsContainers, dependencyMistakes } from './dependencies.ts';
 import { checkForm } from './form.ts';
 import type { SystemDefinition } from './programs.ts';
 import { isEntry, PROGRAM } from './programs-form.ts';
@@ -19,6 +20,10 @@ const CONDITION = z
 export const STARTUP_KEYS = {
   setup: z.preprocess((steps) => [steps].flat(), z.array(STEP).min(1)),
   afterStart: STEP,
+  jobs: z.record(
+    z.string(),
+    PROGRAM.refine(({ image }) => image !== undefined, 'expected an `image`'),
+  ),
   ready: z.unknown(),
   saveDisks: z.boolean(),
 };
@@ -27,14 +32,22 @@ function* mistakesOf(definition: SystemDefinition): Generator<string> {
   const { services, clients, auditors, workload, ready = 'first-write', setup, saveDisks } = definition;
   if (saveDisks && setup === undefined && ready === 'first-write')
     yield 'saveDisks needs `setup`, or a `ready` that holds before the first write';
-  if (!hasStartup(definition)) return;
+  yield* dependencyMistakes(definition);
+  if (!hasStartup(definition) && !awaitsContainers(definition)) return;
   if (definition.ready === 'first-write' && workload === undefined) yield "ready: 'first-write' needs a `workload`";
   if (!isReadiness(ready) && (typeof ready === 'string' ? !ready.includes('.') : typeof ready !== 'object'))
     yield "ready: expected 'first-write', { port }, { line }, a function or a program";
-  if (stepsOf(definition).length > 0 && Object.hasOwn({ ...services, ...clients, ...auditors }, SETUP_HOST))
+  if (
+    stepsOf(definition).length > 0 &&
+    Object.hasOwn({ ...services, ...clients, ...auditors, ...definition.jobs }, SETUP_HOST)
+  )
     yield `the host name ${SETUP_HOST} is needed for the programs of setup, afterStart and ready`;
+  const cause =
+    (setup ?? definition.afterStart ?? definition.ready)
+      ? 'setup, afterStart or ready'
+      : 'jobs, dependsOn or healthCheck';
   for (const key of ['journeys', 'episodes', 'shareBoots'])
-    if (Reflect.get(definition, key)) yield `${key} cannot be combined with setup, afterStart or ready`;
+    if (Reflect.get(definition, key)) yield `${key} cannot be combined with ${cause}`;
 }
 
 /** Replaces `{ip:NAME}` in every text. A part without one keeps its identity. */
@@ -58,7 +71,7 @@ function withAddresses(part: unknown, services: readonly string[], path: readonl
   return changes.length === 0 ? part : Object.assign(Array.isArray(part) ? [] : {}, part, Object.fromEntries(changes));
 }
 
-/** The host of the steps is listed among the auditors, because no fault is aimed at those and no scenario repeats them. */
+/** The hosts of steps and jobs are listed among the auditors, because no fault is aimed at those and no scenario repeats them. */
 export function withStartup(given: SystemDefinition): SystemDefinition {
   if (!given?.services) return given;
   const definition = withAddresses(given, Object.keys(given.services), []) as SystemDefinition;
@@ -69,11 +82,14 @@ export function withStartup(given: SystemDefinition): SystemDefinition {
     for (const mistake of mistakesOf(definition)) context.addIssue(mistake);
   });
   checkForm('defineSystem', form, definition);
-  if (!hasStartup(definition)) return definition;
+  if (!hasStartup(definition) && !awaitsContainers(definition)) return definition;
   const steps = stepsOf(definition).map(([, step]) => step);
+  const added = { ...definition.jobs, ...(steps.length > 0 && { [SETUP_HOST]: steps }) };
   return {
     ...definition,
+    // A scenario's definition no longer shows the programs, so this key tells it that containers must come up.
+    ...(!hasStartup(definition) && { jobs: {} }),
     ...(definition.workload === undefined && { episodes: 1, shareBoots: false }),
-    ...(steps.length > 0 && { auditors: { ...auditors, [SETUP_HOST]: steps } }),
+    ...(Object.keys(added).length > 0 && { auditors: { ...auditors, ...added } }),
   };
 }

@@ -22,8 +22,8 @@ export interface Startup<Step> {
 
 export const SETUP_HOST = 'setup';
 
-export function hasStartup({ setup, afterStart, ready }: Startup<unknown>): boolean {
-  return (setup ?? afterStart ?? ready) !== undefined;
+export function hasStartup({ setup, afterStart, ready, jobs }: Startup<unknown> & { readonly jobs?: object }): boolean {
+  return (setup ?? afterStart ?? ready ?? jobs) !== undefined;
 }
 
 export function isReadiness(ready: unknown): ready is Readiness {

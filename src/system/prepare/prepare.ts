@@ -76,10 +76,12 @@ export async function partsFor(
   const { online } = watchdog();
   const images = new Images(definition);
   const compiled = async (program: AnyProgram): Promise<Compiled> => {
-    const own = { given: givenFiles(program), image: await images.of(program) };
+    const image = await images.of(program);
+    const { argv, container } = image.commands ?? {};
+    const own = { given: givenFiles(program, container?.placeOf), image };
     const upgrade = await images.ofUpgrade(program);
     const databases = await embedded.filesOf(program, own, definition);
-    return { ...program, ...own, upgrade, databases };
+    return { ...program, ...own, ...(argv && { command: argv }), defined: program, upgrade, databases };
   };
   const programs = await Promise.all(
     partsOf(definition).map(async ([host, part]) => {

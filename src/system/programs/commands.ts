@@ -21,7 +21,7 @@ import type { Program } from '../definition/programs.ts';
 import { ProgramFaults } from '../faults/program-faults.ts';
 import { tracer } from './tracer.ts';
 
-const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+export const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 
 /** It changes with every library that is installed. Those that a program loads have digests of their own. */
 const LOADER_CACHE = '/etc/ld.so.cache';
@@ -109,7 +109,11 @@ function processorOf(addon: Addon): string {
     .join(' ');
 }
 
-function onHost(host: LinuxHost): void {
+export function machineOf(addon: Addon): Record<string, string> {
+  return { processor: processorOf(addon), kernel: release() };
+}
+
+export function onHost(host: LinuxHost): void {
   const { conditions } = host.surroundings;
   if (conditions instanceof ProgramFaults) conditions.code.attach(host);
 }
@@ -151,8 +155,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
       ),
     digestAt: (path) => digestOf(tree.loaded.get(path) ?? tree.entry(path)?.real ?? ''),
     environment: () => ({
-      processor: processorOf(addon),
-      kernel: release(),
+      ...machineOf(addon),
       ...Object.fromEntries([...tree.loaded].sort().map(([path, real]) => [path, digestOf(real)])),
     }),
   };

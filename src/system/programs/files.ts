@@ -10,9 +10,12 @@ import type { AnyProgram } from '../definition/programs.ts';
 export type GivenFile = readonly [path: string, content: Uint8Array | 'folder' | 'absent'];
 
 /** A program's `files`. Real ones are read here, once for all runs. */
-export function givenFiles({ files = {} }: AnyProgram): GivenFile[] {
+export function givenFiles(
+  { files = {} }: AnyProgram,
+  placeOf = (name: string): string => posix.resolve(HOME, name),
+): GivenFile[] {
   return Object.entries(files).flatMap(([name, content]): GivenFile[] => {
-    const path = posix.resolve(HOME, name);
+    const path = placeOf(name);
     if (content === null) return [[path, 'absent']];
     if (!(content instanceof URL)) return [[path, name.endsWith('/') ? 'folder' : Buffer.from(content)]];
     try {

@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Commands } from '../../linux/surroundings.ts';
 import { compile, imageWithoutEntry, type Loading } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
@@ -16,10 +17,15 @@ function loadingOf({ substitutes = {}, exclude, keep, strictModules }: SystemDef
   return { substitutes: Object.fromEntries(paths), exclude, keep, isStrict: strictModules };
 }
 
-async function withCommands(image: Image, argv: readonly string[] | undefined, program: AnyProgram): Promise<Image> {
-  const commands = (await import('./commands.ts')).commandsOf(argv, program, image.project);
+async function onMachine(image: Image, argv: readonly string[] | undefined, program: AnyProgram): Promise<Image> {
+  return withCommands(image, (await import('./commands.ts')).commandsOf(argv, program, image.project), program);
+}
+
+function withCommands(image: Image, commands: Commands, { cores }: AnyProgram): Image {
+  const { argv, container } = commands;
+  const ofImage = container ? [container.digest, container.settings] : [];
   const digest = (): string =>
-    hash('sha256', JSON.stringify([argv ?? image.digest, program.cores, commands.environment()]));
+    hash('sha256', JSON.stringify([argv ?? image.digest, cores, commands.environment(), ...ofImage]));
   return Object.create(image, { commands: { value: commands }, digest: { get: digest } });
 }
 
@@ -35,6 +41,7 @@ export class Images {
   }
 
   of(program: AnyProgram): Promise<Image> {
+    if (program.image !== undefined) return this.ofContainer(program);
     return program.command === undefined
       ? this.ofEntry(program.entry!, program)
       : this.ofCommand(program.command, program);
@@ -44,6 +51,8 @@ export class Images {
   async ofUpgrade(program: AnyProgram): Promise<Image | null> {
     const { upgradeTo, command } = program;
     if (upgradeTo === undefined) return null;
+    if (program.image !== undefined)
+      return this.ofContainer({ ...program, ...(isEntry(upgradeTo) ? { image: upgradeTo } : { command: upgradeTo }) });
     if (!isEntry(upgradeTo)) return this.ofCommand(upgradeTo, program);
     if (command === undefined) return this.ofEntry(upgradeTo, program);
     return this.ofCommand([upgradeTo instanceof URL ? pathOf(upgradeTo) : upgradeTo, ...command.slice(1)], program);
@@ -56,12 +65,21 @@ export class Images {
     const key = JSON.stringify([path, root]);
     if (!compiled.has(key)) compiled.set(key, compile(path, root, loading, definition.http ?? 'node'));
     const image = await compiled.get(key)!;
-    return program.tools?.length ? withCommands(image, undefined, program) : image;
+    return program.tools?.length ? onMachine(image, undefined, program) : image;
   }
 
   private async ofCommand(argv: readonly string[], program: AnyProgram): Promise<Image> {
-    const root = pathOf(program.root ?? this.definition.root ?? folderOfDefinition(this.definition));
-    return withCommands(await imageWithoutEntry(basename(argv[0]!), root, this.loading), argv, program);
+    return onMachine(await imageWithoutEntry(basename(argv[0]!), this.rootOf(program), this.loading), argv, program);
+  }
+
+  private async ofContainer(program: AnyProgram): Promise<Image> {
+    const root = this.rootOf(program);
+    const commands = await (await import('./containers.ts')).containerCommands(program, root);
+    return withCommands(await imageWithoutEntry(basename(commands.argv![0]!), root, this.loading), commands, program);
+  }
+
+  private rootOf(program: AnyProgram): string {
+    return pathOf(program.root ?? this.definition.root ?? folderOfDefinition(this.definition));
   }
 }
 

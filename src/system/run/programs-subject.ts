@@ -14,6 +14,7 @@ import { DOMAIN, mix1, scale } from '../../sim/mix.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Installation, Kernel } from '../../supervisor/kernel.ts';
 import type { RunContext, Unit } from '../../supervisor/unit.ts';
+import { hostWithAlias } from '../boot/aliases.ts';
 import { StartupRun } from '../boot/startup.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
@@ -221,6 +222,10 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   withSettings<Texts extends object>(texts: Texts): Texts {
     return withSettings(texts, this.definition, this.engine.plan);
+  }
+
+  route(name: string): number | undefined {
+    return hostWithAlias(this.world, this.installations, name);
   }
 
   isServer(host: number): boolean {

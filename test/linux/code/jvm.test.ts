@@ -29,7 +29,8 @@ beforeEach(({ skip }) => skip(agent === '', "FIREDRILL_JACOCO does not name a fo
 function classesWith(more: Partial<Jvm>, files = [jar]): JvmClasses {
   const java = execFileSync('sh', ['-c', 'command -v java'], { encoding: 'utf8' }).trim();
   const unset = { packages: undefined, includes: undefined, excludes: undefined };
-  return new JvmClasses({ java, agent, main: jar, ...unset, ...more }, files);
+  const [cli] = globSync(join(jacoco!, '*cli*.jar'));
+  return new JvmClasses({ java, agent, cli, main: jar, shown: { agent, main: jar }, ...unset, ...more }, files);
 }
 
 it('a gate has the coverage of a JVM that never exits in order', { timeout: 600_000 }, () => {
@@ -62,6 +63,6 @@ it.each(CHOICES.slice(0, sweep(1, CHOICES.length)))('%j chooses classes in a JAR
 });
 
 it('says what a JVM lacks', () => {
-  expect(classesWith({ agent: join(root, 'jacocoagent.jar') }).code().lack).toContain('jacococli.jar');
+  expect(classesWith({ cli: undefined }).code().lack).toContain('jacococli.jar');
   expect(callMistakes('append', [classesWith({})])[0]!.remedy).toContain('cannot trigger faults');
 });

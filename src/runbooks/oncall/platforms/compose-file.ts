@@ -1,4 +1,6 @@
 /** Reads what a compose file says of images, variables, replicas, restarts and dependencies. The config says all else about a service. */
+
+import { entriesOf, interpolated, restartOfPolicy } from '../../../containers/compose/texts.ts';
 import type { ComposeCaller, Wanted } from '../../../platform/host/compose.ts';
 import { RESTART_POLICY } from '../../../platform/host/container.ts';
 import { namesOf, valueAt } from '../../../platform/host/documents.ts';
@@ -6,34 +8,14 @@ import { fail } from '../../../platform/host/tool.ts';
 import { variablesIn } from '../../../platform/host/unit-file.ts';
 import { parseYaml } from '../../../platform/host/yaml-documents.ts';
 
-/** In the order in which Compose looks for them. */
-export const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
-
 export const besideFile = (path: string, name: string): string =>
   name.startsWith('/') ? name : path.replace(/[^/]*$/, () => name.replace(/^\.\//, ''));
-
-/** `$NAME`, `${NAME}`, `${NAME:-default}` and `${NAME:?message}`, with or without the colon. */
-function interpolated(text: string, variables: ReadonlyMap<string, string>): string {
-  return text.replace(/\$\$|\$(\w+)|\$\{(\w+)(?:(:?)([-?])([^}]*))?\}/g, (all, bare, braced, colon, sign, word) => {
-    if (all === '$$') return '$';
-    const value = variables.get(bare ?? braced);
-    if (sign === undefined || (value !== undefined && (value !== '' || colon === ''))) return value ?? '';
-    return sign === '-' ? word : fail(1, `required variable ${braced} is missing a value: ${word}`);
-  });
-}
-
-function entriesOf(environment: unknown): [string, unknown][] {
-  if (!Array.isArray(environment)) return Object.entries(environment ?? {});
-  return environment.map((pair) => String(pair).split(/=(.*)/s, 2) as [string, string]);
-}
 
 /** `deploy.restart_policy` wins over `restart`. Undefined where the service has neither. */
 function restartOf(service: unknown, textOf: (value: unknown) => string | undefined): string | undefined {
   const policy = valueAt(service, 'deploy', 'restart_policy');
   if (policy === undefined) return textOf(valueAt(service, 'restart'))?.replace(/^(?:false|)$/, 'no');
-  const [condition = 'any', attempts] = ['condition', 'max_attempts'].map((key) => textOf(valueAt(policy, key)));
-  if (condition === 'on-failure') return attempts === undefined ? condition : `${condition}:${attempts}`;
-  return condition.replace(/^none$/, 'no').replace(/^any$/, 'always');
+  return restartOfPolicy(textOf(valueAt(policy, 'condition')), textOf(valueAt(policy, 'max_attempts')));
 }
 
 const READ_KEYS =
@@ -62,7 +44,9 @@ function readComposeFile(path: string, { readFile, env: shell, envFile }: Compos
   const given = envFile && variablesIn(readFile(envFile) ?? fail(1, `couldn't find env file: ${envFile}`));
   const variables = new Map([...(given || beside('.env')), ...shell]);
   const textOf = (value: unknown): string | undefined =>
-    value === undefined || value === null ? undefined : interpolated(String(value), variables);
+    value === undefined || value === null
+      ? undefined
+      : interpolated(String(value), variables, (problem) => fail(1, problem));
   return new Map(
     Object.entries(services).map(([name, service]) => {
       const files = [valueAt(service, 'env_file') ?? []]

@@ -1,5 +1,6 @@
 /** The services are the containers of one Compose project, whose daemon runs on the operator's host. */
 
+import { FILE_NAMES } from '../../../containers/compose/texts.ts';
 import type { HostTree } from '../../../engine/reach.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { Compose, type ComposeCaller, type ComposeService, type Wanted } from '../../../platform/host/compose.ts';
@@ -16,7 +17,7 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
 import { noteAssumedRestart } from '../rests-on.ts';
 import { machineAt, type Platform, type Service, type Site, serviceOn } from '../site.ts';
-import { besideFile, FILE_NAMES, ignoredKeys, readComposeFiles } from './compose-file.ts';
+import { besideFile, ignoredKeys, readComposeFiles } from './compose-file.ts';
 import { backOffUs, balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
 
 /** The first container has the service's name, and further ones are numbered. */

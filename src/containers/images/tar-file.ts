@@ -1,0 +1,158 @@
+/** Reads tar files as streams. Contents are stored under numbers, so no name or link in an archive becomes a real path. */
+import { createHash } from 'node:crypto';
+import { closeSync, createReadStream, futimesSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { pipeline, type Readable } from 'node:stream';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
+import { Parser } from 'tar/parse';
+import type { ReadEntry } from 'tar/read-entry';
+import { damaged, type ImageFile, LIMITS, pastLimit, STORED_SECONDS } from './image.ts';
+
+const BLOCK_BYTES = 512;
+const CHUNK_BYTES = 256 << 10;
+const DECOMPRESSORS = [
+  { magic: Buffer.of(0x1f, 0x8b), create: createGunzip },
+  { magic: Buffer.of(0x28, 0xb5, 0x2f, 0xfd), create: createZstdDecompress },
+];
+/** The tool that reads a JVM's coverage tells these files by their endings. */
+const KEPT_ENDINGS = ['.jar', '.class'];
+const KINDS: Readonly<Record<string, Member['kind']>> = {
+  File: 'file',
+  OldFile: 'file',
+  ContiguousFile: 'file',
+  Directory: 'folder',
+  SymbolicLink: 'link',
+  Link: 'hard link',
+};
+
+export interface Member extends Omit<ImageFile, 'kind'> {
+  readonly kind: ImageFile['kind'] | 'hard link' | 'device';
+  /** Absolute, and without `..`. */
+  readonly path: string;
+}
+
+interface TarFile {
+  readonly members: readonly Member[];
+  /** Of the bytes after decompression. */
+  readonly digest: string;
+  /** Whether it has the two empty blocks that end an archive. Some tools write layers without them. */
+  readonly hasEnd: boolean;
+}
+
+const decompressorFor = (head: Buffer): (typeof DECOMPRESSORS)[number] | undefined =>
+  DECOMPRESSORS.find(({ magic }) => magic.equals(head.subarray(0, magic.length)));
+
+function decompressed(path: string): Readable {
+  const fd = openSync(path, 'r');
+  const head = Buffer.alloc(4);
+  readSync(fd, head, 0, head.length, 0);
+  const file = createReadStream(path, { fd, highWaterMark: CHUNK_BYTES });
+  const decompressor = decompressorFor(head)?.create({ chunkSize: CHUNK_BYTES });
+  // Whoever reads the last stream of a pipeline gets the errors of all.
+  return decompressor === undefined ? file : pipeline(file, decompressor, () => {});
+}
+
+/** The limits hold for all the files that one of these reads. */
+export class TarReader {
+  private readonly folder: string;
+  private bytes = 0;
+  private pathBytes = 0;
+  private entries = 0;
+  /** The file whose contents are being stored. */
+  private fd: number | undefined;
+
+  constructor(folder: string) {
+    this.folder = folder;
+  }
+
+  /** `title` names the file in errors. */
+  async read(path: string, title: string): Promise<TarFile> {
+    try {
+      return await this.parse(decompressed(path), title);
+    } catch (error) {
+      const { code = '', message } = error as NodeJS.ErrnoException;
+      if (code === 'Z_BUF_ERROR') throw damaged(`${title} is cut off`);
+      throw /^Z(STD)?_/.test(code) ? damaged(`${title} cannot be decompressed (${message})`) : error;
+    } finally {
+      this.close();
+    }
+  }
+
+  private async parse(chunks: AsyncIterable<Buffer>, title: string): Promise<TarFile> {
+    const members: Member[] = [];
+    const hash = createHash('sha256');
+    const parser = new Parser({ brotli: false, zstd: false });
+    let hasEnd = false;
+    let length = 0;
+    parser.on('entry', (entry: ReadEntry) => members.push(this.take(entry)));
+    parser.on('eof', () => {
+      hasEnd = true;
+    });
+    parser.on('warn', (_code: string, message: string) => {
+      throw damaged(`${title} is ${members.length === 0 ? 'not a' : 'a damaged'} tar file (${message})`);
+    });
+    parser.on('ignoredEntry', ({ type }: ReadEntry) => {
+      throw damaged(`${title} has an entry of the type ${type} that cannot be read`);
+    });
+    for await (const chunk of chunks) {
+      if (length === 0 && decompressorFor(chunk)) throw damaged(`${title} is compressed twice`);
+      length += chunk.length;
+      this.bytes += chunk.length;
+      this.requireRoom(0);
+      hash.update(chunk);
+      if (!hasEnd) parser.write(chunk);
+    }
+    // umoci does not pad the last file, and the parser waits for a whole block. A digest shows if more was missing.
+    if (this.fd !== undefined) parser.write(Buffer.alloc(BLOCK_BYTES));
+    if (this.fd !== undefined) throw damaged(`${title} is cut off`);
+    return { members, digest: `sha256:${hash.digest('hex')}`, hasEnd };
+  }
+
+  private requireRoom(bytes: number): void {
+    if (this.bytes + bytes > LIMITS.bytes) throw pastLimit(`${LIMITS.bytes / 2 ** 30} GiB after unpacking`);
+  }
+
+  private count({ path, linkpath = '', size }: ReadEntry): void {
+    const lengths = [path, linkpath].map((text) => Buffer.byteLength(text));
+    for (const length of lengths) this.pathBytes += length;
+    if (++this.entries > LIMITS.entries) throw pastLimit(`${LIMITS.entries} files`);
+    if (Math.max(...lengths) > LIMITS.pathBytes) throw pastLimit(`${LIMITS.pathBytes} bytes in a path`);
+    if (this.pathBytes > LIMITS.allPathBytes) throw pastLimit(`${LIMITS.allPathBytes / 2 ** 20} MiB in all paths`);
+    this.requireRoom(size);
+  }
+
+  private take(entry: ReadEntry): Member {
+    this.count(entry);
+    const path = posix.resolve('/', entry.path);
+    if (/\/GNUSparseFile\.\d+\//.test(path)) throw damaged(`the sparse file ${JSON.stringify(path)} cannot be read`);
+    const member: Member = {
+      path,
+      kind: KINDS[entry.type] ?? 'device',
+      mode: (entry.mode ?? 0) & 0o7777,
+      uid: entry.uid ?? 0,
+      gid: entry.gid ?? 0,
+      size: entry.size,
+      timeMs: entry.mtime?.getTime() || 0,
+      ...(entry.linkpath && { target: entry.linkpath }),
+    };
+    if (member.kind === 'file') return { ...member, stored: this.store(entry) };
+    entry.resume();
+    return member;
+  }
+
+  private store(entry: ReadEntry): string {
+    const name = `${this.entries}${KEPT_ENDINGS.find((ending) => entry.path.endsWith(ending)) ?? ''}`;
+    const fd = openSync(join(this.folder, name), 'wx', 0o500);
+    this.fd = fd;
+    entry.on('end', () => this.close());
+    entry.on('data', (bytes) => writeFileSync(fd, bytes));
+    return name;
+  }
+
+  private close(): void {
+    if (this.fd === undefined) return;
+    futimesSync(this.fd, STORED_SECONDS, STORED_SECONDS);
+    closeSync(this.fd);
+    this.fd = undefined;
+  }
+}

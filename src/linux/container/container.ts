@@ -1,0 +1,148 @@
+/** An image on one host. The host's disk is its writable layer, and holds its volumes. */
+import { posix } from 'node:path';
+import { type Files, isFolder } from '../../kernel/files.ts';
+import type { Attributes } from '../../kernel/inodes.ts';
+import type { Real } from '../../kernel/overlay.ts';
+import { addressOf } from '../../kernel/packet.ts';
+import { fail, unsupported } from '../abi.ts';
+import type { Entry } from '../files/open-file.ts';
+import { readReal } from '../files/plain-files.ts';
+import { madeUpStatus } from '../files/status.ts';
+import type { Tree } from '../files/tree.ts';
+import { NAME_SERVER } from '../net/name-server.ts';
+import type { Surroundings } from '../surroundings.ts';
+import type { User } from '../tasks/credentials.ts';
+import type { ImageTree } from './image-tree.ts';
+
+export interface ContainerOptions {
+  readonly tree: ImageTree;
+  readonly user: User;
+  readonly hostname: string | undefined;
+  /** With an init, the program is not pid 1. */
+  readonly hasInit: boolean;
+  readonly isReadOnly: boolean;
+  /** Whether the definition lists the volumes. Otherwise any file that a program has made may be its data. */
+  readonly listsVolumes: boolean;
+  /** The paths of the definition's `files`. */
+  readonly given: readonly string[];
+}
+
+const pathOfName = (name: string): string => (isFolder(name) ? name.slice(0, -1) : name);
+
+export class Container implements Tree {
+  readonly options: ContainerOptions;
+  readonly hostname: string;
+  readonly loaded: Map<string, string>;
+  readonly opened: Map<string, string>;
+  private readonly host: Surroundings;
+  private readonly files: Files;
+  /** The files that Docker writes at each start. */
+  private readonly generated = new Map<string, Entry>();
+
+  constructor(host: Surroundings, options: ContainerOptions) {
+    this.host = host;
+    this.options = options;
+    this.files = host.files.files;
+    this.loaded = options.tree.loaded;
+    this.opened = options.tree.opened;
+    this.hostname = options.hostname ?? host.machine.name;
+    this.generate('/etc/hostname', `${this.hostname}\n`);
+    this.generate('/etc/hosts', `127.0.0.1\tlocalhost\n${addressOf(host.machine.id)}\t${this.hostname}\n`);
+    this.generate('/etc/resolv.conf', `nameserver ${NAME_SERVER.address}\n`);
+  }
+
+  entry(path: string): Entry | null {
+    const entry = this.generated.get(path) ?? this.options.tree.entry(path);
+    const changed = this.files.inodes.changedInImage.get(path);
+    return entry && changed ? { ...entry, status: { ...entry.status, ...changed } } : entry;
+  }
+
+  at(path: string): Real | null {
+    const entry = this.entry(path);
+    if (entry === null) return null;
+    const { kind, size, nlink: _, ...kept } = entry.status;
+    return { path: entry.real ?? '', target: path, isFolder: kind === 'folder', size, kept, link: entry.target };
+  }
+
+  names(folder: string): readonly string[] {
+    const names = this.options.tree.names(folder);
+    if (folder !== '/etc') return names;
+    return [...new Set([...names, ...Array.from(this.generated.keys(), (path) => posix.basename(path))])];
+  }
+
+  bytes(file: string): Uint8Array | null {
+    const entry = this.entry(file);
+    if (entry?.real === undefined) return entry?.text ? Buffer.from(entry.text()) : null;
+    this.opened.set(file, entry.real);
+    return readReal(entry.real, 0, entry.status.size);
+  }
+
+  requireWritable(path: string): void {
+    if (this.isReadOnly(path)) fail('EROFS');
+    if (this.options.tree.mountAt(path)?.access === 'shared')
+      unsupported(`changing ${path}, which several services share`, 'EROFS');
+  }
+
+  isReadOnly(path: string): boolean {
+    const mount = this.options.tree.mountAt(path);
+    return mount === undefined ? this.options.isReadOnly : mount.access === 'read-only';
+  }
+
+  /** Changes a file that is not on the disk without copying it there, because `chown -R` would copy whole trees. */
+  changeAttributes(path: string, attributes: Attributes): number {
+    const { changedInImage } = this.files.inodes;
+    if (this.isReadOnly(path)) fail('EROFS');
+    changedInImage.set(path, { ...changedInImage.get(path), ...attributes });
+    return 0;
+  }
+
+  /** To be called before the container's first process starts. */
+  prepareDisk(): void {
+    const { inodes } = this.files;
+    const { tree, listsVolumes } = this.options;
+    if (inodes.imageDigest === '') this.takeOverFolders();
+    else if (inodes.imageDigest !== tree.image.digest) {
+      // Another image means a new container. Unmounting the former one syncs its file system.
+      this.forget((path) => tree.mountAt(path) === undefined && (listsVolumes || tree.entry(path) !== null));
+      this.host.machine.disk.syncAll();
+    }
+    inodes.imageDigest = tree.image.digest;
+    this.forget((path) => this.generated.has(path) || tree.mountAt(path)?.kind === 'tmpfs');
+  }
+
+  private generate(path: string, text: string): void {
+    if (this.options.tree.mountAt(path)?.target === path) return;
+    const status = { ...madeUpStatus('file', path, 0o644, text.length), uid: 0, gid: 0 };
+    this.generated.set(path, { status, text: () => text });
+  }
+
+  /** The image decides which folders there are, and who owns those that the definition's `files` have brought along. */
+  private takeOverFolders(): void {
+    const { files } = this;
+    const { disk } = this.host.machine;
+    for (const folder of files.inodes.builtInFolders.splice(1)) {
+      const isNeeded =
+        this.entry(folder)?.status.kind === 'folder' || disk.files().some((name) => name.startsWith(`${folder}/`));
+      if (isNeeded && !disk.fileExists(`${folder}/`)) files.adopt(folder, null);
+    }
+    for (const name of ['/', ...disk.files().filter(isFolder)]) {
+      const below = this.at(pathOfName(name) || '/');
+      if (below?.isFolder) Object.assign(files.inode(name), below.kept);
+    }
+  }
+
+  /** Undoes what programs have done at these paths, so that the image shows again. */
+  private forget(isMeant: (path: string) => boolean): void {
+    const { files } = this;
+    const { used, claimed, changedInImage } = files.inodes;
+    const isGone = (name: string): boolean =>
+      name.startsWith('/') && isMeant(pathOfName(name)) && !this.options.given.includes(pathOfName(name));
+    // A folder that leads to a volume is not empty, and stays.
+    for (const name of this.host.machine.disk.files().filter(isGone).sort().reverse()) {
+      if (isFolder(name)) files.rmdir(pathOfName(name));
+      else files.unlink(name);
+    }
+    for (const names of [used, claimed, changedInImage])
+      for (const name of names.keys()) if (isGone(name)) names.delete(name);
+  }
+}

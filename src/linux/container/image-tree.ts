@@ -1,0 +1,130 @@
+/** The files of an image, with the volumes that are mounted in it. All runs share this, and none changes it. */
+import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
+import { join, posix } from 'node:path';
+import type { ContainerImage, ImageFile } from '../../containers/images/image.ts';
+import { PLAIN_FOLDER, resolveLinks } from '../../containers/images/layers.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { PAGE_BYTES } from '../abi.ts';
+import type { Entry } from '../files/open-file.ts';
+import { madeUpStatus } from '../files/status.ts';
+
+export interface Mount {
+  readonly target: string;
+  /** A `volume` begins with what the image has there. The other kinds hide that. */
+  readonly kind: 'volume' | 'bind' | 'tmpfs' | 'kernel';
+  /** The real file or folder of a `bind`, without links. Without one, it is an empty folder. */
+  readonly source?: string | undefined;
+  readonly access: 'writable' | 'read-only' | 'shared';
+}
+
+const USUAL_MOUNTS: readonly Mount[] = [
+  ...['/proc', '/sys', '/dev'].map((target): Mount => ({ target, kind: 'kernel', access: 'writable' })),
+  { target: '/dev/shm', kind: 'tmpfs', access: 'writable' },
+];
+
+const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
+
+const listings = new WeakMap<ContainerImage, ReadonlyMap<string, string[]>>();
+
+function namesInImage(image: ContainerImage, folder: string): string[] {
+  const listing = listings.get(image) ?? Map.groupBy(image.files.keys(), (path) => posix.dirname(path));
+  listings.set(image, listing);
+  return (listing.get(folder) ?? []).filter((path) => path !== '/').map((path) => posix.basename(path));
+}
+
+function readMounted<Value>(real: string, read: () => Value): Value {
+  try {
+    return read();
+  } catch (error) {
+    throw new UserError(`volumes: cannot read ${real}: ${systemReason(error)}`, 'make it readable, or remove it');
+  }
+}
+
+/** Its real owner and time stay out of the run. A link in it is followed inside the container. */
+function mountedEntry(path: string, real: string): Entry | null {
+  const found: Stats | undefined = readMounted(real, () => lstatSync(real, { throwIfNoEntry: false }));
+  if (found?.isDirectory()) return { status: madeUpStatus('folder', path, 0o755, PAGE_BYTES) };
+  if (found?.isSymbolicLink())
+    return { status: madeUpStatus('link', path, 0o777, found.size), target: readlinkSync(real) };
+  if (!found?.isFile()) return null;
+  return { status: madeUpStatus('file', path, found.mode & 0o100 ? 0o755 : 0o644, found.size), real };
+}
+
+export class ImageTree {
+  readonly image: ContainerImage;
+  readonly loaded = new Map<string, string>();
+  readonly opened = new Map<string, string>();
+  /** Inner mounts come first. */
+  private readonly mounts: readonly Mount[];
+  /** The folders that a container has even if its image lacks them. */
+  private readonly made: readonly string[];
+  private readonly entries = new Map<string, Entry | null>();
+  private readonly listings = new Map<string, readonly string[]>();
+
+  constructor(image: ContainerImage, mounts: readonly Mount[], workingDir: string) {
+    const inImage = (path: string): string => resolveLinks(path, (each) => image.files.get(each)?.target);
+    const declared = image.defaults.volumes.map((target): Mount => ({ target, kind: 'volume', access: 'writable' }));
+    this.image = image;
+    this.mounts = [...mounts, ...declared, ...USUAL_MOUNTS]
+      .map((mount) => ({ ...mount, target: inImage(mount.target) }))
+      .sort((one, other) => other.target.length - one.target.length);
+    this.made = [...this.mounts.map(({ target }) => target), inImage(workingDir), '/etc'];
+  }
+
+  mountAt(path: string): Mount | undefined {
+    return this.mounts.find(({ target }) => isWithin(path, target));
+  }
+
+  /** The path without symbolic links. */
+  resolve(path: string): string {
+    return resolveLinks(path, (each) => this.entry(each)?.target);
+  }
+
+  entry(path: string): Entry | null {
+    if (!this.entries.has(path)) this.entries.set(path, this.lookUp(path) ?? this.madeFolder(path));
+    return this.entries.get(path)!;
+  }
+
+  names(folder: string): readonly string[] {
+    if (this.entry(folder)?.status.kind !== 'folder') return [];
+    if (!this.listings.has(folder)) {
+      const prefix = posix.join(folder, '/');
+      const real = this.sourceOf(folder);
+      const mounted = real && mountedEntry(folder, real) ? readMounted(real, () => readdirSync(real)) : [];
+      const leading = this.made.flatMap((end) =>
+        end.startsWith(prefix) ? end.slice(prefix.length).split('/', 1) : [],
+      );
+      const all = new Set([...namesInImage(this.image, folder), ...mounted, ...leading]);
+      this.listings.set(folder, [...all].filter((name) => name !== '' && this.entry(prefix + name)).sort());
+    }
+    return this.listings.get(folder)!;
+  }
+
+  private sourceOf(path: string): string | undefined {
+    const mount = this.mountAt(path);
+    return mount?.source && mount.source + path.slice(mount.target.length);
+  }
+
+  private lookUp(path: string): Entry | null {
+    // Below a mounted link, the real path would lead out of the volume.
+    if (path !== '/' && this.entry(posix.dirname(path))?.status.kind !== 'folder') return null;
+    const real = this.sourceOf(path);
+    if (real !== undefined) return mountedEntry(path, real);
+    const file = (this.mountAt(path)?.kind ?? 'volume') === 'volume' ? this.image.files.get(path) : undefined;
+    return file === undefined ? null : this.entryOf(path, file);
+  }
+
+  private madeFolder(path: string): Entry | null {
+    if (!this.made.some((end) => isWithin(end, path))) return null;
+    return this.entryOf(path, this.mountAt(path)?.kind === 'tmpfs' ? { ...PLAIN_FOLDER, mode: 0o1777 } : PLAIN_FOLDER);
+  }
+
+  private entryOf(path: string, { kind, mode, uid, gid, size, timeMs, target, stored }: ImageFile): Entry {
+    const bytes = kind === 'folder' ? PAGE_BYTES : size + Buffer.byteLength(target ?? '');
+    return {
+      status: { ...madeUpStatus(kind, stored ?? path, mode, bytes, timeMs), uid, gid },
+      ...(target !== undefined && { target }),
+      ...(stored !== undefined && { real: join(this.image.folder, stored) }),
+    };
+  }
+}

@@ -1,0 +1,121 @@
+/** `init` for a cluster that a Compose file describes. The config reads that file at every run. */
+
+import { relative } from 'node:path';
+import type { Service } from '../../containers/compose/form.ts';
+import type { ComposeProject } from '../../containers/compose/project.ts';
+import { FILE_NAMES } from '../../containers/compose/texts.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
+import { composed, hostOf, imageOf, isAwaitedJob, projectOf } from '../../system/definition/compose.ts';
+import { type InitOptions, nameOf } from './answers.ts';
+import { Files } from './files.ts';
+import { adapterTemplate, CLUSTER_CONFIG, hasNodeService, languageOf, readTemplate } from './languages.ts';
+import { BUILD_SCRIPT } from './linux-project.ts';
+import { isFile, toolingOf } from './project.ts';
+import { commandOf, quoted } from './templates.ts';
+
+const JOB_NAME = /(^|[-_.])(init|setup|bootstrap|create|creator|seed|migrate|format|job)([-_.\d]|$)/i;
+
+/** A Compose file does not say which services end. So this is a guess, which the config shows. */
+function looksLikeJob({ services }: ComposeProject, name: string): boolean {
+  const { restart = 'no', depends_on, ports, expose, healthcheck } = services.get(name)!;
+  if (/^(always|unless-stopped)$/.test(restart) || ports || expose || healthcheck?.test) return false;
+  const hasSiblings = [...services.keys()].some((other) => other !== name && stemOf(other) === stemOf(name));
+  const isNeeded = [...services.values()].some((other) => other.depends_on?.[name]);
+  const staysDown = services.get(name)!.restart === 'no' && !hasSiblings;
+  return depends_on !== undefined && !isNeeded && (JOB_NAME.test(name) || staysDown);
+}
+
+const stemOf = (name: string): string => name.replace(/\d+/g, '');
+const originOf = ({ image, build }: Service): string => image ?? JSON.stringify(build);
+
+/** The largest group of services that run the same image. Numbered names tell nodes from a client in that image. */
+function nodesOf(project: ComposeProject, names: readonly string[]): string[] {
+  const largest = (among: readonly string[], keyOf: (name: string) => string): string[] =>
+    [...Map.groupBy(among, keyOf).values()].sort((one, other) => other.length - one.length)[0] ?? [];
+  const alike = largest(names, (name) => originOf(project.services.get(name)!));
+  const numbered = largest(alike, stemOf);
+  return numbered.length >= 3 ? numbered : alike;
+}
+
+/** In a project with sources, a Compose file often starts only a database for development. That is no cluster to test. */
+export function composeFileOf(options: InitOptions): string | undefined {
+  if (options.compose !== undefined) return options.compose === 'none' ? undefined : options.compose;
+  const file = FILE_NAMES.find(isFile);
+  if (file === undefined || (options.entry ?? options.package) !== undefined || hasNodeService()) return undefined;
+  if (languageOf({ ...options, language: undefined }) === undefined) return file;
+  try {
+    const project = projectOf(file, { env: options.env ?? {} });
+    return nodesOf(project, [...project.services.keys()]).length >= 3 ? file : undefined;
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    return undefined;
+  }
+}
+
+/** This comes after the config is written, because a refusal can be settled there. */
+function requireSimulated(project: ComposeProject, firedrill: string): void {
+  try {
+    composed(project, {});
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    throw new UserError(
+      error.message,
+      `init has written ${CLUSTER_CONFIG}; settle the above, and run ${firedrill} boot`,
+    );
+  }
+}
+
+export function initialiseCompose(file: string, options: InitOptions) {
+  const { env = {} } = options;
+  const project = projectOf(file, { env });
+  const names = [...project.services.keys()];
+  const guessed = names.filter((name) => looksLikeJob(project, name));
+  const services = names.filter((name) => !guessed.includes(name) && !isAwaitedJob(project, name));
+  const nodes = nodesOf(project, services);
+  const adapter = adapterTemplate(languageOf(options));
+  const listed = (words: readonly string[]): string => words.map(quoted).join(', ');
+  const values: Record<string, string> = {
+    NAME: quoted(nameOf(options.name, project.name)),
+    FILE: quoted(`./${relative('.', file).split('/').map(encodeURIComponent).join('/')}`),
+    ENV: JSON.stringify(env),
+    JOBS: listed(guessed),
+    // Without a list, a node that is added to the file is tested too.
+    NODES: nodes.length === services.length ? 'Object.keys(services)' : `[${listed(nodes.map(hostOf))}]`,
+    ADAPTER: adapter.expression,
+  };
+  const files = new Files();
+  files.write(
+    CLUSTER_CONFIG,
+    readTemplate('compose.template').replace(/\$([A-Z]+)/g, (_, key: string) => values[key]!),
+  );
+  for (const [path, text] of adapter.texts) files.write(path, text);
+  const firedrill = commandOf({ tooling: toolingOf(options.manager) });
+  requireSimulated(project, firedrill);
+  const jobs = names.filter((name) => !services.includes(name));
+  const images = [...new Set(names.map((name) => imageOf(project, name)))];
+  const isBuilt = [...project.services.values()].some(({ build }) => build);
+  const missing = [
+    ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
+    ...(isBuilt ? ['Build the images with docker compose build. firedrill does not build them.'] : []),
+    `Watch the cluster start with ${firedrill} boot.`,
+    `Complete the places marked FILL IN in ${adapter.texts[0]![0]}, and turn on the workload in ${CLUSTER_CONFIG}.`,
+    ...(files.written.includes(BUILD_SCRIPT) ? [`Build the adapter with sh ${BUILD_SCRIPT}.`] : []),
+  ];
+  return {
+    found: {
+      compose: file,
+      images: images.join(', '),
+      nodes: nodes.join(', '),
+      ...(jobs.length > 0 && { jobs: jobs.join(', ') }),
+    },
+    written: files.written,
+    kept: files.kept,
+    changes: [],
+    routes: [],
+    writes: [],
+    notes: guessed.map((name) => `${name} looks like a one-time job. If it keeps running, take it out of \`jobs\`.`),
+    firstRun: 'not run' as const,
+    missing,
+    next: `${firedrill} init`,
+  };
+}

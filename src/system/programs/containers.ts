@@ -1,0 +1,101 @@
+/** Starts the programs that run from a container image. This file is loaded only for systems that have some. */
+import { existsSync, realpathSync } from 'node:fs';
+import { posix, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { loadImage } from '../../containers/images/load.ts';
+import { sourceOf } from '../../containers/images/source.ts';
+import { SIGNAL } from '../../linux/abi.ts';
+import { Container, type ContainerOptions } from '../../linux/container/container.ts';
+import { ImageTree, type Mount } from '../../linux/container/image-tree.ts';
+import { userIn } from '../../linux/container/users.ts';
+import { ASSERTION_VARIABLES } from '../../linux/debugging/assertion-file.ts';
+import { start } from '../../linux/start.ts';
+import type { Commands } from '../../linux/surroundings.ts';
+import { signalName } from '../../linux/tasks/signals.ts';
+import { cacheFolder } from '../../node/cache-folder.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { Volume } from '../definition/image-programs.ts';
+import type { AnyProgram } from '../definition/programs.ts';
+import { digestOf, machineOf, onHost, SYSTEM_PATH } from './commands.ts';
+import { givenFiles } from './files.ts';
+import { tracer } from './tracer.ts';
+
+/** As in Docker, a source that does not exist is an empty folder. */
+function mountOf({ target, source, readOnly, shared, tmpfs }: Volume, root: string): Mount {
+  const access = readOnly ? 'read-only' : shared ? 'shared' : 'writable';
+  if (source === undefined) return { target, access, kind: tmpfs ? 'tmpfs' : 'volume' };
+  const path = source instanceof URL ? fileURLToPath(source) : resolve(root, source);
+  return { target, access, kind: 'bind', source: existsSync(path) ? realpathSync(path) : undefined };
+}
+
+function stopSignalOf(given: string): string {
+  const name = /^\d+$/.test(given) ? signalName(Number(given)) : given.toUpperCase().replace(/^(SIG)?/, 'SIG');
+  if (Object.hasOwn(SIGNAL, name)) return name;
+  throw new UserError(`the stop signal ${given} is not simulated`, 'set `stopSignal` to a name such as SIGTERM');
+}
+
+function argvOf({ entrypoint, command, image }: AnyProgram, { image: { defaults } }: ImageTree): string[] {
+  const argv = [...(entrypoint ?? defaults.entrypoint), ...(command ?? (entrypoint ? [] : defaults.command))];
+  if (argv[0]) return argv;
+  throw new UserError(`the image ${image} has no entrypoint and no command`, 'give the program a `command`');
+}
+
+/** The digest of the image covers its own files, so only mounted ones need digests of their own. */
+function mountedDigests(tree: ImageTree, files: Iterable<[string, string]>): Record<string, string> {
+  const mounted = [...files].filter(([path]) => tree.mountAt(path)?.kind === 'bind');
+  return Object.fromEntries(mounted.sort().map(([path, real]) => [path, digestOf(real)]));
+}
+
+export async function containerCommands(program: AnyProgram, root: string): Promise<Commands> {
+  const addon = tracer();
+  const image = await loadImage(sourceOf(program.image!, root), cacheFolder());
+  const { digest, defaults } = image;
+  const { cores = 1, packages, hostname, volumes, workingDir = defaults.workingDir } = program;
+  const tree = new ImageTree(image, volumes?.map((each) => mountOf(each, root)) ?? [], workingDir);
+  const argv = argvOf(program, tree);
+  const folder = tree.resolve(workingDir);
+  const placeOf = (name: string): string => tree.resolve(posix.resolve(folder, name));
+  const user = userIn(tree, program.user ?? defaults.user);
+  const stopSignal = stopSignalOf(program.stopSignal ?? defaults.stopSignal);
+  const usual = { PATH: SYSTEM_PATH.join(':'), HOME: user.home, ...defaults.env, ...ASSERTION_VARIABLES };
+  const options: ContainerOptions = {
+    tree,
+    user,
+    hostname,
+    hasInit: program.init === true,
+    isReadOnly: program.readOnly === true,
+    listsVolumes: volumes !== undefined,
+    given: givenFiles(program, placeOf).map(([path]) => path),
+  };
+  const names = [hostname ?? [], program.aliases ?? []].flat().map((name) => name.toLowerCase());
+  const { healthCheck = defaults.healthCheck, dependsOn = {} } = program;
+  const mounts = volumes?.map((each) => ({ ...each, source: each.source !== undefined }));
+  const settings = JSON.stringify([
+    { ...options, tree: null },
+    folder,
+    stopSignal,
+    mounts,
+    names,
+    healthCheck,
+    dependsOn,
+  ]);
+  return {
+    argv,
+    container: { digest, settings, names, healthCheck, dependsOn, placeOf },
+    tree,
+    launching: [digest, settings],
+    opened: tree.opened,
+    has: (name) => name === argv[0],
+    start(host, launch) {
+      const container = new Container(host, options);
+      const env = { HOSTNAME: container.hostname, ...usual, ...launch.env };
+      const executable = { addon, tree: container, cores, onHost, path: launch.argv[0]! };
+      const started = start(host, executable, { ...launch, packages, env, folder });
+      return { ...started, signal: (name) => started.signal(name === 'SIGTERM' ? stopSignal : name) };
+    },
+    code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages, isInImage: true })),
+    files: () => mountedDigests(tree, [...tree.loaded, ...tree.opened]),
+    digestAt: (path) => digestOf(tree.entry(path)?.real ?? ''),
+    environment: () => ({ ...machineOf(addon), ...mountedDigests(tree, tree.loaded) }),
+  };
+}
