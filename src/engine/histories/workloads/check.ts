@@ -14,7 +14,7 @@ import { checkKeyValue } from './linearizable.ts';
 import { checkLock } from './lock.ts';
 import { checkLog } from './log.ts';
 import { checkReplicas } from './replicas.ts';
-import { checkRevisions } from './revisions.ts';
+import { checkChanges, checkRevisions } from './revisions.ts';
 import { checkSet } from './set.ts';
 import { checkTransactions, type Isolation } from './transactions.ts';
 
@@ -45,13 +45,14 @@ type Op = WorkloadInput['op'];
 /** `history` is in the order of the calls. Wrong data also shows in watches, so they are checked last. */
 export function checkWorkload(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
   const found = checkData(workload, history);
-  if (found !== null || !history.some(({ input }) => isOfWatch(input))) return found;
-  if (workload.kind !== 'log') return checkRevisions(history);
+  if (found !== null) return found;
+  if (workload.kind !== 'log') return hasRevisions(workload) || hasWatches(workload) ? checkChanges(history) : null;
+  if (!history.some(({ input }) => isOfWatch(input))) return null;
   const inWatch = inPartitions(history, checkLog);
   return inWatch && { ...inWatch, name: `${inWatch.name} in a watch` };
 }
 
-/** Checks everything but the watches. */
+/** Checks everything but the watches and the sequence of revisions, which watches help to establish. */
 export function checkData(workload: WorkloadKind, history: readonly Attempt[]): Judgement {
   const unwatched = history.filter(({ input }) => !isOfWatch(input));
   return checkKind(workload, unwatched) ?? checkReplicas(unwatched);
@@ -73,11 +74,7 @@ function checkKind(workload: WorkloadKind, history: readonly Attempt[]): Judgeme
   switch (workload.kind) {
     case 'register':
     case 'key-value':
-      return (
-        checkKeyValue(history) ??
-        (workload.revisions ? checkRevisions(history) : null) ??
-        checkLeases(history, workload.leaseMs ?? 0)
-      );
+      return checkKeyValue(history) ?? checkRevisions(history) ?? checkLeases(history, workload.leaseMs ?? 0);
     case 'log':
       return inPartitions(history, checkLog) ?? inPartitions(history, checkCommits);
     case 'set':

@@ -18,7 +18,7 @@ import { changeText, inputText } from './words.ts';
 
 type Poll = Attempt<InputOf<'poll'>>;
 
-function wrongRevision(history: readonly Attempt[]): Anomaly | null {
+export function checkRevisions(history: readonly Attempt[]): Anomaly | null {
   const writes = writesOf(history).filter(hasRevision);
   const twins = [...Map.groupBy(writes, ({ output }) => output).values()].find(({ length }) => length > 1);
   const [first, second] = twins ?? inversion(writes, ({ output }) => output as number) ?? [];
@@ -27,9 +27,9 @@ function wrongRevision(history: readonly Attempt[]): Anomaly | null {
   return anomaly(twins ? 'revision repeats' : 'revision falls', text, first, second);
 }
 
-/** Each poll must continue the one sequence of changes at its `from`, unless it reports a compaction. */
-export function checkRevisions(history: readonly Attempt[]): Anomaly | null {
-  const changes = wrongRevision(history) ?? changesIn(history);
+/** Each poll must continue the one sequence of changes at its `from`, unless it reports a compaction. Reads must fit it too. */
+export function checkChanges(history: readonly Attempt[]): Anomaly | null {
+  const changes = changesIn(history);
   if (!('numbered' in changes)) return changes;
   const polls = only(history, 'poll').filter(isOk);
   const openings = new Map(only(history, 'watch').map((each) => [each.input.watcher, each]));
