@@ -127,7 +127,11 @@ export class Cluster implements ClusterPhases {
     clients.check();
     if (engine.plan.faults.length > 0) return;
     // A rare operation may have failed only by chance, so it gets more time.
-    if (clients.writes.length > 0) this.demands.wait(() => clients.broken === undefined);
+    if (clients.writes.length > 0)
+      this.demands.wait(() => {
+        if (clients.broken === 'unwatch') clients.tryUnwatch();
+        return clients.broken === undefined;
+      });
     if (engine.running) clients.requireSuccess();
   }
 

@@ -183,11 +183,16 @@ export class NodeStates {
 
   /** For a run without faults. No property would fail on a node that is never read. */
   requireSeen(): void {
-    const name = this.nodes.find((node) => !this.latest.has(node) && this.members.absenceOf(node) !== 'spare')?.name;
+    const name = this.unseen?.name;
     if (name === undefined) return;
     const why = this.errors.get(name) ?? 'it does not call exposeState()';
     const remedy = 'correct `state`, or list the services that are nodes of the cluster under `nodes`';
     this.evidence.abandon(new UserError(`state: ${name} was never read in the run without faults: ${why}`, remedy));
+  }
+
+  /** A node whose state has never been read. It may only be slow to start. */
+  get unseen(): Machine | undefined {
+    return this.nodes.find((node) => !this.latest.has(node) && this.members.absenceOf(node) !== 'spare');
   }
 
   private validated({ name }: Machine, read: () => unknown): NodeState | null {

@@ -1,6 +1,6 @@
 import { isNoMember } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { SECOND } from '../../sim/time.ts';
+import { MS, SECOND } from '../../sim/time.ts';
 import { type Duty, type Open, type Outcome, type Outcomes, unanswered } from './duty.ts';
 import type { Reading } from './reader.ts';
 import { downtimeOf, type Scene } from './scene.ts';
@@ -94,7 +94,9 @@ export class DataDuty implements Duty {
     const { failed, part, error } = this.readings.get(node)!;
     const open = (what: string): Open => unanswered(node, downtimeOf(run, node) || `${node.name} ${what}`, error);
     const hasState = states?.current.has(node.name) === true;
-    const hasRunLong = run.engine.world.nowUs - node.startedUs >= START_US;
+    // Without a state, only the definition's own timeout says how long a start may take.
+    const startUs = Math.max(START_US, hasState ? 0 : (run.definition.timeoutMs ?? 0) * MS);
+    const hasRunLong = run.engine.world.nowUs - node.startedUs >= startUs;
     const isSteady = isLast || this.failures.get(node)! > 1;
     if (members.isPassive(node))
       return isLast || !failed || !habits.volunteers.has(node) ? 'passive' : open('answers no client');

@@ -42,7 +42,7 @@ export class Ending {
     const scene = this.beginScene();
     clients?.onFaultsOver();
     this.write();
-    if (engine.running && engine.plan.faults.length === 0) states?.requireSeen();
+    if (engine.plan.faults.length === 0 && !demands.wait(() => states?.unseen === undefined)) states?.requireSeen();
     this.converge();
     if (!demands.wait(() => claims.awaited() === undefined)) demands.stall(claims.awaited()!, { holds: 'never' });
     if (scene === undefined) return;
@@ -73,6 +73,7 @@ export class Ending {
     const { engine } = this.run;
     const { clients } = scene.reader;
     const { watchers, script } = clients;
+    watchers?.replayAll();
     const debts = this.collect([
       data,
       ...this.dumpDuties(scene),

@@ -55,6 +55,8 @@ export class Watchers {
   private readonly watchers: Watcher[] = [];
   /** Offsets begin at 0, and revisions at 1. */
   private readonly start: number;
+  /** The watchers that read all history once more, and then end. */
+  private readonly replays = new Set<Watcher>();
   private opened = 0;
 
   constructor(workload: WorkloadKind, client: Watchers['client'], members: Membership, hasRoaming: boolean) {
@@ -93,6 +95,18 @@ export class Watchers {
     for (const watcher of this.watchers) watcher.from = this.start;
   }
 
+  /**
+   * Makes `catchUp` also watch from the start, because a node may have lost changes that it has delivered before.
+   * A run without the roaming watcher never goes back in history.
+   */
+  replayAll(): void {
+    if (!this.watchers.some(({ isRoaming }) => isRoaming)) return;
+    for (const { node, where, isRoaming, from } of this.watchers) {
+      if (isRoaming || from === this.start) continue;
+      this.replays.add({ where, isRoaming, node, name: undefined, openedUs: -1, from: this.start });
+    }
+  }
+
   /** Brings a watch of each partition on this node as far towards its end as the node delivers now. */
   *catchUp(node: Machine, ends: Ends, trustedFromUs: Us): Steps<Progress> {
     const own = this.watchers.filter(
@@ -102,7 +116,8 @@ export class Watchers {
       if (!own.some((watcher) => watcher.where === where && !watcher.isRoaming)) own.push(this.add(node, where, false));
     const isBehind = ({ where, from }: Watcher): boolean => from <= (ends.get(where.partition) ?? -1);
     let worst: Progress = 'caught-up';
-    for (const watcher of own) {
+    const replays = [...this.replays].filter((watcher) => watcher.node === node);
+    for (const watcher of [...own, ...replays]) {
       let poll = yield* this.drain(watcher, isBehind);
       if (!isBehind(watcher)) continue;
       // A connection to a node that has lost power stays silent for ever, so silence counts only on later watches.
@@ -117,6 +132,10 @@ export class Watchers {
       if (!isBehind(watcher)) continue;
       if (poll === undefined || !isOk(poll)) worst = 'broken';
       else if (worst === 'caught-up') worst = { poll, isNew };
+    }
+    for (const watcher of replays.filter((each) => !isBehind(each))) {
+      yield* this.close(watcher);
+      this.replays.delete(watcher);
     }
     return worst;
   }
