@@ -50,3 +50,10 @@ it("ZooKeeper loses writes after a follower's disk was full", SLOW, ({ skip }) =
   execFileSync('sh', ['-e', 'build.sh'], { cwd: folder });
   expect(outputOf(folder, 'full-at-start', 1)).toMatch(/lacks \d+ of \d+ acknowledged values/);
 });
+
+it('TigerBeetle survives the loss of its quorum', SLOW, ({ skip }) => {
+  skip(!process.env.TIGERBEETLE, "TIGERBEETLE does not name TigerBeetle's executable");
+  expect(outputOf(userProject({}, 'tigerbeetle'), 'quorum-loss', 0)).toContain(
+    'all answers of the log workload are consistent',
+  );
+});
