@@ -117,6 +117,9 @@ export function start(
   const process = addFirstProcess(host, job);
   job.firstPid = process.pid;
   const input = openStreams(host, process);
+  // Their use cannot be seen, but a program that dies naming one of them has shown no bug.
+  for (const name of addon.hiddenCalls)
+    launch.onUnsupported(`under the seccomp filter around firedrill, the system call ${name}`, true, path);
   executeFirst(host, process, path);
   return {
     signal: (name) => send(process, signalOf(SIGNAL[name as keyof typeof SIGNAL], SI.USER)),

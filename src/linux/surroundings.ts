@@ -56,6 +56,8 @@ export interface Launch {
   readonly hasInput: boolean;
   /** The patterns that choose the user's own code. */
   readonly packages?: readonly string[] | undefined;
+  /** False makes `io_uring_setup` fail. */
+  readonly ioUring?: boolean | undefined;
   /** A JSON line as Antithesis' SDKs write it. */
   onAssertion?(line: string): void;
   onOutput(fd: 1 | 2, bytes: Uint8Array): void;

@@ -141,10 +141,8 @@ export class LinuxProgram implements Running {
     this.note(`prints ${readable}`, '', { type: 'print' });
   }
 
-  private refuse(what: string, isUsuallyProbed: boolean, caller: string): void {
+  private refuse(what: string, isProbe: boolean, caller: string): void {
     const { world, around } = this.host;
-    // Node tries io_uring at every start, whatever its settings are.
-    const isProbe = isUsuallyProbed || (caller === 'node' && /io_uring/.test(what));
     if (this.watch.refuse(what, isProbe) && !isProbe) {
       world.mark(around.unsupported(what, caller), -1);
       this.note(`is denied ${what}`, '');

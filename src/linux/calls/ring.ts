@@ -25,6 +25,7 @@ const ENTER = { GETEVENTS: 1, SQ_WAKEUP: 2, SQ_WAIT: 4, EXT_ARG: 8, REGISTERED_R
 const FEATURES_OF_LINUX = 0x1fff;
 const FEAT_RSRC_TAGS = 0x400;
 const SQ_ENTRIES_MAX = 32_768;
+export const RING_TURNED_OFF = 'with `ioUring: false`, the system call io_uring_setup';
 
 const ringOf = (file: OpenFile): Ring => (file instanceof Ring ? file : fail('EOPNOTSUPP'));
 
@@ -43,7 +44,8 @@ function checkSetup(flags: number): void {
   if (flags & SETUP.DEFER_TASKRUN && !(flags & SETUP.SINGLE_ISSUER)) fail('EINVAL');
 }
 
-function io_uring_setup({ host, thread, memory, descriptors }: Caller, entries: number, at: number): number {
+function io_uring_setup({ host, process, thread, memory, descriptors }: Caller, entries: number, at: number): number {
+  if (process.job.launch.ioUring === false) unsupported(RING_TURNED_OFF);
   const params = memory.get(PARAMS, at);
   const { flags } = params;
   checkSetup(flags);

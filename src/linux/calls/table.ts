@@ -16,7 +16,7 @@ import { MESSAGE_CALLS } from './messages.ts';
 import { NAME_CALLS } from './names.ts';
 import { PROCESS_CALLS } from './processes.ts';
 import { READINESS_CALLS } from './readiness.ts';
-import { RING_CALLS } from './ring.ts';
+import { RING_CALLS, RING_TURNED_OFF } from './ring.ts';
 import { SIGNAL_CALLS } from './signals.ts';
 import { SOCKET_CALLS } from './sockets.ts';
 import { SPLICE_CALLS } from './splice.ts';
@@ -56,6 +56,7 @@ export const PROBED: readonly string[] = [
   'Multipath TCP',
   'a socket for NETLINK_SOCK_DIAG',
   'O_TMPFILE',
+  RING_TURNED_OFF,
 ];
 
 export interface SystemCall {
@@ -82,7 +83,7 @@ export const SYSTEM_CALLS: ReadonlyMap<number, SystemCall> = new Map(
 
 export const systemCall = (number: number): SystemCall => SYSTEM_CALLS.get(number) ?? rowOf(`${number}`);
 
-const ARGUMENTS = [REGISTER.rdi, REGISTER.rsi, REGISTER.rdx, REGISTER.r10, REGISTER.r8, REGISTER.r9];
+export const ARGUMENTS = [REGISTER.rdi, REGISTER.rsi, REGISTER.rdx, REGISTER.r10, REGISTER.r8, REGISTER.r9];
 
 export function argumentOf(tracee: Tracee, { isInt }: SystemCall, index: number): number {
   if (index >= isInt.length) return 0;

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { UserError } from '../../plan/user-error.ts';
 
 /** The numbers of src/linux/native/layout.h. */
 export const SHARED_AT = 0x7fff_f900_0000;
@@ -9,7 +10,7 @@ export const ARGUMENTS_OFFSET = 0x2100;
 /** After so much processor time in one turn, a thread stops with STOP.spins. */
 export const FIRST_LOOK_MS = 16;
 /** The instructions `syscall` and `int3`. */
-const GATE = [0x0f, 0x05, 0xcc];
+export const GATE = [0x0f, 0x05, 0xcc];
 
 /** src/linux/native/tracer.c describes each function. A `tracee` is the memory of its `struct tracee`. */
 export interface Addon {
@@ -18,6 +19,8 @@ export interface Addon {
   readonly clock: Float64Array;
   /** The limit on the processor time between two system calls. */
   turnMsMax: number;
+  /** The system calls that a filter around firedrill keeps from the simulation. */
+  hiddenCalls: readonly string[];
   spawn(tracee: Buffer, path: Buffer, argv: Buffer, env: Buffer): number;
   duplicate(tracee: Buffer, child: Buffer, sharesMemory: number): number;
   end(tracee: Buffer): void;
@@ -35,9 +38,13 @@ export function loadAddon(addonPath: string, vdsoPath: string): Addon {
   const module = { exports: {} as Addon };
   process.dlopen(module, addonPath);
   const { shared } = module.exports;
-  if (shared === undefined) throw new Error('the tracer could not get shared memory and a thread');
+  if (shared === undefined)
+    throw new UserError(
+      'Linux programs cannot run here, because the tracer gets no shared memory (memfd_create) or no thread',
+      'start a container with --security-opt seccomp=unconfined, and check the limits on processes and open files',
+    );
   readFileSync(vdsoPath).copy(shared, 0, 0, GATE_OFFSET);
   shared.set(GATE, GATE_OFFSET);
   module.exports.lookAfter(FIRST_LOOK_MS);
-  return { ...module.exports, clock: new Float64Array(shared.buffer, CLOCK_OFFSET, 3) };
+  return { ...module.exports, hiddenCalls: [], clock: new Float64Array(shared.buffer, CLOCK_OFFSET, 3) };
 }

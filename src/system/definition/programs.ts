@@ -48,6 +48,8 @@ export interface Program {
   readonly mounts?: readonly string[];
   /** How many cores its Linux programs see. The default is 1. */
   readonly cores?: number;
+  /** With false, its Linux programs find no io_uring and must fall back. The default is true. */
+  readonly ioUring?: boolean;
   /** The packages, crates or source folders of its binaries that coverage, stacks and `call` know. The default is your own. */
   readonly packages?: readonly string[];
 }
@@ -69,11 +71,24 @@ export interface ImageProgram extends Omit<Program, 'entry' | 'sqlite' | 'tools'
 /** An adapter that runs from a container image. */
 export type ImageAdapter = Pick<
   ImageProgram,
-  'image' | 'entrypoint' | 'command' | 'user' | 'workingDir' | 'volumes' | 'env' | 'root' | 'files' | 'cores'
+  | 'image'
+  | 'entrypoint'
+  | 'command'
+  | 'user'
+  | 'workingDir'
+  | 'volumes'
+  | 'env'
+  | 'root'
+  | 'files'
+  | 'cores'
+  | 'ioUring'
 >;
 
 /** An adapter in any language, which reads and writes lines of JSON (docs/reference/adapters.md). */
-export type CommandAdapter = Pick<LinuxProgram, 'command' | 'env' | 'root' | 'files' | 'tools' | 'mounts' | 'cores'>;
+export type CommandAdapter = Pick<
+  LinuxProgram,
+  'command' | 'env' | 'root' | 'files' | 'tools' | 'mounts' | 'cores' | 'ioUring'
+>;
 
 /** A JavaScript adapter with options. */
 export interface FileAdapter extends Omit<CommandAdapter, 'command'> {

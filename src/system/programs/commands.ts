@@ -26,7 +26,7 @@ export const SYSTEM_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/
 /** It changes with every library that is installed. Those that a program loads have digests of their own. */
 const LOADER_CACHE = '/etc/ld.so.cache';
 
-type Options = Pick<Program, 'tools' | 'mounts' | 'cores' | 'packages' | 'files'>;
+type Options = Pick<Program, 'tools' | 'mounts' | 'cores' | 'ioUring' | 'packages' | 'files'>;
 
 /** Where a program sees an executable, and the real folders that it needs. */
 interface Located {
@@ -110,7 +110,8 @@ function processorOf(addon: Addon): string {
 }
 
 export function machineOf(addon: Addon): Record<string, string> {
-  return { processor: processorOf(addon), kernel: release() };
+  const lack = addon.hiddenCalls.length === 0 ? '' : ` without ${addon.hiddenCalls.join(', ')}`;
+  return { processor: processorOf(addon), kernel: release() + lack };
 }
 
 export function onHost(host: LinuxHost): void {
@@ -119,7 +120,7 @@ export function onHost(host: LinuxHost): void {
 }
 
 export function commandsOf(argv: readonly string[] | undefined, options: Options, project: Project): Commands {
-  const { tools = [], mounts = [], cores = 1, packages } = options;
+  const { tools = [], mounts = [], cores = 1, ioUring, packages } = options;
   const addon = tracer();
   const root = resolve(project.mounts.real(HOME)!);
   const named = [...(argv?.slice(0, 1) ?? []), ...tools].map((name) => [name, locate(name, root, options)] as const);
@@ -145,7 +146,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
       start(
         host,
         { addon, tree, cores, onHost, path: located.get(launch.argv[0]!)!.path },
-        { ...launch, packages, env: { ...usual, ...ASSERTION_VARIABLES, ...launch.env } },
+        { ...launch, packages, ioUring, env: { ...usual, ...ASSERTION_VARIABLES, ...launch.env } },
       ),
     files: () =>
       Object.fromEntries(

@@ -50,7 +50,7 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
   const addon = tracer();
   const image = await loadImage(sourceOf(program.image!, root), cacheFolder());
   const { digest, defaults } = image;
-  const { cores = 1, packages, hostname, volumes, workingDir = defaults.workingDir } = program;
+  const { cores = 1, ioUring, packages, hostname, volumes, workingDir = defaults.workingDir } = program;
   const tree = new ImageTree(image, volumes?.map((each) => mountOf(each, root)) ?? [], workingDir);
   const argv = argvOf(program, tree);
   const folder = tree.resolve(workingDir);
@@ -90,7 +90,7 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
       const container = new Container(host, options);
       const env = { HOSTNAME: container.hostname, ...usual, ...launch.env };
       const executable = { addon, tree: container, cores, onHost, path: launch.argv[0]! };
-      const started = start(host, executable, { ...launch, packages, env, folder });
+      const started = start(host, executable, { ...launch, ioUring, packages, env, folder });
       return { ...started, signal: (name) => started.signal(name === 'SIGTERM' ? stopSignal : name) };
     },
     code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages, isInImage: true })),

@@ -21,11 +21,12 @@ async function onMachine(image: Image, argv: readonly string[] | undefined, prog
   return withCommands(image, (await import('./commands.ts')).commandsOf(argv, program, image.project), program);
 }
 
-function withCommands(image: Image, commands: Commands, { cores }: AnyProgram): Image {
+function withCommands(image: Image, commands: Commands, { cores, ioUring }: AnyProgram): Image {
+  const ofRing = ioUring === false ? ['without io_uring'] : [];
   const { argv, container } = commands;
   const ofImage = container ? [container.digest, container.settings] : [];
   const digest = (): string =>
-    hash('sha256', JSON.stringify([argv ?? image.digest, cores, commands.environment(), ...ofImage]));
+    hash('sha256', JSON.stringify([argv ?? image.digest, cores, commands.environment(), ...ofImage, ...ofRing]));
   return Object.create(image, { commands: { value: commands }, digest: { get: digest } });
 }
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { findHiddenCalls, warningAbout } from '../../linux/outer-filter.ts';
 import { type Addon, loadAddon } from '../../linux/tracing/addon.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { compileLibrary } from '../../servers/compile.ts';
@@ -24,7 +25,7 @@ export function requireLinux(platform: string = process.platform, architecture: 
   if (platform === 'linux' && architecture === 'x64') return;
   throw new UserError(
     `Linux programs (\`command\` and \`tools\`) need Linux on x86-64, and this is ${platform} on ${architecture}`,
-    'run this system in CI, in WSL 2 or on another x86-64 machine; Node programs and the built-in models work here',
+    'run this system in CI, in WSL 2 or on another x86-64 machine, because an emulated container on Apple silicon cannot be traced; Node programs and the built-in models work here',
   );
 }
 
@@ -46,10 +47,17 @@ function load(): Addon {
   }
 }
 
+function loadAndCheck(): Addon {
+  const addon = load();
+  addon.hiddenCalls = findHiddenCalls(addon);
+  if (addon.hiddenCalls.length > 0) process.stderr.write(warningAbout(addon.hiddenCalls));
+  return addon;
+}
+
 /** The addon that stops and resumes Linux programs. It is compiled at its first use on a machine. */
 export function tracer(): Addon {
   requireLinux();
-  loaded ??= load();
+  loaded ??= loadAndCheck();
   collectGarbageEarly();
   loaded.turnMsMax = turnSeconds() * 1_000;
   return loaded;

@@ -2,7 +2,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { appendFileSync, chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { CALL_NUMBERS } from '../../../src/linux/tracing/call-names.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { sweep } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
 import { compiled } from '../kit.ts';
 
@@ -53,13 +55,27 @@ it('a failure that does not replay exits with 3, and shows the first differing c
   expect(code).toBe(3);
 });
 
-it('where ptrace is forbidden, the exit code is 64 with the remedy', () => {
-  const { status, stderr } = spawnSync(join(tools, 'forbid'), [process.execPath, MAIN, 'explore'], {
-    cwd: project(''),
-    encoding: 'utf8',
-  });
-  expect(stderr).toContain('seccomp=unconfined');
-  expect(status).toBe(64);
+function without(call: string, server = '') {
+  const words = [`${CALL_NUMBERS.get(call)}`, process.execPath, MAIN, 'explore', '--seeds', '1', '--jobs', '1'];
+  return spawnSync(join(tools, 'forbid'), words, { cwd: project(server), encoding: 'utf8' });
+}
+
+it.each(sweep(['ptrace', 'bind'], ['ptrace', 'bind', 'memfd_create', 'process_vm_readv']))(
+  'where %s is forbidden, the exit code is 64 with the remedy',
+  (call) => {
+    const { status, stderr } = without(call);
+    expect(stderr).toMatch(new RegExp(`${call}.*seccomp=unconfined`, 's'));
+    expect(status).toBe(64);
+  },
+);
+
+it.each([
+  ['does not need it runs', '', 0],
+  ['dies of it has no verdict', 'echo error: io_uring is not available; exit 1', 64],
+])('where io_uring is forbidden, a program that %s', (_, server, code) => {
+  const { status, stderr } = without('io_uring_setup', server);
+  expect(stderr).toMatch(/takes away io_uring_setup\..*seccomp=unconfined/s);
+  expect(status, stderr).toBe(code);
 });
 
 it('no program outlives a firedrill that is killed', async () => {
