@@ -11,6 +11,8 @@ import { type Outcome, then, type Wait } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const COPY_BYTES = 1 << 20;
+const REUSED_BYTES_MIN = 64 << 10;
+const REUSED_BYTES_MAX = 4 << 20;
 const [RWF_DSYNC, RWF_SYNC] = [2, 4];
 const [SEEK_SET, SEEK_CUR, SEEK_END, SEEK_DATA, SEEK_HOLE] = [0, 1, 2, 3, 4];
 
@@ -70,15 +72,23 @@ function checkBuffers(file: OpenFile, ranges: readonly Range[]): void {
   for (const [at, length] of ranges) if (length > 0) file.checkAlignment(at, length);
 }
 
+function deliver({ host, memory }: Caller, file: OpenFile, ranges: readonly Range[], bytes: Uint8Array): number {
+  const count = memory.scatter(ranges, bytes);
+  // A store may read a gigabyte at each start, and fresh memory for each piece would keep the collector busy.
+  if (file instanceof DiskFile && count >= REUSED_BYTES_MIN && count <= REUSED_BYTES_MAX)
+    host.surroundings.world.spareBuffers.give(bytes);
+  return count;
+}
+
 /** An offset of -1 is the file's own position. */
 export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
   const file = readable(caller, fd);
   const length = lengthOf(ranges);
   checkBuffers(file, ranges);
-  if (offset !== -1) return caller.memory.scatter(ranges, seekable(file).readAt(checkedOffset(offset), length));
+  if (offset !== -1) return deliver(caller, file, ranges, seekable(file).readAt(checkedOffset(offset), length));
   return whenReady(caller, file, file.isBlocking, file.readTimeoutNs, () => {
     const bytes = file.read(length);
-    return bytes === null ? undefined : caller.memory.scatter(ranges, bytes);
+    return bytes === null ? undefined : deliver(caller, file, ranges, bytes);
   });
 }
 
