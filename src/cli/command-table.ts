@@ -143,6 +143,7 @@ const RUN: CommandRow = {
   examples: [
     ['$0 run', 'every scenario and variant'],
     ['$0 run quorum-loss', 'one incident, from the fault to the recovery'],
+    ['$0 run crash-points', 'crash your services at each of their file calls'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
     ['$0 run --seeds 1..200 --jobs 2 --json', 'run many seeds, and print JSON'],
   ],

@@ -185,7 +185,7 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
   else if (!failed && ending.vacuous !== '') reason = 'vacuous';
   if (reason !== '') verdict = 'inconclusive';
   return {
-    plan,
+    plan: subject.withChoices?.(plan) ?? plan,
     verdict,
     reason,
     property: namedProperty(engine),

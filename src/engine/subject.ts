@@ -1,4 +1,5 @@
 import type { FaultSurface } from '../faults/surface.ts';
+import type { RunPlan } from '../plan/plan.ts';
 import type { Certificate } from '../plan/result.ts';
 import type { IoEvent } from '../sim/events.ts';
 import type { StopCause } from '../sim/host/journal.ts';
@@ -19,6 +20,8 @@ export interface Remembered {
 
 /** A system in a world of its own, as the engine drives and judges it. Hosts are numbers of that world. */
 export interface Subject {
+  /** The plan with the faults that this run has chosen on its way. It gives the same run again. */
+  withChoices?(plan: RunPlan): RunPlan;
   readonly world: World;
   /** Its servers, clients and disks, as faults see them. */
   readonly surface: FaultSurface;

@@ -92,6 +92,8 @@ export interface System {
   hasten?(plan: RunPlan): RunPlan;
   /** Its own kinds of derived runs. Each search gets new objects. */
   derivers?(): Deriver[];
+  /** What they have learned stays valid for as long as this digest is the same, also when the code changes. */
+  readonly planningDigest?: string;
   /**
    * Present if a search keeps the runs that show something new, from campaign to campaign. Kept plans stay valid for as
    * long as this digest is the same, also when the code changes.
@@ -197,6 +199,8 @@ export interface Generator {
   readonly name: string;
   readonly share: number;
   readonly draw: (seed: number) => RunPlan;
+  /** The derived runs of a search with this strategy alone. */
+  derivers?(): Deriver[];
 }
 
 type Settings = Readonly<Record<string, number | string>>;

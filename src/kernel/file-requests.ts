@@ -1,7 +1,9 @@
 import type { DiskOp } from '../sim/api.ts';
+import { TEAR_UNIT_BYTES } from '../sim/disk/context.ts';
 import type { SyncScope } from '../sim/disk/sector.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { scale } from '../sim/mix.ts';
+import type { CallVisit, CallWatcher } from './call-watcher.ts';
 import { type Closable, type FileCall, KILLED, OPEN } from './calls.ts';
 import { type Files, isFolder } from './files.ts';
 import { FileLocks } from './locks.ts';
@@ -22,20 +24,6 @@ export type ChangingCall = Extract<FileCall, { 0: (typeof CHANGING_CALLS)[number
 export function changesNames(call: FileCall): boolean {
   if (call[0] === 'open') return (call[2] & (OPEN.O_CREAT | OPEN.O_TRUNC)) !== 0;
   return JOURNALED.some((name) => name === call[0]);
-}
-
-/** What the run decides about the synchronous calls of programs. */
-export interface CallWatcher {
-  /** Whether the errors that wait on a disk hit synchronous reads and fsyncs too. Writes always meet them. */
-  readonly meetsDiskErrors: boolean;
-  /** A call that changes the disk is about to be made, or has been. The program may be killed here. */
-  passes(host: number, when: 'before' | 'after', call: string, path: string): void;
-  readonly points: {
-    /** A write over several pages is about to be made. If the program is killed inside it, `writePart` is called first. */
-    passesLongWrite(host: number, path: string, writePart: (draw: number) => void): void;
-    /** A sync is about to begin, also an asynchronous one. The host may lose power here. */
-    passesSync(host: number, path: string): void;
-  };
 }
 
 /** What a write with O_SYNC or O_DSYNC among these flags makes durable. */
@@ -71,12 +59,39 @@ export class FileRequests {
     if (name !== 'write' && name !== 'fsync' && !changesNames(call)) return this.withErrors(owner, call);
     const path = typeof file === 'string' ? file : (this.files.descriptors.get(file)?.name ?? '');
     watcher.passes(host.id, 'before', name, path);
+    const visit = this.announce(owner, call);
     if (owner.isAlive && call[0] === 'write') this.passPages(call);
-    if (owner.isAlive && name === 'fsync') watcher.points.passesSync(host.id, path);
+    if (owner.isAlive && name === 'fsync') watcher.retired.passesSync(host.id, path);
     if (!owner.isAlive) return KILLED;
     const result = call[0] === 'write' ? this.writeNow(owner, call) : this.withErrors(owner, call);
+    visit?.('inside');
     watcher.passes(host.id, 'after', name, path);
+    visit?.('after');
     return owner.isAlive ? result : KILLED;
+  }
+
+  /** Tells the run that a program is about to make a call. The caller reports the later moments to the result. */
+  announce(owner: Owner, call: FileCall): CallVisit | undefined {
+    const { files, host } = this;
+    const [name, file] = call;
+    if (!owner.isAlive || (name !== 'write' && name !== 'fsync' && !changesNames(call))) return undefined;
+    const path = typeof file === 'string' ? file : files.descriptors.get(file)?.name;
+    if (path === undefined) return undefined;
+    const write = call[0] === 'write' ? call : undefined;
+    const visit = this.watcher.visit({
+      host: host.id,
+      owner,
+      name,
+      path,
+      journal: files.journal,
+      spansPages: write !== undefined && this.boundariesIn(write, host.disk.options.sectorBytes) > 0,
+      spansSectors: write !== undefined && this.boundariesIn(write, TEAR_UNIT_BYTES) > 0,
+      isOnFile: () => !isFolder(path),
+      needsRoom: () => this.needsRoom(call, path),
+      writeSomePages: (draw) => write && this.writeSomePages(write, draw),
+    });
+    visit?.('before');
+    return visit;
   }
 
   now(owner: Owner, call: FileCall): unknown {
@@ -152,20 +167,30 @@ export class FileRequests {
     return position < 0 ? file.position : position;
   }
 
-  /** Linux copies a write page by page, and SIGKILL ends it between two of them. */
+  private boundariesIn(call: Write, unitBytes: number): number {
+    return Math.floor((((this.offsetOf(call) ?? 0) % unitBytes) + call[2].length - 1) / unitBytes);
+  }
+
+  private needsRoom(call: FileCall, name: string): boolean {
+    const { space } = this.files;
+    if (call[0] === 'write') return space.isNeeded(name, this.offsetOf(call) ?? 0, call[2].length);
+    return call[0] === 'fallocate' && call[4].reserves && space.isNeeded(name, call[2], call[3]);
+  }
+
   private passPages(call: Write): void {
+    const { files, host, watcher } = this;
+    const name = files.descriptors.get(call[1])?.name;
+    if (name === undefined) return;
+    this.wasLongWrite = this.boundariesIn(call, host.disk.options.sectorBytes) > 0;
+    if (this.wasLongWrite) watcher.retired.passesLongWrite(host.id, name, (draw) => this.writeSomePages(call, draw));
+  }
+
+  /** Linux copies a write page by page, and SIGKILL ends it between two of them. */
+  private writeSomePages(call: Write, draw: number): void {
     const [, fd, bytes, position] = call;
-    const offset = this.offsetOf(call);
-    if (offset === undefined) return;
-    const { files, host } = this;
-    const { sectorBytes } = host.disk.options;
-    const boundaries = Math.floor(((offset % sectorBytes) + bytes.length - 1) / sectorBytes);
-    this.wasLongWrite = boundaries > 0;
-    if (!this.wasLongWrite) return;
-    this.watcher.points.passesLongWrite(host.id, files.descriptors.get(fd)!.name, (draw) => {
-      const length = scale(draw, 1, boundaries) * sectorBytes - (offset % sectorBytes);
-      files.write(fd, bytes.subarray(0, length), position);
-    });
+    const { sectorBytes } = this.host.disk.options;
+    const pages = scale(draw, 1, this.boundariesIn(call, sectorBytes));
+    this.files.write(fd, bytes.subarray(0, pages * sectorBytes - (this.offsetOf(call)! % sectorBytes)), position);
   }
 
   private writeNow(owner: Owner, call: Write): unknown {
@@ -209,7 +234,7 @@ export class FileRequests {
       done('EBADF');
       return;
     }
-    this.watcher.points.passesSync(this.host.id, name);
+    this.watcher.retired.passesSync(this.host.id, name);
     if (!owner.isAlive) return;
     const token = this.token(({ error }) => {
       // A folder that every host has is not a file of the disk.

@@ -34,6 +34,14 @@ export class Space {
     return end > offset ? end - offset : length;
   }
 
+  /** Whether these bytes of a file need new blocks, of a disk that nobody else is filling. */
+  isNeeded(name: string, offset: number, length: number): boolean {
+    const { disk } = this;
+    const file = disk.journal!.cached.get(name);
+    if (file === undefined || length === 0 || disk.fillBytes > 0) return false;
+    return disk.unallocatedBytes(file, offset, offset + length) > 0;
+  }
+
   allocate(name: string, offset: number, length: number, { clears, reserves, grows }: Allocation): undefined | string {
     const { disk } = this;
     const { sectorBytes } = disk.options;

@@ -1,8 +1,9 @@
 /** What Linux programs need of their host, and of whoever starts them. */
 
 import type { Agenda } from '../kernel/agenda.ts';
+import type { CallWatcher } from '../kernel/call-watcher.ts';
 import type { TurnClock } from '../kernel/clock.ts';
-import type { CallWatcher, FileRequests } from '../kernel/file-requests.ts';
+import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Sockets } from '../kernel/sockets.ts';
 import type { ProgramEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';

@@ -22,6 +22,7 @@ export type BudgetMode = Part<'budget'>;
 export type ClockPlan = Part<'clock'>;
 export type ClusterPlan = Part<'cluster'>;
 export type CompactionPlan = Part<'compaction'>;
+export type CrashTablePlan = Part<'crashTable'>;
 export type DeploymentPlan = Part<'deployment'>;
 export type DiskPlan = Part<'disk'>;
 export type ExpectedFailure = Part<'expectedFailure'>;

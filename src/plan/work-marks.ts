@@ -13,6 +13,9 @@ export type Counted =
   | 'met'
   | 'excused'
   | 'excused-line'
+  | 'site'
+  | 'point'
+  | 'tried'
   | 'total';
 
 export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;

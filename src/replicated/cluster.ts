@@ -150,6 +150,10 @@ export class Cluster implements ClusterPhases {
       this.demands.write('quorum-makes-no-progress');
   }
 
+  catchUp(isHit: () => boolean): void {
+    this.ending.catchUp(isHit);
+  }
+
   /** After the faults the system must accept writes, agree, and still have its data. Returns whether the run goes on. */
   recovers(): boolean {
     this.ending.afterFaults();

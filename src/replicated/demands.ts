@@ -24,14 +24,14 @@ export class Demands {
   }
 
   /** Lets the clients work until a write that is sent from now on has been acknowledged. */
-  write(site: string): void {
+  write(site: string, isCalledOff = () => false): void {
     const { clients } = this.cluster;
     const { world, subject } = this.run.engine;
     if (clients === undefined) return;
     const sinceUs = world.nowUs;
     clients.isWorking = true;
     clients.pace.calm();
-    if (!this.wait(() => (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
+    if (!this.wait(() => isCalledOff() || (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
       this.stall(site, { waitedUs: subject.restUsMax, last: clients.lastError }, true);
   }
 

@@ -1,6 +1,10 @@
 /** What runs have exercised, from the counts in their marks. */
+
+import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
+import type { MarkedRun } from '../plan/crash-points.ts';
 import { readBackIn } from '../plan/read-back.ts';
 import { type Counted, isWorkMark, workMark } from '../plan/work-marks.ts';
+import { crashPointLines } from './crash-points.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
 
 /** Stands for the routes beyond the limit of a run or a campaign. */
@@ -66,12 +70,13 @@ export interface Exercised {
   readonly excusedLines?: readonly ExcusedLine[];
   /** From how many members the runs of a workload have read all data back at their ends. */
   readonly readBack?: ReadBackTotals;
+  /** Absent if no generated run has reached a file call of a service. */
+  readonly crashPoints?: CrashPointCount;
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
 
-interface Run {
-  readonly reached: Iterable<readonly [string, number]>;
+interface Run extends MarkedRun {
   readonly acknowledged: number;
 }
 
@@ -79,10 +84,13 @@ export class ExerciseSum {
   private readonly counts = new Map<string, number>();
   private readonly routes = new Set<string>();
   private readonly readBack = new ReadBackSum();
+  private readonly points = new CrashPointSum();
   private runs = 0;
   private operations = 0;
 
-  add({ reached, acknowledged }: Run): this {
+  add(run: Run): this {
+    const { reached, acknowledged } = run;
+    this.points.add(run);
     this.runs++;
     this.readBack.add(readBackIn(reached));
     this.operations += acknowledged;
@@ -107,9 +115,11 @@ export class ExerciseSum {
         commits: this.count(commits, name),
       }));
     const excused = this.after(workMark('excused', ''));
+    const crashPoints = this.points.result();
     const counts = {
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       ...this.readBack.result(),
+      ...(crashPoints && { crashPoints }),
       runs: this.runs,
       isCounted: total('runs') > 0,
       routes: this.routeList(),
@@ -218,6 +228,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
     ...readBackLines(exercised),
+    ...crashPointLines(exercised.crashPoints, most),
     ...excusedLines(exercised),
   ];
 }

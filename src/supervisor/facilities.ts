@@ -1,7 +1,8 @@
 import type { Agenda } from '../kernel/agenda.ts';
+import type { CallWatcher } from '../kernel/call-watcher.ts';
 import type { TurnClock } from '../kernel/clock.ts';
 import type { FileChanges } from '../kernel/file-changes.ts';
-import type { CallWatcher, FileRequests } from '../kernel/file-requests.ts';
+import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Sockets } from '../kernel/sockets.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';

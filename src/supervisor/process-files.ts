@@ -43,7 +43,7 @@ export class ProcessFiles {
     const call = this.translate(asked);
     const finish = (result: unknown): void => done(this.finish(asked, call as FileCall, result));
     const answer = typeof call === 'string' ? call : this.answer(call);
-    if (answer === PASSED) this.requests.begin(this.owner, call as FileCall, finish);
+    if (answer === PASSED) this.request(call as FileCall, finish);
     else finish(answer);
   }
 
@@ -67,6 +67,17 @@ export class ProcessFiles {
       }
     }
     return reached;
+  }
+
+  private request(call: FileCall, finish: (result: unknown) => void): void {
+    const { owner, requests } = this;
+    const visit = requests.announce(owner, call);
+    if (!owner.isAlive) return;
+    requests.begin(owner, call, (result) => {
+      visit?.('after');
+      finish(result);
+    });
+    visit?.('inside');
   }
 
   /** The call in the host's terms, or an errno. */

@@ -63,8 +63,8 @@ it('a plan with only a read error also restarts the node, which may read only at
 
 it('a node is ended before a write that it has put off until after its answer', async () => {
   const system = await store('deferred compaction');
-  const plans = seeds(40).map(strategyOf('maintenance', { system }));
-  const plan = plans.find(({ faults }) => faults[2]?.params['pauseUs'] !== undefined)!;
+  const plans = seeds(200).map(strategyOf('maintenance', { system }));
+  const plan = plans.find(({ faults }) => faults[2]?.params['within'] === 1 && faults[2].trigger.delayUs < 50_000)!;
   const { result } = await runOn(system, { ...plan, faults: plan.faults.slice(0, 3) }, { recording: false });
   expect(result.findings).toMatchObject([
     { site: 'lost', args: { circumstance: 'across a restart just after compact' } },
@@ -78,13 +78,15 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
   [['clock.step']],
 ])('every strategy keeps to the faults and the longest time of definition %#', async (faults) => {
   const system = await store('none', { services: { a: entry, b: entry, c: entry }, faults, faultMsMax: 700 });
-  const strategies = system.generators!.filter(({ name }) => !['portfolio', 'swarm', 'uniform'].includes(name));
+  const strategies = system.generators!.filter(
+    ({ name }) => !['portfolio', 'swarm', 'uniform', 'crash-points'].includes(name),
+  );
   expect(strategies.length).toBeGreaterThan(2);
   for (const { draw } of strategies) {
     expect(draw(7)).toEqual(draw(7));
     for (const fault of seeds(60).flatMap((seed) => draw(seed).faults)) {
       expect(validateFault(fault, system.faults)).toBeNull();
-      expect([...faults, 'load.burst', 'load.idle']).toContain(fault.kind.replace(/-(in|at)-\w+$/, ''));
+      expect([...faults, 'load.burst', 'load.idle', 'host.crash-points']).toContain(fault.kind);
       expect(fault.durationUs).toBeLessThanOrEqual(700_000);
     }
   }

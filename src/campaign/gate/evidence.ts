@@ -1,3 +1,4 @@
+import type { CrashPointCount } from '../../plan/crash-point-sum.ts';
 import type { ReadBack } from '../../plan/read-back.ts';
 import type { KeyedFailure, Waiver } from '../waivers.ts';
 
@@ -51,6 +52,8 @@ export interface GatedSystem {
   readonly isDrawn: boolean;
   /** Why it does no work; '' when it does some. */
   readonly noWork: string;
+  /** Absent if no run has reached one. */
+  readonly crashPoints?: CrashPointCount | undefined;
 }
 
 /** A known bug that the gate had to find. */

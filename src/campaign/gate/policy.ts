@@ -117,6 +117,7 @@ export const policySchema = z.strictObject({
     .strictObject({
       features: z.int().min(1).optional().describe('the least number of features that generated plans must cover'),
       marks: z.array(WORDS).min(1).optional().describe('marks that some run must reach'),
+      crash_points: fraction.optional().describe('the least share of the reached crash points that must be tried'),
       functions: z.array(WORDS).min(1).optional().describe('functions of your binaries that some run must reach'),
     })
     .optional(),

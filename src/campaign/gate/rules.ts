@@ -4,7 +4,7 @@ import { hasExpired, type Waiver, waives } from '../waivers.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
 import { readBackReasons } from './read-back-rule.ts';
-import { workReasons } from './work-rules.ts';
+import { untriedCrashPoints, workReasons } from './work-rules.ts';
 
 /** Rules of a gate, the weightiest first: reasons are told in this order. */
 export const GATE_RULES = [
@@ -222,9 +222,10 @@ function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidenc
   });
 }
 
-function uncovered({ coverage }: GatePolicy, { features, marks }: GateEvidence): GateReason[] {
+function uncovered({ coverage }: GatePolicy, { features, marks, systems = [] }: GateEvidence): GateReason[] {
   const wanted = coverage?.features ?? 0;
   return [
+    ...untriedCrashPoints(coverage?.crash_points ?? 0, systems).map((text) => reason('coverage-too-low', text)),
     ...(coverage?.marks ?? [])
       .filter((mark) => (marks.get(mark) ?? 0) === 0)
       .map((mark) => reason('mark-not-reached', `no run reached ${mark}`)),

@@ -1,5 +1,6 @@
 import type { System } from '../../engine/system.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
+import { CrashPointSum } from '../../plan/crash-point-sum.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { workMark } from '../../plan/work-marks.ts';
 import type { GatedSystem } from './evidence.ts';
@@ -9,8 +10,11 @@ const REQUEST = workMark('request', '');
 /** Adds up, for each system, what the rules about work and faults need. */
 export class SystemSums {
   private readonly sums = new Map<string, { runs: number; faultsFired: number; classes: Set<string> }>();
+  private readonly points = new Map<string, CrashPointSum>();
 
-  add({ plan, faultsFired, reached }: RunResult): void {
+  add({ plan, faultsFired, reached, verdict }: RunResult): void {
+    if (!this.points.has(plan.system)) this.points.set(plan.system, new CrashPointSum());
+    this.points.get(plan.system)!.add({ reached, verdict });
     const sum = this.sums.get(plan.system) ?? { runs: 0, faultsFired: 0, classes: new Set() };
     this.sums.set(plan.system, sum);
     sum.runs++;
@@ -26,7 +30,8 @@ export class SystemSums {
       const { noWork = '', remedy } = systemOf(id).firstRun ?? {};
       // A scenario starts its clients again and again, so they may get through although they did not in the first run.
       const counts = noWork !== '' && (isDrawn || !(classes.has('2xx') || classes.has('3xx')));
-      return { id, runs, faultsFired, isDrawn, noWork: counts ? `${noWork}; ${remedy}` : '' };
+      const crashPoints = this.points.get(id)?.result();
+      return { id, runs, faultsFired, isDrawn, crashPoints, noWork: counts ? `${noWork}; ${remedy}` : '' };
     });
   }
 }

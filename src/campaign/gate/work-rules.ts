@@ -1,5 +1,5 @@
 /** The rules of a gate about what its runs rest on: there was work, and faults took effect. */
-import type { GateEvidence } from './evidence.ts';
+import type { GatedSystem, GateEvidence } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
 
 const NO_FAULT = 'if the gate is meant to run without faults, write "faults: none" in the policy';
@@ -19,4 +19,16 @@ export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEviden
         ({ rule: 'no-fault', text: `no fault took effect in the ${runs} runs of ${id}; ${NO_FAULT}` }) as const,
     ),
   ].map((reason) => ({ ...reason, replay: null }));
+}
+
+/** Says for each system with crash points if fewer than this share of them were tried. Some system must have any. */
+export function untriedCrashPoints(share: number, systems: readonly GatedSystem[]): string[] {
+  if (share > 0 && systems.every(({ crashPoints }) => crashPoints === undefined))
+    return ['no run reached a crash point; the policy needs `drawn`, for a system whose services write files'];
+  return systems.flatMap(({ id, crashPoints }) => {
+    if (crashPoints === undefined || crashPoints.tried / crashPoints.reached >= share) return [];
+    const count = `${crashPoints.tried} of ${crashPoints.reached} crash points tried`;
+    const wanted = `the policy demands ${Number((100 * share).toFixed(3))}%`;
+    return [`${id}: ${count}, and ${wanted}; give it more seeds, or add crash-points to drawn.strategies`];
+  });
 }

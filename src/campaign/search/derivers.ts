@@ -14,6 +14,11 @@ export function deriversOf(system: System): Deriver[] {
   ];
 }
 
+/** What a search with one named strategy adds to its seeds. */
+export function deriversOfStrategy({ generators }: System, strategy: string): Deriver[] {
+  return generators?.find(({ name }) => name === strategy)?.derivers?.() ?? [];
+}
+
 /** Clients that choose their own pauses may be done before the first fault. Such a seed gets a run with earlier faults. */
 function retries(hasten: NonNullable<System['hasten']>): Deriver {
   const waiting: RunPlan[] = [];

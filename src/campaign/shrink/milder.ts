@@ -1,6 +1,8 @@
 import { systemOf } from '../../engine/systems/known.ts';
+import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { SECOND } from '../../sim/time.ts';
+import { atItsTime } from './hits.ts';
 import type { Search } from './search.ts';
 
 type Ending = Pick<FaultPlan, 'kind' | 'durationUs'>;
@@ -20,15 +22,24 @@ const MILDER: Readonly<Record<string, readonly Ending[]>> = {
   'host.power-loss-in-write': [RESTART, KILL, POWER_LOSS],
 };
 
+function milderThan(fault: FaultPlan): FaultPlan[] {
+  const { label, kind, trigger, target } = isAtSite(fault) ? atItsTime(fault) : fault;
+  const anywhere = (MILDER[kind] ?? []).map((ending) => ({ label, trigger, target, params: {}, ...ending }));
+  if (!isAtSite(fault) || kind !== 'host.power-loss-in-call') return anywhere;
+  const { state: _state, change: _change, ...place } = fault.params;
+  const params = { ...place, when: place['when'] === 'before' ? 'before' : 'after' };
+  // A power loss at a time with a random state would be no milder, and would hide the site.
+  return [...anywhere.slice(0, -1), { ...fault, kind: 'process.crash-in-call', params }];
+}
+
 /** A bug that any restart shows must not be explained by a torn write. This is for users' clusters and Linux programs. */
 export async function softenFaults(search: Search): Promise<void> {
   const { own, hasWorkload, environment } = systemOf(search.best.plan.system);
   if (own === undefined || !(hasWorkload || environment)) return;
-  for (const { label, kind, trigger, target } of search.best.plan.faults) {
-    for (const ending of MILDER[kind] ?? []) {
+  for (const given of search.best.plan.faults) {
+    for (const milder of milderThan(given)) {
       const { plan } = search.best;
-      const milder = { label, trigger, target, params: {}, ...ending };
-      const faults = plan.faults.map((fault) => (fault.label === label ? milder : fault));
+      const faults = plan.faults.map((fault) => (fault.label === given.label ? milder : fault));
       if (await search.simplify({ ...plan, faults })) break;
     }
   }

@@ -3,6 +3,7 @@ import type { RunPlanFunction } from '../worker-protocol.ts';
 import { moveToEarlierOperations } from './earlier.ts';
 import { type Failure, failureOf } from './failure.ts';
 import { guiltySteps } from './guilty-steps.ts';
+import { keepLastHits } from './hits.ts';
 import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
 import { reduceOperations, reduceReplicas, tighten } from './load.ts';
 import { softenFaults } from './milder.ts';
@@ -63,7 +64,7 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   const whole = await runPlan(plan, { recording: false });
   const { failure, traceHash } = options.known ?? { ...whole.result, failure: failureOf(whole.result) };
   if (failure === null || traceHash !== whole.result.traceHash) return null;
-  const first = await attemptOf(plan, plan.limits, failure, runPlan);
+  const first = await attemptOf(whole.result.plan, plan.limits, failure, runPlan);
   if (first === null) return null;
   const breathe = async (): Promise<void> => {
     await options.onRun?.(search.best, search.runs);
@@ -72,7 +73,7 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   const search: Search = new Search(first, failure, runPlan, { ...options, breathe }, startMs);
   search.allow(SEARCH);
   search.keptSteps = await guiltySteps(search);
-  const materialised = await passes(plan, search, options);
+  const materialised = await passes(whole.result.plan, search, options);
   const ended = search.over === '' ? 'done' : search.over;
   search.allow(1);
   await dropBriefFaults(search);
@@ -94,6 +95,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
       await reduceDecisions(search, LIST_PARTS[0] as number);
     });
   await pass('what never happened', () => dropUnfired(search));
+  await keepLastHits(search);
   await pass('order of hosts', () => calmScheduling(search));
   await pass('rates', async () => {
     materialised = await materialise(search);

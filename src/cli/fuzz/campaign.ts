@@ -8,6 +8,7 @@ import { DEFAULT_STRATEGY, LITERAL } from '../../campaign/strategy.ts';
 import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { usualSystemId } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../../scenarios/selection/select.ts';
@@ -126,6 +127,12 @@ function drawnCase(id: string, system: string, { variant, strategy, profile }: F
   }
   if (variant === 'literal' && strategy !== null) {
     throw new UserError('the literal variant has only one strategy', 'leave out --strategy');
+  }
+  if (strategy === CRASH_POINTS && !systemDrawnAs(id)?.generators?.some((each) => each.name === strategy)) {
+    throw new UserError(
+      `${system} has no crash points`,
+      'name a system with --config whose services write files, and whose `faults` have process.crash or host.power-loss',
+    );
   }
   const name = variant === 'literal' ? LITERAL : (strategy ?? DEFAULT_STRATEGY);
   return { system, scenarios: [id], variants: ['swarm'], strategy: name };

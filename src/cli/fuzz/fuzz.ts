@@ -18,6 +18,7 @@ import { Triage } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
+import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -157,7 +158,7 @@ async function runAndReport(
   const bundles = new FuzzBundles(options.reports, engine.versions, seen);
   const startedMs = performance.now();
   const endsMs = options.forMs === null ? Number.POSITIVE_INFINITY : startedMs + options.forMs;
-  const total = options.forMs === null ? order.total : -1;
+  const total = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
   const meter = new FuzzMeter(store, record.id, triage, total, startedMs, endsMs);
   try {
     const setting = { options, out, store, interrupt, bundles, meter, endsMs, accepted };

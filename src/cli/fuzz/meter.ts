@@ -1,6 +1,7 @@
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../../campaign/store/rows.ts';
 import type { Triage } from '../../campaign/triage.ts';
+import { type CrashPointCount, CrashPointSum } from '../../plan/crash-point-sum.ts';
 
 /** Where a campaign stands, for whoever watches it. */
 export interface FuzzProgressState {
@@ -15,6 +16,8 @@ export interface FuzzProgressState {
   /** Features at equal distances of time, the newest last. */
   readonly curve: readonly number[];
   readonly inconclusive: number;
+  /** Those of this session. */
+  readonly crashPoints?: CrashPointCount | undefined;
   readonly signatures: readonly SignatureRow[];
   /** -1: not known yet. */
   readonly secondsLeft: number;
@@ -40,6 +43,7 @@ export class FuzzMeter {
   private readonly startedMs: number;
   /** What earlier sessions had done. */
   private readonly before: { readonly atMs: number; readonly runs: number; readonly events: number };
+  private readonly crashPoints = new CrashPointSum();
   private derived = 0;
   private runs = 0;
   private events = 0;
@@ -70,7 +74,8 @@ export class FuzzMeter {
   }
 
   /** `derived` counts the runs that the search has added to the seeds so far. */
-  add({ events, virtualUs, verdict }: RunRow, derived: number): void {
+  add({ events, virtualUs, verdict, reached }: RunRow, derived: number): void {
+    this.crashPoints.add({ reached, verdict });
     this.derived = derived;
     this.runs++;
     this.events += events;
@@ -109,6 +114,7 @@ export class FuzzMeter {
       features: this.features.at(-1) ?? 0,
       curve: thinned(this.features),
       inconclusive: this.inconclusive,
+      crashPoints: this.crashPoints.result(),
       signatures: this.triage.signatures(),
       secondsLeft: this.total < 0 ? Math.max(0, (this.endsMs - nowMs) / 1_000) : left,
     };

@@ -1,3 +1,4 @@
+import { triedText } from '../../report/crash-points.ts';
 import { durationText } from '../../report/duration.ts';
 import { barText } from '../terminal/progress-text.ts';
 import type { FuzzProgressState } from './meter.ts';
@@ -13,6 +14,7 @@ export function progressLine(state: FuzzProgressState): string {
     `${state.runs}${state.total < 0 ? '' : `/${state.total}`} runs`,
     ...speedParts(state),
     ...(state.features > 0 ? [`${state.features} features`] : []),
+    ...(state.crashPoints ? [triedText(state.crashPoints)] : []),
     `${state.inconclusive} inconclusive`,
     failures === 0 ? '0 failures' : `${failures} failures by ${state.signatures.length} signatures, ${fresh} new`,
     leftText(state),
@@ -29,6 +31,7 @@ export function progressLines(state: FuzzProgressState): string[] {
     `fuzzing ${bar}${runs}${total < 0 ? ' runs' : `/${total}`}${left === '' ? '' : `, ${left}`}`,
     `  ${speedParts(state).join(', ')}`,
     ...(features === 0 ? [] : [`  coverage ${features} features ${sparkline(curve)}`]),
+    ...(state.crashPoints ? [`  ${triedText(state.crashPoints)}`] : []),
     `  ${inconclusive} inconclusive, failures: ${signatures.length === 0 ? 'none' : ''}`,
     ...signatures
       .slice(0, SIGNATURES_MAX)
@@ -46,7 +49,7 @@ function speedParts({ runsPerSecond, eventsPerSecond, virtualPerSecond }: FuzzPr
 }
 
 function leftText({ secondsLeft }: FuzzProgressState): string {
-  return secondsLeft < 1 ? '' : `${durationText(Math.round(secondsLeft) * 1_000_000)} left`;
+  return secondsLeft < 1 || secondsLeft === Infinity ? '' : `${durationText(Math.round(secondsLeft) * 1_000_000)} left`;
 }
 
 /** A large count in few characters: `950`, `12.3k`, `1.25M`. */

@@ -5,6 +5,7 @@ import type { CampaignRecord } from '../../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { hasSearched } from '../../races/summary.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import { subjectOf } from '../../report/subject.ts';
@@ -110,8 +111,16 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,
-    exitCode: worstExit([exitOf(summary, problems), nothingTested === '' ? EXIT.expected : EXIT.inconclusive]),
+    exitCode: worstExit([
+      exitOf(summary, problems),
+      nothingTested === '' && !leavesPointsOpen(parts) ? EXIT.expected : EXIT.inconclusive,
+    ]),
   };
+}
+
+/** Only the strategy of that name promises to try all crash points. */
+function leavesPointsOpen({ record, exercised }: ReportParts): boolean {
+  return record.spec.strategy === CRASH_POINTS && exercised?.crashPoints?.open.length !== 0;
 }
 
 const UNBOUND = ['crashed', 'hung', NONDETERMINISM, 'out-of-model'] as const;

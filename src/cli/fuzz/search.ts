@@ -1,4 +1,4 @@
-import { deriversOf } from '../../campaign/search/derivers.ts';
+import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
 import { Search } from '../../campaign/search/search.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
@@ -17,19 +17,22 @@ export function beginSearch(
   const note = spec.variants.includes('swarm') ? missingStrategyNote(strategy, system) : undefined;
   if (note !== undefined) say(note);
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
-  const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : [];
+  const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
   const search = new Search(order, (seed) => strategyOf(strategy, { system, unrestricted, profile })(seed), derivers);
-  if (system.learning === undefined || derivers.length === 0 || unrestricted)
-    return { search, remember: () => search.finish() };
-  const stored = JSON.parse(store.beginMemory(id, `${system.id} ${system.learning}`, '{}'));
+  const digest = system.learning ?? system.planningDigest;
+  const lasting = derivers.filter(({ kind }) => kind !== 'branch' || system.learning !== undefined);
+  if (digest === undefined || lasting.length === 0 || unrestricted) return { search, remember: () => search.finish() };
+  const stored = JSON.parse(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   // Earlier versions stored the memory of the branches alone.
   const byKind = 'stems' in stored ? { branch: stored } : stored;
-  for (const deriver of derivers) if (deriver.kind in byKind) deriver.recall?.(byKind[deriver.kind]);
+  for (const deriver of lasting) if (deriver.kind in byKind) deriver.recall?.(byKind[deriver.kind]);
   const stems: number = byKind.branch?.stems.length ?? 0;
-  if (stems > 0) say(`the search goes on from ${countText(stems, 'run')} of earlier campaigns`);
+  if (stems > 0 && DEFAULT_NAMES.includes(strategy))
+    say(`the search goes on from ${countText(stems, 'run')} of earlier campaigns`);
   const remember = (): void => {
     search.finish();
-    store.endMemory(id, JSON.stringify(Object.fromEntries(derivers.map((each) => [each.kind, each.memory?.()]))));
+    const learned = Object.fromEntries(lasting.map((each) => [each.kind, each.memory?.()]));
+    store.endMemory(id, JSON.stringify({ ...byKind, ...learned }));
   };
   return { search, remember };
 }

@@ -7,6 +7,7 @@ import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgra
 import { CampaignOrder } from '../../campaign/order.ts';
 import type { Pool, PoolRun } from '../../campaign/pool.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import { deriversOfStrategy } from '../../campaign/search/derivers.ts';
 import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
 import { runsTwice, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';
@@ -133,7 +134,7 @@ function searchesOf({ drawn, systems, from, planOf }: DrawnOptions): Search[] {
         from,
         from + (drawn.seeds ?? SEED_MAX) - 1,
       );
-      const derivers = DEFAULT_NAMES.includes(name) ? system.derivers?.() : undefined;
+      const derivers = DEFAULT_NAMES.includes(name) ? system.derivers?.() : deriversOfStrategy(system, name);
       return new Search(order, planOf ?? strategyOf(name, { system }), derivers ?? []);
     }),
   );

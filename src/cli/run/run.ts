@@ -37,6 +37,7 @@ import { type Progress, progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { findDivergences } from './check-determinism.ts';
 import { type Described, describeRuns } from './classes.ts';
+import { crashPointCampaign } from './crash-points.ts';
 
 export interface RunCommandOptions extends Selection {
   /** Runs this plan file and nothing else. */
@@ -64,6 +65,8 @@ const SUMMARY_PROGRESS_LINES = 3;
 
 /** Runs plans, judges them against what they declare, reports, and returns the exit code. */
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
+  const campaign = await crashPointCampaign(options, engine);
+  if (campaign !== undefined) return (await import('../fuzz/fuzz.ts')).fuzz(campaign, out, engine);
   const jobs = await jobsOf(options, out, engine);
   await writeHistory(jobs, options, engine);
   const scenarios = new Set(jobs.map(({ plan }) => plan.scenario));

@@ -58,6 +58,7 @@ export class Storage {
     if (host.machine.disk.allocatedBytes > DISK_BYTES_MAX)
       throw new LimitReached('has stored more than 1 GiB on its disk');
     host.conditions.calls.passes(host.machine.id, 'before', name, path);
+    const visit = host.files.announce(owner, call);
     if (!owner.isAlive) return 0;
     if (call[0] === 'write') owner.steps?.writes(path, call[2]);
     if (name === 'fsync') owner.steps?.beginsSync(path, isRange);
@@ -71,9 +72,11 @@ export class Storage {
     };
     // Once a process is seen to be dead, none of its calls may take effect any more.
     host.files.begin(owner, call, onDone, () => (done.listeners.size === 0 ? 'EINTR' : instead?.()));
+    visit?.('inside');
     const retry = (): Outcome | undefined => {
       if (answer === undefined) return undefined;
       host.conditions.calls.passes(host.machine.id, 'after', name, path);
+      visit?.('after');
       return owner.isAlive ? finish(this.checked(call, answer.result) as number) : 0;
     };
     return retry() ?? { on: [done], retry, signals: 'wait' };

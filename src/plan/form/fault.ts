@@ -53,3 +53,15 @@ export const scheduling = z.strictObject({
   /** Extra delay of a message of the last host; below every timeout of the plan. */
   delayUsMax: us,
 });
+
+/** What a search knows of the crash points, for the fault with this label. The keys are those of `../crash-points.ts`. */
+export const crashTable = z.strictObject({
+  label: z.string().min(1),
+  /** The first point that it hits. With '' it may begin anywhere. */
+  from: z.string(),
+  /** The points that are to be tried, each with how often a run usually passes it. */
+  open: z.record(z.string(), z.int().min(1)),
+  tries: z.record(z.string(), count),
+  /** The median of the points' tries. */
+  usualTries: count,
+});

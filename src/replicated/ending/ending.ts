@@ -36,6 +36,21 @@ export class Ending {
     this.cluster = cluster;
   }
 
+  /** Demands a write, and that all members have it. A hit at a crash point calls the demand off. */
+  catchUp(isHit: () => boolean): void {
+    const { clients, demands } = this.cluster;
+    clients?.script.keepOldData?.('all');
+    demands.write('no-progress', isHit);
+    // An action that is under way may change the members.
+    demands.wait(() => isHit() || !clients?.isActing);
+    const untilHit = (duty: Duty): Duty => ({
+      ...duty,
+      isMet: () => isHit() || duty.isMet?.() === true,
+      attempt: (open, isLast) => (isHit() ? new Map(open.map((node) => [node, 'proved'])) : duty.attempt(open, isLast)),
+    });
+    this.collect(this.stateDuties().map(untilHit));
+  }
+
   afterFaults(): void {
     const { engine, definition } = this.run;
     const { clients, states, claims, demands, members } = this.cluster;

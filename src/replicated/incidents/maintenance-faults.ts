@@ -2,7 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
-import { killInCall } from '../../system/faults/call-faults.ts';
+import { killInCall } from '../../system/faults/kill-in-call.ts';
 import { fileCallOf } from '../../system/faults/sightings.ts';
 import type { Cluster } from '../cluster.ts';
 import { MAINTENANCE_INJECTORS } from './terms.ts';

@@ -8,7 +8,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
-import { killsInCall } from '../../system/faults/call-faults.ts';
+import { killsInCall } from '../../system/faults/call-kinds.ts';
 import type { Cluster } from '../cluster.ts';
 import { maintenanceOf } from '../search/repertoire.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';

@@ -2,7 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
 import { MS } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
-import { killInCall } from '../../system/faults/call-faults.ts';
+import { killInCall } from '../../system/faults/kill-in-call.ts';
 import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
 
 /** When the first host has lost power, the others do so at their next write, or else after this time, before it is back. */

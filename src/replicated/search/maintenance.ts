@@ -11,6 +11,8 @@ import type { Repertoire } from './repertoire.ts';
 
 /** What a node gets to come back from a fault, before the next action begins. */
 const COMEBACK_US: Us = 1_500 * MS;
+/** A kind of file operation has a few sites, and each site a few faults. */
+const POINTS_OF_OPERATION = 8;
 
 type Point = Pick<Reached, 'mark' | 'count'>;
 
@@ -89,35 +91,22 @@ function interruptAction(script: Script, repertoire: Repertoire, name: string, a
     repertoire.interruptSoon(script, { ...place, trigger: { ...begun, delayUs: script.soon() } });
     return;
   }
-  if (isIdle && endings.length > 0 && countOf(points, 'write') > 0 && draw.chance(1, 3)) {
-    repertoire.endBeforeLateWrite(script, begun, place.target);
-    return;
-  }
-  // Each kind of operation is as likely as any other, so the one rename is hit as often as all the writes.
-  const { mark, count } = draw.pick(points);
-  const call = fileCallOf(mark);
-  // The last operation of a kind is often the one that commits.
-  const nthOf = (last: number): number => draw.pick([last, draw.int(1, last)]);
-  if (call !== undefined && endings.length > 0 && draw.chance(1, 3))
-    repertoire.endInCall(script, begun, place.target, call, nthOf(countOf(points, call)));
-  else repertoire.interrupt(script, { ...place, trigger: { ...next(mark, action, 0, nthOf(count)), host } });
+  if (!repertoire.hasCrashPoints || draw.chance(1, 3)) {
+    // Each kind of operation is as likely as any other, and the last of a kind is often the one that commits.
+    const { mark, count } = draw.pick(points);
+    const nth = draw.pick([count, draw.int(1, count)]);
+    repertoire.interrupt(script, { ...place, trigger: { ...next(mark, action, 0, nth), host } });
+  } else if (isIdle && draw.chance(1, 2)) {
+    // Few calls belong to the work that a node puts off, but much of the time does.
+    repertoire.crashSoon(script, { ...begun, delayUs: draw.int(0, AFTERMATH_US / 2) }, place.target, 1);
+  } else repertoire.crashSoon(script, begun, place.target, POINTS_OF_OPERATION * points.length);
 }
 
-const countOf = (points: readonly Point[], call: string): number =>
-  points.reduce((sum, { mark, count }) => sum + (fileCallOf(mark) === call ? count : 0), 0);
-
-/** The rare kinds of calls belong to snapshots, new segments and the like. */
+/** The rare crash points belong to snapshots, new segments and the like. */
 function interruptOwnWork(script: Script, repertoire: Repertoire, trigger: Trigger, host: number): void {
   const { draw } = script;
-  const { baseline } = repertoire.ground;
-  const points = fileOperations(baseline, host, baseline.fromUs, baseline.untilUs);
-  const place = { trigger, target: onHost(host), lastsUs: draw.int(10 * MS, SECOND) };
-  const last = script.faults.at(-1)?.label;
-  const mark = points.length > 0 ? draw.pick(points).mark : undefined;
-  const call = fileCallOf(mark ?? '');
-  if (mark !== undefined && last !== undefined && draw.chance(1, 2))
-    repertoire.interrupt(script, { ...place, trigger: { ...next(mark, last, 0, draw.int(1, 3)), host } });
-  else if (call !== undefined && repertoire.endings.length > 0)
-    repertoire.endInCall(script, trigger, place.target, call, draw.int(1, Math.min(3, countOf(points, call))));
-  else repertoire.interrupt(script, place);
+  const target = onHost(host);
+  if (repertoire.hasCrashPoints && draw.chance(3, 4))
+    repertoire.crashSoon(script, trigger, target, draw.pick([16, 64]));
+  else repertoire.interrupt(script, { trigger, target, lastsUs: draw.int(10 * MS, SECOND) });
 }

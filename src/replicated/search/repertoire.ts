@@ -1,15 +1,18 @@
 /** What the strategies for replicated logs are made of. */
+
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { RARE_MARK } from '../../faults/rare-points.ts';
-import { EVERYBODY, following, type Moment, next, REACHER } from '../../faults/script.ts';
+import { following, type Moment, next, REACHER } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
 import type { Move } from '../../faults/search/moves.ts';
+import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
 import { ACTION, clientNames, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
+import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
 
@@ -39,8 +42,7 @@ export class Repertoire {
   /** The allowed kinds of faults that restart a node, and those that take it away for a while. */
   readonly endings: readonly string[];
   readonly absences: readonly string[];
-  /** The file calls that the nodes made in the run without faults. */
-  private readonly calls: readonly string[];
+  readonly hasCrashPoints: boolean;
 
   constructor(ground: Ground, moves: Moves) {
     this.ground = ground;
@@ -48,7 +50,7 @@ export class Repertoire {
     this.actions = maintenanceOf(ground.definition);
     this.endings = moves.allowed('process.crash', 'host.power-loss');
     this.absences = moves.nodes.length > 1 ? moves.allowed('net.partition', 'process.pause', 'host.down') : [];
-    this.calls = [...new Set(ground.baseline.marks.flatMap(({ mark }) => fileCallOf(mark) ?? []))];
+    this.hasCrashPoints = this.endings.length > 0 && new CrashPlans(ground).areWanted;
   }
 
   /** A moment when the nodes have some data. */
@@ -76,42 +78,28 @@ export class Repertoire {
     return this.hit(script, script.draw.pick(groups), trigger, target, lastsUs);
   };
 
-  /** Ends a node at one of its next file calls. Unlike other faults, that can part two synchronous calls. */
-  endInCall(script: Script, trigger: Trigger, target: Target, call: string, nth: number): string {
-    const { draw } = script;
-    const params = { call, when: draw.pick(['before', 'after']), nth };
-    return script.add(`${draw.pick(this.endings)}-in-call`, trigger, target, params);
+  /** Hits a node at one of its next crash points, before it has passed about `within` different ones. */
+  crashSoon(script: Script, trigger: Trigger, target: Target, within: number): string {
+    return script.add(SWEEP, trigger, target, { within });
   }
 
-  /** Ends a node before a write that it has put off. Few calls lie in that state, but much of the time does. */
-  endBeforeLateWrite(script: Script, trigger: Trigger, target: Target): string {
-    const params = { call: 'write', pauseUs: script.draw.pick([15, 30]) * MS };
-    return script.add(`${script.draw.pick(this.endings)}-in-call`, trigger, target, params);
-  }
-
-  /** Interrupts a node at once, or a few writes or syncs later. */
+  /** Interrupts a node at once, or a few file calls later. */
   readonly interruptSoon: Move<Script> = (script, place) => {
     const { draw } = script;
-    const calls = this.calls.filter((call) => call === 'write' || call === 'fsync');
-    if (calls.length === 0 || this.endings.length === 0 || draw.chance(1, 2)) return this.interrupt(script, place);
-    const target = place.target === EVERYBODY ? REACHER : place.target;
-    return this.endInCall(script, place.trigger, target, draw.pick(calls), draw.int(1, draw.pick([2, 8])));
+    if (!this.hasCrashPoints || draw.chance(1, 2)) return this.interrupt(script, place);
+    const target = place.target.kind === 'hosts' ? place.target : REACHER;
+    return this.crashSoon(script, place.trigger, target, draw.pick([4, 16]));
   };
 
   /** Interrupts a node that is back from the fault `after`, while it replays its log or catches up. */
   interruptRecovery(script: Script, after: string, host: number): string {
     const { draw } = script;
     // A program may recover in its first turn, so that only a fault which is waiting already can hit it.
-    if (this.calls.length > 0 && this.endings.length > 0 && draw.chance(1, 3))
-      return this.endInCall(
-        script,
-        following(after),
-        onHost(host),
-        draw.pick(this.calls),
-        draw.int(1, draw.pick([1, 6])),
-      );
+    if (this.hasCrashPoints && draw.chance(1, 2))
+      return this.crashSoon(script, following(after), onHost(host), draw.pick([16, 64]));
     const steps: [mark: string, nthMax: number][] = [[RARE_MARK, 8]];
-    if (this.calls.length > 0) steps.push([UNUSUAL.newFile, 6], [UNUSUAL.file, 12], [UNUSUAL.line, 48]);
+    if (this.ground.baseline.marks.some(({ mark }) => fileCallOf(mark)))
+      steps.push([UNUSUAL.newFile, 6], [UNUSUAL.file, 12], [UNUSUAL.line, 48]);
     const [mark, nthMax] = draw.pick(steps);
     const trigger = { ...next(mark, after, 0, draw.int(1, draw.int(1, nthMax))), host };
     return this.interruptSoon(script, { trigger, target: onHost(host), lastsUs: anyDurationUs(draw) });

@@ -131,7 +131,7 @@ function paramsText({ params }: FaultPlan, kind: FaultKind | null): string {
   const isUsual = (name: string): boolean =>
     name !== 'zone' && kind?.params.find((spec) => spec.name === name)?.default === params[name];
   const parts = Object.entries(params)
-    .filter(([name]) => !['script', 'bootUs', 'outageUs'].includes(name) && !isUsual(name))
+    .filter(([name]) => !['script', 'bootUs', 'outageUs', 'site', 'time'].includes(name) && !isUsual(name))
     .map(([name, value]) => {
       if (typeof value !== 'number') return `${name} ${value}`;
       if (name.endsWith('Per65536')) return `${name.slice(0, -8)} ${Math.round(value / 655.36)}%`;

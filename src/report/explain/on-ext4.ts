@@ -9,7 +9,7 @@ export const LOSS = 'never synced: ';
 
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
 const OUTCOMES = 8;
-const FULL_DISK = ['disk.full', 'disk.no-space'];
+const FULL_DISK = ['disk.full', 'disk.full-in-call', 'disk.no-space'];
 
 /**
  * Says whether a failure also comes on ext4 in its default mode, which decides how urgent it is. The plan runs again there.

@@ -1,3 +1,4 @@
+import type { Exercised } from '../exercised.ts';
 import type { ReportModel } from '../model.ts';
 import { Section, Table } from './parts.tsx';
 import { grouped } from './words.ts';
@@ -15,10 +16,26 @@ export function LinesPart({ title, lines }: { title: string; lines: readonly str
   );
 }
 
+function OpenCrashPoints({ open }: Pick<NonNullable<Exercised['crashPoints']>, 'open'>) {
+  if (open.length === 0) return null;
+  return (
+    <Table heads={['file call', 'faults that were not tried there']}>
+      {open.map(({ site, faults }) => (
+        <tr key={site}>
+          <td>
+            <code>{site}</code>
+          </td>
+          <td>{faults.join(', ')}</td>
+        </tr>
+      ))}
+    </Table>
+  );
+}
+
 /** What the verdicts rest on. */
 export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { model: ReportModel }) {
   if (exercised === undefined) return null;
-  const { routes, faults } = exercised;
+  const { routes, faults, crashPoints } = exercised;
   return (
     <Section title="What was exercised">
       <ul>
@@ -54,6 +71,7 @@ export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { m
           ))}
         </Table>
       )}
+      <OpenCrashPoints open={crashPoints?.open ?? []} />
       {faults[0]?.metWork === undefined ? null : (
         <Table heads={['fault', 'took effect', 'met work in progress']}>
           {faults.map(({ kind, tookEffect, metWork = 0 }) => (

@@ -26,6 +26,9 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
   const recorded = await runPlan(plan, { recording: true, watcher: recorder });
   if (recorded.wasRepeated) return recordRun(plan, runPlan, given);
   const { result } = recorded;
+  // The screen lists the faults of the plan, and this run has chosen some of them on its way.
+  if (result.plan.faults.some((fault, at) => fault.kind !== plan.faults[at]?.kind))
+    return recordRun(result.plan, runPlan, given);
   const explained = await explainChecked(systemOf(plan.system), recorded, runPlan, savedOdds(bundle, result.traceHash));
   recorder.end();
   const { layout, writer } = recorder.made;

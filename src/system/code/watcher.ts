@@ -1,5 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { CallInProgress } from '../../kernel/call-watcher.ts';
 import type { LinuxHost } from '../../linux/host.ts';
 import type { CodeMapping, Process, Thread } from '../../linux/tasks/tasks.ts';
 import { watchCoverage } from './coverage.ts';
@@ -32,6 +33,13 @@ export class CodeWatcher {
     this.hosts.set(id, host);
     host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.of(host.running) : []);
     if (id < this.engine.plan.cluster.replicaCount) host.onCode.push((thread, code) => this.onCode(id, thread, code));
+  }
+
+  /** The thread that is making this call. Undefined for a Node program, and for a request of io_uring. */
+  threadOf({ host, owner }: CallInProgress): Thread | undefined {
+    const linux = this.hosts.get(host);
+    const thread = linux?.isInBackground ? undefined : linux?.running;
+    return thread?.hasEnded === false && thread.process.job === owner ? thread : undefined;
   }
 
   processesOn(host: number): Process[] {

@@ -2,11 +2,15 @@ import type { Engine } from '../../engine/engine.ts';
 import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired, later } from '../../faults/strike.ts';
+import type { CallInProgress } from '../../kernel/call-watcher.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Conditions } from '../../supervisor/facilities.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
 import { CodeWatcher } from '../code/watcher.ts';
-import { CALL_FAULTS, CallFaults } from './call-faults.ts';
+import type { Definition } from '../definition/definition.ts';
+import { CallFaults } from './call-faults.ts';
+import { CALL_FAULTS } from './call-kinds.ts';
+import { CrashPoints } from './crash-points/crash-points.ts';
 import { PROGRAM_FAULT_KINDS, type ProgramHosts } from './fault-kinds.ts';
 import { ThreadDelays } from './thread-delays.ts';
 
@@ -17,6 +21,7 @@ const RESOLVER_US = 5 * SECOND;
 export class ProgramFaults implements Conditions, ProgramHosts {
   readonly writesBack: boolean;
   readonly calls: CallFaults;
+  readonly points: CrashPoints;
   readonly code: CodeWatcher;
   readonly delays: ThreadDelays;
   installations: readonly Installation[] = [];
@@ -24,12 +29,15 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   readonly outages: ProgramHosts['outages'] = new Map();
   readonly named = new Set<number>();
 
-  constructor(engine: Engine, writesBack: boolean) {
+  constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
     this.code = new CodeWatcher(engine);
     this.delays = new ThreadDelays(engine);
-    this.calls = new CallFaults(engine, (host) => this.installations[host]!.kernel!);
+    const kernelOf = (host: number) => this.installations[host]!.kernel!;
+    const threadOf = (call: CallInProgress) => this.code.threadOf(call);
+    this.points = new CrashPoints(engine, definition, { kernelOf, threadOf });
+    this.calls = new CallFaults(engine, kernelOf, this.points);
   }
 
   /** By kind, the hosts on which this run gave it something to hit. */

@@ -23,11 +23,11 @@ function momentOf(points: readonly Reached[], draw: Stream): { point: Reached; n
 }
 
 /**
- * A server keeps its promises or breaks them within microseconds of an answer, a write, a sync or a rename, where a fault
- * at a random time almost never lands. So half of the seeds also end one of the `hosts` at such a moment. Half of those
- * delay its threads until then, which draws the moments apart.
+ * A server keeps its promises or breaks them within microseconds of an answer, where a fault at a random time almost never
+ * lands. So a third of the seeds also end one of the `hosts` at such a moment. Half of those delay its threads until then,
+ * which draws the answer and its write apart.
  */
-export function aimedEndings(
+export function endingsAtAnswers(
   definition: Definition<unknown>,
   hosts: readonly number[],
   { marks, fromUs, untilUs }: Baseline,
@@ -37,13 +37,11 @@ export function aimedEndings(
   const endings = ENDINGS.filter(({ kind }) => allowed.includes(kind));
   const own = marks.filter(({ host }) => host < services && hosts.includes(host));
   const answers = own.filter(({ event }) => event?.type === 'send' && event.peer >= services);
-  const onFiles = own.filter(({ event }) => event?.type === 'file');
-  if (endings.length === 0 || answers.length + onFiles.length === 0) return (plan) => plan;
+  if (endings.length === 0 || answers.length === 0) return (plan) => plan;
   return (plan) => {
     const draw = stream(plan.seed, 'endings');
-    if (draw.chance(1, 2)) return plan;
-    const isAtAnswer = onFiles.length === 0 || (answers.length > 0 && draw.chance(2, 3));
-    const { point, nth } = momentOf(isAtAnswer ? answers : [draw.pick(onFiles)], draw);
+    if (draw.chance(2, 3)) return plan;
+    const { point, nth } = momentOf(answers, draw);
     const target = { kind: 'hosts', hosts: [point.host] } as const;
     const trigger = {
       kind: 'on',

@@ -27,6 +27,8 @@ export interface Baseline {
   readonly marks: readonly Reached[];
   /** Whether a node was seen to lead. */
   readonly hasLeader?: boolean;
+  /** When a program of a service last changed a file. It is negative if none did. */
+  readonly lastFileCallUs?: Us;
   /** For the faults of Node programs, the hosts on which each found something to hit. Absent for other systems. */
   readonly exposed?: Readonly<Record<string, readonly number[]>>;
 }

@@ -5,11 +5,14 @@
 
 import { hash } from 'node:crypto';
 import { sharedBootOf } from '../../engine/shared-boot.ts';
-import type { System } from '../../engine/system.ts';
+import type { Generator, System } from '../../engine/system.ts';
 import { weighted } from '../../faults/search/moves.ts';
+import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { Aimed } from './aimed.ts';
+import { CrashPlans } from './crash-plans.ts';
+import { CrashTable } from './crash-table.ts';
 import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
@@ -61,24 +64,34 @@ const SWARM = 'swarm';
 /** Against the shares of the strategies for replicated logs, in src/replicated/search/strategies.ts. */
 const SWARM_SHARE = 3;
 
-export function plannerOf(planning: Planning): Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learning'> {
+type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learning' | 'derivers' | 'planningDigest'>;
+
+export function plannerOf(planning: Planning): Planner {
   const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
   const { strategies, branch } = searchOf(planning);
   const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
+  const crashPlans = new CrashPlans(planning);
   const planOf = (name: string, seed: number, turn: number): RunPlan => {
     const boot = sharedBoot?.settingsOf(seed);
     const strategy = (boot === undefined ? strategies : afterBoot!).find((each) => each.name === name)!;
     let plan = withEpisodes((each) => strategy.plan(blank(each), turn), seed, episodes);
     if (boot !== undefined) plan = { ...plan, settings: { ...plan.settings, ...boot } };
-    for (const step of [...(name === SWARM ? swarmSteps : []), ...steps]) plan = step(plan);
-    return plan;
+    for (const step of [...(name === SWARM ? [...swarmSteps, crashPlans.hitting, crashPlans.tearing] : []), ...steps])
+      plan = step(plan);
+    return crashPlans.counting(plan);
   };
   const draw = (seed: number): RunPlan => {
     const { name, turn } = turnOf(strategies, seed);
     return planOf(name, seed, turn);
   };
   const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
-  const generators = [{ name: 'portfolio', share: 1, draw }, ...named];
+  const exhaustive: Generator = {
+    name: CRASH_POINTS,
+    share: 0,
+    draw: (seed) => crashPlans.surelyHitting(draw(seed)),
+    derivers: () => [new CrashTable(crashPlans, true)],
+  };
+  const generators = [{ name: 'portfolio', share: 1, draw }, ...named, ...(crashPlans.areWanted ? [exhaustive] : [])];
   const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
     hastened(plan, (sharedBootOf(plan) ? sharedBoot!.stage : planning).baseline);
@@ -87,6 +100,10 @@ export function plannerOf(planning: Planning): Pick<System, 'draw' | 'generators
     branch,
     hasten,
     generators,
+    ...(crashPlans.areWanted && {
+      derivers: () => [new CrashTable(crashPlans, false)],
+      planningDigest: digestOf(definition),
+    }),
     ...(definition.workload && hasFaults && { learning: digestOf(definition) }),
   };
 }

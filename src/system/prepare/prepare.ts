@@ -9,11 +9,10 @@ import { partsOf } from '../definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import { programsForm, programsOf } from '../definition/programs-form.ts';
 import { withSources } from '../explain/sources.ts';
-import { CALL_SETTINGS, type CallFaults } from '../faults/call-faults.ts';
-import { type CrashPoints, crashPointStep } from '../faults/crash-points.ts';
+import { CALL_SETTINGS } from '../faults/call-kinds.ts';
 import { PROGRAM_FAULTS } from '../faults/program-faults.ts';
-import { aimedEndings } from '../planner/aimed-endings.ts';
-import { diskErrorsInCalls, endingsInCalls } from '../planner/call-steps.ts';
+import { endingsAtAnswers } from '../planner/aimed-endings.ts';
+import { diskErrorsInCalls } from '../planner/call-steps.ts';
 import { HEAD_START_US, withFewerEpisodes } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { serverFaultGenerator } from '../planner/server-faults.ts';
@@ -98,8 +97,6 @@ export async function partsFor(
 export interface LearnedOfPrograms extends Learned {
   readonly passages: readonly Passage[];
   readonly hasAsyncAtEnd: boolean;
-  readonly callTimes: CallFaults['times'];
-  readonly crashPoints: CrashPoints['passed'];
 }
 
 /** For a system that generates no plans. It has no `firstRun`, because no report may speak of a run that has not happened. */
@@ -108,8 +105,6 @@ export const NOTHING_LEARNED: LearnedOfPrograms = {
   shown: { digest: 'unknown' },
   passages: [],
   hasAsyncAtEnd: false,
-  callTimes: new Map(),
-  crashPoints: new Map(),
 };
 
 export function learnedOfPrograms({ definition, hosts }: Parts, run: BaselineRun<ProgramsSubject>): LearnedOfPrograms {
@@ -119,8 +114,6 @@ export function learnedOfPrograms({ definition, hosts }: Parts, run: BaselineRun
     ...learnedFrom(run, [definition.atEnd, ...hosts.flat().map(identityOf)]),
     passages: [...run.subject.realServers.faults.passages.values()],
     hasAsyncAtEnd: run.subject.judging !== undefined,
-    callTimes: run.subject.faults.calls.times,
-    crashPoints: run.subject.faults.calls.points.passed,
   };
 }
 
@@ -176,11 +169,7 @@ async function planningOf(
     // This comes first, because trying the episodes may load more files, and does not happen in every process.
     sharedBoot: sharesBoots(definition, hosts) ? sharedBootFor(general, ground, mustRestart) : undefined,
     episodes: await episodesFor({ ...system, ...plannerOf(single) }, definition, hosts),
-    swarmSteps: [
-      aimedEndings(definition, ofLinux, baseline),
-      endingsInCalls(definition, learned.callTimes, baseline.fromUs),
-      crashPointStep(definition, { passed: learned.crashPoints } as CrashPoints, baseline.fromUs),
-    ],
+    swarmSteps: [endingsAtAnswers(definition, ofLinux, baseline)],
     steps: [
       (plan) => fromSavedDisks(plan, definition),
       (plan) => withDiskSettings(plan, definition),

@@ -16,6 +16,7 @@ const SILENCE_US_MIN = 100 * MS;
 /** For this long after its start, a program may not serve its peers yet. */
 const STARTING_US = 10 * SECOND;
 
+const FULL_DISK = ['disk.full', 'disk.full-in-call'];
 const LOST_PEER = 'after the loss of a peer';
 export const AFTER_SIGNAL = 'after a signal';
 export const WITHOUT_PEER = 'at a start without a peer';
@@ -129,7 +130,7 @@ export class Disturbances {
     const { host, startedUs, blames } = life;
     const own = this.faults.filter((fault) => hits(fault, host));
     const recent = own.filter((fault) => this.follows(life, this.periodOf(fault)));
-    if (blames === 'space') return recent.some(({ plan }) => plan.kind === 'disk.full') ? 'on a full disk' : '';
+    if (blames === 'space') return recent.some(({ plan }) => FULL_DISK.includes(plan.kind)) ? 'on a full disk' : '';
     if (recent.some(({ disturbs }) => disturbs === 'progress')) return 'after a pause';
     if (own.some((fault) => this.followsClock(life, fault))) return 'after a change of the clock';
     if (blames === 'clock') return '';

@@ -77,7 +77,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.outside =
       outside?.beginRun(world, this.realServers.faults, (error) => this.evidence.abandon(error)) ?? new Map();
     Object.assign(this.view, this.realServers.queries, { requests: (name: string) => requestsTo(name, this.outside) });
-    this.faults = new ProgramFaults(engine, writesBack(engine.plan, definition));
+    this.faults = new ProgramFaults(engine, definition, writesBack(engine.plan, definition));
+    this.points = this.faults.points;
     formatDisks(engine, world, definition);
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
@@ -116,7 +117,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   override get baseline(): Baseline {
-    return { ...super.baseline, exposed: this.faults.exposed };
+    return { ...super.baseline, exposed: this.faults.exposed, lastFileCallUs: this.faults.points.lastCallUs };
   }
 
   protected override beforeHealing(): void {
@@ -172,6 +173,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       throw error;
     };
     super.start();
+    this.faults.points.watch();
     this.clusterPrograms = this.replication?.connect(this.engine, this.kernels, this.definition);
     this.crashes.disturbances.watch();
     for (const host of this.outside.keys()) this.machine(host).scheduleStart(0);

@@ -46,6 +46,8 @@ export interface ClusterPhases {
   onMark(mark: string, host: number): void;
   work(): void;
   checkQuorum(): void;
+  /** Demands a write, and that all nodes catch up with it. It returns without a verdict as soon as `isHit` holds. */
+  catchUp(isHit: () => boolean): void;
   /** Checks the cluster after the faults, and returns whether the run goes on. */
   recovers(): boolean;
   /** The same after the last restart. */

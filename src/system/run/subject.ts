@@ -1,6 +1,5 @@
 import { reportRunProgress } from '../../campaign/run-progress.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { heal } from '../../engine/liveness.ts';
 import type { ClientLook, Look, Screen } from '../../engine/look.ts';
 import type { Subject } from '../../engine/subject.ts';
 import type { BuildOptions } from '../../engine/system.ts';
@@ -10,6 +9,7 @@ import { partOf } from '../../faults/kind.ts';
 import { FAULT_EPISODE } from '../../faults/rare-points.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import type { Process } from '../../sim/api.ts';
 import type { IoEvent } from '../../sim/events.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
@@ -23,7 +23,8 @@ import { partsOf } from '../definition/hosts.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
 import { lastErrorIn } from '../explain/last-error.ts';
 import { LAST_RESTART } from '../explain/notes.ts';
-import { type Baseline, endOf, type Reached } from '../planner/draw.ts';
+import type { CrashPoints } from '../faults/crash-points/crash-points.ts';
+import { type Baseline, endOf } from '../planner/draw.ts';
 import { CLIENTS_START, episodesOf, HEAD_START_US, inEpisode } from '../planner/episodes.ts';
 import { errorsIn, type Observed } from '../work/first-run.ts';
 import { Meter, type ProgramHosts } from '../work/meter.ts';
@@ -31,13 +32,13 @@ import { noWorkIn } from '../work/no-work.ts';
 import { bringUp } from './come-up.ts';
 import { Evidence } from './evidence.ts';
 import { feedHistory } from './history.ts';
+import { endFaults } from './late-hits.ts';
+import { ReachedMarks } from './reached-marks.ts';
 import type { ClusterPhases, Replication } from './replication.ts';
 
 /** What they get to read their disks after the last restart. */
 const RECOVERY_US = SECOND;
 const SLICE_US = 10 * MS;
-/** Of a mark that is reached all the time, the first times are enough to aim at. */
-const TIMES_MAX = 1_000;
 const SCREEN: Screen = { heads: { term: 'term', held: 'op', settled: 'commit' }, columns: [] };
 
 /** A run of a user's system: faults while clients work, healing, a restart of all services, auditors, `atEnd`. */
@@ -55,6 +56,7 @@ export abstract class UserSubject implements Subject, Judging {
   readonly screen?: Screen;
   /** From the start of the run on. A system that firedrill defines itself, as for a migration, has none. */
   cluster: ClusterPhases | undefined;
+  protected points: CrashPoints | undefined;
   protected replication: Replication | undefined;
   /** Of an async `atEnd`. */
   judging: Promise<void> | undefined;
@@ -67,7 +69,7 @@ export abstract class UserSubject implements Subject, Judging {
   protected keepsUnsynced = false;
   protected readonly definition: Definition<unknown>;
   protected readonly clients: readonly number[];
-  private readonly marks = new Map<string, Reached>();
+  private readonly marks = new ReachedMarks();
   /** The last event of a client, or the end of the duration. */
   private workedUs: Us = HEAD_START_US;
   private isWorking = true;
@@ -153,12 +155,16 @@ export abstract class UserSubject implements Subject, Judging {
     if (evidence.mistake !== null) throw evidence.mistake;
     if (evidence.isUndecided) return 'the history is too large to check; use fewer clients or a shorter run';
     // Actions and bursts that only set the scene for a fault prove nothing without it.
-    const faults = engine.plan.faults.filter(
+    const faults = this.withChoices(engine.plan).faults.filter(
       ({ kind, label }) => !(this.definition.workload && (partOf(kind) === 'load' || label.startsWith(SETTING_LABEL))),
     );
     return faults.length > 0 && !faults.some(({ label }) => engine.nemesis.fired.includes(label))
       ? 'no fault took effect before the clients had ended'
       : '';
+  }
+
+  withChoices(plan: RunPlan): RunPlan {
+    return this.points?.record.writtenInto(plan) ?? plan;
   }
 
   /** Where this run was at work, in the times of a plan. */
@@ -168,7 +174,7 @@ export abstract class UserSubject implements Subject, Judging {
     return {
       fromUs: Math.max(0, fromUs - originUs),
       untilUs: this.workedUs - originUs,
-      marks: [...this.marks.values()],
+      marks: this.marks.all,
       hasLeader: this.cluster?.states?.hasElected === true,
     };
   }
@@ -177,10 +183,7 @@ export abstract class UserSubject implements Subject, Judging {
     this.cluster?.onMark(mark, host);
     if (this.episode > 1) this.engine.nemesis.onMark(inEpisode(mark, this.episode), host);
     if (host < 0 || !this.isWorking || this.engine.plan.faults.length > 0) return;
-    const key = `${host} ${mark}`;
-    const reached = this.marks.get(key) ?? { mark, host, ...(event && { event }), count: 0, timesUs: [] };
-    this.marks.set(key, reached);
-    if (++reached.count <= TIMES_MAX) reached.timesUs.push(this.world.nowUs - this.engine.nemesis.originUs);
+    this.marks.add(mark, host, this.world.nowUs - this.engine.nemesis.originUs, event);
   }
 
   onStop(machine: Machine, _cause: StopCause): void {
@@ -305,13 +308,19 @@ export abstract class UserSubject implements Subject, Judging {
     this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
     if (engine.running) this.cluster?.checkQuorum();
     if (engine.running && isLast) this.beforeHealing();
-    if (engine.running && isLast) heal(engine);
+    if (engine.running && isLast) this.endFaults();
     else if (engine.running) for (const { fault } of [...nemesis.inForce]) engine.mend(fault.label);
     const haveEnded = this.demand(clients, 'client-does-not-end');
     if (nemesis.fired.length > firedBefore) world.mark(FAULT_EPISODE, -1);
     this.workedUs = Math.max(this.workedUs, world.nowUs);
     this.isWorking = false;
     return haveEnded && this.demand(this.servers, 'service-stays-down');
+  }
+
+  private endFaults(): void {
+    const catchUp = (isHit: () => boolean) =>
+      this.demand(this.servers, 'service-stays-down', isHit) && this.cluster?.catchUp(isHit);
+    endFaults(this.engine, this.definition, this.points, catchUp);
   }
 
   /**
@@ -362,9 +371,10 @@ export abstract class UserSubject implements Subject, Judging {
     return this.engine.advance(this.world.nowUs + RECOVERY_US) && this.demand(hosts, 'service-stays-down');
   }
 
-  protected demand(hosts: readonly number[], site: string): boolean {
+  protected demand(hosts: readonly number[], site: string, isCalledOff = () => false): boolean {
     const { engine } = this;
-    this.waitFor(() => this.pending(hosts) === '', this.world.nowUs + this.restUsMax);
+    this.waitFor(() => isCalledOff() || this.pending(hosts) === '', this.world.nowUs + this.restUsMax);
+    if (isCalledOff()) return false;
     const pending = this.pending(hosts);
     // A client may wait for a node that rightly refuses to start. What it has seen until then is still checked.
     if (this.cluster?.mayBeUnavailable) return engine.running;

@@ -7,7 +7,7 @@ import type { SteeredStatement, Stop } from '../../servers/data.ts';
 import { kindOf, shapeOf } from '../../servers/sql/access.ts';
 import { withoutLineComments } from '../../servers/sql/text.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
-import { killInCall } from '../faults/call-faults.ts';
+import { killInCall } from '../faults/kill-in-call.ts';
 import type { SqliteData } from './data.ts';
 import { Pauses } from './pauses.ts';
 import { shortened, textOf, verbOf } from './words.ts';

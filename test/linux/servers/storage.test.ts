@@ -1,8 +1,14 @@
 /** The disk from both sides: it must show every planted crash bug, and must not make a sound engine fail. */
+
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { deriversOfStrategy } from '../../../src/campaign/search/derivers.ts';
+import { systemOf } from '../../../src/explore/seeds.ts';
 import { defineSystem, explore } from '../../../src/library/node.ts';
+import { CrashPointSum } from '../../../src/plan/crash-point-sum.ts';
+import { runOn } from '../../../src/system/prepare/system.ts';
+import { searchOf } from '../../campaign/searches.ts';
 import { BUGS, logWith, storeOf } from '../../fixtures/linux/storage/system.mjs';
 import { scratch } from '../../support/scratch.ts';
 import { REPETITION, sweep } from '../../support/sweep.ts';
@@ -10,6 +16,8 @@ import { compiled, needs } from '../kit.ts';
 
 const FIXTURES = join(import.meta.dirname, '../../fixtures/linux/storage');
 const BROKEN = /fails: (BAD|an acknowledged \w+ is lost)/;
+/** With the runs that the search derives from them, these are fewer than 40 runs. */
+const SEEDS = 20;
 const timeout = 1_800_000;
 
 const search = (definition: Parameters<typeof defineSystem>[0], seeds: number) =>
@@ -21,6 +29,19 @@ async function expectToPass(definition: Parameters<typeof defineSystem>[0], seed
   expect(vacuous).toBeLessThanOrEqual(seeds / 5);
 }
 
+async function expectToPassCrashPoints(definition: Parameters<typeof defineSystem>[0]): Promise<void> {
+  const system = await systemOf(defineSystem(definition));
+  const exhaustive = searchOf(system, 1, 12, deriversOfStrategy(system, 'crash-points'));
+  const sum = new CrashPointSum();
+  for (let slot = exhaustive.next(); slot !== undefined; slot = exhaustive.next()) {
+    const { result } = await runOn(system, exhaustive.planOf(slot), { recording: false });
+    expect(result.findings).toEqual([]);
+    exhaustive.report(slot, result);
+    sum.add(result);
+  }
+  expect(sum.result()!.open).toEqual([]);
+}
+
 describe('a small log', { timeout }, () => {
   const root = compiled({ log: ['-O1', '../storage/log.c'] });
   const NEEDS_POSIX = 'unlink-before-folder-sync';
@@ -29,11 +50,11 @@ describe('a small log', { timeout }, () => {
   it.each(sweep(['short-tail', 'overwrite-in-place', 'commit-before-data', 'retry-fsync'], others))(
     'fails with the bug %s',
     async (bug) => {
-      await expect(search(logWith(bug, { root }), 600)).rejects.toThrow(BROKEN);
+      await expect(search(logWith(bug, { root }), SEEDS)).rejects.toThrow(BROKEN);
     },
   );
 
-  const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), 600);
+  const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), SEEDS);
 
   it('says that a failure needs more freedom than ext4 takes', REPETITION, async () => {
     await expect(on('posix', NEEDS_POSIX)).rejects.toThrow(/fails: BAD.*more freedom than ext4 takes.*system posix/s);
@@ -42,6 +63,8 @@ describe('a small log', { timeout }, () => {
   it('says that a failure also comes on ext4', async () => {
     await expect(on('xfs', 'overwrite-in-place')).rejects.toThrow('also comes on ext4');
   });
+
+  it('passes at every crash point', REPETITION, () => expectToPassCrashPoints(logWith('', { root })));
 
   it('passes without a bug', async () => {
     await expectToPass(logWith('', { root }), sweep(15, 500));
@@ -92,6 +115,7 @@ describe.each([
     else execFileSync('cc', ['-w', ...output, `${source}.c`, `-l${library}`], { cwd: FIXTURES });
     const withSync = (SYNC: string) => storeOf({ command: ['./store'], env: { SYNC, JOURNAL } }, { root });
     await expectToPass(withSync('on'), sweep(8, 300));
+    if (sweep(false, true)) await expectToPassCrashPoints(withSync('on'));
     await expect(search(withSync('off'), 20)).rejects.toThrow(/fails: (BAD|an acknowledged|crash|service-stays-down)/);
   });
 });

@@ -10,7 +10,7 @@ export type ChosenState =
   /** One change is lost, with whatever cannot survive without it. The newest is number 1. Too high a number loses nothing. */
   | { readonly kind: 'one-lost'; readonly nth: number }
   /** The newest write that can tear is left half done. If there is none, nothing is lost. */
-  | { readonly kind: 'torn' };
+  | { readonly kind: 'torn'; readonly keepsStart?: boolean };
 
 /** What a power loss takes on purpose. All else survives, as far as the file system allows. */
 export interface Loss {

@@ -50,7 +50,9 @@ export class Crash {
     this.losesAll = state === undefined ? this.rules.losesAll === true : state.kind === 'all-lost';
     if (state?.kind === 'one-lost') this.loss = lossOfOne(journal, state.nth);
     if (state?.kind === 'torn')
-      this.loss = lossOfTear(journal, this.draw(CHOICE.tear, 0, 3) > 0, (most) => this.draw(CHOICE.tear, 1, most));
+      this.loss = lossOfTear(journal, state.keepsStart ?? this.draw(CHOICE.tear, 0, 3) > 0, (most) =>
+        this.draw(CHOICE.tear, 1, most),
+      );
   }
 
   apply(mode: PowerLossOptions['mode']): void {

@@ -1,0 +1,43 @@
+/** How many of the crash points that runs have reached they have also tried. */
+import { type MarkedRun, POINT_FAULTS, partsOfKey, pointsOf } from './crash-points.ts';
+
+/** A crash point is the site of a file call together with one fault. Only sites that some run reached are counted. */
+export interface CrashPointCount {
+  readonly sites: number;
+  readonly reached: number;
+  readonly tried: number;
+  /** The sites with faults that were not tried. Those with the most come first. */
+  readonly open: readonly { readonly site: string; readonly faults: readonly string[] }[];
+}
+
+export class CrashPointSum {
+  private readonly sites = new Map<string, string>();
+  private readonly reached = new Set<string>();
+  private readonly tried = new Set<string>();
+
+  add(run: MarkedRun): void {
+    const { sites, passed, tried } = pointsOf(run);
+    for (const [id, words] of sites) this.sites.set(id, words);
+    for (const point of passed.keys()) {
+      this.reached.add(point);
+      if (tried.has(point)) this.tried.add(point);
+    }
+  }
+
+  /** Undefined if no run has reached one. */
+  result(): CrashPointCount | undefined {
+    const { reached, tried } = this;
+    if (reached.size === 0) return undefined;
+    const untried = [...reached].filter((point) => !tried.has(point)).sort();
+    const open = [...Map.groupBy(untried.map(partsOfKey), ({ site }) => site)].map(([id, points]) => ({
+      site: this.sites.get(id) ?? id,
+      faults: points.map(({ fault }) => POINT_FAULTS[fault]),
+    }));
+    return {
+      sites: new Set([...reached].map((point) => partsOfKey(point).site)).size,
+      reached: reached.size,
+      tried: tried.size,
+      open: open.sort((one, other) => other.faults.length - one.faults.length),
+    };
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * A site is a file call of a service, with its stack. A crash point is a site together with one fault that can hit there.
+ * Runs report both in their marks, so that the search and all reports count the same.
+ */
+import type { FaultPlan } from './plan.ts';
+import { workMark } from './work-marks.ts';
+
+/** The faults of crash points, with their words. */
+export const POINT_FAULTS = {
+  kill: 'a kill before it',
+  'kill-after': 'a kill after it',
+  'kill-inside': 'a kill between two pages',
+  'power-before': 'a power loss before it',
+  'power-after': 'a power loss after it',
+  'power-lost-1': 'the loss of the last change alone',
+  'power-lost-2': 'the loss of the 2nd last change alone',
+  'power-lost-3': 'the loss of the 3rd last change alone',
+  'power-lost-4': 'the loss of the 4th last change alone',
+  'power-lost-older': 'the loss of an older change alone',
+  'torn-append': 'an append without its end',
+  'torn-hole': 'an append without its start',
+  'torn-overwrite': 'a torn overwrite',
+  full: 'a full disk',
+  error: 'an I/O error',
+} as const;
+
+export type PointFault = keyof typeof POINT_FAULTS;
+
+/** The strategy that goes on after its seeds until every crash point has been tried. */
+export const CRASH_POINTS = 'crash-points';
+
+/** The kind of fault that chooses crash points while its plan runs. */
+export const SWEEP = 'host.crash-points';
+
+/** Whether this fault of a plan is a recorded hit of a crash point. */
+export const isAtSite = ({ params }: FaultPlan): boolean => Boolean(params['site']);
+
+/** When the hit came in the run that recorded it. The hits of a host come in this order. */
+export const timeOfHit = ({ params }: FaultPlan): number => Number(params['time']) || 0;
+
+export const pointKey = (site: string, fault: PointFault): string => `${site} ${fault}`;
+
+/** The key of a crash point in a circumstance, such as the recovery from a kill. */
+export const keyDuring = (point: string, circumstance: string): string => `${point} ${circumstance}`;
+
+export function partsOfKey(point: string): { site: string; fault: PointFault } {
+  const [site = '', fault] = point.split(' ');
+  return { site, fault: fault as PointFault };
+}
+
+/** What the marks of one run say. */
+export interface PointsOfRun {
+  /** The words for each site, by its id. */
+  readonly sites: ReadonlyMap<string, string>;
+  /** How often the run passed each crash point. */
+  readonly passed: ReadonlyMap<string, number>;
+  /** How often it hit each one, in all and in each circumstance. The hits of an inconclusive run were not checked. */
+  readonly tried: ReadonlyMap<string, number>;
+}
+
+export interface MarkedRun {
+  readonly reached: Iterable<readonly [string, number]>;
+  readonly verdict?: string;
+}
+
+const SITE = workMark('site', '');
+const PASSED = workMark('point', '');
+const TRIED = workMark('tried', '');
+
+export function pointsOf({ reached, verdict }: MarkedRun): PointsOfRun {
+  const sites = new Map<string, string>();
+  const passed = new Map<string, number>();
+  const tried = new Map<string, number>();
+  for (const [mark, count] of reached) {
+    if (mark.startsWith(PASSED)) passed.set(mark.slice(PASSED.length), count);
+    else if (mark.startsWith(TRIED) && verdict !== 'inconclusive') tried.set(mark.slice(TRIED.length), count);
+    else if (mark.startsWith(SITE)) {
+      const idEnd = mark.indexOf(' ', SITE.length);
+      sites.set(mark.slice(SITE.length, idEnd), mark.slice(idEnd + 1));
+    }
+  }
+  return { sites, passed, tried };
+}

@@ -1,0 +1,21 @@
+import type { CrashPointCount } from '../plan/crash-point-sum.ts';
+
+export const triedText = ({ tried, reached }: CrashPointCount): string => `${tried} of ${reached} crash points tried`;
+
+function faultsText(faults: readonly string[], most: number): string {
+  return faults.slice(0, most).join(', ') + (faults.length > most ? `, and ${faults.length - most} more` : '');
+}
+
+/** The count, and at most `most` of the sites that are left. */
+export function crashPointLines(count: CrashPointCount | undefined, most: number): string[] {
+  if (count === undefined) return [];
+  const { sites, open } = count;
+  const more = open.length - most;
+  return [
+    `Files: ${triedText(count)}, counting only the ${sites === 1 ? 'one site' : `${sites} sites`} that some run reached`,
+    ...open.slice(0, most).map(({ site, faults }) => `Not tried: ${site}: ${faultsText(faults, most)}`),
+    ...(more > 0
+      ? [`Not tried: faults at ${more} more site${more === 1 ? '' : 's'} (--json and the HTML report list all)`]
+      : []),
+  ];
+}

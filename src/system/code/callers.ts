@@ -1,0 +1,75 @@
+/** The functions that have led to a system call, by names that stay the same when the program is built again. */
+import { basename } from 'node:path';
+import { type StackFrame, stackOf } from '../../linux/debugging/stacks.ts';
+import type { Thread } from '../../linux/tasks/tasks.ts';
+import { shortName } from '../../plan/own-code.ts';
+import { isUserError } from '../../plan/user-error.ts';
+import { ownBinaryIn } from './own-binary.ts';
+
+const C_LIBRARY = /^(libc|libpthread|libstdc\+\+|libc\+\+|ld-musl)[.-]/;
+const GO_PLUMBING = /^(runtime|syscall|os|io|bufio|internal|encoding|sync|golang\.org\/x\/sys)[./]/;
+const NATIVE_PLUMBING = /^(_start$|__|<?&?(std|core|alloc)::)/;
+/** Compilers number closures and the copies of functions anew in each build. */
+const NUMBERED = /(\.(func|gowrap|deferwrap|constprop|isra|part|cold|llvm|lto_priv)[.\d]*)+$/;
+const RUST_ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', RF: '&', u20: ' ', u7b: '{', u7d: '}' };
+
+export interface Callers {
+  /** The innermost comes first. Standard libraries are left out. */
+  readonly names: readonly string[];
+  /** False if the call was made by code without names, such as a stripped library or the code that a JVM generates. */
+  readonly areKnown: boolean;
+}
+
+export const UNKNOWN_CALLERS: Callers = { names: [], areKnown: false };
+
+/** The path of a C++ or Rust function, without the types of its arguments and the hashes of its build. */
+export function plainName(symbol: string): string {
+  const name = symbol.replace(NUMBERED, '');
+  if (!/^_[ZR]/.test(name)) return name;
+  const isRustV0 = name.startsWith('_R');
+  const length = isRustV0 ? /^(?:[sB][\da-zA-Z]*_|[\D0])*([1-9]\d*)_?/ : /^(?:_ZZ?N?K?(?:St)?)?L?(\d+)/;
+  const parts = /^_ZN?K?St/.test(name) ? ['std'] : [];
+  let rest = name;
+  for (let match = length.exec(rest); match !== null; match = length.exec(rest)) {
+    const end = match[0].length + Number(match[1]);
+    parts.push(rest.slice(match[0].length, end));
+    rest = rest.slice(end);
+  }
+  const path = parts.filter((part) => !/^h[\da-f]{16}$/.test(part)).join('::');
+  return path.replace(/(?:\b_)?\$(\w+?)\$/g, (_, code) => RUST_ESCAPES[code] ?? '').replaceAll('..', '::') || name;
+}
+
+export class CallerNames {
+  private readonly bySymbol = new Map<string, string>();
+  private isBroken = false;
+
+  of(thread: Thread): Callers {
+    if (this.isBroken) return UNKNOWN_CALLERS;
+    try {
+      return thread.process.code.some((code) => ownBinaryIn(thread, code)) ? this.read(thread) : UNKNOWN_CALLERS;
+    } catch (error) {
+      // A program whose symbols cannot be read must still run.
+      if (!isUserError(error)) throw error;
+      this.isBroken = true;
+      return UNKNOWN_CALLERS;
+    }
+  }
+
+  private read(thread: Thread): Callers {
+    const frames = stackOf(thread);
+    const own = frames.filter(({ code }) => ownBinaryIn(thread, code) !== undefined);
+    // A set makes all depths of a recursion alike.
+    const names = [...new Set(own.map((frame) => this.nameOf(frame)))].filter((name) => name !== '');
+    const innermost = frames.find(({ code }) => !C_LIBRARY.test(basename(code.path)));
+    return { names, areKnown: names.length > 0 && innermost === own[0] };
+  }
+
+  private nameOf({ binary, address }: StackFrame): string {
+    const symbol = binary.routineAt(address)?.name ?? '';
+    if (!this.bySymbol.has(symbol)) {
+      const name = plainName(symbol);
+      this.bySymbol.set(symbol, (binary.isGo ? GO_PLUMBING : NATIVE_PLUMBING).test(name) ? '' : shortName(name));
+    }
+    return this.bySymbol.get(symbol)!;
+  }
+}

@@ -1,0 +1,108 @@
+/** The kinds of faults that hit inside a file call. */
+import { choice, type FaultKind, HOUR_US, number, type ParamSpec } from '../../faults/kind.ts';
+import { ownKind } from '../../faults/own-kind.ts';
+import type { Outcome, Strike } from '../../faults/strike.ts';
+import { CHANGING_CALLS } from '../../kernel/file-requests.ts';
+import { SWEEP } from '../../plan/crash-points.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { RETIRED_KINDS } from './retired-endings.ts';
+
+export const CRASH = 'process.crash-in-call';
+export const POWER_LOSS = 'host.power-loss-in-call';
+export const DISK_FULL = 'disk.full-in-call';
+export const DISK_ERROR = 'disk.error-in-call';
+
+/** The setting of plans whose errors of the disk also hit synchronous calls. Earlier releases made plans without it. */
+export const ERRORS_IN_CALLS = 'diskErrorsInCalls';
+/** The setting for the time from which a run counts crash points. */
+export const POINTS_FROM = 'crashPointsFromUs';
+export const CALL_SETTINGS = { [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
+
+interface Arming {
+  readonly calls: { arm(strike: Strike): Outcome };
+}
+
+const AT_CALL = { lasts: 'instant', strike: (strike: Strike, { calls }: Arming) => calls.arm(strike) } as const;
+
+const placeParams = (...moments: string[]): ParamSpec[] => [
+  choice('call', CHANGING_CALLS, 'write'),
+  choice('when', ['before', ...moments], 'before'),
+  number('nth', 1, 1e9, 1),
+  { kind: 'text', name: 'site', default: '' },
+  { kind: 'text', name: 'time', default: '' },
+];
+
+const PAUSE = number('pauseUs', 0, HOUR_US, 0);
+const COPY_SITE = 'copy the fault from the plan of a run that has hit a crash point';
+
+function endingMistake({ site, when, state = 'random' }: FaultPlan['params']): string | null {
+  const isPlain = (when === 'before' || when === 'after') && state === 'random';
+  return site || isPlain ? null : `a state, or a moment inside the call, needs a site; ${COPY_SITE}`;
+}
+
+const ENDINGS: readonly FaultKind[] = [
+  ownKind({
+    ...AT_CALL,
+    kind: CRASH,
+    words: 'the process is killed at a file call',
+    stops: 'process',
+    params: [...placeParams('after', 'between-pages'), PAUSE],
+    mistake: endingMistake,
+  }),
+  ownKind({
+    ...AT_CALL,
+    kind: POWER_LOSS,
+    words: 'the host loses power at a file call',
+    stops: 'host',
+    params: [
+      ...placeParams('after', 'inside'),
+      PAUSE,
+      choice('state', ['random', 'all-lost', 'one-lost', 'torn', 'end-lost', 'start-lost'], 'random'),
+      number('change', 1, 1e9, 1),
+    ],
+    mistake: endingMistake,
+  }),
+  ...RETIRED_KINDS,
+];
+
+const errorKind = (kind: string, words: string): FaultKind =>
+  ownKind({
+    ...AT_CALL,
+    kind,
+    words,
+    params: placeParams(),
+    mistake: ({ site }) => (site ? null : `site is missing; ${COPY_SITE}`),
+  });
+
+/** The engine's own lying fsync needs the zones of a replicated log, so plans for services have this one in its place. */
+export const LIE = ownKind({
+  kind: 'disk.fsync-lie',
+  words: 'an fsync of any file reports success without syncing',
+  lasts: 'instant',
+  params: [number('count', 1, 1_000, 1)],
+  strike(strike) {
+    const { faults } = strike.disk(strike.hosts[0]!);
+    faults.lieFsync(strike.fault.label, strike.number('count'));
+    return { kind: 'armed', end: () => faults.disarm(strike.fault.label) };
+  },
+});
+
+export const CALL_FAULTS: readonly FaultKind[] = [
+  ...ENDINGS,
+  LIE,
+  errorKind(DISK_FULL, 'the disk fills up for a moment, at a call that needs room'),
+  errorKind(DISK_ERROR, 'a write or an fsync returns an error'),
+  ownKind({
+    ...AT_CALL,
+    kind: SWEEP,
+    words: 'the run chooses crash points, and writes each hit into its plan',
+    params: [
+      number('hits', 0, 1_000, 1),
+      number('within', 1, 1e6, 16),
+      choice('only', ['any', 'kill', 'power', 'torn', 'torn-overwrite', 'full', 'error'], 'any'),
+    ],
+  }),
+];
+
+/** Whether faults of this kind wait for one call, and are over when they have ended a host there. */
+export const killsInCall = (name: string): boolean => ENDINGS.some(({ kind }) => kind === name);

@@ -1,0 +1,218 @@
+/** The crash points of one run: it counts those that the services pass, and hits those that the plan asks for. */
+import type { Engine } from '../../../engine/engine.ts';
+import type { Outcome, Strike } from '../../../faults/strike.ts';
+import type { CallInProgress, CallMoment, CallVisit } from '../../../kernel/call-watcher.ts';
+import type { Thread } from '../../../linux/tasks/tasks.ts';
+import { isAtSite, keyDuring, pointKey, SWEEP } from '../../../plan/crash-points.ts';
+import type { FaultPlan } from '../../../plan/plan.ts';
+import { type Counted, workMark } from '../../../plan/work-marks.ts';
+import { countUnsynced } from '../../../sim/disk/journal/chosen-state.ts';
+import { stream } from '../../../sim/random.ts';
+import { MS, type Us } from '../../../sim/time.ts';
+import type { Kernel } from '../../../supervisor/kernel.ts';
+import { type Definition, USUAL_FAULTS } from '../../definition/definition.ts';
+import { POINTS_FROM } from '../call-kinds.ts';
+import { Effects } from './effects.ts';
+import { HitRecord } from './hit-record.ts';
+import { canRepeat, faultsAt, isRecordOf, momentOf, OLDER_CHANGES, ROWS } from './point-faults.ts';
+import { type Site, Sites } from './sites.ts';
+import { type Offer, type Stretch, Sweep } from './sweep.ts';
+
+/** A program that never syncs has thousands of unsynced changes. After so many passes, one in so many looks at them. */
+const COSTLY_PASSES = 64;
+
+interface Hosts {
+  kernelOf(host: number): Kernel;
+  /** The thread of a Linux program that is making a system call. */
+  threadOf(call: CallInProgress): Thread | undefined;
+}
+
+interface Armed {
+  readonly strike: Strike;
+  readonly fault: FaultPlan;
+  /** Undefined for a recorded hit. */
+  readonly sweep: Sweep | undefined;
+  /** By host: the passes of each site and moment since this was armed, or since the last hit there. */
+  readonly passes: Map<number, Map<string, number>>;
+}
+
+interface Pass {
+  readonly call: CallInProgress;
+  readonly site: Site;
+  readonly moment: CallMoment;
+  readonly offers: readonly Offer[];
+}
+
+/** Such a fault is part of a script, and others may wait for it. */
+const isSingleSweep = ({ sweep, strike }: Armed): boolean => sweep !== undefined && strike.number('hits') === 1;
+
+function increase(counts: Map<string, number>, key: string): number {
+  const count = (counts.get(key) ?? 0) + 1;
+  counts.set(key, count);
+  return count;
+}
+
+export class CrashPoints {
+  readonly record = new HitRecord();
+  lastHitUs: Us = -Infinity;
+  /** When a service last changed a file before the faults ended, in the time of the plan. */
+  lastCallUs: Us = -1;
+  private readonly engine: Engine;
+  private readonly hosts: Hosts;
+  private readonly allowed: ReadonlySet<string>;
+  private readonly sites: Sites;
+  private readonly effects: Effects;
+  private readonly armed = new Set<Armed>();
+  private readonly stretches = new Map<number, Stretch>();
+  /** A run with a table repeats an earlier one, with its hits, until it comes to the point that it was made for. */
+  private followsTable = false;
+  private isClosed = false;
+
+  constructor(engine: Engine, definition: Definition<unknown>, hosts: Hosts) {
+    const { faults = USUAL_FAULTS, faultMsMax = Infinity, services } = definition;
+    this.engine = engine;
+    this.hosts = hosts;
+    this.allowed = new Set(faults);
+    this.sites = new Sites(Object.keys(services));
+    this.effects = new Effects(engine, Math.ceil(faultMsMax * MS));
+  }
+
+  /** Whether the plan has crash points. Those of earlier releases and of scenarios have none. */
+  get arePlanned(): boolean {
+    return this.fromUs >= 0;
+  }
+
+  arm(strike: Strike): Outcome {
+    const { plan, nemesis } = this.engine;
+    const fault = plan.faults.find(({ label }) => label === strike.fault.label) ?? strike.fault;
+    const passes = new Map(strike.hosts.map((host) => [host, new Map<string, number>()]));
+    const armed = { strike, fault, passes, sweep: fault.kind === SWEEP ? this.sweepOf(strike) : undefined };
+    this.armed.add(armed);
+    if (isSingleSweep(armed)) for (const host of strike.hosts) this.beginStretch(host);
+    const end = (): void => {
+      // A node catches up after the other faults have ended.
+      if (!nemesis.hasStopped) this.armed.delete(armed);
+    };
+    return { kind: 'armed', end };
+  }
+
+  /** Nothing is counted or hit from now on. */
+  close(): void {
+    this.isClosed = true;
+    this.effects.end();
+  }
+
+  /** To be called once the engine has its nemesis. */
+  watch(): void {
+    const { nemesis } = this.engine;
+    nemesis.fireListeners.push((fault, hosts) => {
+      const { stops, ordinary } = nemesis.kindOf(fault);
+      if (isAtSite(fault) || (stops === undefined && ordinary !== 'action')) return;
+      for (const host of hosts) this.beginStretch(host, stops === 'process' ? 'kill' : fault.kind);
+    });
+  }
+
+  visit(call: CallInProgress): CallVisit | undefined {
+    const { plan, world, nemesis, subject } = this.engine;
+    if (this.isClosed || call.host >= plan.cluster.replicaCount || subject.isBooting) return undefined;
+    this.lastCallUs = world.nowUs - nemesis.originUs;
+    const isCounted = this.arePlanned ? this.lastCallUs >= this.fromUs : this.armed.size > 0;
+    const site = isCounted ? this.sites.of(call, this.hosts.threadOf(call)) : undefined;
+    if (site === undefined) return undefined;
+    const nth = this.count('site', `${site.id} ${site.words}`);
+    const isThorough = nth < COSTLY_PASSES || nth % COSTLY_PASSES === 0;
+    return (moment) => {
+      if (this.isClosed || !call.owner.isAlive) return;
+      this.pass({ call, site, moment, offers: this.offersAt(call, site, moment, isThorough) });
+    };
+  }
+
+  private get fromUs(): Us {
+    return Number(this.engine.plan.settings?.[POINTS_FROM] ?? -1);
+  }
+
+  /** Something has happened to a host, after which its usual calls are worth a hit again. */
+  private beginStretch(host: number, circumstance = this.stretches.get(host)?.circumstance ?? ''): void {
+    this.stretches.set(host, { circumstance, passes: new Map() });
+  }
+
+  private sweepOf(strike: Strike): Sweep {
+    const { seed, crashTable } = this.engine.plan;
+    const { label } = strike.fault;
+    const only = strike.choice('only');
+    const options = { hits: strike.number('hits'), within: strike.number('within'), only: only === 'any' ? '' : only };
+    return new Sweep(options, stream(seed, `sweep/${label}`), crashTable?.label === label ? crashTable : undefined);
+  }
+
+  private count(counted: Counted, name: string): number {
+    return increase(this.engine.world.marks, workMark(counted, name));
+  }
+
+  private offersAt(call: CallInProgress, site: Site, moment: CallMoment, isThorough: boolean): Offer[] {
+    const { host } = call;
+    if (!this.stretches.has(host)) this.beginStretch(host);
+    const stretch = this.stretches.get(host)!;
+    return faultsAt(call, moment, this.allowed, isThorough).map((fault) => {
+      const point = pointKey(site.id, fault);
+      this.count('point', point);
+      increase(stretch.passes, point);
+      return { point, fault, stretch };
+    });
+  }
+
+  private pass(pass: Pass): void {
+    const { call, site, moment, offers } = pass;
+    const table = this.engine.plan.crashTable;
+    this.followsTable ||= table?.from === '' || offers.some(({ point }) => point === table?.from);
+    for (const armed of this.armed) {
+      const passes = armed.passes.get(call.host);
+      if (passes === undefined) continue;
+      const nth = increase(passes, `${site.id} ${moment}`);
+      if (!isSingleSweep(armed) && this.followsTable !== (armed.fault.label === table?.label)) continue;
+      if (armed.sweep === undefined ? this.repeats(armed, pass, nth) : this.sweeps(armed, pass, nth)) return;
+    }
+  }
+
+  private repeats(armed: Armed, pass: Pass, nth: number): boolean {
+    const { fault, strike } = armed;
+    const isThere = fault.params['site'] === pass.site.id && momentOf(fault.params) === pass.moment;
+    if (!isThere || nth < strike.number('nth') || this.record.mustWait(fault, this.engine.plan)) return false;
+    // In a shrunk plan, or with another build, this pass may be a write that cannot tear or that needs no room.
+    const offer = pass.offers.find((each) => isRecordOf(each.fault, fault));
+    if (offer === undefined && !canRepeat(fault, pass.call)) return false;
+    this.hit(armed, pass, offer, { kind: fault.kind, params: { ...fault.params, nth } });
+    return true;
+  }
+
+  private sweeps(armed: Armed, pass: Pass, nth: number): boolean {
+    const { call, site, offers } = pass;
+    const offer = armed.sweep!.choose(offers);
+    if (offer === undefined) return false;
+    const { kind, params } = ROWS[offer.fault];
+    const lost = params.change === OLDER_CHANGES && {
+      change: armed.sweep!.draw.int(OLDER_CHANGES, countUnsynced(call.journal)),
+    };
+    this.hit(armed, pass, offer, { kind, params: { call: call.name, site: site.id, nth, ...params, ...lost } });
+    return true;
+  }
+
+  private hit(armed: Armed, pass: Pass, offer: Offer | undefined, what: Pick<FaultPlan, 'kind' | 'params'>): void {
+    const { nemesis, world } = this.engine;
+    const { call, site } = pass;
+    const { host } = call;
+    const fault = this.record.add(armed.fault, host, world.nowUs - nemesis.originUs, what);
+    if (fault.label === armed.fault.label) {
+      this.armed.delete(armed);
+      nemesis.mend(fault.label);
+    }
+    if (offer !== undefined) {
+      this.count('tried', offer.point);
+      this.count('tried', keyDuring(offer.point, offer.stretch.circumstance));
+    }
+    for (const { passes } of this.armed) passes.get(host)?.clear();
+    this.beginStretch(host, offer?.fault ?? '');
+    this.lastHitUs = world.nowUs;
+    nemesis.noteFired(fault, [host]);
+    this.effects.apply({ fault, call, site, kernel: this.hosts.kernelOf(host), layers: armed.strike.layers });
+  }
+}

@@ -1,0 +1,64 @@
+/** Names the site of a file call. The name has no address and no line, so it outlasts a new build of the program. */
+
+import type { CallInProgress } from '../../../kernel/call-watcher.ts';
+import { HOME } from '../../../kernel/calls.ts';
+import type { Thread } from '../../../linux/tasks/tasks.ts';
+import { masked } from '../../../plan/secrets/masking.ts';
+import { mixString } from '../../../sim/mix.ts';
+import { CallerNames, UNKNOWN_CALLERS } from '../../code/callers.ts';
+
+const SHOWN_CALLERS = 10;
+/** A program that names its files after its data has no end of sites. */
+const SITES_MAX = 1_000;
+
+export interface Site {
+  readonly id: string;
+  readonly words: string;
+}
+
+/** A word with a digit, a hexadecimal number, or a mixture of cases that is not camel case. */
+function isGenerated(word: string): boolean {
+  if (/\d/.test(word) || (/^[a-f]+$/.test(word) && word !== 'db')) return true;
+  return !/^([A-Z]+|[a-z]*([A-Z][a-z]{2,})*)$/.test(word);
+}
+
+/** Paths that differ only in numbers, ids, names of hosts and the suffixes of temporary files are of one kind. */
+export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string {
+  return (path.startsWith(`${HOME}/`) ? path.slice(HOME.length + 1) || '.' : path)
+    .replace(/(?<=.)\/$/, '')
+    .replace(/(?<=te?mp[.-]?)\w{6,}(?=$|\/)/gi, '*')
+    .replace(/[\da-z]+/gi, (word) => (isGenerated(word) || hostNames.has(word) ? '*' : word))
+    .replace(/\*([-_.]*\*)+/g, '*');
+}
+
+/** A function is shown without its package and type if the one that it calls has the same package. */
+function stackText(names: readonly string[]): string {
+  const paths = names.slice(0, SHOWN_CALLERS).map((name) => name.split(/\.(?=[\w(])|::/));
+  return paths.map((path, at) => (path[0] === paths[at - 1]?.[0] ? path.at(-1) : names[at])).join(' < ');
+}
+
+export class Sites {
+  private readonly hostNames: ReadonlySet<string>;
+  private readonly callers = new CallerNames();
+  private readonly known = new Map<string, Site>();
+  /** The latest call of each thread, or of each Node program. */
+  private readonly latest = new WeakMap<object, string>();
+
+  constructor(hostNames: readonly string[]) {
+    this.hostNames = new Set(hostNames.length > 1 ? hostNames : []);
+  }
+
+  of({ name, path, owner }: CallInProgress, thread: Thread | undefined): Site | undefined {
+    const { names, areKnown } = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
+    const call = `${name} of ${kindOfFile(masked(path), this.hostNames)}`;
+    const before = areKnown ? undefined : this.latest.get(thread ?? owner);
+    this.latest.set(thread ?? owner, call);
+    const key = [call, before, ...names].join('\n');
+    if (!this.known.has(key) && this.known.size < SITES_MAX) {
+      const inside = names.length === 0 ? '' : ` in ${stackText(names)}`;
+      const words = `${call}${inside}${before === undefined ? '' : `, after the ${before}`}`;
+      this.known.set(key, { id: (mixString(0, key) >>> 0).toString(36), words });
+    }
+    return this.known.get(key);
+  }
+}

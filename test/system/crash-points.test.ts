@@ -1,0 +1,200 @@
+import { describe, expect, it } from 'vitest';
+import { preparePrograms } from '../../src/assembly/prepare.ts';
+import { untriedCrashPoints } from '../../src/campaign/gate/work-rules.ts';
+import { serialisedPlan } from '../../src/campaign/second-run.ts';
+import type { Deriver } from '../../src/engine/deriver.ts';
+import type { System } from '../../src/engine/system.ts';
+import { validateFault } from '../../src/faults/kinds.ts';
+import { defineSystem, explore } from '../../src/library/node.ts';
+import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
+import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';
+import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import { crashPointLines } from '../../src/report/crash-points.ts';
+import { stream } from '../../src/sim/random.ts';
+import { plainName } from '../../src/system/code/callers.ts';
+import { kindOfFile } from '../../src/system/faults/crash-points/sites.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { logWith } from '../fixtures/linux/storage/system.mjs';
+import { compiled } from '../linux/kit.ts';
+import { program } from '../node/programs.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { REPETITION } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
+
+const timeout = 600_000;
+const resultOf = async (system: System, plan: RunPlan) => (await runOn(system, plan, { recording: false })).result;
+
+function planWith(system: System, params: FaultPlan['params'], kind = SWEEP): RunPlan {
+  const place = { trigger: { kind: 'at', atUs: 0 }, target: { kind: 'hosts', hosts: [0] }, durationUs: 0 } as const;
+  return { ...system.draw(1), faults: [{ ...place, label: 'points', kind, params }] };
+}
+
+/** It replaces a file in four asynchronous calls. */
+const SAVER = `import fs from 'node:fs/promises';
+  for (;;) {
+    await fs.writeFile('new', '1', { flush: true }).then(() => fs.rename('new', 'count')).catch(({ code }) => console.log(code));
+    await new Promise((done) => setTimeout(done, 200));
+  }`;
+const saver = (more: object) =>
+  preparePrograms('saver', { services: { s: program(SAVER) }, durationMs: 500, faultMsMax: 100, ...more });
+
+it.each([
+  ['/data/wal/0000000000000001-00000000000000af.wal', '/data/wal/*.wal'],
+  ['/data/log.ff', '/data/log.*'],
+  ['/data/north/snap/db', '/data/*/snap/db'],
+  ['/data/tmpqzkwxy', '/data/tmp*'],
+  ['/data/currentEpoch.tmp', '/data/currentEpoch.tmp'],
+  ['/data/obs/xKTbqWzR/', '/data/obs/*'],
+])('%s is a file of the kind %s', (path, kind) => {
+  expect(kindOfFile(path, new Set(['north']))).toBe(kind);
+});
+
+it.each([
+  ['save.constprop.0.isra.0', 'save'],
+  ['main.(*Log).Save.func2.1', 'main.(*Log).Save'],
+  ['_ZN7rocksdb3log6Writer9AddRecordERKNS_5SliceE', 'rocksdb::log::Writer::AddRecord'],
+  ['_ZN5store3Log4save17h0123456789abcdefE', 'store::Log::save'],
+  ['_RNvNtCs1a2B3c_5store3log4save', 'store::log::save'],
+])('the symbol %s has the name %s in every build', (symbol, name) => {
+  expect(plainName(symbol)).toBe(name);
+});
+
+describe('the crash points of a small log', { timeout }, () => {
+  const root = compiled({ log: ['-O1', '../storage/log.c'] });
+  const rebuilt = compiled({ log: ['-O1', '-falign-functions=256', '-no-pie', '../storage/log.c'] });
+
+  it('are written into the plan, which gives the same run, also after a rebuild', async () => {
+    const system = await preparePrograms('log', logWith('', { root }));
+    const first = await resultOf(system, planWith(system, { hits: 20, within: 32 }));
+    const hits = first.plan.faults.filter(isAtSite);
+    expect([first.verdict, hits.length]).toEqual(['passed', 20]);
+    expect([...pointsOf(first).sites.values()]).toContain('fsync of snap in sync_path < recover < main');
+    const again = await resultOf(system, serialisedPlan(first.plan));
+    expect([again.traceHash, again.plan]).toEqual([first.traceHash, first.plan]);
+    const other = await resultOf(await preparePrograms('log', logWith('', { root: rebuilt })), first.plan);
+    expect(other.faultsFired).toEqual(first.faultsFired);
+  });
+
+  it('shrink to the one that matters, and the failure names its function', async () => {
+    const system = defineSystem(logWith('overwrite-in-place', { root }));
+    const { message } = await explore(system, { shrinkRuns: 30, reports: false }).catch((error) => error);
+    expect(message).toMatch(/Shrunk from \d+ faults to 1\b/);
+    expect(message).toMatch(/is lost [\w ]+ the \w+ of snap\/\w+ in .*compact/);
+  });
+});
+
+describe('the crash points of a Node program', { timeout }, () => {
+  it('are told apart by the call before, and keep to the faults of the definition', async () => {
+    const system = await saver({ faults: ['process.crash'] });
+    const result = await resultOf(system, planWith(system, { hits: 8, within: 4 }));
+    expect([...pointsOf(result).sites.values()]).toContain('fsync of new, after the write of new');
+    expect(new Set(result.plan.faults.filter(isAtSite).map(({ kind }) => kind))).toEqual(
+      new Set(['process.crash-in-call']),
+    );
+  });
+
+  it.each([
+    ['disk.full', 'ENOSPC'],
+    ['disk.write-error', 'EIO'],
+    ['disk.fsync-error', 'EIO'],
+  ])('aim %s at a call that then fails', async (kind, code) => {
+    const system = await saver({ faults: [kind] });
+    const { subject } = await runOn(system, planWith(system, { within: 1 }), { recording: false });
+    expect(subject.evidence.logs(0)).toEqual([code]);
+  });
+
+  it('go on in recoveries after the other faults, and each gets the whole timeout', async () => {
+    const system = await saver({ faults: ['process.crash'], timeoutMs: 300 });
+    const result = await resultOf(system, planWith(system, { hits: 25, within: 2 }));
+    expect([result.verdict, result.faultsFired.length]).toEqual(['passed', 25]);
+  });
+
+  it('leave the first boot alone if the definition says so', async () => {
+    const firstOpen = async (more: object) => {
+      const system = await saver({ faults: ['process.crash'], ...more });
+      const { plan } = await resultOf(system, planWith(system, { within: 1 }));
+      return Number(plan.faults[0]!.params['time']);
+    };
+    expect(await firstOpen({})).toBeLessThan(150_000);
+    expect(await firstOpen({ bootMs: 150 })).toBeGreaterThan(150_000);
+  });
+
+  it('prove nothing without a hit, and need a site for a chosen state', async () => {
+    const system = await saver({});
+    expect((await resultOf(system, planWith(system, { hits: 0 }))).reason).toBe('vacuous');
+    const [fault] = planWith(system, { state: 'torn' }, 'host.power-loss-in-call').faults;
+    expect(validateFault(fault!, system.faults)).toContain('needs a site');
+  });
+});
+
+describe('the table', () => {
+  const reached = [
+    ['work:site a fsync of log in save', 9],
+    ['work:point a kill', 9],
+    ['work:point a power-after', 9],
+    ['work:tried a kill', 1],
+  ] as const;
+  const aimOf = (table: Deriver, name: string) => table.derive(name, (label) => stream(1, label))?.crashTable?.from;
+
+  it('goes for the open point, also in the next campaign, and gives up one that is gone', async () => {
+    const system = await saver({});
+    const newTable = () => system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!;
+    const lesson = { verdict: 'passed', reason: '', property: '', derived: undefined, plan: () => system.draw(1) };
+    const first = newTable();
+    first.learn({ ...lesson, reached });
+    const next = newTable();
+    next.recall!(JSON.parse(JSON.stringify(first.memory!())));
+    expect([aimOf(first, 'crash-1'), aimOf(first, 'crash-2')]).toEqual(['a power-after', undefined]);
+    const aims = ['crash-1', 'crash-2', 'crash-3'].map((derived) => {
+      const aim = aimOf(next, derived);
+      next.learn({ ...lesson, derived, reached: [] });
+      return aim;
+    });
+    expect(aims).toEqual(['a power-after', 'a power-after', 'a kill']);
+  });
+
+  it('is reported with what is left, and a policy can demand a share', () => {
+    const sum = new CrashPointSum();
+    sum.add({ reached, verdict: 'passed' });
+    sum.add({ reached: [...reached, ['work:tried a power-after', 1]], verdict: 'inconclusive' });
+    expect(crashPointLines(sum.result(), 3)).toEqual([
+      'Files: 1 of 2 crash points tried, counting only the one site that some run reached',
+      'Not tried: fsync of log in save: a power loss after it',
+    ]);
+    const system = { id: 'log', runs: 2, faultsFired: 2, isDrawn: true, noWork: '', crashPoints: sum.result() };
+    expect(untriedCrashPoints(0.5, [system])).toEqual([]);
+    expect(untriedCrashPoints(0.6, [system])[0]).toContain(
+      'log: 1 of 2 crash points tried, and the policy demands 60%',
+    );
+    expect(untriedCrashPoints(0.5, [{ ...system, crashPoints: undefined }])[0]).toContain('no run reached');
+  });
+});
+
+describe('the commands', { timeout }, () => {
+  const project = () =>
+    userProject({
+      'saver.js': SAVER,
+      'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+        export default defineSystem({ name: 'saver', services: { s: new URL('saver.js', import.meta.url) },
+          faults: ['process.crash', 'host.power-loss'], durationMs: 500 });`,
+      'firedrill.gate.yaml': `{version: 1, name: test, inconclusive_max: 50%, drawn: {seeds: 6}, coverage: {crash_points: 70%}}`,
+    });
+
+  it('run crash-points ends when all are tried', () => {
+    const { code, out, err } = firedrillIn(project(), 'run', 'crash-points', '--seeds', '1..2', '--jobs', '1');
+    expect(out, err).toMatch(/Files: (\d\d) of \1 crash points tried/);
+    expect(code).toBe(0);
+  });
+
+  it('a gate makes the same runs with any number of jobs', REPETITION, () => {
+    const folder = project();
+    const exercisedWith = (jobs: string) => {
+      const { code, out, err } = firedrillIn(folder, 'gate', '--commit', 'a'.repeat(40), '--jobs', jobs, '--json');
+      expect(code, out + err).toBe(0);
+      return JSON.parse(out).exercised;
+    };
+    const alone = exercisedWith('1');
+    expect(alone.runs).toBeGreaterThan(6);
+    expect(exercisedWith('2')).toEqual(alone);
+  });
+});
