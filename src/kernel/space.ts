@@ -50,9 +50,10 @@ export class Space {
     const end = offset + length;
     if (file === undefined) return 'EIO';
     if (reserves && disk.lacks(disk.unallocatedBytes(file, offset, end))) return 'ENOSPC';
-    if (clears) journal.punch(file, offset, end);
+    const state = journal.stateOf(file);
+    if (clears) journal.contents.clear(state, { fromBytes: offset, untilBytes: end }, reserves);
     if (reserves) journal.reserve(file, Math.floor(offset / sectorBytes), Math.ceil(end / sectorBytes));
-    if (grows && end > file.sizeBytes) journal.resize(file, end);
+    if (grows) journal.contents.extend(state, end);
     return undefined;
   }
 

@@ -20,6 +20,9 @@ class Allowed {
   cleared = new Set<number>();
 
   set(from: number, until: number, value: number, size = Math.max(until, this.cells.length)): void {
+    // A write behind a gap lets the former last page be written back whole.
+    const endOfPage = Math.ceil(this.cells.length / PAGE_CELLS) * PAGE_CELLS;
+    if (value > 0 && endOfPage <= from) this.sizes.add(endOfPage);
     for (let at = from + 1; value > 0 && at < Math.min(size, until + PAGE_CELLS); at++)
       if (at % PAGE_CELLS === 0 && at > Math.min(...this.sizes)) this.sizes.add(at);
     for (let at = from; value === 0 && at < until; at++) this.cleared.add(at);
@@ -166,6 +169,8 @@ class Trial {
     } else if (call === 'punch') {
       files.fallocate(fd, from * CELL, (until - from) * CELL, { clears: true, reserves: false, grows: false });
       allowed.set(from, until, 0, size);
+      // ext4 first raises the size on the disk to the end of the hole.
+      if (this.fileSystem === 'ext4' && until < size && until > Math.min(...allowed.sizes)) allowed.sizes.add(until);
     } else {
       files.fsync(fd, { isDataOnly: call === 'fdatasync' });
       allowed.sync();

@@ -9,9 +9,9 @@ const DATA_ONLY = { isDataOnly: true };
 const [OLD, RENAMED] = ['f=100o', 'g=100o'];
 
 /** All that power losses leave of /a. Before the calls, /a/f and /b/h are durable with 100 bytes each. */
-function statesAfter(fileSystem: FileSystem, calls: (host: Host) => unknown): string[] {
+function statesAfter(fileSystem: FileSystem, calls: (host: Host) => unknown, seeds = 200): string[] {
   const states = new Set<string>();
-  for (let seed = 1; seed <= 200; seed++) {
+  for (let seed = 1; seed <= seeds; seed++) {
     const host = new Host(fileSystem, seed);
     for (const path of ['/a/f', '/b/h']) {
       host.files.mkdir(path.slice(0, 2));
@@ -89,7 +89,7 @@ describe('data', () => {
   it('an append may end at a page, and only on ext4 with zeros', () => {
     const append = (host: Host) => host.write('/a/f', 100, 5_000);
     const common = [OLD, 'f=100o3996x', 'f=100o5000x', 'f=100o3996_1004x'];
-    expect(statesAfter('ext4', append)).toEqual(expect.arrayContaining([...common, 'f=100o3996_']));
+    expect(statesAfter('ext4', append, 600)).toEqual(expect.arrayContaining([...common, 'f=100o3996_']));
     expect(statesAfter('xfs', append)).toEqual(expect.arrayContaining(common));
     expect(statesAfter('xfs', append).filter((state) => state.endsWith('_'))).toEqual([]);
   });
@@ -139,17 +139,47 @@ describe('data', () => {
       host.write('/a/f', PAGE, 1),
       host.sync('/a/f', { range }),
     ];
-    expect(statesAfter('ext4', calls)).toEqual(['f=100o3996_1x', 'f=100x3996_1x']);
+    expect(statesAfter('xfs', calls)).toEqual(['f=100o3996_1x', 'f=100x3996_1x']);
+    // ext4 commits a gap only with the page before it.
+    expect(statesAfter('ext4', calls)).toEqual(['f=100x3996_1x']);
   });
 
   it('ext4 protects a replacement without a sync, unless a commit follows at once', () => {
     const replace = (host: Host) => [host.write('/b/t', 0, 9), host.files.rename('/b/t', '/a/f')];
     const commitAfter = (us: number) => (host: Host) => [replace(host), (host.core.nowUs += us), host.sync('/a')];
     expect(statesAfter('xfs', replace)).toEqual(['f=', OLD, 'f=9x']);
-    expect(statesAfter('ext4', replace)).toEqual([OLD, 'f=9x']);
+    expect(statesAfter('ext4', replace)).toEqual([OLD, 'f=9_', 'f=9x']);
     expect(statesAfter('ext4', commitAfter(0))).toEqual(['f=9_', 'f=9x']);
     expect(statesAfter('ext4', commitAfter(50 * MS))).toEqual(['f=9x']);
   });
+
+  const reserve = (host: Host, path: string) =>
+    host.files.fallocate(host.open(path), 0, PAGE, { clears: false, reserves: true, grows: false });
+  const commitLater = (host: Host) => [(host.core.nowUs += 50 * MS), host.files.fsync(host.open('/b/new'))];
+
+  it.each<[string, (host: Host) => unknown, string[]]>([
+    ['room in its last page', (host) => [host.write('/b/t', 0, 1), host.sync('/b/t')], ['f=1x8_', 'f=9x']],
+    ['reserved space', (host) => reserve(host, '/b/t'), ['f=', 'f=9_', 'f=9x']],
+    ['a size without blocks', (host) => host.files.ftruncate(host.open('/b/t'), 9), ['f=9x']],
+  ])('a replacement on ext4 is written back only if it needs a block: %s', (_, prepare, states) => {
+    const replace = (host: Host) => [host.write('/b/t', 0, 9), host.files.rename('/b/t', '/a/f')];
+    expect(statesAfter('ext4', (host) => [prepare(host), replace(host), commitLater(host)])).toEqual(states);
+  });
+
+  it.each(['ext4', 'xfs'] as const)(
+    'on %s a close writes a rewritten file back unless its space is reserved',
+    (each) => {
+      const rewrite = (isReserved: boolean) => (host: Host) => {
+        host.open('/a/f', OPEN.O_TRUNC);
+        if (isReserved) reserve(host, '/a/f');
+        host.write('/a/f', 0, 9);
+        host.files.journal.noteClose('/a/f');
+        commitLater(host);
+      };
+      expect(statesAfter(each, rewrite(false))).toEqual(['f=9x']);
+      expect(statesAfter(each, rewrite(true))).toContain('f=');
+    },
+  );
 
   it('a direct write is durable after the sync of any file', () => {
     const direct = (host: Host) => [host.write('/a/f', 0, 100), host.files.journal.noteInDevice('/a/f', {})];

@@ -119,7 +119,8 @@ export class DiskFile extends SeekableFile {
       return count;
     };
     storage.mapped.collect(inode, offset, bytes.length);
-    const outcome = storage.change(['write', this.handle, bytes, position], finish);
+    const write = (): Outcome => storage.change(['write', this.handle, bytes, position], finish);
+    const outcome = this.flags & FLAG.O_DIRECT ? storage.files.journal.directly(this.name, write) : write();
     storage.mapped.refresh(inode, offset, bytes.length);
     return outcome;
   }

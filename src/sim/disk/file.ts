@@ -274,7 +274,7 @@ export class DiskFile {
   }
 
   /** Writes the earlier states of a sector that syncs in flight have put aside. */
-  awaitWriteBacks(sector: Sector): void {
+  private awaitWriteBacks(sector: Sector): void {
     for (const set of this.inFlight) this.flushFrozen(set, sector);
   }
 
@@ -318,6 +318,7 @@ export class DiskFile {
     // One by one: setting the length would free the arrays' room.
     while (set.sectors.length > 0) set.sectors.pop();
     while (set.frozen.length > 0) set.frozen.pop();
+    set.earlier = null;
     this.spare.push(set);
   }
 

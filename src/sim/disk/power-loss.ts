@@ -4,7 +4,7 @@ import type { DiskContext } from './context.ts';
 import { commitBytes, damageSector, differs, evictPage, openDurable, tearBytes } from './device.ts';
 import type { Directory } from './directory.ts';
 import type { DiskFile } from './file.ts';
-import type { ByteRange, Frozen, Sector } from './sector.ts';
+import type { ByteRange, Sector } from './sector.ts';
 import { copyRange } from './sector-pool.ts';
 
 /** How a power loss treats what was never synced. Probabilities are per 65536; the rest vanishes. */
@@ -14,9 +14,7 @@ export interface PowerLossOptions {
   readonly survivePer65536: number;
   readonly tearPer65536: number;
   /** Replaces a fate that the file system rules out. */
-  readonly possibleFate?: (sector: Sector, fate: SectorFate) => SectorFate;
-  /** Earlier contents of dirty pages, which may have been written back. */
-  readonly earlier?: readonly Frozen[];
+  readonly possibleFate?: (sector: Sector, fate: SectorFate, version: number) => SectorFate;
   /** Bytes of the file that do not arrive, whatever is drawn. The range begins and ends between two units of a tear. */
   readonly lostBytes?: ByteRange | undefined;
 }
@@ -55,9 +53,12 @@ export function loseFile(
   labelHash: number,
   options: PowerLossOptions,
 ): void {
-  for (const { sector, buffer, low, high, version, exact } of options.earlier ?? [])
-    decide(context, file, sector, buffer, low, high, version, exact, label, labelHash, options);
   for (const set of [...file.inFlight, file.open]) {
+    for (const { page } of set.earlier?.values() ?? []) {
+      const { sector, buffer, low, high, version, exact } = page;
+      decide(context, file, sector, buffer, low, high, version, exact, label, labelHash, options);
+    }
+    set.earlier = null;
     for (const page of set.frozen) {
       const { sector, buffer, low, high, version, exact } = page;
       decide(context, file, sector, buffer, low, high, version, exact, label, labelHash, options);
@@ -112,11 +113,11 @@ function decide(
   const lostLow = Math.max(low, (options.lostBytes?.fromBytes ?? 0) - pageBytes);
   const lostHigh = Math.min(high, (options.lostBytes?.untilBytes ?? 0) - pageBytes);
   if (lostLow < lostHigh) fate = lostLow === low && lostHigh === high ? 'lost' : 'torn';
-  fate = possibleFate?.(sector, fate) ?? fate;
+  fate = possibleFate?.(sector, fate, version) ?? fate;
   const { decisions = null } = core;
   if (decisions !== null) {
     fate = decisions.sector(core.nowUs, 'power-loss', label, host, file.name, sector.index, version, fate);
-    fate = possibleFate?.(sector, fate) ?? fate;
+    fate = possibleFate?.(sector, fate, version) ?? fate;
   }
   if (fate !== 'written') context.onLoss?.(`${fate === 'torn' ? 'a part of ' : ''}a write to ${file.name}`);
   if (fate === 'written') commitBytes(context, file, sector, buffer, low, high, exact);

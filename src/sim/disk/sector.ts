@@ -78,6 +78,8 @@ export class SyncSet {
   sequence: number;
   readonly sectors: Sector[];
   readonly frozen: Frozen[];
+  /** On Linux: one of the earlier contents of each page that was rewritten. It may have been written back at any of them. */
+  earlier: Map<Sector, { readonly page: Frozen; rewrites: number }> | null = null;
 
   constructor() {
     this.sequence = 0;
@@ -105,6 +107,11 @@ export function splitSet(set: SyncSet, from: number, until: number): SyncSet {
     if (sector.set !== set) continue;
     if (sector.index >= from && sector.index < until) sector.set = part;
     sector.set.sectors.push(sector);
+    const earlier = sector.set === part ? set.earlier?.get(sector) : undefined;
+    if (earlier === undefined) continue;
+    part.earlier ??= new Map();
+    part.earlier.set(sector, earlier);
+    set.earlier?.delete(sector);
   }
   return part;
 }

@@ -15,8 +15,7 @@ export interface Entry {
   readonly sizeBytes?: number;
   /** Whether its commit makes earlier writes of the file durable. */
   readonly writesBack?: boolean;
-  /** `isForced` says that a sync waits for the commit. */
-  commit(isForced: boolean): void;
+  commit(): void;
   /** Undoes in the file what a power loss has taken. */
   undo?(): void;
 }

@@ -96,10 +96,11 @@ function newestTearable(journal: Journal): Write | undefined {
 function atomicParts(journal: Journal, { file, fromBytes, untilBytes }: Write, enough: number): number[] {
   const { sectorBytes } = file.context;
   const { isOrdered, sizeFollowsData } = journal.rules();
+  const { newPages } = journal.stateOf(file);
   const parts: number[] = [];
   for (let page = fromBytes - (fromBytes % sectorBytes); page < untilBytes; page += sectorBytes) {
     const sector = file.sectors[page / sectorBytes];
-    if (!sector?.set) continue;
+    if (!sector?.set || (sector.durable === null && newPages.get(sector)?.isDirect)) continue;
     const growsFile = Math.min(page + sectorBytes, file.sizeBytes) > file.durableSizeBytes;
     const isAtomic = (isOrdered && sector.durable === null) || (sizeFollowsData && growsFile);
     const partBytes = isAtomic ? sectorBytes : TEAR_UNIT_BYTES;

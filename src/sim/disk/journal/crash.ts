@@ -1,5 +1,4 @@
 /** What a power loss leaves of a Linux file system. */
-import type { SectorFate } from '../../decisions.ts';
 import { DOMAIN, mix2, mix3, mixString, scale } from '../../mix.ts';
 import type { DiskContext } from '../context.ts';
 import { loseFile, type PowerLossOptions } from '../power-loss.ts';
@@ -15,13 +14,14 @@ const CHOICE = { extreme: 1, amount: 2, pages: 3, boundary: 4, change: 5, tear: 
 
 /**
  * The chances of a file's pages to be written and to tear, per 65536. With the same chances for every file, a long write
- * would almost never arrive whole, not at all, or with a single gap. An overwritten page tears in 29 % of the cases.
+ * would almost never arrive whole, not at all, or with a single gap. An overwritten page tears in 26 % of the cases.
  */
 const PAGE_CHANCES = [
   [65_536, 0],
   [65_536, 0],
   [0, 0],
   [0, 65_536],
+  [32_768, 0],
   [57_344, 4_096],
   [21_845, 32_768],
   [21_845, 32_768],
@@ -43,10 +43,11 @@ export class Crash {
     this.journal = journal;
     this.rules = journal.rules();
     this.label = label;
+    const sequence = journal.sequenceNow();
     this.key = mixString(this.rules.outcome ?? 0, label);
     // Replicas hide a bug unless a majority is left in the same state, so in half of the cases all hosts fare alike.
     const isAlike = mix2(context.core.seed, DOMAIN.powerLossFate, this.key, 0) >>> 31 === 0;
-    this.choiceKey = isAlike ? this.key : mix2(this.key, DOMAIN.powerLossFate, context.host, journal.nextSequence);
+    this.choiceKey = isAlike ? this.key : mix2(this.key, DOMAIN.powerLossFate, context.host, sequence);
     this.losesAll = state === undefined ? this.rules.losesAll === true : state.kind === 'all-lost';
     if (state?.kind === 'one-lost') this.loss = lossOfOne(journal, state.nth);
     if (state?.kind === 'torn')
@@ -58,8 +59,8 @@ export class Crash {
   apply(mode: PowerLossOptions['mode']): void {
     const { journal, context, rules } = this;
     const old = journal.pending.filter((change) => journal.isOverdue(change));
-    journal.commit(old, false);
-    journal.commit(rules.isOrdered ? this.anyPrefix() : this.anySubset(), false);
+    journal.commit(old);
+    journal.commit(rules.isOrdered ? this.anyPrefix() : this.anySubset());
     const lost = journal.pending;
     for (const change of lost.toReversed()) {
       if (change.text !== '') context.onLoss?.(change.text);
@@ -90,7 +91,10 @@ export class Crash {
     const { pending, nextSequence } = this.journal;
     if (pending.length === 0) return [];
     const extremes = this.rules.prefersTears ? [pending.length, pending.length, pending.length] : [0, pending.length];
-    const drawn = extremes[this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
+    let drawn = extremes[this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
+    // An append can tear only if its size survives, so that mostly does.
+    const isSizeOfAppend = pending[drawn]?.text === '' && pending[drawn]?.sizeBytes !== undefined;
+    if (isSizeOfAppend && this.draw(CHOICE.boundary, 0, 2) > 0) drawn++;
     const chosen = this.loss?.change === undefined ? pending.length : pending.indexOf(this.loss.change);
     return pending.slice(0, this.decided(nextSequence, this.loss === undefined ? drawn : chosen, pending.length));
   }
@@ -111,18 +115,21 @@ export class Crash {
   }
 
   /** The file ends where it did, at the end of an append, or at a page boundary inside one. */
-  private sizeOf({ file, appends }: FileState, below: number): number {
-    const { sectorBytes } = this.context;
+  private sizeOf(state: FileState, below: number): number {
+    const { file, appends } = state;
     const { durableSizeBytes, hash, name } = file;
-    const ends = [durableSizeBytes];
-    const inside: number[] = [];
-    for (const { sequence, fromBytes, untilBytes } of appends) {
-      if (sequence >= below) break;
-      ends.push(untilBytes);
-      const first = Math.floor(Math.max(fromBytes, durableSizeBytes) / sectorBytes) + 1;
-      for (let at = first * sectorBytes; at < untilBytes; at += sectorBytes) inside.push(at);
-    }
-    if (ends.length === 1) return durableSizeBytes;
+    const earlier = appends.filter(({ sequence, isDirect }) => sequence < below && !isDirect);
+    if (earlier.length === 0) return durableSizeBytes;
+    const committedBelow = Math.max(this.journal.committedBelow, state.syncedBelow);
+    // Once ext4 has written a page back, each further append to it raises the size at once.
+    const lasting = earlier.filter(({ lastPage }, index) => {
+      const next = earlier[index + 1];
+      if (!this.rules.raisesSizeEarly || next === undefined || next.sequence >= committedBelow) return true;
+      return Math.floor(next.fromBytes / this.context.sectorBytes) !== lastPage.index;
+    });
+    const ends = [durableSizeBytes, ...lasting.map(({ untilBytes }) => untilBytes)];
+    const isEnd = new Set(ends);
+    const inside = this.endsOfPages(state, below, ends.at(-1)!).filter((size) => !isEnd.has(size));
     const whole = ends.at(-1)!;
     const sizes = inside.length > 0 && this.draw(CHOICE.boundary, hash, 3) > 0 ? inside : ends.slice(0, -1);
     const extremes = this.rules.prefersTears ? [whole] : [whole, whole, durableSizeBytes];
@@ -136,6 +143,42 @@ export class Crash {
     return possible.reduce((most, size) => Math.max(most, size));
   }
 
+  /** The sizes below `sizeBytes` that the write-back of a single page can give the file. */
+  private endsOfPages({ file, newPages }: FileState, below: number, sizeBytes: number): number[] {
+    const { sectorBytes } = this.context;
+    const ends: number[] = [];
+    for (let index = Math.floor(file.durableSizeBytes / sectorBytes); (index + 1) * sectorBytes < sizeBytes; index++) {
+      const sector = file.sectors[index];
+      if (!sector?.set) continue;
+      const page = sector.durable === null ? newPages.get(sector) : undefined;
+      if (page === undefined || (page.sequence < below && !page.isDirect)) ends.push((index + 1) * sectorBytes);
+    }
+    return ends;
+  }
+
+  /** Corrects the fates that the file system rules out, once the size is known. A page's versions come in their order. */
+  private fatesOf(state: FileState, below: number, sizeBytes: number): NonNullable<PowerLossOptions['possibleFate']> {
+    const { file, appends, newPages } = state;
+    const { isOrdered, sizeFollowsData } = this.rules;
+    const lastPage = file.sectors[Math.ceil(sizeBytes / this.context.sectorBytes) - 1];
+    if (sizeFollowsData && sizeBytes > file.durableSizeBytes && lastPage)
+      state.requirePage(appends.find(({ untilBytes }) => untilBytes >= sizeBytes)!, lastPage);
+    const required = state.requiredVersions();
+    const firstAppend = appends[0]?.sequence ?? Infinity;
+    const written = new Map<Sector, number>();
+    return (sector, fate, version) => {
+      if (!written.has(sector) && version >= (required.get(sector) ?? Infinity)) written.set(sector, version);
+      if (written.get(sector) === version) return 'written';
+      if (!isOrdered || sector.durable !== null) return fate;
+      // A new block reads as zeros until the journal has recorded that all of it was written.
+      const page = newPages.get(sector);
+      const isUnrecorded = page !== undefined && (page.sequence >= below || page.isDirect);
+      const needsSize = page !== undefined && page.sequence >= firstAppend && sizeBytes < page.sizeBytes;
+      const isOutdated = version < (page?.oldestVersion ?? version);
+      return fate === 'torn' || isOutdated || isUnrecorded || needsSize ? 'lost' : fate;
+    };
+  }
+
   private pageChances({ file }: FileState, isCut: boolean): readonly [survive: number, tear: number] {
     if (this.losesAll || file.open.sectors.length + file.inFlight.length === 0) return [0, 0];
     if (this.loss !== undefined) return [65_536, 0];
@@ -145,26 +188,17 @@ export class Crash {
   }
 
   private loseData(state: FileState, below: number, mode: PowerLossOptions['mode']): void {
-    const { context, rules } = this;
-    const { file, appends, newPages, earlierPages } = state;
+    const { context } = this;
+    const { file, appends, newPages } = state;
     const sizeBytes = this.sizeOf(state, below);
     const cut = appends.find(({ sequence, untilBytes }) => sequence >= below || untilBytes > sizeBytes);
     const isPartial = cut !== undefined && cut.sequence < below && cut.fromBytes < sizeBytes;
     if (cut !== undefined) context.onLoss?.(`${isPartial ? 'the end of ' : ''}a write to ${file.name}`);
     const lastPage = Math.ceil(sizeBytes / context.sectorBytes) - 1;
-    const hasLastPage = rules.sizeFollowsData && sizeBytes > file.durableSizeBytes;
-    const possibleFate = (sector: Sector, fate: SectorFate): SectorFate => {
-      if (hasLastPage && sector.index === lastPage) return 'written';
-      if (!rules.isOrdered || sector.durable !== null) return fate;
-      // A new block reads as zeros until the journal has recorded that all of it was written.
-      return fate === 'torn' || (newPages.get(sector) ?? 0) >= below ? 'lost' : fate;
-    };
-    const earlier = [...earlierPages.values()]
-      .filter(({ page: { sector }, durableVersion }) => sector.set !== null && sector.durableVersion === durableVersion)
-      .map(({ page }) => page);
+    const possibleFate = this.fatesOf(state, below, sizeBytes);
     const [survivePer65536, tearPer65536] = this.pageChances(state, cut !== undefined);
     const lostBytes = this.loss?.bytes?.file === file ? this.loss.bytes : undefined;
-    const options = { mode, survivePer65536, tearPer65536, possibleFate, earlier, lostBytes };
+    const options = { mode, survivePer65536, tearPer65536, possibleFate, lostBytes };
     file.sizeBytes = file.durableSizeBytes = sizeBytes;
     file.cutSectors(lastPage + 1);
     loseFile(context, file, this.label, this.key, options);

@@ -1,9 +1,10 @@
 import { DOMAIN, mix3, scale } from '../../mix.ts';
 import type { Us } from '../../time.ts';
 import type { DiskFile } from '../file.ts';
-import type { Frozen, Sector } from '../sector.ts';
+import type { ByteRange, Sector } from '../sector.ts';
+import { copyRange } from '../sector-pool.ts';
 import type { Entry } from './changes.ts';
-import { type Extents, withoutPages, withPages } from './extents.ts';
+import { countPages, type Extents, withoutPages, withPages } from './extents.ts';
 
 export interface Write {
   readonly file: DiskFile;
@@ -17,14 +18,23 @@ interface Append {
   readonly sequence: number;
   readonly fromBytes: number;
   readonly untilBytes: number;
+  /** The journal hears of a direct write only when all of it has reached the device. */
+  readonly isDirect: boolean;
+  /** The page in which the file ended before, and its version after this write. */
+  readonly formerPage: Sector | null;
+  readonly formerVersion: number;
+  readonly lastPage: Sector;
 }
 
-/** One of the earlier contents of a dirty page. Linux may have written the page back at any of them. */
-interface EarlierPage {
-  readonly page: Frozen;
-  /** It counts only as long as the device's bytes have this version. */
-  readonly durableVersion: number;
-  rewrites: number;
+/** A page that was first written since the last sync. */
+interface NewPage {
+  readonly sequence: number;
+  /** Its write-back raises the size on the disk at least so far. */
+  readonly sizeBytes: number;
+  readonly isDirect: boolean;
+  writeBack: 'none' | 'started' | 'done';
+  /** No earlier version can be on the device. */
+  oldestVersion?: number;
 }
 
 /** A file's modification time changes once in a tick of the kernel, which lasts at most so long. */
@@ -40,14 +50,22 @@ export class FileState {
   allocated: Extents = [];
   reserved: Extents = [];
   appends: Append[] = [];
-  /** For each page that was first written since the last sync: the journal's sequence at that time. */
-  readonly newPages = new Map<Sector, number>();
-  readonly earlierPages = new Map<Sector, EarlierPage>();
+  readonly newPages = new Map<Sector, NewPage>();
+  /** Dirty pages of which the device has this version or a later one, as long as no sync has written them. */
+  private readonly required = new Map<Sector, { readonly version: number; readonly durableVersion: number }>();
   /** The journal's sequence after the latest change that `fsync` must commit, and the same for `fdatasync`. */
   changedBelow = 0;
   dataBelow = 0;
-  /** Whether it was truncated to nothing since it was last closed. */
-  wasEmptied = false;
+  /** The same after the latest write-back that has changed its size or blocks. */
+  newBlocksBelow = 0;
+  /** The journal's sequence at its latest sync. */
+  syncedBelow = 0;
+  flushesOnClose = false;
+  /** Whether the write under way is direct. */
+  isDirect = false;
+  wasLastWriteDirect = false;
+  /** Where the last write ended, if it was direct and its last page had no cached changes to write back first. */
+  directEndBytes: number | undefined;
   /** How many write-backs have failed, and how many had when a descriptor was last told. */
   errors = 0;
   reportedErrors = 0;
@@ -59,29 +77,126 @@ export class FileState {
   }
 
   /** To be called before the bytes go into the pages. */
-  noteWrite(fromBytes: number, untilBytes: number, sequence: number): void {
+  noteWrite(fromBytes: number, untilBytes: number, sequence: number, isDirect: boolean): void {
     const { file } = this;
     const { sectorBytes, core } = file.context;
-    const [from, until] = [Math.floor(fromBytes / sectorBytes), Math.ceil(untilBytes / sectorBytes)];
-    this.listWrite(fromBytes, untilBytes, sequence);
+    const from = Math.floor(fromBytes / sectorBytes);
+    const until = Math.ceil(untilBytes / sectorBytes);
+    const formerBytes = file.sizeBytes;
     const pagesBefore = file.sectorCount;
+    this.listWrite(fromBytes, untilBytes, sequence);
+    this.wasLastWriteDirect = isDirect;
+    this.directEndBytes = isDirect && file.sectors[until - 1]?.set !== file.open ? untilBytes : undefined;
+    file.sizeBytes = Math.max(formerBytes, untilBytes);
     for (let index = from; index < until; index++) {
       const sector = file.sectors[index] ?? null;
-      if (sector === null) this.newPages.set(file.sectorAt(index), sequence);
-      else if (sector.set === file.open) this.keepEarlier(sector);
+      const sizeBytes = Math.min(file.sizeBytes, (index + 1) * sectorBytes);
+      if (sector === null)
+        this.newPages.set(file.sectorAt(index), { sequence, sizeBytes, isDirect, writeBack: 'none' });
+      else this.keepEarlier(sector);
     }
-    const allocates = file.sectorCount > pagesBefore;
-    const grows = untilBytes > file.sizeBytes;
-    if (allocates) this.allocated = withPages(this.allocated, from, until);
-    if (grows) {
-      this.appends.push({ sequence, fromBytes: Math.max(fromBytes, file.sizeBytes), untilBytes });
-      file.sizeBytes = untilBytes;
+    if (file.sectorCount > pagesBefore) this.allocated = withPages(this.allocated, from, until);
+    if (untilBytes > formerBytes) {
+      const formerPage = this.pageAt(formerBytes);
+      this.appends.push({
+        sequence,
+        fromBytes: Math.max(fromBytes, formerBytes),
+        untilBytes,
+        isDirect,
+        formerPage,
+        formerVersion: formerPage === null ? 0 : formerPage.version + Number(formerPage.index >= from),
+        lastPage: file.sectorAt(until - 1),
+      });
     }
-    if (allocates || grows) this.dataBelow = sequence + 1;
-    if (allocates || grows || core.nowUs - this.modifiedUs >= TICK_US) {
+    if (core.nowUs - this.modifiedUs >= TICK_US) {
       this.changedBelow = sequence + 1;
       this.modifiedUs = core.nowUs;
     }
+  }
+
+  private pageAt(offsetBytes: number): Sector | null {
+    return this.file.sectors[Math.floor(offsetBytes / this.file.context.sectorBytes)] ?? null;
+  }
+
+  private pagesIn({ fromBytes, untilBytes }: ByteRange): Sector[] {
+    const { sectors, context } = this.file;
+    const until = Math.ceil(untilBytes / context.sectorBytes);
+    return sectors.slice(Math.floor(fromBytes / context.sectorBytes), until).filter((sector) => sector !== null);
+  }
+
+  /** How far the first write-back of the page at this offset is sure to have come. */
+  writeBackAt(offsetBytes: number): NewPage['writeBack'] {
+    const sector = this.pageAt(offsetBytes);
+    if (sector === null) return 'none';
+    return sector.durable === null ? (this.newPages.get(sector)?.writeBack ?? 'none') : 'done';
+  }
+
+  /** Returns a commit after which a new page is on the device as it is now or later, or not at all. */
+  outdateVersionsAt(offsetBytes: number): () => void {
+    const sector = this.pageAt(offsetBytes)!;
+    const page = this.newPages.get(sector);
+    const { version } = sector;
+    return () => {
+      if (page !== undefined) page.oldestVersion = version;
+    };
+  }
+
+  /** 0 if the range has no dirty page. */
+  endOfDirtyPages(range: ByteRange): number {
+    const last = this.pagesIn(range).findLast(({ set }) => set !== null);
+    return last === undefined ? 0 : (last.index + 1) * this.file.context.sectorBytes;
+  }
+
+  /** The journal's sequence after the latest write whose new block or size a range needs. 0 if there is none. */
+  neededBelow(range: ByteRange): number {
+    const { sectorBytes } = this.file.context;
+    const from = Math.floor(range.fromBytes / sectorBytes);
+    const until = Math.ceil(range.untilBytes / sectorBytes);
+    const isInRange = (sector: Sector | null): boolean =>
+      sector !== null && sector.index >= from && sector.index < until;
+    let latest = this.appends.findLast(({ formerPage }) => isInRange(formerPage))?.sequence ?? -1;
+    for (const sector of until - from < this.newPages.size ? this.pagesIn(range) : this.newPages.keys())
+      if (isInRange(sector)) latest = Math.max(latest, this.newPages.get(sector)?.sequence ?? -1);
+    return latest + 1;
+  }
+
+  /** For a write-back that ends before the next commit. Returns its sync set. */
+  beginWriteBack(range: ByteRange): number {
+    for (const sector of this.pagesIn(range)) {
+      const page = this.newPages.get(sector);
+      if (page !== undefined) page.writeBack = 'done';
+    }
+    return this.file.beginSync({ range });
+  }
+
+  /** The pages that wait for a block. Their write-back counts as started from now on. */
+  takeDelayedPages(): [Sector, NewPage][] {
+    const pages = [...this.newPages].filter(([sector, { writeBack }]) => {
+      const { index } = sector;
+      const isReserved = countPages(this.reserved, index, index + 1) > 0;
+      return writeBack === 'none' && sector.set !== null && this.file.sectors[index] === sector && !isReserved;
+    });
+    for (const [, page] of pages) page.writeBack = 'started';
+    return pages;
+  }
+
+  requireVersion(sector: Sector, version: number): void {
+    const known = this.requiredVersion(sector) ?? version;
+    this.required.set(sector, { version: Math.max(version, known), durableVersion: sector.durableVersion });
+  }
+
+  /** A page has reached the device at some time after that append. */
+  requirePage({ formerPage, formerVersion }: Append, sector: Sector): void {
+    this.requireVersion(sector, sector === formerPage ? formerVersion : -Infinity);
+  }
+
+  private requiredVersion(sector: Sector): number | undefined {
+    const required = this.required.get(sector);
+    return required?.durableVersion === sector.durableVersion ? required.version : undefined;
+  }
+
+  requiredVersions(): Map<Sector, number> {
+    return new Map([...this.required.keys()].map((sector) => [sector, this.requiredVersion(sector) ?? Infinity]));
   }
 
   /** Consecutive writes to the same dirty pages share their fate, so they are listed as one. */
@@ -111,13 +226,15 @@ export class FileState {
 
   /** Reservoir sampling: one copy for a page, in which each earlier content is equally likely. */
   private keepEarlier(sector: Sector): void {
-    const { hash, context } = this.file;
-    const { index, low, high, version, exact, durableVersion } = sector;
-    const known = this.earlierPages.get(sector);
-    const rewrites = known?.durableVersion === durableVersion ? ++known.rewrites : 1;
+    const { hash, context, open } = this.file;
+    if (sector.set !== open) return;
+    const { index, low, high, version, exact } = sector;
+    open.earlier ??= new Map();
+    const known = open.earlier.get(sector);
+    const rewrites = known === undefined ? 1 : ++known.rewrites;
     if (scale(mix3(context.core.seed, DOMAIN.powerLossFate, hash, index, version), 1, rewrites) > 1) return;
     const page = { sector, buffer: sector.overlay!.slice(), low, high, version, exact, mark: null };
-    this.earlierPages.set(sector, { page, durableVersion, rewrites });
+    open.earlier.set(sector, { page, rewrites });
   }
 
   /** The size on the disk follows the appends before that sequence, as far as `limitBytes`. */
@@ -132,57 +249,65 @@ export class FileState {
   /** Forgets the pages that are clean, and the writes before that sequence. */
   forgetSynced(below: number): void {
     this.writes = this.unsyncedWrites().filter(({ sequence }) => sequence >= below);
-    for (const pages of [this.newPages, this.earlierPages]) {
-      for (const sector of pages.keys()) if (sector.set === null) pages.delete(sector);
-    }
+    for (const sector of this.required.keys()) if (sector.set === null) this.required.delete(sector);
+    for (const sector of this.newPages.keys())
+      if (sector.set === null || sector.durable !== null) this.newPages.delete(sector);
   }
 
-  /** Whether this size ends the file inside a dirty page that already has a block on the device. */
-  cutsOverwrittenPage(sizeBytes: number): boolean {
-    const { file } = this;
-    const { sectorBytes } = file.context;
-    const sector = file.sectors[Math.floor(sizeBytes / sectorBytes)];
-    return sizeBytes < file.sizeBytes && sizeBytes % sectorBytes > 0 && Boolean(sector?.set && sector.durable);
-  }
-
-  /** Turns a range into a hole, and returns what the journal must do when that is committed or lost. */
-  clear(fromBytes: number, untilBytes: number): Pick<Entry, 'taken' | 'undo'> & { commit(): void } {
+  /**
+   * Turns a range into a hole, and returns what the journal must do when that is lost. With `keepsBlocks`, later writes
+   * go to the same blocks, and so may survive although the clearing does not.
+   */
+  clear(fromBytes: number, untilBytes: number, keepsBlocks = false): Pick<Entry, 'taken' | 'undo'> {
     const { file, reserved } = this;
     const { sectorBytes } = file.context;
-    const [from, until] = [Math.ceil(fromBytes / sectorBytes), Math.floor(untilBytes / sectorBytes)];
-    const edges = [this.zeroInPage(fromBytes, Math.min(untilBytes, from * sectorBytes))];
-    if (from <= until) edges.push(this.zeroInPage(until * sectorBytes, untilBytes));
+    const from = Math.ceil(fromBytes / sectorBytes);
+    const until = Math.floor(untilBytes / sectorBytes);
+    if (fromBytes < file.sizeBytes) this.zeroRestOfPage(fromBytes, untilBytes);
+    if (from <= until && until * sectorBytes < file.sizeBytes) this.zero(until * sectorBytes, untilBytes);
     const taken = file.exchangeSectors(from, until, []);
     if (from < until) {
       this.allocated = withoutPages(this.allocated, from, until);
       this.reserved = withoutPages(reserved, from, until);
     }
-    return {
-      taken: { from, until, sectors: taken },
-      commit() {
-        for (const commitEdge of edges) commitEdge?.();
-      },
-      undo: () => {
-        file.exchangeSectors(from, until, taken);
-        this.reserved = reserved;
-      },
+    const undo = (): void => {
+      const later = file.exchangeSectors(from, until, taken);
+      for (const sector of keepsBlocks ? later : []) if (sector !== null) this.overwriteWith(sector);
+      this.reserved = reserved;
     };
+    return { taken: { from, until, sectors: taken }, undo };
   }
 
-  /** Writes zeros to a part of a page. The returned function makes sure that the old bytes have left the device too. */
-  private zeroInPage(fromBytes: number, untilBytes: number): (() => void) | undefined {
+  /** Writes the contents that a new page has had over the page that is now in its place. */
+  private overwriteWith(sector: Sector): void {
     const { file } = this;
-    if (fromBytes >= Math.min(untilBytes, file.sizeBytes)) return undefined;
-    const sector = file.sectors[Math.floor(fromBytes / file.context.sectorBytes)] ?? null;
-    if (sector === null) return undefined;
-    file.write(fromBytes, new Uint8Array(untilBytes - fromBytes));
-    file.awaitWriteBacks(sector);
-    this.earlierPages.delete(sector);
-    const { durableVersion } = sector;
-    const low = fromBytes % file.context.sectorBytes;
-    return () => {
-      if (sector.durableVersion === durableVersion) sector.durable?.fill(0, low, low + untilBytes - fromBytes);
-    };
+    const { sectorBytes } = file.context;
+    const former = file.sectors[sector.index];
+    if (!former || sector.overlay === null) return;
+    const earlier = [...file.inFlight, file.open].flatMap((set) => [
+      set.earlier?.get(sector)?.page,
+      set.frozen.find((page) => page.sector === sector),
+    ]);
+    for (const page of [...earlier, { ...sector, buffer: sector.overlay }]) {
+      if (page === undefined) continue;
+      const bytes = new Uint8Array(sectorBytes);
+      copyRange(bytes, page.buffer, page.low, page.high);
+      this.keepEarlier(former);
+      file.write(sector.index * sectorBytes, bytes);
+    }
+  }
+
+  zeroRestOfPage(fromBytes: number, untilBytes = Infinity): void {
+    const { sectorBytes } = this.file.context;
+    this.zero(fromBytes, Math.min(untilBytes, Math.ceil(fromBytes / sectorBytes) * sectorBytes));
+  }
+
+  /** Zeros in a part of a page are a write like any other. */
+  private zero(fromBytes: number, untilBytes: number): void {
+    const sector = this.pageAt(fromBytes);
+    if (fromBytes >= untilBytes || sector === null) return;
+    this.keepEarlier(sector);
+    this.file.write(fromBytes, new Uint8Array(untilBytes - fromBytes));
   }
 
   /** The state after a boot, when only the device's contents are left. */

@@ -13,6 +13,12 @@ export interface FileSystemRules {
   readonly isOrdered: boolean;
   /** Whether an append raises the size on the disk only when its last page is there. */
   readonly sizeFollowsData: boolean;
+  /** Whether the size enters the journal ahead of the data: at an append to a page with a block, and when a write-back starts. */
+  readonly raisesSizeEarly: boolean;
+  /** Whether a range that `fallocate` zeroes keeps its blocks. */
+  readonly zeroesInPlace: boolean;
+  /** After which truncations closing a file starts writing it back. */
+  readonly flushesOnClose: 'emptied' | 'cut' | 'never';
   /** Whether a rename over another file starts writing the data back. */
   readonly flushesOnReplace: boolean;
   /** Whether the commit of a truncation waits for the page in which the file now ends, if that page has a block. */
@@ -29,6 +35,9 @@ export const FILE_SYSTEMS: Readonly<Record<'ext4' | 'xfs' | 'posix', FileSystemR
     dataSyncCoversNames: false,
     isOrdered: true,
     sizeFollowsData: false,
+    raisesSizeEarly: true,
+    zeroesInPlace: true,
+    flushesOnClose: 'emptied',
     flushesOnReplace: true,
     flushesCutPage: true,
     creationNeedsRoom: false,
@@ -41,6 +50,9 @@ export const FILE_SYSTEMS: Readonly<Record<'ext4' | 'xfs' | 'posix', FileSystemR
     dataSyncCoversNames: true,
     isOrdered: true,
     sizeFollowsData: true,
+    raisesSizeEarly: false,
+    zeroesInPlace: false,
+    flushesOnClose: 'cut',
     flushesOnReplace: false,
     flushesCutPage: false,
     creationNeedsRoom: true,
@@ -52,6 +64,9 @@ export const FILE_SYSTEMS: Readonly<Record<'ext4' | 'xfs' | 'posix', FileSystemR
     dataSyncCoversNames: false,
     isOrdered: false,
     sizeFollowsData: false,
+    raisesSizeEarly: false,
+    zeroesInPlace: true,
+    flushesOnClose: 'never',
     flushesOnReplace: false,
     flushesCutPage: false,
     creationNeedsRoom: true,

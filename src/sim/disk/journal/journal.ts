@@ -1,9 +1,10 @@
+import type { Us } from '../../time.ts';
 import type { DiskContext } from '../context.ts';
 import { discardFile, type Metadata } from '../directory.ts';
 import { DiskFile } from '../file.ts';
 import type { Sector, SyncScope } from '../sector.ts';
 import { type Change, changesEntryOf, changesIn, type Entry, withFoundations } from './changes.ts';
-import { withPages } from './extents.ts';
+import { Contents } from './contents.ts';
 import { FileState } from './file-state.ts';
 import type { DiskRules } from './file-systems.ts';
 
@@ -15,6 +16,7 @@ type Edit = readonly [name: string, file: DiskFile | null];
 
 /** For so long a write-back that has been started counts as under way. */
 const WRITE_BACK_US = 2_000;
+const WHOLE_FILE = { fromBytes: 0, untilBytes: Infinity };
 
 /**
  * The names, sizes and blocks of a Linux file system, as processes see them and as the device has them. Hosts with programs
@@ -25,11 +27,14 @@ export class Journal implements Metadata {
   readonly durable = new Map<string, DiskFile>();
   readonly rules: () => DiskRules;
   readonly states = new Map<DiskFile, FileState>();
+  readonly contents: Contents = new Contents(this);
   pending: Change[] = [];
   nextSequence = 1;
+  /** The last commit came at this sequence or later. */
+  committedBelow = 0;
   private readonly context: DiskContext;
-  /** For files whose direct writes are in the cache of the device: the sync set that has the latest. */
-  private readonly inDevice = new Map<DiskFile, number>();
+  /** The ends of write-backs that are under way, with the times at which the journal hears of them. */
+  private underWay: { readonly entry: Entry; readonly atUs: Us }[] = [];
   /** Files that the commit under way may have left without any name. */
   private readonly nameless = new Set<DiskFile>();
   private fileCount = 0;
@@ -96,96 +101,72 @@ export class Journal implements Metadata {
       [to + each.slice(name.length), this.cached.get(each)!],
       [each, null],
     ]);
-    const flushes = this.rules().flushesOnReplace && this.cached.has(to) && this.stateOf(file).appends.length > 0;
-    const flush = flushes ? this.startWriteBack(file) : undefined;
-    this.changeNames(file, `the rename of ${name} to ${to}`, [name, to], edits, flush);
+    if (this.rules().flushesOnReplace && this.cached.has(to)) this.contents.flushDelayed(this.stateOf(file));
+    this.changeNames(file, `the rename of ${name} to ${to}`, [name, to], edits);
     return true;
   }
 
   resize(file: DiskFile, sizeBytes: number): void {
-    const state = this.stateOf(file);
-    const sequence = this.nextSequence;
-    const text = `the ${sizeBytes < file.sizeBytes ? 'truncation' : 'new size'} of ${file.name}`;
-    const unwrittenFrom = state.appends[0]?.fromBytes ?? Infinity;
-    if (this.rules().sizeFollowsData && unwrittenFrom < sizeBytes)
-      file.flushRange(unwrittenFrom, Math.min(sizeBytes, file.sizeBytes) - unwrittenFrom);
-    state.wasEmptied ||= sizeBytes === 0 && file.sizeBytes > 0;
-    const flushes = this.rules().flushesCutPage && state.cutsOverwrittenPage(sizeBytes);
-    const cleared = sizeBytes <= file.sizeBytes ? state.clear(sizeBytes, Infinity) : undefined;
-    const lastByte = { fromBytes: sizeBytes - 1, untilBytes: sizeBytes };
-    const set = flushes ? file.beginSync({ isDataOnly: true, range: lastByte }) : undefined;
-    file.sizeBytes = sizeBytes;
-    const commit = (): void => {
-      cleared?.commit();
-      if (set !== undefined) file.finishSync(set);
-      state.commitAppends(sequence);
-      file.durableSizeBytes = sizeBytes;
-    };
-    this.add({ file, text, names: [], sizeBytes, writesBack: flushes, ...cleared, commit });
+    this.contents.resize(this.stateOf(file), sizeBytes);
   }
 
-  /** Gives blocks to a range of pages. */
   reserve(file: DiskFile, from: number, until: number): void {
-    const state = this.stateOf(file);
-    const { reserved } = state;
-    state.reserved = withPages(reserved, from, until);
-    state.allocated = withPages(state.allocated, from, until);
-    const undo = (): void => {
-      state.reserved = reserved;
-    };
-    this.add({ file, text: `a reservation of ${file.name}`, names: [], commit() {}, undo });
-  }
-
-  punch(file: DiskFile, fromBytes: number, untilBytes: number): void {
-    this.add({ file, text: `a hole of ${file.name}`, names: [], ...this.stateOf(file).clear(fromBytes, untilBytes) });
+    this.contents.reserve(this.stateOf(file), from, until);
   }
 
   noteWrite(file: DiskFile, fromBytes: number, untilBytes: number): void {
-    this.stateOf(file).noteWrite(fromBytes, untilBytes, this.nextSequence++);
+    this.contents.write(this.stateOf(file), fromBytes, untilBytes);
+  }
+
+  /** The writes that `write` makes to this file go past the page cache, as with O_DIRECT. */
+  directly<Result>(name: string, write: () => Result): Result {
+    const state = this.stateAt(name);
+    if (state === undefined) return write();
+    state.isDirect = true;
+    try {
+      return write();
+    } finally {
+      state.isDirect = false;
+    }
   }
 
   /** The file's inode has changed. `isForData` says that its data cannot be read without that change. */
   touch(file: DiskFile, isForData: boolean): void {
     const state = this.stateOf(file);
-    state.changedBelow = this.nextSequence;
-    if (isForData) state.dataBelow = this.nextSequence;
+    state.changedBelow = this.sequenceNow();
+    if (isForData || this.rules().dataSyncCoversNames) state.dataBelow = state.changedBelow;
   }
 
-  /** ext4 and XFS start writing a file back when it is closed after it was emptied and written again. */
+  /** ext4 and XFS start writing a file back when it is closed after it was truncated and written again. */
   noteClose(name: string): void {
     const state = this.stateAt(name);
-    if (!state?.wasEmptied) return;
-    state.wasEmptied = false;
-    if (this.rules().isOrdered && state.appends.length > 0)
-      this.add({ file: state.file, text: '', names: [], writesBack: true, commit: this.startWriteBack(state.file) });
+    if (!state?.flushesOnClose) return;
+    state.flushesOnClose = false;
+    this.contents.flushDelayed(state);
   }
 
-  /** A range has reached the cache of the device, which the next commit or sync of any file flushes. */
-  noteInDevice(name: string, scope: SyncScope): void {
+  /** A range has reached the cache of the device. */
+  noteInDevice(name: string, { range = WHOLE_FILE }: SyncScope): void {
     const state = this.stateAt(name);
-    if (state === undefined || !this.rules().isOrdered) return;
-    const { file } = state;
-    const commit = this.startWriteBack(file, scope);
-    // Until the journal has a new block, nothing leads to its data.
-    if (state.newPages.size === 0) this.inDevice.set(file, file.inFlight.at(-1)!.sequence);
-    this.enqueue({ file, text: '', names: [], writesBack: true, commit: () => commit(false) });
+    if (state !== undefined && this.rules().isOrdered) this.contents.writeAndWait(state, range);
   }
 
-  /** Returns what a commit does about this write-back. One that a sync forces does not wait for it, but the next does. */
-  private startWriteBack(file: DiskFile, scope?: SyncScope): Entry['commit'] {
-    const { core } = this.context;
-    const [set, sequence, atUs] = [file.beginSync(scope), this.nextSequence, core.nowUs];
-    const commit = (isForced: boolean): void => {
-      const isUnderWay = isForced && core.nowUs < atUs + WRITE_BACK_US && file.covers(set);
-      if (isUnderWay) this.pending.unshift({ file, text: '', names: [], writesBack: true, commit, sequence, atUs });
-      else file.finishSync(set);
-      if (!(isUnderWay && this.rules().sizeFollowsData)) this.stateOf(file).commitAppends(sequence, this.endOf(scope));
-    };
-    return commit;
+  /** The sequence of the next change. Write-backs that have ended by now come before it. */
+  sequenceNow(): number {
+    while (this.underWay.length > 0 && this.underWay[0]!.atUs <= this.context.core.nowUs) {
+      const { entry, atUs } = this.underWay.shift()!;
+      this.pending.push({ ...entry, sequence: this.nextSequence++, atUs });
+    }
+    return this.nextSequence;
+  }
+
+  takeSequence(): number {
+    this.nextSequence = this.sequenceNow() + 1;
+    return this.nextSequence - 1;
   }
 
   beginSync(): number {
-    return this.nextSequence;
+    return this.sequenceNow();
   }
 
   finishSync(name: string, below: number, file: DiskFile | null, scope?: SyncScope): void {
@@ -200,21 +181,27 @@ export class Journal implements Metadata {
       return change.file === file && (covers !== 'size' || change.names.length === 0);
     };
     let count = issued.length;
+    if (state !== undefined) state.syncedBelow = below;
+    if (covers === 'all') this.committedBelow = Math.max(this.committedBelow, below);
     if (covers === 'earlier' && (isFolder || state === undefined)) count = issued.findLastIndex(isOwn) + 1;
     else if (covers === 'earlier') {
-      const needed = scope?.isDataOnly ? state!.dataBelow : state!.changedBelow;
+      const ofInode = scope?.isDataOnly ? state!.dataBelow : state!.changedBelow;
+      const needed = Math.max(ofInode, state!.neededBelow(scope?.range ?? WHOLE_FILE));
       count = issued.findLastIndex(({ sequence }) => sequence < needed) + 1;
+      this.committedBelow = Math.max(this.committedBelow, Math.min(needed, below));
     }
-    this.commit(covers === 'own' || covers === 'size' ? withFoundations(issued, isOwn) : issued.slice(0, count), true);
-    state?.commitAppends(below, this.endOf(scope));
+    this.commit(covers === 'own' || covers === 'size' ? withFoundations(issued, isOwn) : issued.slice(0, count));
+    state?.commitAppends(below, this.contents.sizeAfter(state, scope?.range ?? WHOLE_FILE));
     state?.forgetSynced(scope?.range === undefined ? below : 0);
-    if (isFolder || scope?.range !== undefined) return;
-    for (const [written, set] of this.inDevice) written.finishSync(set);
-    this.inDevice.clear();
+    if (state !== undefined && this.rules().flushesOnClose === 'cut') state.flushesOnClose = false;
+    // A synced direct write can ask the device for its own blocks alone.
+    if (isFolder || (scope?.range !== undefined && state?.wasLastWriteDirect)) return;
+    for (const [written, set] of this.contents.inDevice) written.finishSync(set);
+    this.contents.inDevice.clear();
   }
 
   finishAll(): void {
-    this.commit(this.pending, false);
+    this.commit(this.pending);
     for (const state of this.states.values()) {
       state.commitAppends(this.nextSequence);
       state.forgetSynced(0);
@@ -225,17 +212,21 @@ export class Journal implements Metadata {
   settle(file: DiskFile): void {
     file.finishSync(file.beginSync());
     const own = this.pending.filter((change) => change.file === file);
-    this.commit(own, false);
+    const { committedBelow } = this;
+    this.commit(own);
+    this.committedBelow = committedBelow;
     const state = this.stateOf(file);
     state.commitAppends(this.nextSequence);
+    state.forgetSynced(0);
     state.changedBelow = state.dataBelow = 0;
   }
 
-  commit(changes: readonly Change[], isForced: boolean): void {
+  commit(changes: readonly Change[]): void {
     if (changes.length === 0) return;
     const chosen = new Set(changes);
+    this.committedBelow = Math.max(this.committedBelow, changes.at(-1)!.sequence);
     this.pending = this.pending.filter((change) => !chosen.has(change));
-    for (const change of changes) change.commit(isForced);
+    for (const change of changes) change.commit();
     for (const { file } of changes) this.nameless.add(file);
     for (const file of this.nameless) this.release(file);
     this.nameless.clear();
@@ -252,8 +243,9 @@ export class Journal implements Metadata {
   /** After a power loss, processes see what the device has. */
   boot(): void {
     this.pending = [];
+    this.underWay = [];
     this.cached.clear();
-    this.inDevice.clear();
+    this.contents.inDevice.clear();
     for (const [file, state] of this.states) this.states.set(file, state.afterBoot());
     for (const [name, file] of this.durable) this.setCached(name, file);
     for (const file of this.all()) this.release(file);
@@ -265,27 +257,27 @@ export class Journal implements Metadata {
     this.boot();
   }
 
-  private endOf(scope: SyncScope | undefined): number {
-    const { sectorBytes } = this.context;
-    return Math.ceil((scope?.range?.untilBytes ?? Infinity) / sectorBytes) * sectorBytes;
+  enqueue(entry: Entry): void {
+    const sequence = this.takeSequence();
+    this.pending.push({ ...entry, sequence, atUs: this.context.core.nowUs });
   }
 
-  private enqueue(entry: Entry): void {
-    this.pending.push({ ...entry, sequence: this.nextSequence++, atUs: this.context.core.nowUs });
+  enqueueAfterWriteBack(entry: Entry): void {
+    this.underWay.push({ entry, atUs: this.context.core.nowUs + WRITE_BACK_US });
   }
 
-  private add(entry: Entry): void {
+  /** Enqueues a change that the sync of its file must commit. */
+  add(entry: Entry): void {
     this.enqueue(entry);
-    this.touch(entry.file, entry.names.length === 0 || this.rules().dataSyncCoversNames);
+    this.touch(entry.file, entry.names.length === 0);
   }
 
-  private changeNames(file: DiskFile, text: string, names: string[], edits: Edit[], first?: Entry['commit']): void {
+  private changeNames(file: DiskFile, text: string, names: string[], edits: Edit[]): void {
     for (const edit of edits) this.setCached(...edit);
-    const commit = (isForced: boolean): void => {
-      first?.(isForced);
+    const commit = (): void => {
       for (const edit of edits) this.setDurable(...edit);
     };
-    this.add({ file, text, names, writesBack: first !== undefined, commit });
+    this.add({ file, text, names, commit });
   }
 
   private setCached(name: string, file: DiskFile | null): void {
@@ -320,7 +312,7 @@ export class Journal implements Metadata {
     if (state === undefined || state.names.size + state.durableNames > 0) return;
     if (this.pending.some((change) => change.file === file)) return;
     this.states.delete(file);
-    this.inDevice.delete(file);
+    this.contents.inDevice.delete(file);
     discardFile(file);
   }
 }

@@ -1,0 +1,174 @@
+/** What the calls that change a file's bytes or size put into the journal. docs/reference/disk.md names the kernel's functions. */
+import type { DiskFile } from '../file.ts';
+import type { ByteRange } from '../sector.ts';
+import type { Change, Entry } from './changes.ts';
+import { withPages } from './extents.ts';
+import type { FileState } from './file-state.ts';
+import type { DiskRules } from './file-systems.ts';
+
+/** The part of the journal that takes the entries. */
+interface Entries {
+  readonly pending: readonly Change[];
+  rules(): DiskRules;
+  sequenceNow(): number;
+  takeSequence(): number;
+  enqueue(entry: Entry): void;
+  enqueueAfterWriteBack(entry: Entry): void;
+  add(entry: Entry): void;
+  touch(file: DiskFile, isForData: boolean): void;
+}
+
+type Commit = () => void;
+
+const pageAt = (offset: number): ByteRange => ({ fromBytes: offset, untilBytes: offset + 1 });
+
+export class Contents {
+  private readonly journal: Entries;
+  /** For files whose direct writes are in the cache of the device: the sync set that has the latest. */
+  readonly inDevice = new Map<DiskFile, number>();
+
+  constructor(journal: Entries) {
+    this.journal = journal;
+  }
+
+  write(state: FileState, fromBytes: number, untilBytes: number): void {
+    const { journal } = this;
+    const { file } = state;
+    const { sizeBytes } = file;
+    const { sectorBytes } = file.context;
+    const { sizeFollowsData, flushesCutPage, raisesSizeEarly, isOrdered } = journal.rules();
+    if (fromBytes > sizeBytes && sizeFollowsData) state.zeroRestOfPage(sizeBytes);
+    const flush = fromBytes > sizeBytes && flushesCutPage ? this.flushLastPage(state, sizeBytes) : undefined;
+    if (flush !== undefined) journal.enqueue({ file, text: '', names: [], writesBack: true, commit: flush });
+    const endOfPage = Math.ceil(sizeBytes / sectorBytes) * sectorBytes;
+    const growsInPage = untilBytes > sizeBytes && fromBytes < endOfPage && sizeBytes < endOfPage;
+    if (raisesSizeEarly && growsInPage && !state.isDirect && state.writeBackAt(sizeBytes) !== 'none') {
+      // This entry and the write take a sequence number each.
+      this.raiseSize(state, Math.min(untilBytes, endOfPage), journal.sequenceNow() + 2);
+      journal.touch(file, true);
+    }
+    state.noteWrite(fromBytes, untilBytes, journal.takeSequence(), state.isDirect && isOrdered);
+  }
+
+  resize(state: FileState, sizeBytes: number): void {
+    const { journal } = this;
+    const { file } = state;
+    const rules = journal.rules();
+    const sequence = journal.sequenceNow();
+    const formerBytes = file.sizeBytes;
+    const grows = sizeBytes > formerBytes;
+    const text = `the ${sizeBytes < formerBytes ? 'truncation' : 'new size'} of ${file.name}`;
+    if (rules.flushesOnClose === 'emptied') state.flushesOnClose ||= sizeBytes === 0;
+    if (rules.flushesOnClose === 'cut') state.flushesOnClose ||= !grows && state.allocated.length + formerBytes > 0;
+    const cleared = grows ? undefined : state.clear(sizeBytes, Infinity);
+    const endBytes = Math.min(sizeBytes, formerBytes);
+    const flush = grows || rules.flushesCutPage ? this.flushLastPage(state, endBytes) : undefined;
+    file.sizeBytes = sizeBytes;
+    const commit = (): void => {
+      const last = state.appends.findLast((append) => append.sequence < sequence);
+      if (rules.sizeFollowsData && last !== undefined) state.requirePage(last, last.lastPage);
+      flush?.();
+      state.commitAppends(sequence);
+      file.durableSizeBytes = sizeBytes;
+    };
+    journal.enqueue({ file, text, names: [], sizeBytes, writesBack: flush !== undefined, ...cleared, commit });
+    journal.touch(file, sizeBytes !== formerBytes);
+  }
+
+  /** Gives blocks to a range of pages. */
+  reserve(state: FileState, from: number, until: number): void {
+    const { file, reserved } = state;
+    state.reserved = withPages(reserved, from, until);
+    state.allocated = withPages(state.allocated, from, until);
+    const undo = (): void => {
+      state.reserved = reserved;
+    };
+    this.journal.add({ file, text: `a reservation of ${file.name}`, names: [], commit() {}, undo });
+  }
+
+  /** `fallocate` makes the file at least so long. */
+  extend(state: FileState, sizeBytes: number): void {
+    if (sizeBytes > state.file.sizeBytes) this.resize(state, sizeBytes);
+    else if (this.journal.rules().raisesSizeEarly && state.appends.length > 0) {
+      this.raiseSize(state, sizeBytes);
+      this.journal.touch(state.file, true);
+    }
+  }
+
+  /** Turns a range into zeros. `staysReserved` tells FALLOC_FL_ZERO_RANGE from a punched hole. */
+  clear(state: FileState, range: ByteRange, staysReserved: boolean): void {
+    const { journal } = this;
+    const { file } = state;
+    const { fromBytes, untilBytes } = range;
+    const { sizeFollowsData, raisesSizeEarly, zeroesInPlace } = journal.rules();
+    const isInside = fromBytes < file.sizeBytes;
+    if (sizeFollowsData) this.writeAndWait(state, range);
+    if (raisesSizeEarly && isInside && state.appends.length > 0) this.raiseSize(state, untilBytes);
+    const cleared = state.clear(fromBytes, untilBytes, staysReserved && zeroesInPlace);
+    journal.enqueue({ file, text: `a hole of ${file.name}`, names: [], ...cleared, commit() {} });
+    journal.touch(file, isInside);
+    if (sizeFollowsData && isInside && untilBytes >= file.sizeBytes) this.writeAndWait(state, pageAt(file.sizeBytes));
+  }
+
+  /** How far the write-back of a range can raise the size on the disk. */
+  sizeAfter({ file, directEndBytes }: FileState, { untilBytes }: ByteRange): number {
+    const { sectorBytes } = file.context;
+    const isExact = untilBytes === directEndBytes && !this.journal.rules().sizeFollowsData;
+    return isExact ? untilBytes : Math.ceil(untilBytes / sectorBytes) * sectorBytes;
+  }
+
+  /** A range reaches the cache of the device, which the next commit or sync of any file flushes. */
+  writeAndWait(state: FileState, range: ByteRange): void {
+    const { journal } = this;
+    const { file } = state;
+    const sequence = journal.sequenceNow();
+    const endBytes = Math.min(state.endOfDirtyPages(range), this.sizeAfter(state, range));
+    if (endBytes === 0) return;
+    const changesInode = state.neededBelow(range) > 0;
+    const set = state.beginWriteBack(range);
+    // Until the journal has a new block, nothing leads to its data.
+    if (changesInode) state.dataBelow = state.changedBelow = state.newBlocksBelow = sequence + 1;
+    else if (state.newBlocksBelow <= (journal.pending[0]?.sequence ?? Infinity)) this.inDevice.set(file, set);
+    const commit = (): void => {
+      file.finishSync(set);
+      state.commitAppends(sequence, endBytes);
+    };
+    journal.enqueue({ file, text: '', names: [], writesBack: true, commit });
+  }
+
+  /**
+   * Starts to write a file back if it has pages without a block, and does not wait for the device. Linux may have written
+   * those pages right after their first write, and then starts nothing. So no more than that write is sure to arrive.
+   */
+  flushDelayed(state: FileState): void {
+    const { journal } = this;
+    const pages = state.takeDelayedPages();
+    if (pages.length === 0) return;
+    const sizeBytes = pages.reduce((most, [, page]) => Math.max(most, page.sizeBytes), 0);
+    const { sectorBytes } = state.file.context;
+    if (journal.rules().raisesSizeEarly) this.raiseSize(state, Math.ceil(sizeBytes / sectorBytes) * sectorBytes);
+    const sequence = journal.sequenceNow();
+    const commit = (): void => {
+      for (const [sector] of pages) if (sector.durable === null) state.requireVersion(sector, -Infinity);
+      state.commitAppends(sequence, sizeBytes);
+    };
+    journal.enqueueAfterWriteBack({ file: state.file, text: '', names: [], writesBack: true, commit });
+  }
+
+  /** The page in which a file ends or ended must reach the device before a commit, or old bytes could show behind the end. */
+  private flushLastPage(state: FileState, endBytes: number): Commit | undefined {
+    const { file } = state;
+    const isPartial = endBytes % file.context.sectorBytes > 0;
+    if (!isPartial || state.endOfDirtyPages(pageAt(endBytes)) === 0) return undefined;
+    if (state.writeBackAt(endBytes) !== 'done' && !this.journal.rules().sizeFollowsData)
+      return state.outdateVersionsAt(endBytes);
+    const set = state.beginWriteBack(pageAt(endBytes));
+    return () => file.finishSync(set);
+  }
+
+  /** The size on the disk follows the appends before `below` as far as `sizeBytes`, without their data. */
+  private raiseSize(state: FileState, sizeBytes: number, below = this.journal.sequenceNow()): void {
+    const commit = (): void => state.commitAppends(below, sizeBytes);
+    this.journal.enqueue({ file: state.file, text: '', names: [], sizeBytes, commit });
+  }
+}

@@ -1,0 +1,49 @@
+/** scripts/compare/crash-states.mjs has recorded these states on the real file systems, under Linux 7.3. */
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { defineSystem, replay } from '../../src/library/node.ts';
+import { compiled } from '../linux/kit.ts';
+import { everyNth } from '../support/sweep.ts';
+import { callOf, lineOf, sequenceOf } from './real-crashes/calls.ts';
+import { Comparison, readRecordings, reasonFor } from './real-crashes/compare.ts';
+
+const RECORDINGS = readRecordings(join(import.meta.dirname, 'real-crashes/recorded.jsonl'));
+
+it.each(RECORDINGS)(
+  'sequence $seed leaves the states of the real $fileSystem, and no other without a reason',
+  (each) => {
+    const { missing, unexplained } = new Comparison(each);
+    expect({ missing, unexplained }, each.sequence).toEqual({ missing: [], unexplained: [] });
+  },
+);
+
+it('the comparison tells one file system from the other', () => {
+  const swapped = (from: string, fileSystem: 'ext4' | 'xfs') =>
+    RECORDINGS.filter((each) => each.fileSystem === from).map((each) => ({ ...each, fileSystem }));
+  expect(swapped('xfs', 'ext4').some((each) => new Comparison(each).unexplained.length > 0)).toBe(true);
+  expect(swapped('ext4', 'xfs').some((each) => new Comparison(each).missingIn(200).length > 0)).toBe(true);
+});
+
+describe('the recorded program, run as a service', () => {
+  const root = compiled({ sequence: ['../storage/sequence.c'] });
+
+  it.each(everyNth(12, RECORDINGS))('leaves states of the real $fileSystem after sequence $seed', async (recording) => {
+    const { setUp, calls } = sequenceOf(recording.sequence);
+    const all = [callOf('begin'), ...setUp, callOf('syncfs'), callOf('sleep'), ...calls, callOf('pause')];
+    const input = all.map((call) => `0 ${lineOf(call)}`).join('\n');
+    const script = `if [ -d 0 ]; then echo 0 show - - 0 0; else echo '${input}'; fi | ./sequence; exec sleep 999`;
+    const system = defineSystem({
+      root,
+      services: { db: { command: ['sh', '-c', script] } },
+      strikes: [{ fault: 'host.power-loss', host: 'db', atMs: 500 }],
+      faults: [],
+      durationMs: 1_000,
+      finalRestart: false,
+      fileSystem: recording.fileSystem,
+    });
+    for (let seed = 1; seed <= 3; seed++) {
+      const state = (await replay(system, seed)).logs('db').join().replace(';', '').trim();
+      expect(reasonFor(state, recording), `${state} after ${recording.sequence}`).not.toBe('unexplained');
+    }
+  });
+});
