@@ -25,7 +25,7 @@ export class Request implements Closable {
   readonly background: Background;
   work: () => Outcome = () => -ERRNO.ECANCELED;
   /** Whether this result cancels the requests that are linked behind it. */
-  isFailure: (result: number) => boolean = isError;
+  isFailure: (result: number) => boolean = (result) => result < 0;
   /** Its line for `--strace`, while somebody listens. */
   line: ((result: number) => string) | undefined;
   next: Request | undefined;
@@ -40,8 +40,8 @@ export class Request implements Closable {
   file: OpenFile | undefined;
   /** The flags of its next completion. */
   cqeFlags = 0;
-  /** The requests that it has cancelled. Their completions follow its own. */
-  readonly cancelled: Request[] = [];
+  /** The requests that it has cancelled, with their results. Their completions follow its own. */
+  readonly cancelled: { readonly request: Request; readonly result: number }[] = [];
   private readonly bytes: Buffer;
   private readonly onDone: (request: Request, result: number) => void;
 
@@ -73,16 +73,21 @@ export class Request implements Closable {
   }
 
   cancel(other: Request): void {
-    other.background.stop();
-    this.cancelled.push(other);
+    this.cancelled.push({ request: other, result: other.interrupt() });
   }
 
   /** Cancels it, also if it has not begun. */
   close(): void {
     this.work = () => -ERRNO.ECANCELED;
-    this.isFailure = isError;
     // A crash may have hit in the middle of its work, when it holds its file and waits for nothing.
-    if (this.background.wait !== null || this.file !== undefined) this.finish(-ERRNO.ECANCELED);
+    if (this.background.wait !== null || this.file !== undefined) this.finish(this.interrupt());
+  }
+
+  /** Ends its wait. A transfer that has moved some bytes reports them, as it does after a signal. */
+  private interrupt(): number {
+    const partial = this.background.wait?.onSignal?.();
+    this.background.stop();
+    return partial ?? -ERRNO.ECANCELED;
   }
 
   /** Puts a result into the hash of the run, and into `--strace`. */
@@ -93,8 +98,4 @@ export class Request implements Closable {
     world.trace.fold(world.nowUs, RECORD.note, machine.id, thread.tid, FIRST_CALL_NUMBER + this.sqe.opcode, result | 0);
     if (this.line !== undefined) world.onSystemCall?.(machine.id, this.line(result));
   }
-}
-
-function isError(result: number): boolean {
-  return result < 0;
 }

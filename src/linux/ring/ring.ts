@@ -134,7 +134,7 @@ export class Ring extends OpenFile {
     const hasFailed = request.isFailure(result);
     const skipsSuccess = (sqe.flags & IOSQE.CQE_SKIP_SUCCESS) !== 0;
     this.retire(request, result, skipsSuccess && !hasFailed);
-    for (const other of request.cancelled) other.finish(-ERRNO.ECANCELED);
+    for (const other of request.cancelled) other.request.finish(other.result);
     if (linkedTimeout?.isCancellable) {
       linkedTimeout.background.stop();
       this.retire(linkedTimeout, -ERRNO.ECANCELED, (linkedTimeout.sqe.flags & IOSQE.CQE_SKIP_SUCCESS) !== 0);

@@ -62,6 +62,8 @@ function timeout(request: Request, ring: Ring): Work {
 }
 
 function linkTimeout(request: Request, ring: Ring): Work {
+  // With IOSQE_CQE_SKIP_SUCCESS it posts nothing, also when it expires.
+  request.isFailure = () => false;
   return request.limited === undefined || request.sqe.off !== 0 ? fail('EINVAL') : timeout(request, ring);
 }
 
