@@ -38,7 +38,7 @@ const LONG = [
   'test/report/page/{campaign,kinds,steps}.test.ts',
   'test/scenarios/{controls,drill}.test.ts',
   'test/explore/jobs.test.ts',
-  'test/replicated/{incidents,planner,programs}.test.ts',
+  'test/replicated/{incidents,member-incidents,planner,programs}.test.ts',
   'test/system/no-secret-leaves.test.ts',
 ];
 
