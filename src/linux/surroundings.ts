@@ -4,6 +4,7 @@ import type { Agenda } from '../kernel/agenda.ts';
 import type { CallWatcher } from '../kernel/call-watcher.ts';
 import type { TurnClock } from '../kernel/clock.ts';
 import type { FileRequests } from '../kernel/file-requests.ts';
+import type { Project } from '../kernel/overlay.ts';
 import type { Sockets } from '../kernel/sockets.ts';
 import type { ProgramEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
@@ -105,6 +106,8 @@ export interface ContainerFacts {
   readonly dependsOn: Readonly<Record<string, string>>;
   /** Resolves a path from its working folder, through the links of the image. */
   placeOf(name: string): string;
+  /** What lies below the disk of this host, for an operator's shell. */
+  filesOn(host: Surroundings): Project;
 }
 
 /** The Linux programs that a definition names for one host. */

@@ -115,7 +115,8 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
     pool: [],
     replicas,
     env: program?.env ?? {},
-    container: given.container ?? {},
+    // A program from an image drops what is outside its volumes by itself.
+    container: { ...(program?.image.commands?.container && { volume: true }), ...given.container },
     shellEnv: given.env ?? {},
   };
   if (placed === undefined) {

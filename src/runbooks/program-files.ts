@@ -18,11 +18,13 @@ const problemIn = (result: unknown): string => (typeof result === 'string' ? (RE
 /** The files of a host through the calls that its programs make. They are there while the service is stopped, too. */
 export function programFilesOf(installation: Installation, tools?: Image): ProgramFiles {
   const image = installation.units[0]?.image ?? tools!;
+  const container = image.commands?.container;
   const owner = { isAlive: true, opened: new Set<never>(), enter() {}, random: () => 0 };
   const withFiles = <Result>(action: (call: (...call: FileCall) => unknown) => Result): Result => {
     const { kernel } = installation;
     if (kernel === undefined) return action(() => 'ENOENT');
-    const files = new ProcessFiles(owner, kernel.files, new Overlay(image.project, kernel.files.files));
+    const below = container?.filesOn(kernel) ?? image.project;
+    const files = new ProcessFiles(owner, kernel.files, new Overlay(below, kernel.files.files));
     const result = action((...call) => files.now(call));
     // A program that watches a file has to hear of the change.
     if (!kernel.machine.paused) kernel.machine.act(() => kernel.finishEvent());
@@ -40,7 +42,7 @@ export function programFilesOf(installation: Installation, tools?: Image): Progr
     list(path) {
       const names = withFiles((call) => call('scandir', path));
       if (!Array.isArray(names)) return [];
-      return path === '/' ? [...new Set([HOME.slice(1), ...names])] : names;
+      return path === '/' && container === undefined ? [...new Set([HOME.slice(1), ...names])] : names;
     },
     read: (path) =>
       withFiles((call) => {

@@ -2,6 +2,7 @@ import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { defineSystem, type ImageProgram, replay, type SystemDefinition } from '../../src/library/node.ts';
+import { projectOf } from '../linux/code/kit.ts';
 import { IDLE, needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
@@ -128,6 +129,25 @@ describe('the first start', () => {
     ['user: needs `image`', { a: { ...IDLE, user: 'root' } }],
     ['the only one on its host', { a: [idle({}), IDLE] }],
   ])('says that %s', (problem, services) => expect(run({ services, timeoutMs: 2_000 })).rejects.toThrow(problem));
+});
+
+it('a runbook sees the volumes of a container, and deploys a release that is another image', () => {
+  const volumes = [{ target: '/data' }, { target: '/etc/store.conf', source: 'store.conf' }];
+  const text = 'echo $(head -c4 /etc/issue) $(cat /etc/store.conf) >>/data/starts; sleep infinity';
+  const folder = projectOf(
+    {
+      services: { idle: IDLE, db: script(text, { volumes, init: true, dependsOn: { idle: 'started' } }) },
+      operations: { platform: 'docker', services: { db: { releases: { v2: { image: next } } } } },
+    },
+    { 'store.conf': 'old' },
+  );
+  const steps = [
+    "docker compose exec db sh -c 'cat /etc/store.conf; echo new >/etc/store.conf'",
+    'sed -i s/db:v1/db:v2/ compose.yaml; docker compose up -d >/dev/null 2>&1; sleep 1',
+    'echo; docker compose exec db cat /data/starts',
+  ];
+  const { out, err } = firedrillIn(folder, 'shell', '--command', steps.join('\n'));
+  expect(out, err).toBe('old\nDebi old\nnext new\n');
 });
 
 it('runs an adapter from an image', async () => {

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { type Files, isFolder } from '../../kernel/files.ts';
 import type { Attributes } from '../../kernel/inodes.ts';
-import type { Real } from '../../kernel/overlay.ts';
+import type { Project, Real } from '../../kernel/overlay.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import { fail, unsupported } from '../abi.ts';
 import type { Entry } from '../files/open-file.ts';
@@ -75,6 +75,15 @@ export class Container implements Tree {
     if (entry?.real === undefined) return entry?.text ? Buffer.from(entry.text()) : null;
     this.opened.set(file, entry.real);
     return readReal(entry.real, 0, entry.status.size);
+  }
+
+  /** An operator's shell has its own /usr and /etc, so it is given only the names of the volumes. */
+  forOperator(): Project {
+    return {
+      at: (path) => this.at(path),
+      bytes: (path) => this.bytes(path),
+      names: (folder) => this.names(folder).filter((name) => this.options.tree.isOfVolume(posix.join(folder, name))),
+    };
   }
 
   requireWritable(path: string): void {

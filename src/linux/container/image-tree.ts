@@ -75,6 +75,12 @@ export class ImageTree {
     return this.mounts.find(({ target }) => isWithin(path, target));
   }
 
+  /** Whether a path is in a volume, or leads to one. */
+  isOfVolume(path: string): boolean {
+    const own = this.mounts.filter(({ kind }) => kind === 'volume' || kind === 'bind');
+    return own.some(({ target }) => isWithin(path, target) || isWithin(target, path));
+  }
+
   /** The path without symbolic links. */
   resolve(path: string): string {
     return resolveLinks(path, (each) => this.entry(each)?.target);

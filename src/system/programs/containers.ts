@@ -10,7 +10,7 @@ import { ImageTree, type Mount } from '../../linux/container/image-tree.ts';
 import { userIn } from '../../linux/container/users.ts';
 import { ASSERTION_VARIABLES } from '../../linux/debugging/assertion-file.ts';
 import { start } from '../../linux/start.ts';
-import type { Commands } from '../../linux/surroundings.ts';
+import type { Commands, ContainerFacts } from '../../linux/surroundings.ts';
 import { signalName } from '../../linux/tasks/signals.ts';
 import { cacheFolder } from '../../node/cache-folder.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -70,18 +70,12 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
   const names = [hostname ?? [], program.aliases ?? []].flat().map((name) => name.toLowerCase());
   const { healthCheck = defaults.healthCheck, dependsOn = {} } = program;
   const mounts = volumes?.map((each) => ({ ...each, source: each.source !== undefined }));
-  const settings = JSON.stringify([
-    { ...options, tree: null },
-    folder,
-    stopSignal,
-    mounts,
-    names,
-    healthCheck,
-    dependsOn,
-  ]);
+  const { tree: _, ...plain } = options;
+  const settings = JSON.stringify([plain, folder, stopSignal, mounts, names, healthCheck, dependsOn]);
+  const filesOn: ContainerFacts['filesOn'] = (host) => new Container(host, options).forOperator();
   return {
     argv,
-    container: { digest, settings, names, healthCheck, dependsOn, placeOf },
+    container: { digest, settings, names, healthCheck, dependsOn, placeOf, filesOn },
     tree,
     launching: [digest, settings],
     opened: tree.opened,
