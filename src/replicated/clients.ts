@@ -45,7 +45,7 @@ const IDLE_MS = 50;
 const FILL_TIMEOUTS = 4;
 const REMEDY = 'docs/reference/adapters.md and workloads.md say what an adapter takes and returns';
 
-interface Client {
+export interface Client {
   readonly machine: Machine;
   /** With `inFlight` a host has several clients, which this tells apart. */
   readonly lane: number;
