@@ -1,8 +1,10 @@
 /** What a bundle holds. Commands and `explore` both write it. */
+
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import type { Project } from './project.ts';
 import type { FailureKey } from './waivers.ts';
 
 /** Version of the bundle's own form; the plan in it has its own. */
@@ -29,6 +31,10 @@ export interface BundleContent {
   readonly expected: BundleExpected;
   /** The failure for which `explore` wrote it, as `firedrill accept` records it. */
   readonly failure?: FailureKey;
+  /** Only of a user's system. */
+  readonly project?: Project;
+  /** Its explanation and the nodes' output, as src/report/account.ts describes them. */
+  readonly account?: unknown;
 }
 
 export function bundleContent(

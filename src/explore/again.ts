@@ -5,12 +5,14 @@ import { dirname, relative } from 'node:path';
 import { buildWith } from '../campaign/bullmq/build.ts';
 import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
 import { findConfig } from '../campaign/config.ts';
+import { firedrill, projectOf, variablesOf } from '../campaign/project.ts';
 import { type FailureKey, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
 import type { RunResult } from '../plan/result.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { systemReason } from '../plan/user-error.ts';
+import type { Account } from '../report/account.ts';
 
 export interface Origin {
   /** The config that exports the system. Without one, only the test can run it. */
@@ -42,10 +44,14 @@ export class SavedFailure {
     this.write(result);
   }
 
-  write(result: RunResult): void {
+  write(result: RunResult, account?: Account): void {
     if (this.path === null) return;
     try {
-      writeBundle(this.path, this.system, result, this.key);
+      writeBundle(this.path, this.system, result, {
+        failure: this.key,
+        project: projectOf(this.origin.config),
+        account,
+      });
       this.bundle = this.path;
       this.problem = [];
     } catch (error) {
@@ -57,7 +63,7 @@ export class SavedFailure {
   command(name: string): string | null {
     const { config } = this.origin;
     if (this.bundle === null || config === undefined) return null;
-    return `npx firedrill ${name} ${shellWord(this.bundle)}${optionFor(config)}`;
+    return `${firedrill(variablesOf(config))} ${name} ${shellWord(this.bundle)}${optionFor(config)}`;
   }
 
   /** A derived run has `seeds`. A plan of the corpus has neither, because the test runs it again by itself. */
@@ -65,7 +71,9 @@ export class SavedFailure {
     const { config, test } = this.origin;
     const ofSearch = seeds === undefined ? '' : `FIREDRILL_SEEDS=${seeds} `;
     const variable = seed === undefined ? ofSearch : `FIREDRILL_SEED=${seed} `;
-    const byTest = variable + (config === undefined ? testCommand(test) : `npx firedrill explore${optionFor(config)}`);
+    const byTest =
+      variable +
+      (config === undefined ? testCommand(test) : `${firedrill(variablesOf(config))} explore${optionFor(config)}`);
     if (this.bundle === null) return [...this.problem, `Replay it: ${byTest}`];
     return [
       ...this.problem,
@@ -101,9 +109,14 @@ function testCommand(test = process.argv[1] ?? ''): string {
   return `${runner} ${shellWord(relative('.', test))}`;
 }
 
-function writeBundle(path: string, system: System, result: RunResult, failure: FailureKey): void {
+function writeBundle(
+  path: string,
+  system: System,
+  result: RunResult,
+  more: Pick<BundleContent, 'failure' | 'project' | 'account'>,
+): void {
   const { version } = JSON.parse(readFileSync(`${import.meta.dirname}/../../package.json`, 'utf8'));
   const built = `${version}+${buildWith(version, system.digest).build}`;
   makeFolder(dirname(path));
-  writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system.environment), failure }));
+  writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system.environment), ...more }));
 }

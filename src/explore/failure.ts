@@ -10,12 +10,12 @@ import type { RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
-import { UserError } from '../plan/user-error.ts';
 import { explain, failedRun } from '../report/explain/explain.ts';
-import { checkKinds, type Run } from '../report/explain/needed-kinds.ts';
+import { checkKinds, runUntil } from '../report/explain/needed-kinds.ts';
 import { notesOnExt4 } from '../report/explain/on-ext4.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanationLines } from '../report/explanation.ts';
+import { accountOf } from '../system/explain/account.ts';
 import { runOn } from '../system/prepare/system.ts';
 import { type FoundFailure, NotRepeatable } from '../system/results.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
@@ -23,6 +23,8 @@ import { type Origin, SavedFailure } from './again.ts';
 import { headline } from './seeds.ts';
 
 const PROGRESS_MS = 5_000;
+/** The rest of the time is for the runs that check the explanation. */
+const SHRINK_SHARE = 0.7;
 
 /** Where an exploration says what happens while it runs. */
 export interface Watcher {
@@ -84,31 +86,35 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const next = options.shrinkRuns > 0 && options.shrinkMs > 0 ? 'It is being shrunk now.' : 'Its steps follow.';
   if (source.shrink !== false)
     watcher.tell(`${first}\n${saved.bundle === null ? '' : `Saved as ${saved.bundle}. `}${next}`);
+  const endsMs = performance.now() + (options.shrinkMs || Infinity);
   const shrunk = source.shrink === false ? undefined : await shrunkOf(system, failed, saved, options);
   const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
   const recorded = shrunk === null ? null : (source.recorded ?? (await runOn(system, plan, { recording: true })));
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
-  const run: Run = async (each, how) => {
-    if (watcher.signal !== undefined) await setImmediate();
-    // The check takes a run that is refused as one that shows nothing.
-    if (watcher.signal?.aborted) throw new UserError('the search was interrupted', 'run it again');
-    return runOn(system, each, how);
-  };
+  const run = runUntil(
+    (each, how) => runOn(system, each, how),
+    () => isOver(watcher, endsMs),
+  );
   const isChecked =
     system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
   const check = isChecked
     ? await checkKinds(system, failedRun(system, recorded, finding), run, shrunk.ended === 'done')
     : undefined;
   const shown = check?.smaller ?? { recorded, finding };
-  if (shown.recorded !== recorded) saved.write(shown.recorded.result);
+  const explanation = explain(system, shown.recorded, shown.finding, undefined, check);
+  const notes = await notesOnExt4(shown.recorded, shown.finding, run);
+  saved.write(
+    shown.recorded.result,
+    accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] }),
+  );
   const [before, after] = [result.plan.faults.length, shown.recorded.result.plan.faults.length];
   const lines = [
     plan.trial === undefined ? `${who} fails: ${headline(shown.finding)}` : finding.site,
-    ...explanationLines(explain(system, shown.recorded, shown.finding, undefined, check)),
+    ...explanationLines(explanation),
     '',
-    ...(await notesOnExt4(shown.recorded, shown.finding, (each, how) => runOn(system, each, how))),
+    ...notes,
     ...(after < before ? [`Shrunk from ${countText(before, 'fault')} to ${after}.`] : []),
     ...cutShort(shrunk ?? undefined, saved, options),
     ...(source.seed !== undefined && origin.config === undefined
@@ -119,6 +125,11 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     ...saved.lines(source.seed, source.seeds),
   ];
   return { ...found, message: lines.join('\n'), bundle: saved.bundle };
+}
+
+async function isOver({ signal }: Watcher, endsMs: number): Promise<boolean> {
+  if (signal !== undefined) await setImmediate();
+  return signal?.aborted === true || performance.now() >= endsMs;
 }
 
 async function notRepeatable(system: System, { plan }: RunResult, who: string): Promise<NotRepeatable> {
@@ -151,7 +162,7 @@ async function shrunkOf(
   };
   return shrink(result.plan, (smaller, how) => runOn(system, smaller, how), {
     runsMax: shrinkRuns,
-    wallMs: shrinkMs,
+    wallMs: shrinkMs * SHRINK_SHARE,
     nowMs: () => performance.now(),
     cancelled: () => watcher.signal?.aborted === true,
     // In a test no timer gets a turn, because the runner's timeout would take the place of the explanation.

@@ -76,7 +76,7 @@ export const DETAIL_EVENTS_MAX = 2_000;
 export interface ReportOrigin {
   readonly firedrill: string;
   readonly node: string;
-  /** Commit of firedrill's own checkout; `unknown` for an installed package. For a gate, that of its attestation. */
+  /** The user's commit, or firedrill's own for a built-in model; `unknown` without git. For a gate, that of its attestation. */
   readonly commit: string;
   readonly dirty: boolean;
   /** File or database that was read. */

@@ -1,11 +1,12 @@
 import { addedSystems, usualSystemId } from '../../cluster/registry/registry.ts';
 import { buildWith } from '../bullmq/build.ts';
 import type { BundleContent } from '../bundle-form.ts';
+import { variablesChange } from '../project.ts';
 import type { Versions } from './versions.ts';
 
 type Written = Pick<Versions, 'firedrill'> &
   Partial<Versions> &
-  Pick<BundleContent, 'environment'> & { readonly plan?: { readonly system: string } };
+  Pick<BundleContent, 'environment' | 'project'> & { readonly plan?: { readonly system: string } };
 
 /**
  * Who ran something, as bundles and campaigns name it: the version and, as its build, a digest of the sources. Two
@@ -75,6 +76,8 @@ export function changedSince(bundle: Written & Versions, own: Versions): string 
     const remedy = `replay it on Node ${node}, for example with npx -p node@${node} firedrill replay`;
     return `the bundle was written on Node ${node} and this is Node ${own.node}, on which a seed is another run: ${remedy}`;
   }
+  const change = variablesChange(bundle.project);
+  if (change !== undefined) return `${change}, so this is another run`;
   if (environmentChanges(bundle).length > 0)
     return 'the binaries or the machine differ, so this is another run; explore again to learn whether the failure is gone';
   if (isOwnCode && bundle.environment !== undefined)

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { addedSystems } from '../../cluster/registry/registry.ts';
 import { bundleExpectedForm } from '../../plan/document-form.ts';
 import { pathOf } from '../../plan/input/diagnostics.ts';
 import { isRecord, parseJson } from '../../plan/input/json.ts';
@@ -7,9 +8,10 @@ import { makeFolder, refuseOddPlace, writeWhole } from '../../plan/input/write-f
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../scenarios/selection/plan-files.ts';
 import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
+import { projectOf, variablesChange } from '../project.ts';
 import { builtBy, environmentOf } from './built-by.ts';
 import type { Versions } from './versions.ts';
 
@@ -22,7 +24,9 @@ export {
 
 /** What a bundle says of a run. */
 export function bundleOf(result: RunResult, versions: Versions): BundleContent {
-  return bundleContent(result, builtBy(versions, result.plan.system), versions.node, environmentOf(result.plan.system));
+  const { system } = result.plan;
+  const content = bundleContent(result, builtBy(versions, system), versions.node, environmentOf(system));
+  return addedSystems().some(({ id }) => id === system) ? { ...content, project: projectOf() } : content;
 }
 
 /** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */
@@ -65,7 +69,17 @@ export function writePlan(path: string, plan: RunPlan): void {
 /** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */
 export function readBundle(path: string): BundleContent {
   const { content, located } = readIntact(path);
-  return { ...(content as unknown as BundleContent), plan: planAt(content['plan'], located, ['plan'], unknownNames) };
+  const bundle = content as unknown as BundleContent;
+  try {
+    return { ...bundle, plan: planAt(content['plan'], located, ['plan'], unknownNames) };
+  } catch (error) {
+    const change = variablesChange(bundle.project);
+    if (change === undefined || !isUserError(error)) throw error;
+    throw new UserError(
+      `${path} does not fit the present system: ${change}`,
+      'run the command with the same variables',
+    );
+  }
 }
 
 /** The same without a look at its plan, for which the plan's system must be known. */

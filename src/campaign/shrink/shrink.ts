@@ -23,6 +23,8 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly hasSlowRuns?: boolean;
   /** The failure to keep, where the run has several, and the hash that the run must have again. */
   readonly known?: { readonly failure: Failure; readonly traceHash: string };
+  /** A run of the plan that the caller has just made. */
+  readonly whole?: Awaited<ReturnType<RunPlanFunction>>;
   /** Hears of the best plan so far, before each run of the search. */
   readonly onRun?: (best: Attempt, runs: number) => Promise<void>;
 }
@@ -61,7 +63,7 @@ const SEEDS_MANY = 30;
  */
 export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
   const startMs = options.nowMs();
-  const whole = await runPlan(plan, { recording: false });
+  const whole = options.whole ?? (await runPlan(plan, { recording: false }));
   const { failure, traceHash } = options.known ?? { ...whole.result, failure: failureOf(whole.result) };
   if (failure === null || traceHash !== whole.result.traceHash) return null;
   const first = await attemptOf(whole.result.plan, plan.limits, failure, runPlan);
@@ -77,7 +79,8 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   const ended = search.over === '' ? 'done' : search.over;
   search.allow(1);
   await dropBriefFaults(search);
-  const neighbours = search.over === 'cancelled' || options.isQuick ? [] : await nearestPassing(search);
+  const neighbours =
+    search.over === 'cancelled' || search.over === 'time' || options.isQuick ? [] : await nearestPassing(search);
   return { failure, original: first.counts, minimal: search.best, runs: search.runs, ended, materialised, neighbours };
 }
 

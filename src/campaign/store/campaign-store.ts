@@ -1,3 +1,4 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
 import type { BinaryCoverage } from '../../plan/own-code.ts';
 import { openDatabase, openToRead } from './open.ts';
@@ -145,6 +146,24 @@ export class CampaignStore {
 
   setBinaries(id: number, binaries: readonly BinaryCoverage[]): void {
     this.run('INSERT OR REPLACE INTO binaries VALUES (?, ?)', id, JSON.stringify(binaries));
+  }
+
+  explained<Value>(id: number, index: number): Value | undefined {
+    const [row] = this.all<{ packed: Buffer }>(
+      'SELECT packed FROM explained WHERE campaign = ? AND idx = ?',
+      id,
+      index,
+    );
+    try {
+      return row && JSON.parse(gunzipSync(row.packed).toString());
+    } catch {
+      // The run's plan gives the same again.
+      return undefined;
+    }
+  }
+
+  setExplained(id: number, index: number, value: object): void {
+    this.run('INSERT OR REPLACE INTO explained VALUES (?, ?, ?)', id, index, gzipSync(JSON.stringify(value)));
   }
 
   /** `running` clears the end, the other two set it to now. */

@@ -14,6 +14,12 @@ export interface CampaignSpec {
   readonly firedrill: string;
   readonly node: string;
   readonly profile: string;
+  /** Of a user's system: the commit of its project, and the variables that its config has read. */
+  readonly project?: {
+    readonly commit: string;
+    readonly dirty: boolean;
+    readonly variables: Readonly<Record<string, string>>;
+  };
 }
 
 /** One finished run. Its key is the campaign and `index`. */

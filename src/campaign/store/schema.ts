@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 6;
+export const SCHEMA_VERSION = 7;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -116,8 +116,17 @@ CREATE TABLE memory (
 const BINARIES =
   'CREATE TABLE binaries (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), json TEXT NOT NULL) STRICT;';
 
+/** Version 7: what reports show of the first failure of each signature, as JSON packed with gzip. */
+const EXPLAINED = `
+CREATE TABLE explained (
+  campaign INTEGER NOT NULL REFERENCES campaign (id),
+  idx INTEGER NOT NULL,
+  packed BLOB NOT NULL,
+  PRIMARY KEY (campaign, idx)
+) STRICT;`;
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
-const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY, BINARIES];
+const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY, BINARIES, EXPLAINED];
 
 /**
  * How a reader sees a table that a migration changed, in a database from before: entry n stands for migration n. The
@@ -130,6 +139,7 @@ const SEEN_AS: readonly string[] = [
   'CREATE TEMP VIEW races AS SELECT NULL AS campaign, NULL AS lines WHERE false;',
   '',
   'CREATE TEMP VIEW binaries AS SELECT NULL AS campaign, NULL AS json WHERE false;',
+  'CREATE TEMP VIEW explained AS SELECT NULL AS campaign, NULL AS idx, NULL AS packed WHERE false;',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

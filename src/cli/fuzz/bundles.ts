@@ -1,5 +1,12 @@
 import { existsSync } from 'node:fs';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../../campaign/bundles/bundle.ts';
+import {
+  type BundleContent,
+  bundleOf,
+  bundlePath,
+  planPath,
+  writeBundle,
+  writePlan,
+} from '../../campaign/bundles/bundle.ts';
 import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
@@ -30,6 +37,12 @@ export class FuzzBundles {
     if (verdict !== 'failed' || expected || this.seen.has(signature)) return;
     this.seen.add(signature);
     this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
+  }
+
+  keep(bundle: BundleContent): void {
+    this.write(bundlePath(this.reports, { plan: bundle.plan, traceHash: bundle.expected.hash }), (path) =>
+      writeBundle(path, bundle),
+    );
   }
 
   /** The bundle of a stored failure; a run that has none yet is made again. Null where it cannot be had. */

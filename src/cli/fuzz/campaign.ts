@@ -1,6 +1,7 @@
 import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { REHEARSED } from '../../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
+import { projectOf } from '../../campaign/project.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../campaign/store/rows.ts';
@@ -82,6 +83,7 @@ async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpe
     campaignSeed: seedFrom,
     profile: options.profile ?? 'intended',
     ...versionsOf(engine, chosen.system),
+    ...(!isBuiltIn(chosen.system) && { project: projectOf() }),
   };
 }
 

@@ -1,8 +1,14 @@
 import type { CampaignEngine } from '../../campaign/engine.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { derivedName } from '../../campaign/run-row.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { Triage } from '../../campaign/triage.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
+import { headlineWithNode } from '../../report/headline.ts';
+import { DETAILS_MAX } from '../../report/model.ts';
+import type { Engine } from '../engine.ts';
+import { checksEndMs, type Explained, explainAgain } from '../report/explained.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import type { FuzzBundles } from './bundles.ts';
 import type { ReportedOdd, ReportedSignature } from './report.ts';
@@ -12,6 +18,8 @@ export interface Again {
   readonly bundles: FuzzBundles;
   readonly engine: CampaignEngine | null;
   readonly campaign: string;
+  /** Explains failures in this process. */
+  readonly own: Engine;
 }
 
 /** Signatures that get a bundle of their first failure; more than this many are one bug seen in many ways. */
@@ -24,21 +32,26 @@ export async function reportedSignatures(
   triage: Triage,
   { firstUnexpected }: Pick<CampaignSummary, 'firstUnexpected'>,
   again: Again,
+  searchedMs: number,
 ): Promise<ReportedSignature[]> {
   const undeclared = new Map(firstUnexpected);
+  const explanations = await explainFirst(store, id, undeclared, again, checksEndMs(searchedMs));
   const reported: ReportedSignature[] = [];
   for (const row of triage.signatures()) {
     const index = undeclared.get(row.signature);
     const [first] = index === undefined ? [] : store.runs(id, index, index);
     const wanted = first?.verdict === 'failed' && reported.length < BUNDLES_MAX;
+    const explained = explanations.get(row.signature);
+    if (wanted && explained) again.bundles.keep(explained.bundle);
     const bundle = wanted ? await again.bundles.of(first, again.engine, again.campaign) : null;
     const line = (verb: string): string | null =>
-      bundle === null ? null : `npx firedrill ${verb} ${targetWords(bundle)}`;
+      bundle === null ? null : `${firedrill()} ${verb} ${targetWords(bundle)}`;
     const earliest = store.runs(id, row.firstIndex, row.firstIndex)[0]!;
     const firstRun = earliest.index < 0 ? earliest.origin : derivedName(earliest);
     reported.push({
       ...row,
       ...(firstRun && { firstRun }),
+      headline: explained && headlineWithNode(explained.detail),
       unexpected: first !== undefined,
       bundle,
       replay: line('replay'),
@@ -46,6 +59,34 @@ export async function reportedSignatures(
     });
   }
   return reported;
+}
+
+/** Explains the runs that a report shows in full, and stores that. An interrupted campaign makes no further run. */
+async function explainFirst(
+  store: CampaignStore,
+  id: number,
+  undeclared: ReadonlyMap<string, number>,
+  again: Again,
+  untilMs: number,
+): Promise<Map<string, Explained>> {
+  const worstFirst = store
+    .signatures(id)
+    .sort((one, other) => Number(undeclared.has(other.signature)) - Number(undeclared.has(one.signature)));
+  const all = new Map<string, Explained>();
+  for (const { signature, firstIndex } of worstFirst.slice(0, DETAILS_MAX)) {
+    const index = undeclared.get(signature) ?? firstIndex;
+    const { verdict, planJson, traceHash } = store.runs(id, index, index)[0]!;
+    if (verdict !== 'failed' || again.engine === null) continue;
+    const explained =
+      store.explained<Explained>(id, index) ??
+      (await explainAgain(JSON.parse(planJson), { traceHash, bundle: null }, again.own, untilMs).catch(
+        ignoreUserError,
+      ));
+    if (!explained) continue;
+    store.setExplained(id, index, explained);
+    all.set(signature, explained);
+  }
+  return all;
 }
 
 /** Lost and nondeterministic runs, each with its plan in a file and the line that runs it again. */
@@ -59,6 +100,6 @@ export function oddRuns(
     const [row] = store.runs(id, odd.index, odd.index);
     const path = row === undefined ? null : bundles.planOf(row);
     const check = odd.reason === 'crashed' || odd.reason === 'hung' ? '' : ' --check-determinism';
-    return { ...odd, again: path === null ? null : `npx firedrill run --plan ${targetWords(path)}${check}` };
+    return { ...odd, again: path === null ? null : `${firedrill()} run --plan ${targetWords(path)}${check}` };
   });
 }

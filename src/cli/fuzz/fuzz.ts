@@ -173,7 +173,7 @@ async function runAndReport(
     const exercised = new ExerciseSum();
     const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
     const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, (row) => exercised.add(row));
-    const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record) };
+    const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record), own: engine };
     return fuzzReport({
       record,
       db: options.db,
@@ -182,7 +182,7 @@ async function runAndReport(
       jobs: jobsOf(options),
       summary,
       features: store.featureCount(record.id),
-      signatures: await reportedSignatures(store, record.id, triage, summary, again),
+      signatures: await reportedSignatures(store, record.id, triage, summary, again, session.wallMs),
       lost: oddRuns(store, record.id, summary.lost, bundles),
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,

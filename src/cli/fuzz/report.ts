@@ -20,6 +20,7 @@ export type ReportedSignature = TriagedSignature & {
   readonly unexpected: boolean;
   /** The name of the first run, if no seed gives it. `firstSeed` is then only the seed of its random choices. */
   readonly firstRun?: string;
+  readonly headline?: string | undefined;
   readonly bundle: string | null;
   readonly replay: string | null;
   readonly shrink: string | null;

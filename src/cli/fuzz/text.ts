@@ -1,3 +1,4 @@
+import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { covers } from '../../campaign/signature.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
@@ -15,6 +16,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
   return [
     `Subject: ${report.subject}`,
     `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
+    ...commitLines(report),
     ...totalsLines(report, paint),
     ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
     ...(report.exercised?.lines ?? []).map(plainText),
@@ -29,6 +31,11 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...report.problems.map((problem) => paint.bad(problem)),
     '',
   ].join('\n');
+}
+
+function commitLines({ campaign: { project } }: FuzzReport): string[] {
+  if (project === undefined || project.commit === UNKNOWN_COMMIT) return [];
+  return [`commit ${project.commit}${project.dirty ? ' with changed files' : ''}`];
 }
 
 function stateText({ campaign, summary }: FuzzReport): string {
@@ -102,7 +109,8 @@ function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, co
     const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
     return [count, unexpected ? paint.bad(signature) : signature, seen, firstRun ?? firstSeed];
   });
-  const lines = signatures.flatMap(({ triage, replay, shrink }) => [
+  const lines = signatures.flatMap(({ triage, replay, shrink, headline, unexpected }) => [
+    ...(headline && unexpected ? [plainText(`${seenText(triage)}: ${headline}`)] : []),
     ...(triage.seen === 'corpus' ? [`  ${triage.entry}: ${triage.note}`] : []),
     ...(replay === null ? [] : [`  replay: ${replay}`]),
     ...(shrink === null ? [] : [`  shrink: ${shrink}`]),

@@ -14,6 +14,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { reportLines, summaryLines } from '../../races/summary.ts';
 import { binaryCoverageLines } from '../../report/binary-coverage.ts';
 import { errorLines } from '../../report/first-run.ts';
+import { headlineWithNode } from '../../report/headline.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -194,7 +195,7 @@ function tell(
     text,
     lcov,
   );
-  out.stdout(json ? text : gateText(attestation, binaries.flatMap(binaryCoverageLines), written));
+  out.stdout(json ? text : gateText(attestation, model, binaries.flatMap(binaryCoverageLines), written));
   if (problem === null) return attestation.exitCode;
   out.stderr(`firedrill: ${problem.message}\n`);
   return worstExit([attestation.exitCode, EXIT.usage]);
@@ -250,17 +251,25 @@ function exitOf(reasons: readonly GateReason[]): number {
   return worstExit([EXIT.expected, ...reasons.map(({ rule }) => CODES[rule] ?? EXIT.unexpected)]);
 }
 
-function gateText(attestation: Attested, coverage: readonly string[], written: readonly string[]): string {
+function reasonLines({ rule, text, replay }: GateReason, { signatures }: ReportModel): string[] {
+  const detail = signatures.find((each) => each.detail?.run.replay === replay)?.detail;
+  const below = [detail && headlineWithNode(detail), replay].filter(Boolean);
+  return [`  ${rule}: ${text}`, ...below.map((line) => `    ${line}`)];
+}
+
+function gateText(
+  attestation: Attested,
+  model: ReportModel,
+  coverage: readonly string[],
+  written: readonly string[],
+): string {
   const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
   const isOfModels = activeConfig() === undefined;
   const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
   return [
     subject,
     `gate ${verdict === 'passed' ? 'PASSED' : 'FAILED'}: ${policy.name} (${policy.file})`,
-    ...reasons.flatMap(({ rule, text, replay }) => [
-      `  ${rule}: ${text}`,
-      ...(replay === null ? [] : [`    ${replay}`]),
-    ]),
+    ...reasons.flatMap((reason) => reasonLines(reason, model)),
     ...(config === null
       ? []
       : [

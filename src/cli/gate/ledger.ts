@@ -6,6 +6,7 @@ import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import { appliesTo, baselineOf, isWaived } from '../../campaign/gate/rules.ts';
 import { SystemSums } from '../../campaign/gate/system-sums.ts';
 import { UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { failuresOf, keyText, type Waiver, waives } from '../../campaign/waivers.ts';
@@ -22,7 +23,7 @@ import { ExerciseSum } from '../../report/exercised.ts';
 import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.ts';
 import { ReportAssembly } from '../report/assemble.ts';
 import { againOf, type ReportContext } from '../report/context.ts';
-import { detailOfPlan } from '../report/detail.ts';
+import { checksEndMs, explainBundled } from '../report/explained.ts';
 import { runOfResult } from '../report/run.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import type { Attestation } from './attestation.ts';
@@ -69,6 +70,8 @@ export class GateLedger {
   private readonly suppressed: { faults: number; runs: number };
   private readonly sums: { runs: number; drawn: number };
   private readonly bundled: Set<string>;
+  private readonly beganMs = performance.now();
+  private checksEndMs: number | undefined;
   private counted: ReportTotals | null;
 
   constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs) {
@@ -166,7 +169,7 @@ export class GateLedger {
       // The gate's own verdict of a run is not in its plan: such a bundle replays, but there is no failure to shrink.
       return {
         bundle: replayed.verdict === result.verdict ? bundle : null,
-        again: `npx firedrill replay ${targetWords(bundle)}`,
+        again: `${firedrill()} replay ${targetWords(bundle)}`,
       };
     } catch (error) {
       if (!isUserError(error)) throw error;
@@ -177,7 +180,7 @@ export class GateLedger {
   private keepPlan(plan: RunPlan): string {
     const path = planPath(this.context.reports, plan, planHash(JSON.stringify(plan)));
     writePlan(path, plan);
-    return `npx firedrill run --plan ${targetWords(path)}`;
+    return `${firedrill()} run --plan ${targetWords(path)}`;
   }
 
   evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks' | 'systems'> {
@@ -239,6 +242,9 @@ export class GateLedger {
   /** Makes a failed run again, to show it in full. */
   async detailOf(run: ReportRun): Promise<ReportDetail | null> {
     const plan = this.plans.get(run.id);
-    return plan === undefined || run.verdict !== 'failed' ? null : detailOfPlan(plan, run, this.context);
+    if (plan === undefined || run.verdict !== 'failed') return null;
+    this.checksEndMs ??= checksEndMs(performance.now() - this.beganMs);
+    const explained = await explainBundled(plan, run, this.context.engine, this.checksEndMs);
+    return explained && { ...explained.detail, run };
   }
 }

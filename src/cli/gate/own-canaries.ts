@@ -4,6 +4,7 @@ import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle
 import type { Canary } from '../../campaign/gate/evidence.ts';
 import { onRelease } from '../../campaign/gate/upgrade-plans.ts';
 import type { Pool } from '../../campaign/pool.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { failuresOf, type Waiver, waives } from '../../campaign/waivers.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -29,7 +30,7 @@ function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<C
   const bundle = bundlePath(`${reports}/canaries`, result);
   try {
     writeBundle(bundle, bundleOf(result, engine.versions));
-    return { replay: `npx firedrill replay ${targetWords(bundle)}` };
+    return { replay: `${firedrill()} replay ${targetWords(bundle)}` };
   } catch (error) {
     // A bundle that cannot be written must not cost the verdict.
     if (isUserError(error)) return {};

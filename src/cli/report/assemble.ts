@@ -64,7 +64,7 @@ export class ReportAssembly {
   /** `detailOf` makes a run again and shows it in full; null where that cannot be done. */
   async model(parts: AssembleParts, detailOf: (run: ReportRun) => Promise<ReportDetail | null>): Promise<ReportModel> {
     const { runs, leftOut } = this.sums.rows();
-    const signatures = await withDetails(this.signatures.worstFirst(), detailOf);
+    const signatures = await withDetails(this.signatures.worstFirst(), detailOf, this.context.firedrill);
     return maskedData({
       format: 'firedrill-report',
       version: REPORT_VERSION,

@@ -1,19 +1,24 @@
 import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { firedrill } from '../../campaign/project.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runName } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { ReportModel, ReportRun } from '../../report/model.ts';
+import { isAccount } from '../../report/account.ts';
+import type { ReportDetail, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
+import { savedOdds } from '../../report/recording/saved-odds.ts';
 import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
+import { listingsOf } from '../../system/explain/account.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
+import { withProject } from './context.ts';
 import { checkedDetail } from './detail.ts';
-import { listingsOf } from './for-maintainers.ts';
-import { runOfResult } from './run.ts';
+import { runId, runOfResult } from './run.ts';
 
 /** Reads a bundle and makes its run again, with its whole trace. */
 export async function tracedBundle(
@@ -49,12 +54,69 @@ export async function bundleModel(
         : []),
     ],
   } as const;
-  const listings = maskedData(listingsOf(traced));
+  const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded));
   return { ...(await assembly.model(parts, () => checkedDetail(traced, run, context))), ...(listings && { listings }) };
 }
 
+/** Markdown, JUnit and annotations show none of these parts. */
+const NO_TRACE: Omit<ReportDetail, 'run'> = {
+  findings: [],
+  trace: { hosts: [], records: [], messages: [], spans: [], states: [], virtualUs: 0, events: 0 },
+  recordsBefore: 0,
+  recordsAfter: 0,
+  chain: [],
+  alerts: [],
+  commands: [],
+  logs: { hosts: [], rows: [], firstDisagreement: -1, rowsLeftOut: 0 },
+};
+
+/** The report of a bundle's own account, without a run. Undefined if it has none, or if `why` has added to it. */
+export async function keptModel(
+  path: string,
+  present: ReportContext,
+  mutants: readonly MutantFate[],
+): Promise<ReportModel | undefined> {
+  const { plan, expected, account, project, firedrill: writer, node } = readBundle(path);
+  if (!isAccount(account) || savedOdds(path, expected.hash) !== undefined) return undefined;
+  const context = withProject(present, project);
+  const { system, scenario, variant, profile, seed, derived } = plan;
+  const { explanation, listings, signature, virtualUs } = account;
+  const { verdict, property, events, hash } = expected;
+  const run: ReportRun = {
+    id: runId(plan),
+    system,
+    scenario,
+    variant,
+    profile,
+    seed,
+    ...(derived && { derived }),
+    verdict,
+    expected: account.isExpected,
+    reason: '',
+    property,
+    signature,
+    explanation: explanation.headline,
+    traceHash: hash,
+    events,
+    virtualUs,
+    wallMs: 0,
+    alertToRecoveryUs: -1,
+    bundle: path,
+    replay: `${context.firedrill} replay ${targetWords(path)}`,
+  };
+  const assembly = new ReportAssembly(context);
+  assembly.add(run);
+  const parts = { kind: 'bundle', title: `${scenario} ${variant} ${runName(plan)}`, source: path, mutants } as const;
+  const model = await assembly.model(parts, async () => ({ ...NO_TRACE, run, explanation }));
+  return {
+    ...model,
+    made: { ...model.made, firedrill: writer, node },
+    ...(listings && { listings: maskedData(listings) }),
+  };
+}
+
 function runOfBundle(path: string, { result }: TracedRun): ReportRun {
-  const again = `npx firedrill replay ${targetWords(path)}`;
+  const again = `${firedrill()} replay ${targetWords(path)}`;
   return runOfResult(result, { expected: isExpected(result), wallMs: 0, bundle: path, again });
 }
 

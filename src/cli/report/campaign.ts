@@ -2,31 +2,39 @@ import { existsSync } from 'node:fs';
 import { Accepted } from '../../campaign/accepted.ts';
 import { waiverNote, waiverOfRow } from '../../campaign/accepted-runs.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
-import { builtBy } from '../../campaign/bundles/built-by.ts';
-import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { builtBy, isOtherBuild } from '../../campaign/bundles/built-by.ts';
+import { bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
 import { derivedName } from '../../campaign/run-row.ts';
 import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../campaign/store/rows.ts';
 import { DEFAULT_NAMES } from '../../campaign/strategy.ts';
+import { seenText, Triage } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
 import { TRIED_NOTHING } from '../../races/summary.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
-import type { ReportCoverage, ReportDetail, ReportMark, ReportModel, ReportRun } from '../../report/model.ts';
+import type {
+  ReportCoverage,
+  ReportDetail,
+  ReportMark,
+  ReportModel,
+  ReportRun,
+  ReportSignature,
+} from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
-import { traceRun } from '../../report/recording/trace-of-run.ts';
 import { NOTHING_TESTED, PARTIAL } from '../../report/shortfall.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
-import { againOf, type ReportContext } from './context.ts';
-import { checkedDetail } from './detail.ts';
+import { againOf, type ReportContext, withProject } from './context.ts';
+import { checksEndMs, type Explained, explainAgain } from './explained.ts';
 import { runId } from './run.ts';
 
 const CHUNK = 1_024;
@@ -38,15 +46,19 @@ export interface CampaignReportOptions {
   /** Null: the newest of the database. */
   readonly campaign: number | null;
   readonly mutants: readonly MutantFate[];
+  /** The page checks each headline in full, and shows what `why` has found since. Other formats take what is stored. */
+  readonly runsAgain?: boolean;
 }
 
-/** Reads a campaign; the first failures of its worst signatures are made again, and their bundles written. */
-export async function campaignModel(options: CampaignReportOptions, context: ReportContext): Promise<ReportModel> {
+/** Reads a campaign, and writes the bundles of the first failures of its worst signatures. */
+export async function campaignModel(options: CampaignReportOptions, present: ReportContext): Promise<ReportModel> {
   const accepted = await Accepted.read(activeConfig()?.file);
   const store = CampaignStore.read(options.db);
   try {
     const record = campaignOf(store, options);
     requireSystem(record.spec.system, options.db);
+    const context = withProject(present, record.spec.project);
+    const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
     const assembly = new ReportAssembly(context);
     if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
     const indexOf = new Map<string, number>();
@@ -77,11 +89,9 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
       problems,
     } as const;
     const model = await assembly.model(parts, (run) =>
-      detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems),
+      detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
     );
-    const signatures = model.signatures.map((row) =>
-      row.unexpected || !notes.has(row.signature) ? row : { ...row, known: true, note: notes.get(row.signature)! },
-    );
+    const signatures = triaged(model.signatures, store, record, notes);
     const restsOn = { exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
     const binaries = store.binariesOf(record.id);
     return {
@@ -94,6 +104,33 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
   } finally {
     store.close();
   }
+}
+
+/** A folder called corpus may hold anything, which must not cost the report. */
+function usualCorpus(): readonly KeptEntry[] {
+  try {
+    return readCorpus('corpus', true);
+  } catch (error) {
+    ignoreUserError(error);
+    return [];
+  }
+}
+
+/** `accepted` has the notes of accepted failures. The others say whether they are new. */
+function triaged(
+  rows: readonly ReportSignature[],
+  store: CampaignStore,
+  { id, spec }: CampaignRecord,
+  accepted: ReadonlyMap<string, string>,
+): ReportSignature[] {
+  const kept = usualCorpus().filter(({ entry }) => entry.plan.system === spec.system);
+  const seen = new Map(new Triage(store, id, kept).signatures().map(({ signature, triage }) => [signature, triage]));
+  return rows.map((row) => {
+    const triage = seen.get(row.signature);
+    if (row.unexpected && triage)
+      return { ...row, known: triage.seen === 'earlier' || triage.seen === 'noted', note: seenText(triage) };
+    return accepted.has(row.signature) ? { ...row, known: true, note: accepted.get(row.signature)! } : row;
+  });
 }
 
 /** The run without faults is not stored, so it is known only while the code is the one that the campaign ran. */
@@ -151,7 +188,7 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
     alertToRecoveryUs: row.recoveryUs ?? -1,
     bundle: there ? bundle : null,
     replay: there
-      ? `npx firedrill replay ${targetWords(bundle)}`
+      ? `${context.firedrill} replay ${targetWords(bundle)}`
       : spec.unrestricted
         ? ''
         : seedLine(row, named, context),
@@ -159,8 +196,10 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
 }
 
 /** Only plans of the default strategy and of scenario files follow from their seed; others need their bundle. */
-function seedLine({ scenario, origin }: RunRow, named: RunPlan, { entries }: ReportContext): string {
-  return systemDrawnAs(scenario) !== undefined && !DEFAULT_NAMES.includes(origin) ? '' : againOf(named, entries);
+function seedLine({ scenario, origin }: RunRow, named: RunPlan, { entries, firedrill }: ReportContext): string {
+  return systemDrawnAs(scenario) !== undefined && !DEFAULT_NAMES.includes(origin)
+    ? ''
+    : againOf(named, entries, firedrill);
 }
 
 function explanationOf({ verdict, property, reason, detail }: RunRow): string {
@@ -174,7 +213,7 @@ function explanationOf({ verdict, property, reason, detail }: RunRow): string {
   return pending === '' ? meaning : `${meaning} (${pending})`;
 }
 
-/** Makes a stored failure again from its plan. What then differs from the store is nondeterminism, or another build. */
+/** A failure runs again only if there is no time limit, or if the campaign has not explained it. */
 async function detailOfRow(
   store: CampaignStore,
   { id }: CampaignRecord,
@@ -182,20 +221,24 @@ async function detailOfRow(
   run: ReportRun,
   context: ReportContext,
   problems: string[],
+  untilMs: number,
 ): Promise<ReportDetail | null> {
   const [row] = store.runs(id, index, index);
   if (row === undefined || row.planJson === '' || row.verdict !== 'failed') return null;
   const plan = JSON.parse(row.planJson) as RunPlan;
-  const traced = await traceRun(plan, await context.engine.runPlan());
-  if (traced.result.traceHash !== row.traceHash) {
+  const stored = store.explained<Explained>(id, index);
+  const runsAgain =
+    stored === undefined || (untilMs === Infinity && !isOtherBuild(stored.bundle, context.engine.versions));
+  const explained = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
+  if (explained === null) {
     problems.push(
       `${run.id}: made again, the run differs from the stored one (${storedFinding(row)}); was it another build?`,
     );
     return null;
   }
-  const bundle = bundlePath(context.reports, traced.result);
-  writeBundle(bundle, bundleOf(traced.result, context.engine.versions));
-  return checkedDetail(traced, { ...run, bundle, replay: `npx firedrill replay ${targetWords(bundle)}` }, context);
+  const bundle = bundlePath(context.reports, { plan, traceHash: row.traceHash });
+  if (runsAgain || !existsSync(bundle)) writeBundle(bundle, explained.bundle);
+  return { ...explained.detail, run: { ...run, bundle, replay: `${context.firedrill} replay ${targetWords(bundle)}` } };
 }
 
 function storedFinding({ detail, property }: RunRow): string {

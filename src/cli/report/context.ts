@@ -1,5 +1,7 @@
 import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { ownCommit } from '../../campaign/commit.ts';
+import { firedrill, type Project, projectOf } from '../../campaign/project.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
 import { type LiteralFinding, STANDINGS } from '../../plan/classified.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ALL_CLASSES } from '../../report/class-sums.ts';
@@ -19,19 +21,32 @@ export interface ReportContext {
   readonly pages: ScenarioPages;
   /** Folder of the bundles. */
   readonly reports: string;
+  /** How a printed command begins. */
+  readonly firedrill: string;
   readonly origin: (source: string) => ReportOrigin;
 }
 
 export async function reportContext(engine: Engine, pages: ScenarioPages, reports: string): Promise<ReportContext> {
   const source = await engine.source();
-  const commit = ownCommit();
+  const { commit, dirty } = addedSystems().length > 0 ? projectOf() : ownCommit();
   return {
     engine,
     source,
     entries: new Map(source.list().map((entry) => [entry.id, entry])),
     pages,
     reports,
-    origin: (from) => ({ ...engine.versions, firedrill: builtBy(engine.versions), ...commit, source: from }),
+    firedrill: firedrill(),
+    origin: (from) => ({ ...engine.versions, firedrill: builtBy(engine.versions), commit, dirty, source: from }),
+  };
+}
+
+/** The context of stored runs, whose commit and variables need not be those of the command that reports them. */
+export function withProject(context: ReportContext, project: Project | undefined): ReportContext {
+  const { commit, dirty } = project ?? ownCommit();
+  return {
+    ...context,
+    firedrill: firedrill(project?.variables),
+    origin: (source) => ({ ...context.origin(source), commit, dirty }),
   };
 }
 
@@ -111,8 +126,9 @@ export class ScenarioSums {
 export function againOf(
   { scenario, variant, profile, seed }: Pick<RunPlan, 'scenario' | 'variant' | 'profile' | 'seed'>,
   entries?: ReportContext['entries'],
+  command = firedrill(),
 ): string {
   const named = variant === 'swarm' ? '' : ` --variant ${variant}`;
   const other = profile === 'intended' ? '' : ` --profile ${profile}`;
-  return `npx firedrill run ${targetWords(entries?.get(scenario)?.file ?? scenario)}${named}${other} --seed ${seed}`;
+  return `${command} run ${targetWords(entries?.get(scenario)?.file ?? scenario)}${named}${other} --seed ${seed}`;
 }

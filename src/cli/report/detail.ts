@@ -1,21 +1,16 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
-import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { explainRun, mainFinding } from '../../report/explain/explain.ts';
 import { explainChecked } from '../../report/explain/needless.ts';
+import type { Explanation } from '../../report/explanation.ts';
 import { findingText } from '../../report/findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail, type ReportRun } from '../../report/model.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
 import { savedOdds } from '../../report/recording/saved-odds.ts';
-import { serverHosts, type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
+import { serverHosts, type TracedRun } from '../../report/recording/trace-of-run.ts';
 import { causalChain, windowWithSteps } from '../../report/trace-window.ts';
 import { excerptsOf, statementsOf } from './around-steps.ts';
 import type { ReportContext } from './context.ts';
-
-/** Makes a run again and shows what happened around its failure, or at its end. */
-export async function detailOfPlan(plan: RunPlan, run: ReportRun, context: ReportContext): Promise<ReportDetail> {
-  return checkedDetail(await traceRun(plan, await context.engine.runPlan()), run, context);
-}
 
 /** The detail of a run, after the faults of its headline have been checked by further runs. */
 export async function checkedDetail(
@@ -33,10 +28,17 @@ export async function checkedDetail(
 }
 
 export function detailOfTrace(
-  { result, recorded, trace, applied }: TracedRun,
+  traced: TracedRun,
   run: ReportRun,
-  explanation = explainRun(systemOf(result.plan.system), recorded),
+  explanation = explainRun(systemOf(traced.result.plan.system), traced.recorded),
 ): ReportDetail {
+  return { run, ...detailWithoutRun(traced, explanation) };
+}
+
+export function detailWithoutRun(
+  { result, recorded, trace, applied }: TracedRun,
+  explanation: Explanation | null,
+): Omit<ReportDetail, 'run'> {
   const system = systemOf(result.plan.system);
   const reported = mainFinding(system, result);
   const atUs = reported?.atUs ?? result.virtualUs;
@@ -46,7 +48,6 @@ export function detailOfTrace(
     system.narrator?.source === undefined ? trace.records : trace.records.filter(({ kind }) => kind !== 'timer');
   const window = windowWithSteps({ ...trace, records }, atUs, steps, DETAIL_EVENTS_MAX);
   return {
-    run,
     ...(explanation === null ? {} : { explanation }),
     excerpts: excerptsOf(system.narrator, steps),
     statements: statementsOf(recorded.records, [atUs, ...steps.map((step) => step.atUs)]),

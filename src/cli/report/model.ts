@@ -3,7 +3,7 @@ import { attempt } from '../../plan/attempt.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
-import { bundleModel } from './bundle.ts';
+import { bundleModel, keptModel } from './bundle.ts';
 import { campaignModel } from './campaign.ts';
 import type { ReportContext } from './context.ts';
 import { modelOfRuns } from './of-runs.ts';
@@ -14,7 +14,8 @@ import { readMutants, readReportSource } from './read.ts';
 export async function reportModel(options: ReportOptions, context: ReportContext): Promise<ReportModel> {
   const { what, campaign } = options;
   const mutants = options.mutants === null ? [] : readMutants(options.mutants);
-  if (isDatabase(what)) return campaignModel({ db: what, campaign, mutants }, context);
+  if (isDatabase(what))
+    return campaignModel({ db: what, campaign, mutants, runsAgain: options.format === 'html' }, context);
   const source = readReportSource(what);
   if (campaign !== null) throw new UserError(`${what} is not a database`, 'leave out --campaign');
   switch (source.kind) {
@@ -27,7 +28,10 @@ export async function reportModel(options: ReportOptions, context: ReportContext
         context,
       );
     case 'bundle':
-      return bundleModel(what, context, mutants);
+      return (
+        (['html', 'json'].includes(options.format) ? undefined : await keptModel(what, context, mutants)) ??
+        bundleModel(what, context, mutants)
+      );
   }
 }
 

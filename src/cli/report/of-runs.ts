@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { firedrill } from '../../campaign/project.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason } from '../../plan/user-error.ts';
@@ -16,7 +17,7 @@ type Parts = Pick<ReportModel, 'title'> &
   Partial<Pick<ReportModel, 'mutants'>> & { readonly source: string; readonly drills?: readonly Drill[] | undefined };
 
 export const viewOf = (drill: Drill): DrillView =>
-  drillView(drill, (bundle) => `npx firedrill replay ${targetWords(bundle)}`);
+  drillView(drill, (bundle) => `${firedrill()} replay ${targetWords(bundle)}`);
 
 /** The report of the runs of a JSON document of `run` or `drill`. */
 export async function modelOfRuns(

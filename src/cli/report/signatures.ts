@@ -82,20 +82,21 @@ function worseFirst(one: ReportSignature, other: ReportSignature): number {
 export async function withDetails(
   rows: readonly { readonly signature: ReportSignature; readonly shown: ReportRun }[],
   detailOf: (run: ReportRun) => Promise<ReportDetail | null>,
+  firedrill: string,
 ): Promise<ReportSignature[]> {
   const signatures: ReportSignature[] = [];
   for (const [place, { signature, shown }] of rows.entries()) {
     const detail = place < DETAILS_MAX ? await detailOf(shown) : null;
     const bundle = detail?.run.bundle ?? signature.bundle;
-    const lines = bundle === null ? {} : linesOf(bundle);
+    const lines = bundle === null ? {} : linesOf(bundle, firedrill);
     signatures.push({ ...signature, bundle, ...lines, detail });
   }
   return signatures;
 }
 
-function linesOf(bundle: string): Pick<ReportSignature, 'replay' | 'shrink'> {
+function linesOf(bundle: string, firedrill: string): Pick<ReportSignature, 'replay' | 'shrink'> {
   return {
-    replay: `npx firedrill replay ${targetWords(bundle)}`,
-    shrink: `npx firedrill shrink ${targetWords(bundle)}`,
+    replay: `${firedrill} replay ${targetWords(bundle)}`,
+    shrink: `${firedrill} shrink ${targetWords(bundle)}`,
   };
 }

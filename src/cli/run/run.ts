@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
+import { firedrill } from '../../campaign/project.ts';
+import { signatureOf } from '../../campaign/signature.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
@@ -102,8 +104,24 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
     );
   }
+  await addAccounts(judged, engine);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   return exitOf(judged, divergences ?? [], problem !== null);
+}
+
+/** An account costs a further run, so only the first bundle of each failure of a user's system gets one. */
+async function addAccounts(judged: readonly JudgedRun[], engine: Engine): Promise<void> {
+  const own = judged.filter(
+    ({ bundle, result }) =>
+      bundle !== null && result.verdict === 'failed' && addedSystems().some(({ id }) => id === result.plan.system),
+  );
+  if (own.length === 0) return;
+  const { checksEndMs, explainBundled } = await import('../report/explained.ts');
+  const untilMs = checksEndMs(0);
+  for (const [first] of Map.groupBy(own, ({ result }) => signatureOf(result)).values()) {
+    const { result, bundle } = first!;
+    await explainBundled(result.plan, { traceHash: result.traceHash, bundle }, engine, untilMs);
+  }
 }
 
 /** A single run of a scenario is shown step by step. Control runs and inconclusive runs keep their row of the table. */
@@ -231,15 +249,15 @@ function againText(
   bundle: string | null,
   { planFile, without, system }: RunCommandOptions,
 ): string {
-  if (bundle !== null) return `npx firedrill replay ${targetWords(bundle)}`;
+  if (bundle !== null) return `${firedrill()} replay ${targetWords(bundle)}`;
   const taken = without === null ? '' : ` --without ${without}`;
-  if (planFile !== null) return `npx firedrill run --plan ${targetWords(planFile)}${taken}`;
+  if (planFile !== null) return `${firedrill()} run --plan ${targetWords(planFile)}${taken}`;
   const variant = plan.variant === 'swarm' ? '' : ` --variant ${plan.variant}`;
   const profile = plan.profile === 'intended' ? '' : ` --profile ${plan.profile}`;
   // A standard incident has the same name on every system of a config.
   const isAmbiguous = INCIDENTS.has(plan.scenario) && system !== null;
   const which = isAmbiguous ? ` --system ${plan.system}` : '';
-  return `npx firedrill run ${targetWords(file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
+  return `${firedrill()} run ${targetWords(file ?? plan.scenario)}${variant}${which}${profile} --seed ${plan.seed}${taken}`;
 }
 
 function report(
@@ -268,7 +286,7 @@ function report(
   for (const line of [...readBackLines(exercised), ...excusedLines(exercised)]) out.stdout(`${line}\n`);
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   for (const { bundle, expected } of judged) {
-    if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);
+    if (bundle !== null && expected) out.stdout(`bundle: ${firedrill()} replay ${targetWords(bundle)}\n`);
   }
   if (divergences !== null) out.stdout(`${divergenceLines(divergences, judged.length).join('\n')}\n`);
 }

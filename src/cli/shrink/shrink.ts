@@ -10,23 +10,25 @@ import {
   writeBundle,
 } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import type { Account } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
 import { type Story, type StoryEvent, storyText } from '../../report/story.ts';
 import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
 import { faultMoments, markMoments, processMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { RunOutcome } from '../../scenarios/run.ts';
+import { accountOf } from '../../system/explain/account.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { interruptOfProcess } from '../fuzz/interrupt.ts';
+import { explainWithin } from '../report/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -61,6 +63,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     );
   }
   const runPlan = await engine.runPlan();
+  const beganMs = performance.now();
   const whole = await runPlan(bundle.plan, { recording: false });
   const parted = differences(bundle.expected, fingerprint(whole.result));
   if (parted.length > 0) {
@@ -74,14 +77,18 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     }
     out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);
   }
-  const shrunk = await search(bundle.plan, options, out, engine);
+  // The first run counts, and so do the one that is under way when the time ends and the one that records the result.
+  const seconds = options.seconds - (3 * (performance.now() - beganMs)) / 1_000;
+  const shrunk = await search(whole, { ...options, seconds }, out, engine);
   if (shrunk === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;
   }
   const { plan } = shrunk.minimal;
   const final = await runPlan(plan, { recording: true, recordDecisions: true });
-  report(options, bundle, shrunk, final, keep(options, final.result, shrunk, engine), out);
+  const untilMs = shrunk.ended === 'cancelled' ? 0 : beganMs + options.seconds * 1_000;
+  const account = accountOf(systemOf(plan.system), final, await explainWithin(final, runPlan, untilMs));
+  report(options, bundle, shrunk, final, keep(options, final, account, shrunk, engine), out);
   return EXIT.expected;
 }
 
@@ -96,15 +103,17 @@ function checkPlaces({ bundle, out, saveScenario }: ShrinkCommandOptions): void 
 }
 
 async function search(
-  plan: RunPlan,
+  whole: RunOutcome,
   options: ShrinkCommandOptions,
   out: CommandOutput,
   engine: Engine,
 ): Promise<Shrunk | null> {
+  const { plan } = whole.result;
   const progress = await progressOn(out, options.json);
   const interrupt = interruptOfProcess();
   try {
     return await shrink(plan, await engine.runPlan(), {
+      whole,
       hasSlowRuns: environmentOf(plan.system) !== undefined,
       runsMax: options.runsMax,
       wallMs: options.seconds * 1_000,
@@ -127,16 +136,22 @@ interface Kept {
   readonly scenario: string | null;
 }
 
-function keep(options: ShrinkCommandOptions, result: RunResult, shrunk: Shrunk, engine: Engine): Kept {
+function keep(
+  options: ShrinkCommandOptions,
+  { result }: RunOutcome,
+  account: Account | undefined,
+  shrunk: Shrunk,
+  engine: Engine,
+): Kept {
   const bundle = options.out ?? bundlePath(options.reports, result).replace(/\.json$/, '-shrunk.json');
-  writeBundle(bundle, bundleOf(result, engine.versions));
+  writeBundle(bundle, { ...bundleOf(result, engine.versions), account });
   const path = options.saveScenario;
   if (path === null) return { bundle, scenario: null };
   const { property, site } = shrunk.failure;
   const { plan } = result;
   const text = planScenarioText(plan, `${property} at ${site}`, [
     `Made by firedrill shrink from a run of ${plan.scenario} ${plan.variant}, ${runName(plan)}; fails ${property} (${site}).`,
-    `Run it: npx firedrill run ${targetWords(path)}`,
+    `Run it: ${firedrill()} run ${targetWords(path)}`,
   ]);
   try {
     writeWhole(path, text);
@@ -178,8 +193,8 @@ function report(
     return;
   }
   out.stdout(storyText(story, (host) => traceHostName(story.plan, host)));
-  out.stdout(`bundle: npx firedrill replay ${targetWords(kept.bundle)}\n`);
-  if (kept.scenario !== null) out.stdout(`scenario: npx firedrill run ${targetWords(kept.scenario)}\n`);
+  out.stdout(`bundle: ${firedrill()} replay ${targetWords(kept.bundle)}\n`);
+  if (kept.scenario !== null) out.stdout(`scenario: ${firedrill()} run ${targetWords(kept.scenario)}\n`);
 }
 
 /** Puts the parts of a story together, from the recorded run of the minimal plan. */

@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { readBundle } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Finding } from '../../plan/result.ts';
@@ -69,7 +70,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
       ...curveLines(odds, runs).map(plainText),
       ...(saved === null
         ? []
-        : [plainText(`To see it in the timeline: npx firedrill report ${targetWords(path)} --open`)]),
+        : [plainText(`To see it in the timeline: ${firedrill()} report ${targetWords(path)} --open`)]),
     ];
     out.stdout(`${lines.join('\n')}\n`, 'painted');
   }

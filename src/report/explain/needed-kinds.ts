@@ -3,12 +3,20 @@ import type { FailedRun } from '../../engine/narrator.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import type { FaultCheck } from './explain.ts';
 import { type FaultMoment, faultMoments } from './fault-moments.ts';
 
 export type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result' | 'records'>>;
+
+/** Refuses every run once the time is over. The checks of an explanation take a refused run as one that shows nothing. */
+export function runUntil(run: Run, isOver: () => boolean | Promise<boolean>): Run {
+  return async (plan, options) => {
+    if (await isOver()) throw new UserError('no time is left for further runs', 'allow more time');
+    return run(plan, options);
+  };
+}
 
 /** Any fault changes the timing of all that follows. So a failure that needs none may still vanish with them, in this one seed. */
 const OTHER_SEEDS = 2;

@@ -1,5 +1,6 @@
 import type { System } from '../../engine/system.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Explanation, Odds } from '../explanation.ts';
 import { explain, explainRun, failedRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
 import { checkKinds, type Run } from './needed-kinds.ts';
@@ -56,8 +57,9 @@ async function explainWithNeededFaults(
 
 /** Explains a failed run with what further runs show: which faults it needs, and whether it also comes on ext4. */
 export async function explainChecked(...args: Parameters<typeof explainWithNeededFaults>): Promise<Explanation | null> {
-  const [system, recorded, run] = args;
-  const explanation = await explainWithNeededFaults(...args);
+  const [system, recorded, run, odds] = args;
+  const explanation =
+    (await explainWithNeededFaults(...args).catch(ignoreUserError)) ?? explainRun(system, recorded, odds);
   if (explanation === null) return null;
   const notes = await notesOnExt4(recorded, mainFinding(system, recorded.result)!, run);
   return { ...explanation, notes: [...explanation.notes, ...notes] };

@@ -36,12 +36,13 @@ function gateAnnotations({ gate }: ReportModel): Annotation[] {
 function signatureAnnotations({ signatures }: ReportModel): Annotation[] {
   return signatures
     .filter(({ unexpected, signature }) => unexpected && !isLostSignature(signature))
-    .map(({ signature, meaning, count, scenarios, seeds, derived, replay, shrink, detail }) => ({
+    .map(({ signature, meaning, count, scenarios, seeds, derived, replay, shrink, detail, note }) => ({
       level: 'error',
       title: signature,
       message: [
         ...(detail?.explanation === undefined ? [] : [...explanationLines(detail.explanation), '']),
         `${count} failures in ${scenarios.join(', ')}, first ${derived ?? `seed ${seeds[0] ?? '?'}`}: ${meaning}`,
+        ...(note === '' ? [] : [`triage: ${note}`]),
         ...(replay === null ? [] : [`replay: ${replay}`]),
         ...(shrink === null ? [] : [`shrink: ${shrink}`]),
       ].join('\n'),

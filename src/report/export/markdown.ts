@@ -3,6 +3,7 @@ import { binaryCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import { comparisonLines, type Explanation, secondsText } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
+import { headlineWithNode } from '../headline.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 import { shortfallOf } from '../shortfall.ts';
@@ -36,6 +37,9 @@ function bugReportParts(model: ReportModel): string[] | undefined {
     ...listings.map(({ title, lines }) => `## ${safe(title)}\n\n${verbatim(lines)}`),
     '## Repeating the run',
     `The run is ${safe(model.title)}, and its failure is ${code(failure.signature)}.`,
+    ...(made.commit === 'unknown'
+      ? []
+      : [`It ran on commit ${code(made.commit)}${made.dirty ? ' with changed files' : ''}.`]),
     ...(failure.replay === null
       ? []
       : ['With the bundle, the config and the same programs, this command repeats it:', verbatim([failure.replay])]),
@@ -47,6 +51,7 @@ function summaryParts(model: ReportModel): string[] {
     headPart(model),
     gatePart(model),
     problemsPart(model),
+    signaturesPart(model),
     linesPart('The upgrade', model.upgrade),
     linesPart('The search for races', model.races),
     linesPart('The code that was reached', model.binaries?.flatMap(binaryCoverageLines)),
@@ -55,7 +60,6 @@ function summaryParts(model: ReportModel): string[] {
       .filter((each, place) => each.unexpected || place === 0)
       .slice(0, EXPLAINED_MAX)
       .map(stepsPart),
-    signaturesPart(model),
     groupsPart(model),
     recoveryPart(model),
     findingsPart(model),
@@ -152,11 +156,11 @@ function explanationParts({ comparison, steps, notes }: Explanation): string[] {
 function signaturesPart({ signatures }: ReportModel): string {
   if (signatures.length === 0) return '';
   const rows = signatures.map(
-    ({ signature, meaning, count, unexpected, note, seeds, derived, replay, shrink }: ReportSignature) =>
+    ({ signature, meaning, count, unexpected, note, seeds, derived, replay, shrink, detail }: ReportSignature) =>
       row([
         String(count),
         unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'declared',
-        `${code(signature)}<br>${safe(meaning)}`,
+        `${code(signature)}<br>${safe((detail && headlineWithNode(detail)) ?? meaning)}`,
         safe(derived ?? String(seeds[0] ?? '')),
         [replay, shrink].flatMap((line) => (line === null ? [] : [code(line)])).join('<br>'),
       ]),

@@ -58,7 +58,11 @@ function Rows({ part, rows }: { part: string; rows: readonly Numbered[] }) {
             <td class="number">{grouped(each.count)}</td>
             <td>
               <span class={`verdict ${each.unexpected ? 'bad' : 'good'}`}>{each.unexpected ? '✗ no' : '✓ yes'}</span>
-              {each.known ? <div class="quiet">known: {each.note}</div> : null}
+              {each.note === '' ? null : (
+                <div class="quiet">
+                  {each.known && !each.note.startsWith('known') ? `known: ${each.note}` : each.note}
+                </div>
+              )}
             </td>
             <td>
               {each.scenarios.join(', ')}

@@ -1,15 +1,18 @@
 /** What the maintainer of a program needs beside the steps of a failure, to repeat it without firedrill. */
-import { systemOf } from '../../cluster/registry/registry.ts';
-import type { Launch } from '../../engine/system.ts';
+
+import { signatureOf } from '../../campaign/signature.ts';
+import type { Launch, System } from '../../engine/system.ts';
+import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
-import { masked } from '../../plan/secrets/masking.ts';
+import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import { shellWord } from '../../plan/shell-word.ts';
+import type { Account } from '../../report/account.ts';
+import type { Recorded } from '../../report/explain/explain.ts';
 import { cut } from '../../report/explain/words.ts';
-import { secondsText } from '../../report/explanation.ts';
+import { type Explanation, secondsText } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
-import type { TracedRun } from '../../report/recording/trace-of-run.ts';
 import { RECORD } from '../../sim/trace.ts';
-import { programLines } from '../../system/explain/story.ts';
+import { programLines } from './story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
@@ -22,19 +25,48 @@ interface Printed {
   readonly text: string;
 }
 
-/** Undefined for a built-in model, which has no programs. */
-export function listingsOf({ result: { plan }, recorded: { records } }: TracedRun): ReportListing[] | undefined {
-  const system = systemOf(plan.system);
-  const launches = system.launches?.(plan);
-  if (launches === undefined) return undefined;
+/** A bundle keeps so many of each node's last lines. */
+const OUTPUT_LINES_MAX = 2_000;
+const OUTPUT_LENGTH_MAX = 1_000;
+
+/** Undefined for a run that did not fail. */
+export function accountOf(
+  system: System,
+  recorded: Recorded,
+  explanation: Explanation | null | undefined,
+): Account | undefined {
+  if (!explanation) return undefined;
+  const { result } = recorded;
+  const listings = listingsOf(system, recorded);
+  const lineOf = ({ atUs, text }: Printed): string => `${secondsText(atUs)}  ${cut(masked(text), OUTPUT_LENGTH_MAX)}`;
+  const output = Object.fromEntries(
+    logsOf(system, recorded).map(({ name, lines }) => [name, lines.slice(-OUTPUT_LINES_MAX).map(lineOf)]),
+  );
+  return maskedData({
+    explanation,
+    signature: signatureOf(result),
+    isExpected: isExpected(result),
+    virtualUs: result.virtualUs,
+    ...(listings && { listings, output }),
+  });
+}
+
+function logsOf(system: System, { result: { plan }, records }: Recorded): { name: string; lines: Printed[] }[] {
   const printed = programLines(records).filter(({ text }) => text.startsWith('prints '));
-  const logs = system.hosts(plan).flatMap(({ name, role }, index) => {
+  return system.hosts(plan).flatMap(({ name, role }, index) => {
     const lines = printed
       .filter(({ host }) => host === index)
       .map(({ place, text }) => ({ place, atUs: records[place]!.atUs, text: text.slice('prints '.length) }));
     return role === 'replica' ? [{ name, lines }] : [];
   });
-  const firstFault = records.findIndex(({ kind }) => kind === RECORD.fault);
+}
+
+/** Undefined for a built-in model, which has no programs. */
+export function listingsOf(system: System, recorded: Recorded): ReportListing[] | undefined {
+  const launches = system.launches?.(recorded.result.plan);
+  if (launches === undefined) return undefined;
+  const logs = logsOf(system, recorded);
+  const firstFault = recorded.records.findIndex(({ kind }) => kind === RECORD.fault);
   const versions = firstOfEachKind(logs.flatMap(({ lines }) => lines.filter(({ text }) => VERSION.test(text))));
   return [
     { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },

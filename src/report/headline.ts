@@ -1,0 +1,17 @@
+import type { ReportDetail } from './model.ts';
+
+/** The headline of a failure, with the node on which it showed unless the sentence names that already. */
+export function headlineWithNode({
+  explanation,
+  trace,
+}: Pick<ReportDetail, 'explanation' | 'trace'>): string | undefined {
+  if (explanation === undefined) return undefined;
+  const { headline, steps } = explanation;
+  const names = trace.hosts.map(({ name }) => name);
+  // The check of a history belongs to no host. Its last operation names the node that has answered.
+  const answering = /^#\d+ .*? on ([\w.-]+)/.exec(steps.findLast(({ text }) => text.startsWith('#'))?.text ?? '')?.[1];
+  const node = names[steps.at(-1)?.host ?? -1] ?? names.find((name) => name === answering);
+  return node === undefined || headline.split(/[^\w-]+/).includes(node)
+    ? headline
+    : `${headline} It showed on ${node}.`;
+}
