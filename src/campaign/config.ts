@@ -1,4 +1,5 @@
 /** The user's `firedrill.config.*`: where it is, and which systems it exports. */
+
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -6,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { type BaselineUse, type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
 import { addedSystems, findSystem, register } from '../engine/systems/known.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
+import { activeConfig } from './active-config.ts';
 
 const REMEDY = 'give --config a module that ends with: export default defineSystem({ ... })';
 const NAMES = ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((extension) => `firedrill.config.${extension}`);
@@ -50,6 +52,14 @@ export async function addSystems(systems: readonly Defined[], use?: BaselineUse)
     const ready = await prepared(system, use)!;
     register(...addedSystems(), ready);
   }
+}
+
+/** For a command that has put off the run without faults, and turns out to need this system whole. */
+export async function completeSystem(id: string): Promise<void> {
+  const file = activeConfig()?.file;
+  if (file === undefined || !addedSystems().some((each) => each.id === id)) return;
+  const whole = await prepared((await readConfig(file)).find(({ name }) => name === id)!)!;
+  register(...addedSystems().map((each) => (each.id === id ? whole : each)));
 }
 
 /** For a worker, which finds the config in the environment that it inherits, and prepares only the system that it runs. */

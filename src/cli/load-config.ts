@@ -18,6 +18,7 @@ const BASELINE_USE: Readonly<Record<string, BaselineUse>> = {
   list: 'none',
   lint: 'none',
   explain: 'none',
+  report: 'none',
   gate: 'fresh',
 };
 

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { accountForm } from '../plan/account-form.ts';
 import type { Explanation } from './explanation.ts';
 import type { ReportListing } from './model.ts';
 
@@ -13,14 +13,4 @@ export interface Account {
   readonly output?: Readonly<Record<string, readonly string[]>>;
 }
 
-const lines = z.array(z.string());
-const step = z.object({ atUs: z.number(), actor: z.string(), text: z.string(), details: lines });
-const form = z.object({
-  explanation: z.object({ headline: z.string(), steps: z.array(step), notes: lines }),
-  signature: z.string(),
-  isExpected: z.boolean(),
-  virtualUs: z.number(),
-  listings: z.array(z.object({ title: z.string(), lines })).optional(),
-});
-
-export const isAccount = (value: unknown): value is Account => form.safeParse(value).success;
+export const isAccount = (value: unknown): value is Account => accountForm.safeParse(value).success;

@@ -5,6 +5,5 @@ const LAST_SEED = 200;
 
 /** The fake engine, which gets no further than a seed: however fast the machine, a campaign is left to be interrupted. */
 serveRuns(async () => async (plan, options) => {
-  const { scenario, seed } = plan;
-  return fakeRunPlan({ ...plan, scenario: seed > LAST_SEED ? 'fake-hang' : scenario }, options);
+  return fakeRunPlan(plan.seed > LAST_SEED ? { ...plan, scenario: 'fake-hang' } : plan, options);
 });

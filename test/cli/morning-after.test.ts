@@ -25,7 +25,7 @@ const CONFIG = `import { appendFileSync } from 'node:fs';
     },
   });`;
 
-it('a summary has the commit, the headline, what is new and a command that works, and repeats no failure', () => {
+it('a summary has the commit, the headline, what is new and a command that works, and makes no run', () => {
   const cwd = userProject({ 'server.mjs': SERVER, 'firedrill.config.mjs': CONFIG });
   const read = (path: string): string => readFileSync(join(cwd, path), 'utf8');
   const git = (...words: string[]): string => execFileSync('git', words, { cwd, encoding: 'utf8' }).trim();

@@ -14,6 +14,8 @@ export interface CampaignSpec {
   readonly firedrill: string;
   readonly node: string;
   readonly profile: string;
+  /** What the run without faults has shown, where the campaign generates plans of a user's system. */
+  readonly firstRun?: { readonly errors: readonly string[]; readonly noWork: string };
   /** Of a user's system: the commit of its project, and the variables that its config has read. */
   readonly project?: {
     readonly commit: string;

@@ -10,6 +10,7 @@ import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { usualSystemId } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../../scenarios/selection/select.ts';
@@ -72,6 +73,7 @@ function versionsOf({ versions }: Engine, system: string): Pick<CampaignSpec, 'f
 async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpec> {
   const { seeds } = options;
   const chosen = await casesOf(options, engine);
+  const firstRun = systemDrawnAs(chosen.scenarios[0]!)?.firstRun;
   const entropy = seeds.kind === 'unset' ? engine.entropy() % (SEED_MAX >>> 1) : 0;
   const seedFrom = seeds.kind === 'range' ? seeds.from : entropy;
   const lastDefault = options.forMs === null ? seedFrom + SEEDS_DEFAULT - 1 : -1;
@@ -84,6 +86,7 @@ async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpe
     profile: options.profile ?? 'intended',
     ...versionsOf(engine, chosen.system),
     ...(!isBuiltIn(chosen.system) && { project: projectOf() }),
+    ...(firstRun && { firstRun: maskedData({ errors: firstRun.errors, noWork: firstRun.noWork }) }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { completeSystem } from '../../campaign/config.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
@@ -26,6 +27,7 @@ export async function tracedBundle(
   { engine }: ReportContext,
 ): Promise<{ readonly bundle: BundleContent; readonly traced: TracedRun }> {
   const bundle = readBundle(path);
+  await completeSystem(bundle.plan.system);
   return { bundle, traced: await traceRun(bundle.plan, await engine.runPlan()) };
 }
 

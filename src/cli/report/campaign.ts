@@ -4,6 +4,7 @@ import { waiverNote, waiverOfRow } from '../../campaign/accepted-runs.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { builtBy, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { completeSystem } from '../../campaign/config.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
 import { derivedName } from '../../campaign/run-row.ts';
@@ -57,6 +58,7 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
   try {
     const record = campaignOf(store, options);
     requireSystem(record.spec.system, options.db);
+    if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
     const context = withProject(present, record.spec.project);
     const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
     const assembly = new ReportAssembly(context);
@@ -75,7 +77,7 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
         assembly.add(waiver === undefined ? run : { ...run, expected: true });
       }
     }
-    const firstRun = firstRunOf(record, context);
+    const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
     const races = store.racesOf(record.id);
     const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
     const problems = shortfalls(record, hasTested, firstRun);
@@ -96,6 +98,7 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
     const binaries = store.binariesOf(record.id);
     return {
       ...model,
+      made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill }) },
       signatures,
       ...restsOn,
       ...(races.length > 0 && { races }),
@@ -133,13 +136,17 @@ function triaged(
   });
 }
 
-/** The run without faults is not stored, so it is known only while the code is the one that the campaign ran. */
+/** Earlier versions did not store the run without faults, so it is known only while the code is the one that the campaign ran. */
 function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstRun | undefined {
   const isSame = builtBy(engine.versions, spec.system) === spec.firedrill;
   return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
 }
 
-function shortfalls({ state }: CampaignRecord, hasTested: boolean, firstRun: FirstRun | undefined): string[] {
+function shortfalls(
+  { state }: CampaignRecord,
+  hasTested: boolean,
+  firstRun: Pick<FirstRun, 'noWork'> | undefined,
+): string[] {
   const untested = firstRun?.noWork || (hasTested ? '' : 'the campaign has no run');
   return [
     ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),
@@ -229,6 +236,7 @@ async function detailOfRow(
   const stored = store.explained<Explained>(id, index);
   const runsAgain =
     stored === undefined || (untilMs === Infinity && !isOtherBuild(stored.bundle, context.engine.versions));
+  if (runsAgain) await completeSystem(plan.system);
   const explained = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
   if (explained === null) {
     problems.push(

@@ -1,3 +1,4 @@
+import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { beginsAsDatabase } from '../../campaign/store/open.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
@@ -25,7 +26,11 @@ export async function reportModel(options: ReportOptions, context: ReportContext
       return modelOfRuns(
         source.runs,
         { title: `runs of ${what}`, source: what, mutants, drills: source.drills },
-        context,
+        // The document does not say which build of the user's code has run.
+        {
+          ...context,
+          origin: (from) => ({ ...context.origin(from), firedrill: builtBy(context.engine.versions, '') }),
+        },
       );
     case 'bundle':
       return (

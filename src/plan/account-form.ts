@@ -1,0 +1,13 @@
+import { z } from 'zod';
+
+const lines = z.array(z.string());
+const step = z.object({ atUs: z.number(), actor: z.string(), text: z.string(), details: lines });
+
+/** The parts of a bundle's account on which a report relies. */
+export const accountForm = z.object({
+  explanation: z.object({ headline: z.string(), steps: z.array(step), notes: lines }),
+  signature: z.string(),
+  isExpected: z.boolean(),
+  virtualUs: z.number(),
+  listings: z.array(z.object({ title: z.string(), lines })).optional(),
+});
