@@ -37,5 +37,7 @@ export default defineSystem({
   // A damaged replica must not crash, because it can fetch what it lacks from the others.
   damage: { repairs: true },
   ready: { port: 3000 },
+  // Most seeds then start from formatted disks.
+  saveDisks: true,
   durationMs: 5_000,
 });

@@ -28,6 +28,11 @@ export interface WorkerOptions {
 
 /** What a dying worker said last; a stack trace fits. */
 const STDERR_CHARACTERS_MAX = 4_000;
+/**
+ * A run that has reported progress is known to be slow, and may be silent this many times longer. A binary can compute for seconds
+ * within one event, and a busy machine multiplies that.
+ */
+const SLOW_RUN_FACTOR = 6;
 
 /** How one try of a plan ended. */
 type Try =
@@ -39,7 +44,7 @@ type Try =
 export class Worker {
   private readonly options: WorkerOptions;
   private child: ChildProcess | null = null;
-  private watchdog: NodeJS.Timeout | undefined;
+  private onProgress: (() => void) | undefined;
   private said = '';
 
   constructor(options: WorkerOptions) {
@@ -54,8 +59,13 @@ export class Worker {
     const child = (this.child ??= this.start());
     this.said = '';
     const tried = await new Promise<Try>((settle) => {
-      const timer = setTimeout(() => end({ kind: 'lost', reason: 'hung', text: timeText(limitMs) }), limitMs);
-      this.watchdog = timer;
+      const watch = (ms: number): NodeJS.Timeout =>
+        setTimeout(() => end({ kind: 'lost', reason: 'hung', text: timeText(ms) }), ms);
+      let timer = watch(limitMs);
+      this.onProgress = () => {
+        clearTimeout(timer);
+        timer = watch(limitMs * SLOW_RUN_FACTOR);
+      };
       const onAnswer = (answer: RunAnswer): void => end(judge(answer, plan));
       const onExit = (code: number | null, signal: string | null): void =>
         end({ kind: 'lost', reason: 'crashed', text: deathText(code, signal, this.said) });
@@ -65,7 +75,7 @@ export class Worker {
       const unwatch = child.pid === undefined ? () => {} : watchMemory(child.pid, bytesMax, onOver);
       const end = (outcome: Try): void => {
         clearTimeout(timer);
-        this.watchdog = undefined;
+        this.onProgress = undefined;
         unwatch();
         child.off('message', onAnswer).off('close', onExit).off('error', onError);
         settle(outcome);
@@ -94,7 +104,7 @@ export class Worker {
     });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       // A run that still advances is not hung, and the limits of its plan will end it.
-      if (hearRunProgress(text)) this.watchdog?.refresh();
+      if (hearRunProgress(text)) this.onProgress?.();
       else this.said = (this.said + text).slice(-STDERR_CHARACTERS_MAX);
     });
     // Without a listener an error between two runs would end the parent.

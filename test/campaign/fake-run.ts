@@ -13,7 +13,7 @@ const RECORDS = 3_000;
 
 /**
  * Stands for the engine in tests of what surrounds it. A plan's scenario says what happens: `fake-crash`, `fake-hang`,
- * `fake-throw`, `fake-refuse`, `fake-drifts` (another hash in every process) and `fake-once-...` (only on the first try,
+ * `fake-slow`, `fake-throw`, `fake-refuse`, `fake-drifts` (another hash in every process) and `fake-once-...` (only on the first try,
  * remembered in the folder that `FOLDER_KEY` names). Everything else ends as its variant should.
  */
 export const fakeRunPlan: RunPlanFunction = async (plan, { recording }) => {
@@ -31,6 +31,10 @@ async function resultOf(plan: RunPlan): Promise<RunResult> {
       process.exit(9);
       break;
     case 'fake-hang':
+      await new Promise((settle) => setTimeout(settle, 1_000_000));
+      break;
+    case 'fake-slow':
+      writeFileSync(2, 'still running fake-slow\n');
       await new Promise((settle) => setTimeout(settle, 1_000_000));
       break;
     case 'fake-throw':

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Pool, type PoolRun, runPool } from '../../src/campaign/pool.ts';
+import { Worker } from '../../src/campaign/worker-process.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { fakeWorker } from '../cli/kit.ts';
 import { samplePlan } from '../support/sample-plan.ts';
@@ -54,6 +55,16 @@ describe('the pool', () => {
     const [run] = await pool(plans('fake-hang', 1), 1, 150);
     expect(run!.result).toMatchObject({ verdict: 'inconclusive', reason: 'hung' });
     expect(run!.result.pending).toBe('no result after 1.5 s of wall time');
+  });
+
+  it('waits longer for a run that has reported progress', async () => {
+    const worker = new Worker({ worker: fakeWorker });
+    const run = (scenario: string, limitMs: number) => {
+      const plan = samplePlan({ scenario });
+      return worker.run({ planJson: JSON.stringify(plan) }, plan, limitMs);
+    };
+    await run('fake-fine', 60_000);
+    expect(await run('fake-slow', 1_000)).toMatchObject({ reason: 'hung', text: 'no result after 6 s of wall time' });
   });
 
   it('keeps its processes between two calls, and ends them', async () => {
