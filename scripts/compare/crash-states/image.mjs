@@ -117,6 +117,7 @@ export class Image {
     // A device that is detached while it is open stays until this process ends, however that happens.
     openSync(this.device, 'r');
     run('losetup', '--detach', this.device);
+    rmSync(image);
     run('mount', '-t', type, this.device, this.point);
     writeFileSync(join(this.point, 'scratch-image'), '');
   }
@@ -128,17 +129,22 @@ export class Image {
   statesOf(sequence, copies, commitsOften, draw) {
     const plain = [sequence.setUp, ...sequence.calls.map((call) => [call]), []];
     const places = [-1, ...sequence.calls.keys()];
-    // The sync of one copy may commit the changes of the others, so the sequence also runs alone.
-    const crashes = [linesOfCrash([plain], [])];
+    const crashes = [];
+    /** @type {(place: number) => boolean} */
+    const runsAlone = (place) => place < 0 || commitsOften;
     for (const commitAfter of places) {
       const flushed = Math.max(commitAfter, lastFlush(sequence.calls, this.type));
       const others = Array.from({ length: copies - 1 }, () => disturbed(sequence, flushed, draw));
       const earlier = places.filter((place) => commitsOften && place < commitAfter && draw.chance(2, 3));
       crashes.push(linesOfCrash([plain, ...others], [...earlier, commitAfter]));
+      // The sync of one copy may commit the changes of the others, so the sequence also runs alone.
+      const writeBacks = FILES.map((path) => callOf(`write-back ${path} - ${2 ** PAGES_MAX - 1}`));
+      const alone = plain.with(commitAfter + 1, [...plain[commitAfter + 1], ...writeBacks]);
+      if (runsAlone(commitAfter)) crashes.push(linesOfCrash([alone], [commitAfter]));
     }
     const options = { input: crashes.flat().join('\n'), encoding: 'utf8' };
     const output = execFileSync(this.program, [this.device, this.type, this.point], options);
     const states = output.split(';').map((state) => state.trim());
-    return places.map((place) => [...new Set(states.splice(0, place < 0 ? copies + 1 : copies))]);
+    return places.map((place) => [...new Set(states.splice(0, runsAlone(place) ? copies + 1 : copies))]);
   }
 }

@@ -24,8 +24,8 @@ const pageAt = (offset: number): ByteRange => ({ fromBytes: offset, untilBytes: 
 
 export class Contents {
   private readonly journal: Entries;
-  /** For files whose direct writes are in the cache of the device: the sync set that has the latest. */
-  readonly inDevice = new Map<DiskFile, number>();
+  /** For files whose direct writes are in the cache of the device: what a flush of that cache does. */
+  readonly inDevice = new Map<DiskFile, Commit[]>();
 
   constructor(journal: Entries) {
     this.journal = journal;
@@ -113,8 +113,7 @@ export class Contents {
   /** How far the write-back of a range can raise the size on the disk. */
   sizeAfter({ file, directEndBytes }: FileState, { untilBytes }: ByteRange): number {
     const { sectorBytes } = file.context;
-    const isExact = untilBytes === directEndBytes && !this.journal.rules().sizeFollowsData;
-    return isExact ? untilBytes : Math.ceil(untilBytes / sectorBytes) * sectorBytes;
+    return untilBytes === directEndBytes ? untilBytes : Math.ceil(untilBytes / sectorBytes) * sectorBytes;
   }
 
   /** A range reaches the cache of the device, which the next commit or sync of any file flushes. */
@@ -128,7 +127,10 @@ export class Contents {
     const set = state.beginWriteBack(range);
     // Until the journal has a new block, nothing leads to its data.
     if (changesInode) state.dataBelow = state.changedBelow = state.newBlocksBelow = sequence + 1;
-    else if (state.newBlocksBelow <= (journal.pending[0]?.sequence ?? Infinity)) this.inDevice.set(file, set);
+    const isInPlace = !changesInode && state.newBlocksBelow <= (journal.pending[0]?.sequence ?? Infinity);
+    const flushes = isInPlace ? [] : (this.inDevice.get(file) ?? []);
+    flushes.push(isInPlace ? () => file.finishSync(set) : state.requireOverwrites(range));
+    this.inDevice.set(file, flushes);
     const commit = (): void => {
       file.finishSync(set);
       state.commitAppends(sequence, endBytes);

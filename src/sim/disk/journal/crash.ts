@@ -151,7 +151,9 @@ export class Crash {
       const sector = file.sectors[index];
       if (!sector?.set) continue;
       const page = sector.durable === null ? newPages.get(sector) : undefined;
-      if (page === undefined || (page.sequence < below && !page.isDirect)) ends.push((index + 1) * sectorBytes);
+      // On ext4 only a write-back that allocates a block changes the size.
+      const raisesSize = page === undefined ? !this.rules.raisesSizeEarly : page.sequence < below && !page.isDirect;
+      if (raisesSize) ends.push((index + 1) * sectorBytes);
     }
     return ends;
   }

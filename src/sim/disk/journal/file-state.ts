@@ -185,6 +185,17 @@ export class FileState {
     this.required.set(sector, { version: Math.max(version, known), durableVersion: sector.durableVersion });
   }
 
+  /** Returns a function after which the pages of a range that have a block are on the device as they are now or later. */
+  requireOverwrites(range: ByteRange): () => void {
+    const pages = this.pagesIn(range)
+      .filter(({ durable, set }) => durable !== null && set !== null)
+      .map((sector) => ({ sector, version: sector.version, durableVersion: sector.durableVersion }));
+    return () => {
+      for (const { sector, version, durableVersion } of pages)
+        if (sector.durableVersion === durableVersion) this.requireVersion(sector, version);
+    };
+  }
+
   /** A page has reached the device at some time after that append. */
   requirePage({ formerPage, formerVersion }: Append, sector: Sector): void {
     this.requireVersion(sector, sector === formerPage ? formerVersion : -Infinity);

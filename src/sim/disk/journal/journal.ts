@@ -196,7 +196,7 @@ export class Journal implements Metadata {
     if (state !== undefined && this.rules().flushesOnClose === 'cut') state.flushesOnClose = false;
     // A synced direct write can ask the device for its own blocks alone.
     if (isFolder || (scope?.range !== undefined && state?.wasLastWriteDirect)) return;
-    for (const [written, set] of this.contents.inDevice) written.finishSync(set);
+    for (const flushes of this.contents.inDevice.values()) for (const flush of flushes) flush();
     this.contents.inDevice.clear();
   }
 
