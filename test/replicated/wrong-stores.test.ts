@@ -4,8 +4,8 @@ import { combinationOf } from './wrong-stores/combinations.ts';
 import { runBoth } from './wrong-stores/run.ts';
 
 const SEEDS = Array.from({ length: 300 }, (_, at) => at + 1);
-/** Slow first starts, and watches that lose their old changes. The sample has too few of them. */
-const RARE_SEEDS = [13, 25, 85, 99, 128];
+/** The sample lacks these: slow first starts, watches that lose old changes, an abandoned lock, and unread leases. */
+const RARE_SEEDS = [13, 25, 85, 99, 128, 1401, 1411];
 
 it('a run fails if the store gives a wrong answer, and passes if it does not', { timeout: 600_000 }, async () => {
   const seeds = new Set([...everyNth(5, SEEDS), ...RARE_SEEDS]);

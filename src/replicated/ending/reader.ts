@@ -75,7 +75,14 @@ export class Reader {
   /** Reads all data through a node, which has been free of faults since `sinceUs`. Complete answers become final. */
   read(node: Machine, sinceUs: Us, isBrief: boolean): Reading {
     const { clients } = this;
-    const asked = this.perform(this.ask(node, sinceUs, isBrief));
+    let asked = this.perform(this.ask(node, sinceUs, isBrief));
+    const workload = this.run.definition.workload!;
+    // Only a grant shows the node's token, so the lease of an owner that has walked away gets the time to end.
+    if (workload.kind === 'lock' && workload.leaseMs !== undefined && asked?.answers[0]?.output === false) {
+      const { engine } = this.run;
+      const waitUs = Math.min(workload.leaseMs * MS, engine.subject.restUsMax);
+      if (engine.advance(engine.world.nowUs + waitUs)) asked = this.perform(this.ask(node, sinceUs, isBrief));
+    }
     const { answers = [], part = 'silent' } = asked ?? {};
     const failed = asked === undefined ? clients.history.at(-1) : answers.find((each) => !isOk(each));
     const served = clients.script.readAll === undefined ? [] : answers.filter(isOk);

@@ -67,7 +67,9 @@ export class KeyValueScript implements Script {
   }
 
   *readAll(isBrief = false): Steps<Attempt[]> {
-    const keys = isBrief ? [...new Set([...this.keys, this.lastWritten])] : [...this.keys, ...this.retired];
+    // Keys with leases come first, because the last read becomes final, and they need not have ended yet.
+    const all = [...(this.leases?.keys ?? []), ...this.keys, ...this.retired];
+    const keys = isBrief ? [...new Set([...this.keys, this.lastWritten])] : all;
     for (let at = 0; ; at++) {
       const read = yield { op: 'get', key: keys[at]! };
       if (!isOk(read) || at === keys.length - 1) return [read];
@@ -133,6 +135,10 @@ class Leases {
     const lease = draw.pick(live.length > 0 && draw.chance(7, 8) ? live : this.granted);
     if (draw.chance(1, 2) && (lease.isGone || lease.renewals-- > 0)) yield { op: 'renew', key: lease.key };
     else if (isAbsent(yield { op: 'get', key: lease.key })) lease.isGone = true;
+  }
+
+  get keys(): string[] {
+    return this.granted.map(({ key }) => key);
   }
 
   *readAll(): Steps<Attempt[]> {
