@@ -34,6 +34,14 @@ it('reads env_file, below environment', () => {
   expect(services['a']!.env).toEqual({ A: 'one', B: 'one\n$A', C: '$A\nD=inside', E: 'own=1', F: 'a#b', PASSED: 'on' });
 });
 
+it('reads numbers and escapes as Compose does', () => {
+  const keys = `environment: {A: 0755, B: 1_000, C: '0755', D: yes}, command: 'say "a\\nb" \\q 2>&1', networks: []`;
+  expect(read(two(keys)).services['a']).toMatchObject({
+    env: { A: '493', B: '1000', C: '0755', D: 'yes' },
+    command: ['say', 'a\nb', 'q'],
+  });
+});
+
 it('merges anchors, extends and the override file', () => {
   const text = `
 x-common: &common {restart: always, user: 1000, hostname: box}

@@ -1,6 +1,6 @@
 /** Reads Compose files, and merges them by the rules of the Compose specification. */
 import { dirname, relative } from 'node:path';
-import { isMap, isNode, type Tags } from 'yaml';
+import { isMap, isNode, type ScalarTag, type Tags } from 'yaml';
 import { type Located, type Path, wholeFile } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
 import { parseYamlNodes } from '../../plan/input/yaml.ts';
@@ -16,6 +16,13 @@ const TAGS: Tags = [RESET, OVERRIDE].flatMap(
     { tag, collection: 'seq' },
   ],
 );
+/** Compose reads 0755 and 1_000 as YAML 1.1 does. */
+const OLD_INTEGER: ScalarTag = {
+  tag: 'tag:yaml.org,2002:int',
+  default: true,
+  test: /^(0[0-7]+|[1-9]\d*(_\d+)+)$/,
+  resolve: (text) => BigInt(text.replace(/^0/, '0o').replaceAll('_', '')),
+};
 /** Other lists are joined. */
 const REPLACED_LISTS = ['command', 'entrypoint', 'test'];
 const EXTENDS_MAX = 32;
@@ -66,7 +73,7 @@ function filled(value: unknown, path: Path, variables: Variables, located: Locat
 
 function readFile(path: string, folder: string, variables: Variables): ReadFile {
   const file = relative('.', path);
-  const options = { merge: true, intAsBigInt: true, customTags: TAGS };
+  const options = { merge: true, intAsBigInt: true, customTags: (usual: Tags) => [OLD_INTEGER, ...usual, ...TAGS] };
   const { value: document, located } = parseYamlNodes(readText(file, 'Compose'), file, options);
   const reset = taggedPaths(document.contents, RESET);
   let plain: unknown;

@@ -109,7 +109,8 @@ function* refusedVolume(project: ComposeProject, name: string, volume: ServiceVo
 
 export const isTimeZone = ({ source = '' }: ServiceVolume): boolean => TIME_ZONE.test(source);
 
-const networksOf = ({ networks = { default: {} } }: Service): string[] => Object.keys(networks);
+const networksOf = ({ networks = {} }: Service): string[] =>
+  Object.keys(networks).length > 0 ? Object.keys(networks) : ['default'];
 
 export function* refusalsOf(project: ComposeProject): Generator<Refusal> {
   for (const key of Object.keys(project.whole)) if (!TOP_LEVEL.test(key)) yield notSimulated([key]);

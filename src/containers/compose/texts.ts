@@ -9,7 +9,7 @@ export const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 
 const ASSIGNMENT =
   /^[ \t]*(?:export[ \t]+)?([\w.[\]-]+)[ \t]*(?:[=:][ \t]*(?:'((?:\\'|[^'])*)'|"((?:\\[\s\S]|[^"\\])*)"|(.*))|$)/gm;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', $: '$$', '"': '"', '\\': '\\' };
-const WORD_PART = /'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|(.)/gs;
+const WORD_PART = /'([^']*)'|"((?:\\.|[^"\\])*)"|(\\.)|(.)/gs;
 
 function closingBrace(text: string, opening: number): number {
   let depth = 0;
@@ -73,6 +73,8 @@ export function entriesOf(environment: unknown): [string, unknown][] {
   return environment.map((pair) => String(pair).split(/=(.*)/s, 2) as [string, string]);
 }
 
+const unescaped = (_: string, letter: string): string => ('nt'.includes(letter) ? ESCAPES[letter]! : letter);
+
 /** Splits a command that is given as one text. Compose starts no shell for it, and drops all from an operator on. */
 export function wordsOf(line: string): string[] | undefined {
   const words: string[] = [];
@@ -83,7 +85,9 @@ export function wordsOf(line: string): string[] | undefined {
     if (/[;&|<>]/.test(plain)) break;
     const isSpace = /[ \t\r\n]/.test(plain);
     if (!isSpace)
-      words.push((isInWord ? words.pop() : '') + (single ?? double?.replace(/\\(.)/gs, '$1') ?? escaped ?? plain));
+      words.push(
+        (isInWord ? words.pop() : '') + (single ?? (double ?? escaped)?.replace(/\\(.)/gs, unescaped) ?? plain),
+      );
     isInWord = !isSpace;
   }
   return words;

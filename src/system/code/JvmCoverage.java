@@ -34,6 +34,7 @@ class JvmCoverage {
     var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String file; (file = input.readLine()) != null; ) {
       if (file.endsWith(".exec")) readRun(new File(file));
+      else if (file.matches(".*/\\d+\\.class")) readImage(Path.of(file).getParent());
       else if (file.endsWith(".class")) readFolderOf(Path.of(file));
       else readJar(new File(file));
     }
@@ -63,6 +64,15 @@ class JvmCoverage {
     if (!folders.add(folder)) return;
     for (var path : Files.walk(folder).sorted().toList())
       if (isChosen(folder.relativize(path).toString())) add(Files.readAllBytes(path));
+  }
+
+  /** The files of a container image are stored under numbers, so only its bytes tell the name of a class. */
+  static void readImage(Path folder) throws IOException {
+    if (!folders.add(folder)) return;
+    for (var path : Files.list(folder).filter(each -> each.toString().endsWith(".class")).sorted().toList()) {
+      var bytes = Files.readAllBytes(path);
+      if (isChosen(new ClassReader(bytes).getClassName() + ".class")) add(bytes);
+    }
   }
 
   static boolean isChosen(String path) {
