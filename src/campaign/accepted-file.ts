@@ -6,7 +6,7 @@ import { readText } from '../plan/input/text.ts';
 import { refuseOddPlace, writeWhole } from '../plan/input/write-file.ts';
 import { readForm } from '../plan/input/yaml.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
-import { keyText, WAIVER, type Waiver } from './waivers.ts';
+import { WAIVER, type Waiver, waiverText } from './waivers.ts';
 
 const WHAT = 'list of accepted failures';
 /** Removing the last entry by hand leaves `waivers:` without a value. */
@@ -24,7 +24,8 @@ export function readWaivers(file: string): Waiver[] {
 export function addWaiver(file: string, waiver: Waiver): boolean {
   refuseOddPlace(file, `the ${WHAT}`, 'remove it');
   const isThere = existsSync(file);
-  const isSame = (other: Waiver): boolean => other.scenario === waiver.scenario && keyText(other) === keyText(waiver);
+  const isSame = (other: Waiver): boolean =>
+    other.scenario === waiver.scenario && waiverText(other) === waiverText(waiver);
   const at = (isThere ? readWaivers(file) : []).findIndex(isSame);
   const document = parseDocument(isThere ? readText(file, WHAT) : EMPTY);
   const list = document.get('waivers');

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { projectFolders } from './config.ts';
-import { hasExpired, type KeyedFailure, keyText, type Waiver, waives } from './waivers.ts';
+import { hasExpired, type KeyedFailure, type Waiver, waiverText, waives } from './waivers.ts';
 
 const FILE_NAME = 'firedrill.accepted.yaml';
 
@@ -60,7 +60,7 @@ export class Accepted {
   /** A line for each. `isWhole`: the search ran to its end, so that it means something when a failure did not occur. */
   lines(scenarios: readonly string[], isWhole: boolean): string[] {
     return this.counts(scenarios).flatMap((count) => {
-      const what = keyText(count);
+      const what = waiverText(count);
       if (hasExpired(count, this.today))
         return [`No longer accepted: ${what} expired on ${count.expires}. Renew or remove it in ${this.file}.`];
       if (count.runs > 0) return [`Accepted: ${what}, in ${runsText(count.runs)}: ${count.reason}`];

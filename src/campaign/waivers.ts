@@ -26,8 +26,10 @@ export const WAIVER = z.strictObject({
   scenario: WORDS,
   signature: WORDS.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
   code: WORDS.optional().describe('only a failure at a source line with this text'),
+  function: WORDS.optional().describe('only a crash in this function'),
   detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
   circumstance: WORDS.optional().describe('only a failure across such a restart, or with this error in a log'),
+  needs: z.array(WORDS).optional().describe('only a failure across all of these losses and crashes'),
   owner: WORDS.optional(),
   reason: WORDS,
   expires: DAY.optional(),
@@ -36,7 +38,8 @@ export const WAIVER = z.strictObject({
 export type Waiver = z.output<typeof WAIVER>;
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
-export type FailureKey = Pick<Waiver, 'scenario' | 'signature' | 'code' | 'detail' | 'circumstance'>;
+export const FAILURE_KEY = WAIVER.omit({ owner: true, reason: true, expires: true });
+export type FailureKey = z.output<typeof FAILURE_KEY>;
 
 /** A failure of a run. `exact` is its signature with line numbers, as reports show it. */
 export interface KeyedFailure {
@@ -44,6 +47,9 @@ export interface KeyedFailure {
   readonly exact: string;
   /** The signature that earlier versions gave it, if that was another. */
   readonly former?: string;
+  readonly formerCircumstance?: string;
+  /** The losses and crashes between the operations that contradict each other. */
+  readonly conditions?: readonly string[];
   readonly finding: Finding;
 }
 
@@ -55,6 +61,7 @@ export interface FailedRun {
 }
 
 const SOURCE_PLACE = /([^\s:(]+\.(?:[cm]?[jt]sx?|http)):(\d+)/g;
+const LINE_NUMBER = /:\d+$/;
 const TEXT_MAX = 120;
 
 /**
@@ -67,50 +74,82 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
   const failures = new Map<string, KeyedFailure>();
   for (const finding of counted) {
     const exact = failureSignature(finding.property, finding.site);
-    const code = isOurs ? '' : codeAt(system, plan, finding);
-    const detail = isOurs ? '' : detailOf(finding);
-    const signature = isOurs ? exact : exact.replace(SOURCE_PLACE, '$1').trim();
-    const circumstance = isOurs ? '' : circumstanceOf(finding);
-    const key = {
-      scenario: plan.scenario,
-      signature,
-      ...(code && { code }),
-      ...(detail && { detail }),
-      ...(circumstance && { circumstance }),
-    };
-    const { formerSite } = finding.args;
-    const former = formerSite === undefined ? {} : { former: failureSignature(finding.property, `${formerSite}`) };
-    if (!failures.has(keyText(key))) failures.set(keyText(key), { key, exact, ...former, finding });
+    const failure = isOurs
+      ? { key: { scenario: plan.scenario, signature: exact }, exact, finding }
+      : usersFailure(system, plan, finding);
+    if (!failures.has(keyText(failure.key))) failures.set(keyText(failure.key), failure);
   }
   return [...failures.values()];
 }
+
+function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
+  const { property, site, args } = finding;
+  const exact = failureSignature(property, site);
+  const code = codeAt(system, plan, finding);
+  const inFunction = functionOf(finding);
+  const detail = detailOf(finding);
+  const circumstance = circumstanceOf(finding);
+  const { needs, conditions, formerCircumstance }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
+  const key = {
+    scenario: plan.scenario,
+    signature: (inFunction === '' ? exact : exact.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1').trim(),
+    ...(code && { code }),
+    ...(inFunction && { function: inFunction }),
+    ...(detail && { detail }),
+    ...(circumstance && { circumstance }),
+    ...(needs !== undefined && { needs: `${needs}`.split('\n') }),
+  };
+  return {
+    key,
+    exact,
+    finding,
+    ...(args['formerSite'] !== undefined && { former: failureSignature(property, `${args['formerSite']}`) }),
+    ...(formerCircumstance !== undefined && { formerCircumstance: `${formerCircumstance}` }),
+    ...(conditions !== undefined && { conditions: `${conditions}`.split('\n') }),
+  };
+}
+
+const functionOf = ({ property, args }: Finding): string =>
+  property === 'INV-NO-EXCEPTION' ? String(args['function'] ?? '') : '';
 
 /** A campaign groups its failures by this, so that two bugs with one symptom each get a row and a bundle. */
 export function narrowSignatureOf(result: RunResult): string {
   const finding = result.findings.find(({ property }) => property === result.property);
   const isOfUser = result.verdict === 'failed' && finding !== undefined && !isBuiltIn(result.plan.system);
-  return narrowed(signatureOf(result), isOfUser ? circumstanceOf(finding) : '');
+  if (!isOfUser) return signatureOf(result);
+  const inFunction = LINE_NUMBER.test(finding.site) ? '' : functionOf(finding);
+  return narrowed(signatureOf(result), circumstanceOf(finding) || inFunction);
 }
 
 const narrowed = (signature: string, circumstance = ''): string =>
   circumstance === '' ? signature : `${signature}: ${circumstance}`;
 
-/** The key in one line. Two keys of one scenario are equal if their texts are. */
-export function keyText({ signature, code, detail, circumstance }: FailureKey): string {
-  const symptom = `${signature}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
+/** The key in one line, without its `needs`, which differ between the runs of one bug until these are shrunk. */
+export function keyText({ signature, code, function: inFunction, detail, circumstance }: FailureKey): string {
+  const place = inFunction === undefined ? signature : `${signature} in ${inFunction}`;
+  const symptom = `${place}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
   return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;
 }
 
+/** Two waivers of one scenario are equal if these texts are. */
+export function waiverText(key: FailureKey): string {
+  return key.needs?.length ? `${keyText(key)}, with ${key.needs.join(' and ')}` : keyText(key);
+}
+
 /** A waiver stands for one signature in one scenario, never for a property alone. */
-export function waives(waiver: FailureKey, { key, exact, former }: Omit<KeyedFailure, 'finding'>): boolean {
+export function waives(waiver: FailureKey, failure: Omit<KeyedFailure, 'finding'>): boolean {
+  const { key, exact, former, formerCircumstance, conditions = [] } = failure;
+  const circumstances = [key.circumstance, formerCircumstance];
   // A waiver may have been written before a value in it was known as a secret.
   const signature = masked(waiver.signature);
   return (
     waiver.scenario === key.scenario &&
-    (covers(signature, narrowed(exact, key.circumstance)) ||
+    ([...circumstances, key.function].some((each) => covers(signature, narrowed(exact, each))) ||
       covers(signature, key.signature) ||
       signature === former) &&
-    (waiver.circumstance === undefined || waiver.circumstance === key.circumstance) &&
+    (waiver.circumstance === undefined || circumstances.includes(waiver.circumstance)) &&
+    (waiver.function === undefined || waiver.function === key.function) &&
+    (waiver.needs ?? []).every((need) => conditions.includes(need)) &&
     (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
     (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)
   );

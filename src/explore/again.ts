@@ -6,7 +6,7 @@ import { buildWith } from '../campaign/bullmq/build.ts';
 import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
 import { findConfig } from '../campaign/config.ts';
 import { firedrill, projectOf, variablesOf } from '../campaign/project.ts';
-import { type FailureKey, keyText } from '../campaign/waivers.ts';
+import { type FailureKey, failuresOf, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
 import type { RunResult } from '../plan/result.ts';
@@ -46,9 +46,12 @@ export class SavedFailure {
 
   write(result: RunResult, account?: Account): void {
     if (this.path === null) return;
+    // A smaller run says better what the failure needs.
+    const same = failuresOf(this.system, result).find(({ key }) => keyText(key) === keyText(this.key));
+    const isNarrower = same?.key.needs?.every((need) => this.key.needs?.includes(need));
     try {
       writeBundle(this.path, this.system, result, {
-        failure: this.key,
+        failure: isNarrower ? same!.key : this.key,
         project: projectOf(this.origin.config),
         account,
       });

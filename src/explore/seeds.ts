@@ -2,7 +2,7 @@ import type { System } from '../engine/system.ts';
 import { prepared } from '../engine/systems/defined.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { Finding } from '../plan/result.ts';
+import { type Finding, shownArgs } from '../plan/result.ts';
 import { UserError } from '../plan/user-error.ts';
 import { explanation } from '../report/findings.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
@@ -52,6 +52,6 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
 }
 
 export function headline({ site, args }: Finding): string {
-  const facts = Object.entries(args).map(([name, value]) => `${name}: ${value}`);
+  const facts = shownArgs(args).map(([name, value]) => `${name}: ${value}`);
   return facts.length === 0 ? site : `${site} (${facts.join(', ')})`;
 }

@@ -1,3 +1,4 @@
+import type { CodeStack } from '../sim/events.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import {
   ACCIDENT,
@@ -22,9 +23,12 @@ const REPORT_US = 100 * MS;
 const STOP_US = 5 * SECOND;
 /** A program that aborts because of what it has printed does so at once. */
 const ABORT_US = 10 * MS;
+/** Rust and UBSan report an error without a stack, and no signal need follow. */
+const REPORT_WITHOUT_STACK = /\bpanicked at |:\d+: runtime error: /;
 
 /** Follows one life of a program, and notices its crashes, also those of a thread or a child that it survives. */
 export class CrashWatch {
+  runningStack: () => CodeStack = () => [];
   private readonly host: Pick<Surroundings, 'world' | 'agenda'>;
   /** Absent for a program of which only the end counts. */
   private readonly onCrash: ((crash: Crash) => void) | undefined;
@@ -32,6 +36,7 @@ export class CrashWatch {
   private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
   private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
   private diskError = { errno: '', atUs: -Infinity };
+  private stack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
   /** A crash whose report may not be complete. */
   private open: { readonly atUs: Us; signal: string; isHarmful?: boolean } | undefined;
 
@@ -50,6 +55,13 @@ export class CrashWatch {
     if (isReport) this.closeHarmless('');
     if (this.printed.push({ atUs: this.nowUs, line }) > 2 * RECENT_LINES_MAX) this.printed.splice(0, RECENT_LINES_MAX);
     if (isReport) this.begin('');
+    if (isReport && REPORT_WITHOUT_STACK.test(line)) this.keepStack();
+  }
+
+  /** The running thread may be crashing. The first stack counts, because a handler often raises its signal again. */
+  keepStack(): void {
+    if (this.recentStack.length > 0) return;
+    this.stack = { atUs: this.nowUs, names: this.runningStack().map(({ name }) => name) };
   }
 
   onChildKilled(signal: string): void {
@@ -69,7 +81,8 @@ export class CrashWatch {
   }
 
   momentOf(ending: Pick<Ending, 'code' | 'signal'>): LastMoment {
-    return { ...ending, diskError: this.diskError.errno, followsDiskError: this.followsDiskError };
+    const { diskError, followsDiskError, recentStack } = this;
+    return { ...ending, diskError: diskError.errno, followsDiskError, stack: recentStack };
   }
 
   /** The crash with which the program ends. Without an ending, it is being killed. */
@@ -103,6 +116,7 @@ export class CrashWatch {
   /** What has been printed so far is dealt with. */
   forget(): void {
     this.open = undefined;
+    this.stack = undefined;
     this.printed.length = 0;
   }
 
@@ -112,6 +126,10 @@ export class CrashWatch {
 
   private get crashedUs(): Us {
     return this.open?.atUs ?? this.nowUs;
+  }
+
+  private get recentStack(): readonly string[] {
+    return this.stack !== undefined && this.stack.atUs >= this.crashedUs - RECENT_US ? this.stack.names : [];
   }
 
   private get followsDiskError(): boolean {

@@ -1,4 +1,5 @@
 /** Reads from the last lines of a program whether it has crashed, as opposed to having exited with an error of its own. */
+import { crashedFunction, printedFunctions } from './crashed-function.ts';
 import type { Ending } from './surroundings.ts';
 
 export const CRASH_SIGNALS = /^SIG(SEGV|BUS|ILL|FPE|ABRT|TRAP)$/;
@@ -68,6 +69,8 @@ export interface LastMoment extends Pick<Ending, 'code' | 'signal'>, Partial<Pic
   readonly diskError: string;
   /** Whether the program has stopped soon after that error. */
   readonly followsDiskError?: boolean;
+  /** The functions of the thread that crashed, for a program that prints none. The innermost comes first. */
+  readonly stack?: readonly string[];
 }
 
 /** What a program gives as the reason for its exit, if a fault can cause that. */
@@ -90,6 +93,8 @@ export interface Crash {
   readonly code: string;
   /** The innermost first. */
   readonly frames: readonly string[];
+  /** '' if it is not known. */
+  readonly inFunction: string;
 }
 
 /** The lines from the first uncaught error on. Later ones are mostly its consequences. */
@@ -125,7 +130,9 @@ export function crashIn(lines: readonly string[], ending: LastMoment): Crash | u
       : first.replace(/^==\d+== ?/, '');
   const words = [error, ...causesIn(report)].join('\n');
   const further = report.filter((line) => REPORT.test(line) || line.startsWith('[signal '));
-  const frames = (isPython ? report.toReversed() : report).flatMap((line) => {
+  const fromInnermost = isPython ? report.toReversed() : report;
+  const printed = printedFunctions(fromInnermost);
+  const frames = fromInnermost.flatMap((line) => {
     const [, file, number] = FRAME.exec(line) ?? [];
     return file === undefined || PLUMBING.test(file)
       ? []
@@ -141,6 +148,7 @@ export function crashIn(lines: readonly string[], ending: LastMoment): Crash | u
     error,
     code: ACCIDENTS.test([signal, words, ...further].join('\n')) ? ACCIDENT : excuseOf(words, ending),
     frames: frames.slice(0, FRAMES_SHOWN),
+    inFunction: crashedFunction(printed.length > 0 ? printed : (ending.stack ?? [])),
   };
 }
 

@@ -129,6 +129,7 @@ export function start(
       else input.write(bytes);
     },
     unreadInputBytes: () => input.unreadBytes(),
+    runningStack: () => host.runningStack(),
     cutOff() {
       job.isAlive = false;
     },

@@ -6,7 +6,7 @@ import type { TurnClock } from '../kernel/clock.ts';
 import type { FileRequests } from '../kernel/file-requests.ts';
 import type { Project } from '../kernel/overlay.ts';
 import type { Sockets } from '../kernel/sockets.ts';
-import type { ProgramEvent } from '../sim/events.ts';
+import type { CodeStack, ProgramEvent } from '../sim/events.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
@@ -71,6 +71,8 @@ export interface Launch {
   onDiskError?(errno: string): void;
   /** A signal has killed a process other than the first, or any process exits from its handler of SIGSEGV. */
   onChildKilled?(signal: string): void;
+  /** The running thread is about to get a signal that usually means a crash. */
+  onCrashSignal?(): void;
   onEnd(ending: Ending): void;
 }
 
@@ -82,6 +84,7 @@ export interface Started {
   /** Null ends the input. */
   input(bytes: Uint8Array | null): void;
   unreadInputBytes(): number;
+  runningStack(): CodeStack;
   /** Ends the real processes. `onEnd` is not called. */
   vanish(): void;
   closeAll(): void;

@@ -9,6 +9,13 @@ export interface Finding {
   readonly args: Readonly<Record<string, number | string>>;
 }
 
+/** These only serve to match a finding of a workload with accepted failures. */
+const UNSHOWN_ARGS: readonly string[] = ['conditions', 'needs', 'formerCircumstance'];
+
+export function shownArgs(args: Finding['args']): [name: string, value: number | string][] {
+  return Object.entries(args).filter(([name]) => !('circumstance' in args && UNSHOWN_ARGS.includes(name)));
+}
+
 /** Why a run proved nothing. */
 export type InconclusiveReason = 'vacuous' | 'excused' | 'out-of-budget' | 'out-of-model' | 'crashed' | 'hung';
 

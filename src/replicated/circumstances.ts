@@ -3,6 +3,7 @@
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { readableLine } from '../plan/log-line.ts';
+import type { Finding } from '../plan/result.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
@@ -11,7 +12,9 @@ import { RECORD } from '../sim/trace.ts';
 import { USUAL_FAULTS } from '../system/definition/definition.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
+import { Conditions } from './conditions.ts';
 
+const ACROSS_POWER_LOSS = 'across a power loss';
 const RECENT_LINES = 200;
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
@@ -33,9 +36,13 @@ interface Interrupted {
 export class Circumstances {
   areFaultsOver = false;
   private readonly endings: ({ readonly atUs: Us; readonly losesPower: boolean } & Partial<Interrupted>)[] = [];
+  private readonly conditions: Conditions;
+  /** The time of a last restart that is only a kill. Earlier versions called that a power loss. */
+  private lastKillUs: Us = -1;
 
   constructor({ engine, definition }: ClusterRun, nodes: readonly Machine[], latest: () => Action | undefined) {
     const { world, nemesis } = engine;
+    this.conditions = new Conditions(engine, nodes);
     const endsWithPowerLoss = (definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
     const actionOn = (hosts: readonly number[]): Interrupted | undefined => {
       const { name, node, answeredUs } = latest() ?? {};
@@ -50,7 +57,9 @@ export class Circumstances {
     const { onStop } = world;
     world.onStop = (machine, cause, ...rest) => {
       // Without power losses among the faults, the last restart syncs all disks first, and so is only a kill.
-      ends([machine.id], cause === 'power-loss' && (endsWithPowerLoss || !this.areFaultsOver));
+      const isLastKill = cause === 'power-loss' && !endsWithPowerLoss && this.areFaultsOver;
+      if (isLastKill) this.lastKillUs = world.nowUs;
+      ends([machine.id], cause === 'power-loss' && !isLastKill);
       onStop?.(machine, cause, ...rest);
     };
     nemesis.fireListeners.push((fault, hosts) => {
@@ -69,14 +78,19 @@ export class Circumstances {
   }
 
   /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */
-  of({ name, attempts }: Anomaly): { circumstance?: string } {
+  of({ name, attempts }: Anomaly): Finding['args'] {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
-    const between = this.endings.filter(({ atUs }) => atUs >= before.callUs && atUs <= (last.returnUs ?? Infinity));
+    const untilUs = last.returnUs ?? Infinity;
+    const between = this.endings.filter(({ atUs }) => atUs >= before.callUs && atUs <= untilUs);
     const { action, when } = between.find((each) => each.action !== undefined) ?? {};
-    if (action !== undefined) return { circumstance: `across a restart ${when} ${action}` };
     if (between.length === 0) return { circumstance: 'without a restart' };
-    return { circumstance: between.some(({ losesPower }) => losesPower) ? 'across a power loss' : 'across a restart' };
+    const powerLossesUs = between.filter(({ losesPower }) => losesPower).map(({ atUs }) => atUs);
+    const conditions = this.conditions.between(before.callUs, untilUs, powerLossesUs);
+    if (action !== undefined) return { circumstance: `across a restart ${when} ${action}`, ...conditions };
+    if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
+    const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };
+    return { circumstance: 'across a restart', ...former, ...conditions };
   }
 }
 

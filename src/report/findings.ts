@@ -1,7 +1,6 @@
 import { MEANINGS } from '../engine/meanings.ts';
 import { askSystems, findSystem, systemOf } from '../engine/systems/known.ts';
-import type { Finding, InconclusiveReason, RunResult } from '../plan/result.ts';
-import { LIMIT_REACHED } from '../plan/result.ts';
+import { type Finding, type InconclusiveReason, LIMIT_REACHED, type RunResult, shownArgs } from '../plan/result.ts';
 import { durationText, instantText } from './duration.ts';
 
 /** Two systems can use one id for different properties, so the system of the run is asked first. */
@@ -77,7 +76,7 @@ const HOST_ARGUMENTS: readonly string[] = ['replica', 'host', 'leader', 'primary
 
 /** The arguments of a finding in words. With `nameOf`, hosts have the names that they have in the trace. */
 export function factsOf(args: Finding['args'], nameOf?: (host: number) => string): string[] {
-  return Object.entries(args).map(([name, value]) => {
+  return shownArgs(args).map(([name, value]) => {
     const text = factText(name, value, nameOf);
     return name === 'replica' && text !== String(value) ? `on ${text}` : `${words(name)} ${text}`;
   });

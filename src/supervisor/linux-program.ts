@@ -70,10 +70,12 @@ export class LinuxProgram implements Running {
       onUnsupported: (what, isProbe, executable) => this.refuse(what, isProbe, posix.basename(executable)),
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
+      onCrashSignal: () => this.watch.keepStack(),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });
     this.started = started;
+    this.watch.runningStack = started.runningStack;
     if (!(input instanceof End)) return;
     input.giveTo(this, () => {
       const sinceUs = this.host.world.nowUs - this.unreadForUs;
@@ -193,7 +195,7 @@ export class LinuxProgram implements Running {
     this.note(`crashes: ${error}`, frames[0] ?? '');
     if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
     const cause = around.crashes.credible(machine.id, code, this.startedUs);
-    around.crashed(machine.id, this.unit, error, cause, frames[0] ?? '');
+    around.crashed(machine.id, this.unit, error, cause, frames[0] ?? '', crash.inFunction);
   }
 
   private explain(ending: Ending): void {

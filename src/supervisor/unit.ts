@@ -61,7 +61,7 @@ export interface RunContext {
   /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean;
   /** What was thrown, its `code`, and where. */
-  crashed(host: number, unit: Unit, error: string, code: string, site: string): void;
+  crashed(host: number, unit: Unit, error: string, code: string, site: string, inFunction?: string): void;
   /** A program has ended with a code other than 0, and nobody had told it to stop. */
   failed(host: number, unit: Unit, code: number): void;
   refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;

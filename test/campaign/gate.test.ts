@@ -128,6 +128,7 @@ describe('policies that keep it shut, each rule once', () => {
     ],
     ['waiver-expired', policy(`${WAIVER}2026-11-20}\n`), evidence([run(), failure])],
     ['waiver-unused', policy(`${WAIVER}2026-12-31}\n`), evidence()],
+    ['too-many-waived', policy(`${WAIVER}2026-12-31}\n`), evidence([run(), failure, failure, failure, failure])],
     ['verdict-not-allowed', policy('allow: [vacuous]\ninconclusive_max: 50%\n'), evidence([run(), vague('excused')])],
     [
       'too-many-inconclusive',

@@ -145,8 +145,9 @@ describe('policies that keep it shut, each rule once', () => {
   ];
 
   it('are one for each rule', () => {
-    // Only a user's system can do no work: test/system/no-work.test.ts has that case.
-    expect(cases.map(([rule]) => rule)).toEqual(GATE_RULES.filter((rule) => rule !== 'no-work'));
+    // These apply only to users' systems, whose tests have their cases.
+    const ofUsers = ['no-work', 'too-many-waived'];
+    expect(cases.map(([rule]) => rule)).toEqual(GATE_RULES.filter((rule) => !ofUsers.includes(rule)));
   });
 
   it.each(cases)('%s: exit code %i', async (rule, wanted, policy, changes) => {

@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -45,6 +45,8 @@ it('--all lists each failure once, and an accepted failure hides no other of the
     expect([code, out]).toEqual([1, expect.stringMatching(/(fails:|INV-AT-END @) new/)]);
   }
   expect(firedrillIn(cwd, 'accept', failures[1].bundle, '--reason', 'later').code).toBe(0);
+  expect(firedrillIn(cwd, ...GATE)).toMatchObject({ code: 1, out: expect.stringContaining('too-many-waived') });
+  appendFileSync(join(cwd, 'gate.yaml'), 'waived_max: 100%\n');
   for (const command of sweep([GATE], [EXPLORE, FUZZ, GATE])) {
     const { code, out, err } = firedrillIn(cwd, ...command);
     expect([code, out + err]).toEqual([0, expect.stringContaining('a: "b" # c')]);

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import type { System } from '../../src/engine/system.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { endOf, type Moment, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
 import { type Json, LEASE_MS, REFUSED } from './stores.ts';
@@ -78,8 +80,13 @@ describe('each member owes its data', () => {
     [['host.power-loss'], 'across a power loss'],
   ])('with the faults %j, the last restart loses data %s', async (faults, circumstance) => {
     const answer = slow('n1 n2 n3', 0, { read: [] });
-    const { findings } = await resultOfSketch({ answer, more: { faults } });
-    expect(findings[0]!.args).toMatchObject({ circumstance });
+    const result = await resultOfSketch({ answer, more: { faults } });
+    expect(result.findings[0]!.args).toMatchObject({ circumstance });
+    // Earlier versions called both a power loss, and users have stored that.
+    const failure = failuresOf({ id: 'store', hosts: () => [] } as unknown as System, result)[0]!;
+    const { scenario, signature } = failure.key;
+    expect(waives({ scenario, signature, circumstance: 'across a power loss' }, failure)).toBe(true);
+    expect(waives({ scenario, signature: `${signature}: across a power loss` }, failure)).toBe(true);
   });
 });
 

@@ -64,6 +64,7 @@ it('two bugs with one symptom are two findings, and an earlier waiver covers bot
   expect([circumstance, lost.key]).toEqual(['without a restart', { ...earlier, circumstance: 'across a restart' }]);
   expect([stale, lost].map((each) => waives(stale.key, each))).toEqual([true, false]);
   expect([stale, lost].map((each) => waives(earlier, each))).toEqual([true, true]);
+  expect(waives({ ...earlier, circumstance: 'across a power loss' }, lost)).toBe(false);
   // A campaign keeps them apart too, under names that a waiver can use.
   expect(lost.row.signature).toBe(`${earlier.signature}: across a restart`);
   expect([stale, lost].map((each) => waives({ ...earlier, signature: lost.row.signature }, each))).toEqual([

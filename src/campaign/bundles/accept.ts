@@ -2,11 +2,9 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Accepted } from '../accepted.ts';
-import { type FailureKey, failuresOf, WAIVER } from '../waivers.ts';
+import { FAILURE_KEY, type FailureKey, failuresOf } from '../waivers.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
 import { readBundle, readIntact } from './bundle.ts';
-
-const KEY = WAIVER.pick({ scenario: true, signature: true, code: true, detail: true, circumstance: true });
 
 /**
  * `explore` names the failure in its bundles, because the system of a test cannot be loaded by a command. Any other
@@ -17,7 +15,7 @@ export async function failureIn(
   accepted: Accepted,
   runPlan: () => Promise<RunPlanFunction>,
 ): Promise<FailureKey> {
-  const named = KEY.safeParse(readIntact(path).content['failure']);
+  const named = FAILURE_KEY.safeParse(readIntact(path).content['failure']);
   if (named.success) return named.data;
   const { plan, expected } = readBundle(path);
   if (expected.verdict !== 'failed')

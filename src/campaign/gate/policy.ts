@@ -141,6 +141,7 @@ export const policySchema = z.strictObject({
     )
     .optional(),
   waivers: z.array(waiver).default([]),
+  waived_max: fraction.default(0.75).describe('the share of runs that may end in a waived or accepted failure'),
   accepted: z
     .strictObject({
       coverage_loss_max: fraction.default(0),

@@ -1,3 +1,4 @@
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { runName } from '../../plan/run-name.ts';
 import { covers } from '../signature.ts';
 import { hasExpired, type Waiver, waives } from '../waivers.ts';
@@ -19,6 +20,7 @@ export const GATE_RULES = [
   'canary-survived',
   'waiver-expired',
   'waiver-unused',
+  'too-many-waived',
   'verdict-not-allowed',
   'too-many-inconclusive',
   'recovery-too-slow',
@@ -48,6 +50,7 @@ export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateRea
     ...missingRuns(evidence),
     ...survivingCanaries(evidence),
     ...waiverReasons(policy, evidence),
+    ...mostlyWaived(policy, evidence),
     ...inconclusiveRuns(policy, evidence),
     ...lateRuns(policy, evidence),
     ...uncovered(policy, evidence),
@@ -166,6 +169,25 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures 
     reasons.push(reason('waiver-unused', `${what}: ${why}; remove the waiver`));
     return reasons;
   });
+}
+
+/** A run ends at its first failure, so a waived run shows little. Derived runs seek failures out, and are left out here. */
+function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  if (evidence.systems?.every(({ id }) => isBuiltIn(id))) return [];
+  const waivers = waiversOf(policy, evidence);
+  const judged = evidence.runs.filter(
+    (run) => run.derived === undefined && (run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected)),
+  );
+  const check = (what: string, runs: readonly GateRun[]): GateReason[] => {
+    const waived = runs.filter((run) => isWaived(waivers, run));
+    if (waived.length <= policy.waived_max * runs.length) return [];
+    const share = `${waived.length} of ${runCount(runs.length)} of ${what} ended in an accepted failure`;
+    const limit = `which may hide others; the limit (waived_max) is ${percent(policy.waived_max)}`;
+    return [reason('too-many-waived', `${share}, ${limit}`, waived[0]!.again)];
+  };
+  const generated = judged.filter(({ variant }) => variant === 'swarm');
+  const reasons = [...Map.groupBy(generated, ({ scenario }) => scenario)].flatMap(([id, runs]) => check(id, runs));
+  return reasons.length > 0 ? reasons : check('this gate', judged);
 }
 
 function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, { runs }: GateEvidence): GateReason[] {

@@ -2,7 +2,7 @@ import { Accepted, todayInUtc } from '../../campaign/accepted.ts';
 import { addWaiver } from '../../campaign/accepted-file.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { failureIn } from '../../campaign/bundles/accept.ts';
-import { isDay, keyText } from '../../campaign/waivers.ts';
+import { isDay, waiverText } from '../../campaign/waivers.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -26,6 +26,8 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   const waiver = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
   const added = addWaiver(file, waiver);
   if (json) out.stdout(`${JSON.stringify({ version: 1, file, added, waiver }, null, 2)}\n`);
-  else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${keyText(key)}\n`);
+  else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${waiverText(key)}\n`);
+  if ((key.needs?.length ?? 0) > 1)
+    out.stderr('The entry covers only runs with all of its `needs`. Remove those that the bug does not need.\n');
   return EXIT.expected;
 }

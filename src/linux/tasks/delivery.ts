@@ -35,6 +35,7 @@ function deliver(host: LinuxHost, thread: Thread, signal: PendingSignal): void {
   const { process } = thread;
   const action = handlerOf(thread, signal.number);
   if (isIgnored(process, signal.number)) return;
+  if (signal.number === SIGNAL.SIGABRT) process.job.launch.onCrashSignal?.();
   if (action !== undefined) {
     if (!enterHandler(thread, signal, action)) endProcess(host, process, SIGNAL.SIGSEGV);
   } else if (STOPPING.includes(signal.number)) {
@@ -45,6 +46,7 @@ function deliver(host: LinuxHost, thread: Thread, signal: PendingSignal): void {
 
 /** A signal that the thread's own instruction has caused can be neither blocked nor ignored. */
 export function deliverFault(host: LinuxHost, thread: Thread, number: number): void {
+  thread.process.job.launch.onCrashSignal?.();
   if (number === SIGNAL.SIGSEGV) thread.isHandlingFault = true;
   if (handlerOf(thread, number) === undefined || thread.blocked & bitOf(number))
     endProcess(host, thread.process, number);

@@ -1,7 +1,7 @@
 import { MEANINGS } from '../../engine/meanings.ts';
 import { type FailedRun, NOTE } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
-import type { Finding } from '../../plan/result.ts';
+import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { factsOf, factText } from '../findings.ts';
 import { cut } from './words.ts';
@@ -34,7 +34,7 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
     (each) => each !== undefined && namesIn(each).every((name) => name in args || name === 'site'),
   );
   const used = namesIn(template ?? '');
-  const rest = Object.fromEntries(Object.entries(args).filter(([name]) => ![...used, ...SILENT].includes(name)));
+  const rest = Object.fromEntries(shownArgs(args).filter(([name]) => ![...used, ...SILENT].includes(name)));
   const facts = factsOf(rest, nameOf).map((fact) => cut(fact.trim(), 300));
   const [, program, code] = /^(.+) exits with (\d+)$/.exec(site) ?? [];
   if (program !== undefined) {

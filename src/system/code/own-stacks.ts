@@ -1,4 +1,4 @@
-/** The user's own functions on the stacks of a Linux program. Only recorded runs ask for them. */
+/** The user's own functions on the stacks of a Linux program. Only recorded runs and crashes ask for them. */
 import { goroutineStacks, type StackFrame, stackOf } from '../../linux/debugging/stacks.ts';
 import type { Process, Thread } from '../../linux/tasks/tasks.ts';
 import { lastAtMost } from '../../linux/tracing/breakpoints.ts';

@@ -1,7 +1,7 @@
 /** The part of a program's output that explains why it has failed. */
 
 import { diagnosisOfMigration } from '../../plan/diagnosis.ts';
-import type { RunResult } from '../../plan/result.ts';
+import { type RunResult, shownArgs } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 const ERROR = /error\b|\bERR_|exception|fatal|cannot|could not|unable|failed/i;
@@ -29,6 +29,9 @@ export function excerptOf(printed: readonly string[]): string[] {
 
 export function migrationError(name: string, result: RunResult, printed: readonly string[], remedy: string): UserError {
   const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
-  const lines = [`${name} fails: ${[site, ...Object.values(args)].join(', ')}`, ...excerptOf(printed)];
+  const lines = [
+    `${name} fails: ${[site, ...shownArgs(args).map(([, value]) => value)].join(', ')}`,
+    ...excerptOf(printed),
+  ];
   return new UserError(lines.join('\n  '), remedy, diagnosisOfMigration(result.findings[0]));
 }

@@ -36,7 +36,7 @@ export function contradictionOf({ records }: FailedRun): OperationEvent[] {
 
 /** Lets a host's disk say what each power loss takes. */
 export function noteLosses(world: World, { disk, id }: Machine): void {
-  if (world.trace.recording) disk.onLoss = (what) => leaveNote(world, LOSS + what.replaceAll(' /app/', ' '), id);
+  if (world.trace.recording) disk.watchLosses((what) => leaveNote(world, LOSS + what.replaceAll(' /app/', ' '), id));
 }
 
 export const lossNotes = (run: FailedRun) => notesOf(run, LOSS);
