@@ -16,6 +16,7 @@ export type Counted =
   | 'site'
   | 'point'
   | 'tried'
+  | 'overlap'
   | 'total';
 
 export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;

@@ -27,7 +27,7 @@ import type { Workload } from '../system/definition/cluster.ts';
 import { ADMIN, adapterName, clientNames, lanesOf, WATCHER } from '../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import { noteAnomaly } from '../system/explain/notes.ts';
-import { ACTION_TIMEOUT, PLANNER_SETTINGS } from '../system/planner/strategy.ts';
+import { ACTION_TIMEOUT, KEEPS_LEASE, PLANNER_SETTINGS, WATCH_SKIPS } from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { type Action, Circumstances } from './circumstances.ts';
@@ -124,6 +124,7 @@ export class WorkloadClients {
       shape,
       (option, odds) => Boolean(option) && (isFirst || (isVaried && shape.chance(1, odds))),
     );
+    if (plan.settings?.[KEEPS_LEASE] === 1) this.script.keepLease?.();
     this.loyalty = shape.pick([2, 8, 64]);
     this.clients = clientsOf(engine, workload, members.asked);
     const activeNames = clientNames(workload).slice(0, Number(plan.settings?.['clients']) || Infinity);
@@ -376,7 +377,7 @@ export class WorkloadClients {
       client.isIdle = task === undefined && (!this.isWorking || !(isWatcher || this.active.includes(client)));
       if (task !== undefined) yield* task;
       else if (client.isIdle) yield IDLE_MS;
-      else if (isWatcher) yield* this.watchers!.turn();
+      else if (isWatcher) yield* this.watchers!.turn(Number(this.engine.plan.settings?.[WATCH_SKIPS] ?? 0));
       else if (this.pace.isBursting) yield* this.pace.burstTurn(this.script, draw, this.workload.fill === true);
       else if (this.pace.isIdle) yield IDLE_MS;
       else {

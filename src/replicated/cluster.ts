@@ -18,6 +18,7 @@ import { Demands } from './demands.ts';
 import { Ending } from './ending/ending.ts';
 import { healQuorum, isLasting } from './healed-quorum.ts';
 import { Membership } from './membership.ts';
+import { Overlaps } from './search/overlaps.ts';
 import { outlastFaults, tryActions } from './search/pace.ts';
 import { NodeStates } from './states.ts';
 
@@ -44,6 +45,7 @@ export class Cluster implements ClusterPhases {
   readonly claims: Claims;
   readonly evidence: Evidence;
   private readonly damage: DamageBudget | undefined;
+  private readonly overlaps: Overlaps | undefined;
   private readonly run: ClusterRun;
   private readonly engine: Engine;
 
@@ -66,6 +68,7 @@ export class Cluster implements ClusterPhases {
     const hasClients = workload !== undefined && world.machine(clientNames(workload)[0]!) !== null;
     this.clients = hasClients ? new WorkloadClients(run, this.nodes, this.members) : undefined;
     this.states = state === undefined ? undefined : new NodeStates(engine, evidence, this.members, properties);
+    this.overlaps = this.clients && new Overlaps(engine, this.clients, this.states);
     this.claims = new Claims(engine, evidence, properties, run.evaluate);
     this.damage = limitsDamage(definition) ? new DamageBudget(world, definition, this.members) : undefined;
     for (const host of subject.servers) noteLosses(world, world.machines[host]!);
@@ -100,6 +103,7 @@ export class Cluster implements ClusterPhases {
 
   onMark(mark: string, host: number): void {
     if (mark !== MOMENTS.election && mark !== MOMENTS.acknowledgement) return;
+    this.overlaps?.onMark(mark, host);
     const { world, nemesis } = this.engine;
     for (const [index, { after, atMs }] of (this.run.definition.strikes ?? []).entries())
       if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= nemesis.originUs + atMs * MS)

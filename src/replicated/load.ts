@@ -1,4 +1,5 @@
 /** How the load of a workload differs from seed to seed. All of it is in the plan, so that it replays and shrinks. */
+import { operationsOf } from '../engine/histories/workloads/check.ts';
 import { type FaultKind, HOUR_US, number, partOf } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
 import { fired } from '../faults/strike.ts';
@@ -10,6 +11,7 @@ import type { Definition } from '../system/definition/definition.ts';
 import { clientNames, partsOf } from '../system/definition/hosts.ts';
 import { withChosenSettings } from '../system/definition/settings.ts';
 import type { Baseline } from '../system/planner/draw.ts';
+import { KEEPS_LEASE, WATCH_SKIPS } from '../system/planner/strategy.ts';
 import { clusterOf } from './cluster.ts';
 
 /** They break nothing. They are faults so that a plan can place them with any trigger. Their target is ignored. */
@@ -66,6 +68,16 @@ function idleFault(definition: Definition<unknown>, label: string, trigger: Trig
   return { label, kind: 'load.idle', trigger, ...onFirstClient(definition), params: { forUs: Math.max(1, forUs) } };
 }
 
+/** Watchers that fall behind, and a lease that is renewed through all faults. */
+function habitsOf({ seed }: RunPlan, workload: Workload<unknown>): RunPlan['settings'] {
+  const draw = stream(seed, 'habits');
+  const operations = operationsOf(workload);
+  return {
+    ...(operations.includes('poll') && draw.chance(1, 5) && { [WATCH_SKIPS]: draw.pick([4, 16]) }),
+    ...(operations.includes('lease') && draw.chance(1, 6) && { [KEEPS_LEASE]: 1 }),
+  };
+}
+
 /** The plan with the seed's choice of settings, clients and value sizes, and sometimes with a burst or an idle stretch. */
 export function withLoad(given: RunPlan, definition: Definition<unknown>, { fromUs, untilUs }: Baseline): RunPlan {
   const plan = withChosenSettings(given, definition);
@@ -75,7 +87,7 @@ export function withLoad(given: RunPlan, definition: Definition<unknown>, { from
   const all = clientNames(workload).length;
   const clients = draw.chance(1, 4) ? draw.int(1, all) : all;
   const valueBytes = draw.chance(1, 2) ? (workload.valueBytesMax ?? 0) >> draw.pick([0, 3, 6]) : 0;
-  const settings = { ...plan.settings, clients, ...(valueBytes > 0 && { valueBytes }) };
+  const settings = { ...plan.settings, clients, ...(valueBytes > 0 && { valueBytes }), ...habitsOf(plan, workload) };
   if (plan.faults.length === 0 || plan.faults.some(({ kind }) => partOf(kind) === 'load')) return { ...plan, settings };
   const faults = [...plan.faults];
   // A change of load matters most when a fault meets it.

@@ -72,6 +72,8 @@ export interface Exercised {
   readonly readBack?: ReadBackTotals;
   /** Absent if no generated run has reached a file call of a service. */
   readonly crashPoints?: CrashPointCount;
+  /** The different pairs of a cluster's activity and a fault on a role that have met, and the actions that met any. */
+  readonly overlaps?: { readonly pairs: number; readonly actions: number; readonly disturbedActions: number };
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -116,7 +118,10 @@ export class ExerciseSum {
       }));
     const excused = this.after(workMark('excused', ''));
     const crashPoints = this.points.result();
+    const pairs = this.after(workMark('overlap', '')).length;
+    const overlaps = { pairs, actions: total('actions'), disturbedActions: total('disturbed actions') };
     const counts = {
+      ...(pairs + overlaps.actions > 0 && { overlaps }),
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       ...this.readBack.result(),
       ...(crashPoints && { crashPoints }),
@@ -228,6 +233,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
     ...readBackLines(exercised),
+    ...overlapLines(exercised),
     ...crashPointLines(exercised.crashPoints, most),
     ...excusedLines(exercised),
   ];
@@ -237,6 +243,13 @@ export function excusedLines(exercised: Pick<Exercised, 'excusedCrashes' | 'excu
   const counts = Object.entries(exercised.excusedCrashes ?? {}).map(([reason, count]) => `${count} ${reason}`);
   const lines = (exercised.excusedLines ?? []).map(({ count, reason, line }) => `  ${count} ${reason}: ${line}`);
   return counts.length === 0 ? [] : [`Excused crashes: ${counts.join(', ')}`, ...lines];
+}
+
+function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {
+  if (overlaps === undefined) return [];
+  const { pairs, actions, disturbedActions } = overlaps;
+  const ofActions = actions === 0 ? '' : `; ${disturbedActions} of ${countText(actions, 'action')} met a fault`;
+  return [`Overlaps: ${countText(pairs, 'different pair')} of a fault and an activity of the cluster${ofActions}`];
 }
 
 function faultsText(faults: Exercised['faults'], some: (items: readonly string[]) => string): string {

@@ -16,6 +16,7 @@ export const STRATEGY_NAMES = [
   'pct',
   'mix',
   'maintenance',
+  'rounds',
   'crash-points',
   'uniform',
 ] as const;

@@ -15,6 +15,7 @@ import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
+import { ABSENCES } from './overlaps.ts';
 
 const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
   'net.partition': { shape: 'isolate-one', direction: 'both' },
@@ -49,7 +50,7 @@ export class Repertoire {
     this.moves = moves;
     this.actions = maintenanceOf(ground.definition);
     this.endings = moves.allowed('process.crash', 'host.power-loss');
-    this.absences = moves.nodes.length > 1 ? moves.allowed('net.partition', 'process.pause', 'host.down') : [];
+    this.absences = moves.nodes.length > 1 ? moves.allowed(...ABSENCES) : [];
     this.hasCrashPoints = this.endings.length > 0 && new CrashPlans(ground).areWanted;
   }
 
@@ -79,8 +80,8 @@ export class Repertoire {
   };
 
   /** Hits a node at one of its next crash points, before it has passed about `within` different ones. */
-  crashSoon(script: Script, trigger: Trigger, target: Target, within: number): string {
-    return script.add(SWEEP, trigger, target, { within });
+  crashSoon(script: Script, trigger: Trigger, target: Target, within: number, only?: string): string {
+    return script.add(SWEEP, trigger, target, { within, ...(only && { only }) });
   }
 
   /** Interrupts a node at once, or a few file calls later. */

@@ -3,8 +3,8 @@
  * and the kinds of faults are random. docs/internals/strategies.md lists them.
  */
 import { EVERYBODY, following, inLine, next, REACHER } from '../../faults/script.ts';
+import type { Target } from '../../plan/plan.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS, ROLES } from '../../system/definition/roles.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
@@ -91,17 +91,32 @@ const IGNORANT_QUORUM: Situation = {
   },
 };
 
-/** A member is removed under load, the other actions get their chance to bring it back, and the leader is hit meanwhile. */
-const REPLACED_MEMBER: Situation = {
-  isPossible: ({ ground, moves }) =>
-    moves.nodes.length > 2 && ground.definition.faults?.includes(`${ACTION}${REMOVE}`) === true,
+/**
+ * A node is hit at a crash point while a minority is away. It must then form the quorum with that minority, before the
+ * nodes that know more can repair what it has lost.
+ */
+const UNREPAIRED: Situation = {
+  hasFirstSettings: true,
+  isPossible: (repertoire) => IGNORANT_QUORUM.isPossible(repertoire) && repertoire.hasCrashPoints,
   write(script, repertoire) {
     const { draw } = script;
-    const host = draw.pick(repertoire.moves.nodes);
-    const steps = [script.add(ACTION + REMOVE, repertoire.early(script), onHost(host), {})];
-    for (const name of repertoire.actions)
-      steps.push(repertoire.act(script, name, following(steps.at(-1)!, draw.int(0, SECOND)), host));
-    repertoire.hit(script, repertoire.moves.kinds, following(draw.pick(steps), script.soon()), ROLES.leader);
+    const { moves, absences, endings } = repertoire;
+    const minority = (moves.nodes.length - 1) >> 1;
+    let start = repertoire.early(script);
+    for (let left = 3; left > 0; left--) {
+      const [victim, ...others] = draw.shuffle(moves.nodes).map(onHost) as [Target, ...Target[]];
+      const behind = others
+        .slice(-minority)
+        .map((node) => repertoire.hit(script, absences, start, node, moves.longestUs));
+      const written = next(MOMENTS.acknowledgement, behind[0]!, 0, draw.int(1, 4));
+      const isTwice = endings.length > 1 && draw.chance(1, 2);
+      let hit = repertoire.crashSoon(script, written, victim, draw.pick([4, 16]), isTwice ? 'kill' : undefined);
+      if (isTwice) hit = repertoire.crashSoon(script, following(hit), victim, draw.pick([4, 16]), 'power');
+      script.end(behind, following(hit));
+      const lastsUs = draw.int(2, 5) * SECOND;
+      for (const node of others.slice(0, minority)) repertoire.hit(script, absences, following(hit), node, lastsUs);
+      start = following(hit, Math.min(lastsUs, moves.longestUs) + SECOND);
+    }
   },
 };
 
@@ -168,49 +183,13 @@ const HASTY_RESTARTS: Situation = {
   },
 };
 
-/** One kind of fault comes and goes, each time for about as long as a timeout. Jepsen and TigerBeetle's VOPR work so. */
-const ON_AND_OFF: Situation = {
-  isPossible: canLoseNode,
-  write(script, repertoire, visit) {
-    const { draw } = script;
-    const { moves, absences, workUs } = repertoire;
-    const kind = absences[visit % absences.length]!;
-    for (let atUs = 0; atUs < 2 * workUs; atUs += draw.int(100, 1_000) * MS) {
-      const lastsUs = draw.int(300, 2_500) * MS;
-      repertoire.hit(script, [kind], moves.after(atUs), inLine(draw.pick([0, 0, 1])), lastsUs);
-      atUs += lastsUs;
-    }
-  },
-};
-
-/**
- * A node catches up while its disk lags, as with the sleeping failpoints of etcd's robustness tests. The leader goes
- * meanwhile, so the node is needed for a quorum. Then it ends, and may have promised more than it has stored.
- */
-const SLOW_CATCH_UP: Situation = {
-  isPossible: (repertoire) => IGNORANT_QUORUM.isPossible(repertoire) && canRestart(repertoire),
-  write(script, repertoire) {
-    const { draw } = script;
-    const { moves, absences } = repertoire;
-    const host = draw.pick(moves.nodes);
-    const lastsUs = Math.min(moves.longestUs, draw.int(1_500, 3_000) * MS);
-    const back = following(repertoire.hit(script, absences, repertoire.early(script), onHost(host), lastsUs), lastsUs);
-    const brakes = moves.allowed('disk.slow', 'thread.delay');
-    if (brakes.length > 0) repertoire.hit(script, brakes, back, onHost(host), 3 * SECOND);
-    const gone = repertoire.hit(script, absences, back, ROLES.leader, draw.int(2, 4) * SECOND);
-    const end = repertoire.interruptRecovery(script, gone, host);
-    script.end([gone], following(end));
-    repertoire.hit(script, absences, following(end), ROLES.leader, 2 * SECOND);
-  },
-};
-
 /** In the order in which a search takes them. Those with many variants stand here more than once. */
 const TABLE: readonly Situation[] = [
   SUDDEN_END,
   LONG_FAULT,
   FAR_BEHIND,
   IGNORANT_QUORUM,
-  REPLACED_MEMBER,
+  UNREPAIRED,
   LONG_FAULT,
   FAR_BEHIND,
   SHORT_TERMS,
@@ -220,9 +199,8 @@ const TABLE: readonly Situation[] = [
   LONG_FAULT,
   FAR_BEHIND,
   HASTY_RESTARTS,
-  ON_AND_OFF,
   FAR_BEHIND,
-  SLOW_CATCH_UP,
+  UNREPAIRED,
   LONG_FAULT,
 ];
 

@@ -1,16 +1,19 @@
 /** The strategies of a system with a workload, and their shares of the seeds. */
+
 import { FaultScript, REACHER } from '../../faults/script.ts';
 import { branch } from '../../faults/search/branch.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { ROLES } from '../../system/definition/roles.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
-import { ACTION_TIMEOUT, type ClusterSearch, type Ground } from '../../system/planner/strategy.ts';
+import { ACTION_TIMEOUT, type ClusterSearch, type Ground, type Strategy } from '../../system/planner/strategy.ts';
 import { withLoad } from '../load.ts';
 import { forCluster, withLastingFaults } from '../plans.ts';
 import { actionTimeoutMs, maintenance } from './maintenance.ts';
+import { OverlapTable } from './overlap-table.ts';
 import { withReasonToRead } from './read-errors.ts';
 import { Repertoire } from './repertoire.ts';
+import { anyOverlap, type Chooser, overlapsOf, rounds } from './rounds.ts';
 import { stormOf } from './situations.ts';
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
@@ -24,11 +27,18 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   const { actions, interrupt, interruptSoon } = repertoire;
   const storm = stormOf(repertoire, 3);
   const settings = { [ACTION_TIMEOUT]: actionTimeoutMs(repertoire) };
+  const overlaps = overlapsOf(repertoire);
+  const inRounds = (choose: Chooser): Strategy =>
+    moves.strategy('rounds', 2, (script) => rounds(script, repertoire, choose), settings);
   return {
     ...common,
+    ...(overlaps.length > 0 && {
+      deriver: (planOf) => new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed)),
+    }),
     strategies: [
       moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire), settings),
       ...(storm ? [storm] : []),
+      ...(overlaps.length > 0 ? [inRounds(anyOverlap)] : []),
       moves.strategy('ordeal', 1, (script) => ordeal(script, repertoire)),
       moves.mix(actions.map((name) => moves.of(ACTION + name))),
     ],

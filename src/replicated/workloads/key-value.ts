@@ -10,14 +10,15 @@ const LEASES_MAX = 4;
 const LIVE_LEASES_MAX = 2;
 
 export class KeyValueScript implements Script {
-  readonly leaseMs: number | undefined;
+  leaseMs: number | undefined;
+  private readonly offeredLeaseMs: number | undefined;
   private readonly fresh: () => string;
   private readonly keys: string[];
   /** Keys that get no further value, so that nothing hides what a snapshot or a compaction does to old data. */
   private readonly retired: string[] = [];
   private readonly retiredMax: number;
   private readonly mix: readonly string[];
-  private readonly leases: Leases | undefined;
+  private leases: Leases | undefined;
   private readonly recent = new Map<string, readonly string[]>();
   private lastWritten = 'k1';
   private isInDoubt = false;
@@ -37,9 +38,16 @@ export class KeyValueScript implements Script {
     );
     this.leases = uses(workload.leaseMs, 4) ? new Leases(fresh) : undefined;
     this.leaseMs = this.leases && workload.leaseMs;
+    this.offeredLeaseMs = workload.leaseMs;
+  }
+
+  keepLease(): void {
+    this.leaseMs = this.offeredLeaseMs;
+    if (this.leaseMs !== undefined) this.leases = new Leases(this.fresh, true);
   }
 
   *turn(draw: Stream): Steps {
+    if (this.leases !== undefined) yield* this.leases.renewKept();
     if (this.leases !== undefined && draw.chance(1, 3)) yield* this.leases.turn(draw);
     // After a failure the newest write is the likeliest to be lost, and another put would hide that.
     const looksBack = this.isInDoubt && draw.chance(3, 4);
@@ -118,10 +126,17 @@ export class KeyValueScript implements Script {
 class Leases {
   private readonly fresh: () => string;
   private readonly granted: { readonly key: string; renewals: number; isGone: boolean }[] = [];
+  private readonly keepsOne: boolean;
   private asked = 0;
 
-  constructor(fresh: () => string) {
+  constructor(fresh: () => string, keepsOne = false) {
     this.fresh = fresh;
+    this.keepsOne = keepsOne;
+  }
+
+  *renewKept(): Steps {
+    const kept = this.keepsOne ? this.granted.find(({ isGone }) => !isGone) : undefined;
+    if (kept !== undefined) yield { op: 'renew', key: kept.key };
   }
 
   *turn(draw: Stream): Steps {

@@ -6,6 +6,8 @@ export type Steps<Result = void> = Generator<WorkloadInput | number, Result, Att
 
 /** What the clients of one workload do. */
 export interface Script {
+  /** From now on the oldest lease is renewed in every turn. */
+  keepLease?(): void;
   /** One client's next operation, with those that belong to it. */
   turn(draw: Stream): Steps;
   /** One write of a burst. */

@@ -58,6 +58,7 @@ export class Watchers {
   /** The watchers that read all history once more, and then end. */
   private readonly replays = new Set<Watcher>();
   private opened = 0;
+  private turns = 0;
 
   constructor(workload: WorkloadKind, client: Watchers['client'], members: Membership, hasRoaming: boolean) {
     this.client = client;
@@ -68,14 +69,17 @@ export class Watchers {
     if (hasRoaming) this.add(members.asked[0]!, client.draw.pick(this.partitions), true);
   }
 
-  *turn(): Steps {
+  /** Slow watchers leave out `skips` turns between their polls, so that changes pile up for them. */
+  *turn(skips: number): Steps {
     const { draw } = this.client;
+    const polls = this.turns++ % (skips + 1) === 0;
     for (const watcher of this.watchers) {
       if (watcher.name === undefined) {
         const isAsked = watcher.isRoaming || this.members.asked.includes(watcher.node);
         if (isAsked && draw.chance(1, watcher.isRoaming ? 4 : 2)) yield* this.open(watcher);
         continue;
       }
+      if (!polls) continue;
       yield* this.poll(watcher);
       if (!watcher.isRoaming || draw.chance(2, 3)) continue;
       yield* this.close(watcher);

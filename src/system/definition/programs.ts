@@ -46,7 +46,7 @@ export interface Program {
   readonly tools?: readonly string[];
   /** Further real folders that its Linux programs may read, by absolute path. */
   readonly mounts?: readonly string[];
-  /** How many cores its Linux programs see. The default is 1. */
+  /** How many cores its Linux programs see. The default is 1, and some seeds give a Go program 2. */
   readonly cores?: number;
   /** With false, its Linux programs find no io_uring and must fall back. The default is true. */
   readonly ioUring?: boolean;

@@ -14,6 +14,9 @@ import { CrashPoints } from './crash-points/crash-points.ts';
 import { PROGRAM_FAULT_KINDS, type ProgramHosts } from './fault-kinds.ts';
 import { ThreadDelays } from './thread-delays.ts';
 
+/** The setting for the host whose Go programs get two cores. On one, Go runs no other goroutine while a thread is held. */
+export const TWO_CORES = 'twoCoresOnHost';
+
 /** glibc waits so long for a name server. */
 const RESOLVER_US = 5 * SECOND;
 
@@ -27,6 +30,7 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   installations: readonly Installation[] = [];
   readonly engine: Engine;
   readonly outages: ProgramHosts['outages'] = new Map();
+  readonly goHosts = new Set<number>();
   readonly named = new Set<number>();
 
   constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
@@ -46,6 +50,13 @@ export class ProgramFaults implements Conditions, ProgramHosts {
     for (const { kind, canHit } of PROGRAM_FAULT_KINDS)
       exposed[kind] = this.installations.flatMap((each, host) => (canHit(each, host, this) ? [host] : []));
     return exposed;
+  }
+
+  /** The cores of a Go program for which the definition names none. */
+  coresOfGo(host: number): number {
+    const { settings, cluster } = this.engine.plan;
+    if (host < cluster.replicaCount) this.goHosts.add(host);
+    return settings?.[TWO_CORES] === host ? 2 : 1;
   }
 
   threadDelayUs(host: number, isOnDisk: boolean): Us {

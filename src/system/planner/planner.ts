@@ -4,6 +4,7 @@
  */
 
 import { hash } from 'node:crypto';
+import type { Deriver } from '../../engine/deriver.ts';
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { Generator, System } from '../../engine/system.ts';
 import { weighted } from '../../faults/search/moves.ts';
@@ -68,17 +69,17 @@ type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learn
 
 export function plannerOf(planning: Planning): Planner {
   const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
-  const { strategies, branch } = searchOf(planning);
+  const { strategies, branch, deriver } = searchOf(planning);
   const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
   const crashPlans = new CrashPlans(planning);
+  const finished: Step = (plan) => crashPlans.counting(steps.reduce((each, step) => step(each), plan));
   const planOf = (name: string, seed: number, turn: number): RunPlan => {
     const boot = sharedBoot?.settingsOf(seed);
     const strategy = (boot === undefined ? strategies : afterBoot!).find((each) => each.name === name)!;
     let plan = withEpisodes((each) => strategy.plan(blank(each), turn), seed, episodes);
     if (boot !== undefined) plan = { ...plan, settings: { ...plan.settings, ...boot } };
-    for (const step of [...(name === SWARM ? [...swarmSteps, crashPlans.hitting, crashPlans.tearing] : []), ...steps])
-      plan = step(plan);
-    return crashPlans.counting(plan);
+    if (name === SWARM) for (const step of [...swarmSteps, crashPlans.hitting, crashPlans.tearing]) plan = step(plan);
+    return finished(plan);
   };
   const draw = (seed: number): RunPlan => {
     const { name, turn } = turnOf(strategies, seed);
@@ -92,6 +93,10 @@ export function plannerOf(planning: Planning): Planner {
     derivers: () => [new CrashTable(crashPlans, true)],
   };
   const generators = [{ name: 'portfolio', share: 1, draw }, ...named, ...(crashPlans.areWanted ? [exhaustive] : [])];
+  const derivers = (): Deriver[] => [
+    ...(crashPlans.areWanted ? [new CrashTable(crashPlans, false)] : []),
+    ...(deriver ? [deriver((strategy, seed) => finished(strategy.plan(blank(seed), 0)))] : []),
+  ];
   const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
     hastened(plan, (sharedBootOf(plan) ? sharedBoot!.stage : planning).baseline);
@@ -100,10 +105,8 @@ export function plannerOf(planning: Planning): Planner {
     branch,
     hasten,
     generators,
-    ...(crashPlans.areWanted && {
-      derivers: () => [new CrashTable(crashPlans, false)],
-      planningDigest: digestOf(definition),
-    }),
+    derivers,
+    ...(crashPlans.areWanted && { planningDigest: digestOf(definition) }),
     ...(definition.workload && hasFaults && { learning: digestOf(definition) }),
   };
 }
@@ -128,12 +131,14 @@ function turnOf(strategies: readonly Strategy[], seed: number): { name: string; 
   return { name, turn: round * share + order.slice(0, place).filter((each) => each.name === name).length };
 }
 
-function searchOf(stage: Stage): { strategies: Strategy[]; branch: NonNullable<System['branch']> } {
+type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'branch'>> & Pick<ClusterSearch, 'deriver'>;
+
+function searchOf(stage: Stage): StageSearch {
   const { definition, baseline, traffic, replication, withServerFaults = (plan) => plan } = stage;
   const aimed = new Aimed(definition, baseline, traffic);
   const moves = new Moves(stage);
   const ofCluster = replication?.search(stage, moves) ?? NO_CLUSTER;
-  const { aim, complete } = ofCluster;
+  const { aim, complete, deriver } = ofCluster;
   const swarm: Step = (blank) => aim(aimed.draw(blank));
   const uniform: Step = (blank) =>
     aim({ plan: drawPlan(blank, definition, { ...baseline, marks: [] }), unaimed: new Set() });
@@ -143,11 +148,13 @@ function searchOf(stage: Stage): { strategies: Strategy[]; branch: NonNullable<S
     { name: 'uniform', share: 0, plan: uniform },
     ...(ofCluster.strategies ?? (moves.any.length > 0 ? [moves.mix([])] : [])),
   ];
+  const completed = (strategy: Strategy): Strategy => ({
+    ...strategy,
+    plan: (blank, turn) => withServerFaults(withStrikes(complete(strategy.plan(blank, turn)), definition)),
+  });
   return {
-    strategies: strategies.map((each) => ({
-      ...each,
-      plan: (blank, turn) => withServerFaults(withStrikes(complete(each.plan(blank, turn)), definition)),
-    })),
+    strategies: strategies.map(completed),
+    ...(deriver && { deriver: (planOf) => deriver((strategy, seed) => planOf(completed(strategy), seed)) }),
     branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
   };
 }

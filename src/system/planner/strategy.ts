@@ -1,3 +1,4 @@
+import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Definition } from '../definition/definition.ts';
@@ -27,7 +28,8 @@ export interface ClusterSearch {
   /** Aims randomly generated faults at roles and elections. */
   aim(generated: Generated): RunPlan;
   readonly complete: Step;
-  /** Only a system with a workload has these two. */
+  /** Only a system with a workload has these three. */
+  deriver?(planOf: (strategy: Strategy, seed: number) => RunPlan): Deriver;
   readonly strategies?: readonly Strategy[];
   readonly branch?: NonNullable<System['branch']>;
 }
@@ -41,4 +43,10 @@ export const CALM = 'calmUs';
 /** The setting for how long an action may take. While one waits for a node that has lost power, no other can begin. */
 export const ACTION_TIMEOUT = 'actionMs';
 
-export const PLANNER_SETTINGS = { [CALM]: 0, [ACTION_TIMEOUT]: 20_000 };
+/** The setting for how many turns the watchers of a workload leave out between their polls. */
+export const WATCH_SKIPS = 'watchSkips';
+
+/** With this setting, one lease is renewed for as long as the clients work. */
+export const KEEPS_LEASE = 'keepsLease';
+
+export const PLANNER_SETTINGS = { [WATCH_SKIPS]: 0, [KEEPS_LEASE]: 0, [CALM]: 0, [ACTION_TIMEOUT]: 20_000 };

@@ -119,8 +119,12 @@ export function onHost(host: LinuxHost): void {
   if (conditions instanceof ProgramFaults) conditions.code.attach(host);
 }
 
+function usualCores({ conditions, machine }: LinuxHost['surroundings'], isGo: boolean): number {
+  return isGo && conditions instanceof ProgramFaults ? conditions.coresOfGo(machine.id) : 1;
+}
+
 export function commandsOf(argv: readonly string[] | undefined, options: Options, project: Project): Commands {
-  const { tools = [], mounts = [], cores = 1, ioUring, packages } = options;
+  const { tools = [], mounts = [], cores, ioUring, packages } = options;
   const addon = tracer();
   const root = resolve(project.mounts.real(HOME)!);
   const named = [...(argv?.slice(0, 1) ?? []), ...tools].map((name) => [name, locate(name, root, options)] as const);
@@ -134,7 +138,8 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
     if (real && existsSync(real)) tree.loaded.set(isWithin(path, HOME) ? path : realpathSync(path), real);
   }
   // This rejects a truncated file, which Linux would start and then kill with SIGBUS.
-  for (const real of tree.loaded.values()) binaryAt(real);
+  const binaries = [...tree.loaded.values()].map(binaryAt);
+  const isGo = argv !== undefined && binaries[0]?.isGo === true;
   return {
     argv,
     tree,
@@ -145,7 +150,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
     start: (host, launch) =>
       start(
         host,
-        { addon, tree, cores, onHost, path: located.get(launch.argv[0]!)!.path },
+        { addon, tree, cores: cores ?? usualCores(host, isGo), onHost, path: located.get(launch.argv[0]!)!.path },
         { ...launch, packages, ioUring, env: { ...usual, ...ASSERTION_VARIABLES, ...launch.env } },
       ),
     files: () =>

@@ -117,7 +117,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   override get baseline(): Baseline {
-    return { ...super.baseline, exposed: this.faults.exposed, lastFileCallUs: this.faults.points.lastCallUs };
+    const { exposed, points, goHosts } = this.faults;
+    return { ...super.baseline, exposed, lastFileCallUs: points.lastCallUs, goHosts: [...goHosts] };
   }
 
   protected override beforeHealing(): void {

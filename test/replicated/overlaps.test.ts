@@ -1,0 +1,83 @@
+import { expect, it } from 'vitest';
+import { strategyOf } from '../../src/campaign/strategy.ts';
+import type { System } from '../../src/engine/system.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import { OverlapTable } from '../../src/replicated/search/overlap-table.ts';
+import { markOf, type Overlap } from '../../src/replicated/search/overlaps.ts';
+import { ExerciseSum } from '../../src/report/exercised.ts';
+import { stream } from '../../src/sim/random.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { sketched } from './members-store.ts';
+import { richSystem } from './rich-stores.ts';
+import { LEASE_MS } from './stores.ts';
+
+const FAULTS = ['process.crash', 'process.pause', 'net.partition', 'net.degrade', 'action.tidy'];
+const cluster = () => systemOf(sketched({ more: { faults: FAULTS, durationMs: 3_000 } }));
+const run = (system: System, plan: RunPlan) => runOn(system, plan, { recording: false });
+
+function fault(kind: string, host: number, atMs: number, forMs = 0): FaultPlan {
+  const place = { trigger: { kind: 'at', atUs: atMs * 1_000 }, target: { kind: 'hosts', hosts: [host] } } as const;
+  return { ...place, label: `at-${atMs}`, kind, durationUs: forMs * 1_000, params: {} };
+}
+
+it('a run counts the faults that meet an action or a catch-up, and no others', async () => {
+  const system = await cluster();
+  const faults = [
+    fault('action.tidy', 0, 300),
+    fault('process.pause', 2, 600, 400),
+    fault('action.tidy', 0, 700),
+    fault('process.crash', 2, 1_200),
+    fault('process.crash', 1, 2_500),
+  ];
+  const { result } = await run(system, { ...system.draw(1), faults });
+  expect(result.reached.filter(([mark]) => mark.startsWith('work:overlap'))).toEqual([
+    ['work:overlap action.tidy process.pause follower', 1],
+    ['work:overlap catch-up process.crash lagging', 1],
+  ]);
+  expect(new ExerciseSum().add(result).result().lines.join('\n')).toContain('1 of 2 actions met a fault');
+});
+
+it('rounds have delays between peers and several bursts, and some restart nothing', async () => {
+  const system = await cluster();
+  const plans = Array.from({ length: 20 }, (_, seed) => strategyOf('rounds', { system })(seed + 1));
+  const countsOf = (kind: string) => plans.map(({ faults }) => faults.filter((each) => each.kind === kind).length);
+  expect(plans.flatMap(({ faults }) => faults.map(({ params }) => params['links']))).toContain('peers');
+  expect(Math.max(...countsOf('load.burst'))).toBeGreaterThan(1);
+  expect(new Set(countsOf('process.crash').map(Boolean)).size).toBe(2);
+  const { result } = await run(system, plans[0]!);
+  expect(result.verdict).toBe('passed');
+  expect(new ExerciseSum().add(result).result().overlaps!.pairs).toBeGreaterThan(3);
+});
+
+it('the search goes for the pair that has met least, also in the next campaign', () => {
+  const pairs = ['process.pause', 'disk.slow'].map((kind): Overlap => ({ activity: 'election', kind, role: 'leader' }));
+  const chosen: string[] = [];
+  const newTable = () =>
+    new OverlapTable(pairs, (choose, seed) => {
+      chosen.push(choose(pairs, stream(seed, 'test')).kind);
+      return {} as RunPlan;
+    });
+  const first = newTable();
+  const lesson = { verdict: 'passed', reason: '', property: '', derived: undefined, plan: () => ({}) as RunPlan };
+  first.learn({ ...lesson, reached: [[markOf(pairs[0]!), 1]] });
+  const next = newTable();
+  next.recall(first.memory());
+  for (const seed of [1, 2, 3, 4]) next.derive('overlap', (label) => stream(seed, label));
+  expect(chosen.slice(0, 2)).toEqual(['disk.slow', 'disk.slow']);
+  expect(chosen).toContain('process.pause');
+});
+
+it('a plan can slow its watchers down, and keep a lease', async () => {
+  const system = await systemOf(richSystem({ kind: 'key-value', revisions: true, watch: true, leaseMs: LEASE_MS }));
+  const countsWith = async (settings: RunPlan['settings']) => {
+    const plan = { ...system.draw(1), faults: [fault('process.pause', 0, 300, 10)], settings: { ...settings } };
+    const { result, subject } = await run(system, plan);
+    expect(result.verdict).toBe('passed');
+    return (op: string) => subject.evidence.attempts.filter(({ input }) => input.op === op).length;
+  };
+  const usual = await countsWith({});
+  const varied = await countsWith({ watchSkips: 16, keepsLease: 1 });
+  expect(varied('poll')).toBeLessThan(usual('poll'));
+  expect(varied('renew')).toBeGreaterThan(usual('renew') + 10);
+});
