@@ -134,14 +134,19 @@ it('a node that was removed need not catch up, and a majority is never removed',
 
 it('the search removes a member under load, runs the other actions on it and hits the leader', async () => {
   const system = await systemOf(raftSystem(true, { faults: ['action.remove', 'action.snapshot', 'process.crash'] }));
-  const { draw } = system.generators!.find(({ name }) => name === 'storm')!;
-  const plans = Array.from({ length: 300 }, (_, at) => draw(at + 1));
-  const removing = plans.filter(({ faults }) => faults[0]!.kind === 'action.remove');
+  const { draw } = system.generators!.find(({ name }) => name === 'rounds')!;
+  const plans = Array.from({ length: 400 }, (_, at) => draw(at + 1));
+  const removing = plans.filter(({ faults }) => faults[0]!.kind === 'action.remove' && faults[1]!.target.index === 0);
   for (let at = 0; at < sweep(2, 30); at++) {
-    const { verdict, faultsFired, reached } = (await runOn(system, removing[at]!, { recording: false })).result;
+    const { verdict, faultsFired, reached } = (
+      await runOn(system, { ...removing[at]!, faults: removing[at]!.faults.slice(0, 3) }, { recording: false })
+    ).result;
     // The crash may leave the removal without an answer, and no other action begins while that one waits.
     const isRemoved = new Map(reached).has('seen:action remove succeeds');
-    const due = ['1-action.remove', ...(isRemoved || at === 0 ? ['setting-2-action.snapshot', '3-process.crash'] : [])];
+    const due = [
+      'setting-1-action.remove',
+      ...(isRemoved || at === 0 ? ['2-process.crash', 'setting-3-action.snapshot'] : []),
+    ];
     expect([verdict, faultsFired]).toEqual(['passed', expect.arrayContaining(due)]);
   }
 });

@@ -102,6 +102,22 @@ it('a node falls far behind with the first value of each setting, and other situ
   expect([valuesOf(true), valuesOf(false)]).toEqual([new Set(['1']), new Set(['1', '2'])]);
 });
 
+it('a node that was hit at a crash point is left with the node that was away', async () => {
+  const faults = ['process.crash', 'net.partition'] as const;
+  const system = await store('none', { services: { a: entry, b: entry, c: entry }, faults });
+  const plans = seeds(200).map(strategyOf('storm', { system }));
+  // Only the first node stores anything.
+  const plan = plans.find(({ faults }) => faults[1]?.kind === 'host.crash-points' && faults[1].target.hosts[0] === 0)!;
+  const { records } = await runOn(system, { ...plan, faults: plan.faults.slice(0, 3) }, { recording: true });
+  const hit = records.find(({ text }) => text.includes('(process.crash-in-call) takes effect'))!;
+  const swap = records.filter(({ atUs, text }) => atUs === hit.atUs && text.includes('(net.partition)'));
+  const away = plan.faults[0]!.target.hosts[0];
+  expect(swap.map(({ text }) => text).sort()).toEqual([
+    `1-net.partition (net.partition) ends: host ${away}`,
+    `3-net.partition (net.partition) takes effect: host ${3 - away}`,
+  ]);
+});
+
 it('a partition of a lone node cuts off its clients, so that it takes effect', async () => {
   const system = await store('none', { faults: ['net.partition'] });
   const { result } = await runOn(system, strategyOf('ordeal', { system })(1), { recording: false });

@@ -21,6 +21,8 @@ const FAMILIES: Readonly<Record<string, readonly string[]>> = {
 /** A user's own clients may give up after a few outages. Those of a workload never do. */
 const HITS_WITH_CLIENTS = 4;
 const HITS_MAX = 48;
+/** The boot and the checks of a cluster cost as much as dozens of hits. */
+const HITS_IN_CLUSTER = 96;
 const HITS_OF_SEED = 8;
 
 export function hasOwnClients({ workload, clients = {} }: Definition<unknown>): boolean {
@@ -41,7 +43,8 @@ export class CrashPlans {
     this.ground = ground;
     this.families = faults.flatMap((kind) => FAMILIES[kind] ?? []);
     this.hasOwnClients = hasOwnClients(definition);
-    this.hitsMax = this.hasOwnClients ? HITS_WITH_CLIENTS : HITS_MAX;
+    const hitsMax = definition.workload === undefined ? HITS_MAX : HITS_IN_CLUSTER;
+    this.hitsMax = this.hasOwnClients ? HITS_WITH_CLIENTS : hitsMax;
     this.areWanted = this.families.length > 0 && (baseline.lastFileCallUs ?? -1) >= this.earliestUs;
   }
 

@@ -52,8 +52,8 @@ export class CrashTable implements Deriver {
   private readonly points = new Map<string, Point>();
   /** Over all campaigns: the hits of each point, in all and in each circumstance. */
   private readonly tries = new Map<string, number>();
-  /** By the name of a run that is under way: the point that it was made for, and those that it will probably hit. */
-  private readonly pending = new Map<string, { readonly aim: string; readonly likely: readonly string[] }>();
+  /** By the name of a run that is under way: the point that it was made for, and all that are left to it. */
+  private readonly pending = new Map<string, { readonly aim: string; readonly granted: readonly string[] }>();
   private recent: readonly Stem[] = [];
 
   /** An exhaustive table goes on after the last seed, until no point is open. */
@@ -92,7 +92,8 @@ export class CrashTable implements Deriver {
     const draw = drawOf('crash-table');
     const open = this.open();
     const [aim = '', point] = this.aimAmong(open, draw) ?? [];
-    const mayRevisit = !this.isExhaustive && !this.plans.hasOwnClients && this.recent.length > 0;
+    const isWaiting = [...this.pending.values()].some((run) => run.aim !== '');
+    const mayRevisit = !isWaiting && !this.isExhaustive && !this.plans.hasOwnClients && this.recent.length > 0;
     const stem = point?.stem ?? (mayRevisit ? draw.pick(this.recent) : undefined);
     if (stem === undefined) return null;
     // What a fault does at a site may depend on the data, so the least tried points come round again.
@@ -100,11 +101,13 @@ export class CrashTable implements Deriver {
     const near = wanted.map(([key]) => key).filter((key) => stem.passed.has(key));
     // Where a run has more open points than hits, repeating its beginning would only lose time.
     const from = near.length > this.plans.hitsMax && !this.isExhaustive && draw.chance(1, 2) ? '' : aim;
-    const likely = [aim, ...near.filter((key) => stem.passed.get(key)! > 2).slice(0, this.plans.hitsMax >> 1)];
-    this.pending.set(name, { aim: from, likely });
+    // Runs that are under way at the same time would all hit the same points, so each gets a part of them.
+    const own = new Set([aim, ...draw.shuffle(near).slice(0, this.plans.hitsMax)]);
+    const granted = wanted.filter(([key]) => own.has(key) || (!stem.passed.has(key) && draw.chance(1, 3)));
+    this.pending.set(name, { aim: from, granted: granted.map(([key]) => key) });
     const plan = stem.plan();
     const label = `points-${draw.int(0, 0x7fff_ffff).toString(36)}`;
-    const crashTable = { label, from, ...this.countsFor(wanted) };
+    const crashTable = { label, from, ...this.countsFor(granted) };
     return { ...plan, faults: [...plan.faults, this.plans.sweepOfTable(plan, label, draw)], crashTable };
   }
 
@@ -144,7 +147,7 @@ export class CrashTable implements Deriver {
 
   /** The points that this search can still try, without those of the runs that are under way. */
   private open(): Entry[] {
-    const taken = new Set([...this.pending.values()].flatMap(({ likely }) => likely));
+    const taken = new Set([...this.pending.values()].flatMap(({ granted }) => granted));
     const isOpen = ([key, { isTriedNow, misses, stem }]: Entry): boolean =>
       !isTriedNow && misses < MISSES_MAX && stem !== undefined && !taken.has(key);
     return this.inOrder([...this.points].filter(isOpen));

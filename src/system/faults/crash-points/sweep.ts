@@ -1,6 +1,8 @@
 /** Chooses the crash points of one `host.crash-points` fault while its plan runs. */
+
 import { keyDuring, type PointFault } from '../../../plan/crash-points.ts';
 import type { CrashTablePlan } from '../../../plan/plan.ts';
+import { mixString } from '../../../sim/mix.ts';
 import type { Stream } from '../../../sim/random.ts';
 
 /** A crash point that a host is passing. */
@@ -77,7 +79,9 @@ export class Sweep {
     const { table } = this;
     if (table === undefined || this.tried.has(point)) return false;
     const usualPasses = table.open[point];
-    if (usualPasses === undefined) return table.tries[point] === undefined;
+    // A point that is new to the table is new to the other runs that are under way too, so each takes half.
+    if (usualPasses === undefined)
+      return table.tries[point] === undefined && mixString(0, point + table.label) >>> 31 === 0;
     return this.draw.chance(1, Math.ceil(usualPasses * EARLY_SHARE));
   }
 
