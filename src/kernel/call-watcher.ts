@@ -14,8 +14,8 @@ export interface CallInProgress {
   readonly name: string;
   readonly path: string;
   readonly journal: Journal;
-  /** Whether it writes to several pages, and to several sectors of 512 bytes. */
-  readonly spansPages: boolean;
+  /** To how many pages it writes, and whether to several sectors of 512 bytes. */
+  readonly pages: number;
   readonly spansSectors: boolean;
   /** False for a folder. */
   isOnFile(): boolean;

@@ -84,7 +84,7 @@ export class FileRequests {
       name,
       path,
       journal: files.journal,
-      spansPages: write !== undefined && this.boundariesIn(write, host.disk.options.sectorBytes) > 0,
+      pages: write === undefined ? 0 : 1 + this.boundariesIn(write, host.disk.options.sectorBytes),
       spansSectors: write !== undefined && this.boundariesIn(write, TEAR_UNIT_BYTES) > 0,
       isOnFile: () => !isFolder(path),
       needsRoom: () => this.needsRoom(call, path),

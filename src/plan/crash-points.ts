@@ -19,6 +19,7 @@ export const POINT_FAULTS = {
   'power-lost-older': 'the loss of an older change alone',
   'torn-append': 'an append without its end',
   'torn-hole': 'an append without its start',
+  'torn-gap': 'an append with a gap',
   'torn-overwrite': 'a torn overwrite',
   full: 'a full disk',
   error: 'an I/O error',

@@ -57,7 +57,7 @@ const ENDINGS: readonly FaultKind[] = [
     params: [
       ...placeParams('after', 'inside'),
       PAUSE,
-      choice('state', ['random', 'all-lost', 'one-lost', 'torn', 'end-lost', 'start-lost'], 'random'),
+      choice('state', ['random', 'all-lost', 'one-lost', 'torn', 'end-lost', 'start-lost', 'middle-lost'], 'random'),
       number('change', 1, 1e9, 1),
     ],
     mistake: endingMistake,

@@ -5,12 +5,15 @@ import type { Change } from './changes.ts';
 import type { Write } from './file-state.ts';
 import { isOrphan, type Journal } from './journal.ts';
 
+/** A write of only two parts has no middle, and lacks its end instead. */
+type TornPart = 'start' | 'middle' | 'end';
+
 export type ChosenState =
   | { readonly kind: 'all-lost' }
   /** One change is lost, with whatever cannot survive without it. The newest is number 1. Too high a number loses nothing. */
   | { readonly kind: 'one-lost'; readonly nth: number }
   /** The newest write that can tear is left half done. If there is none, nothing is lost. */
-  | { readonly kind: 'torn'; readonly keepsStart?: boolean };
+  | { readonly kind: 'torn'; readonly lacks?: TornPart };
 
 /** What a power loss takes on purpose. All else survives, as far as the file system allows. */
 export interface Loss {
@@ -53,14 +56,18 @@ export function lossOfOne(journal: Journal, nth: number): Loss {
 }
 
 /** `draw` returns a number from 0 to its argument. */
-export function lossOfTear(journal: Journal, keepsStart: boolean, draw: (most: number) => number): Loss {
+export function lossOfTear(journal: Journal, lacks: TornPart, draw: (most: number) => number): Loss {
   const write = newestTearable(journal);
   if (write === undefined) return {};
   const { sectorBytes } = write.file.context;
   const change = writeBackOf(journal, write);
   const parts = atomicParts(journal, write, Infinity);
+  if (lacks === 'middle' && parts.length > 2) {
+    const gap = 1 + draw(parts.length - 3);
+    return { change, bytes: { ...write, fromBytes: parts[gap]!, untilBytes: parts[gap + 1]! } };
+  }
   const splitBytes = parts[1 + draw(parts.length - 2)]!;
-  if (!keepsStart) return { change, bytes: { ...write, fromBytes: parts[0]!, untilBytes: splitBytes } };
+  if (lacks === 'start') return { change, bytes: { ...write, fromBytes: parts[0]!, untilBytes: splitBytes } };
   const untilBytes = Math.ceil(write.untilBytes / sectorBytes) * sectorBytes;
   const grows = untilBytes > write.file.durableSizeBytes;
   const sizeBytesMax = grows ? Math.ceil(splitBytes / sectorBytes) * sectorBytes : Infinity;

@@ -50,10 +50,10 @@ export class Crash {
     this.choiceKey = isAlike ? this.key : mix2(this.key, DOMAIN.powerLossFate, context.host, sequence);
     this.losesAll = state === undefined ? this.rules.losesAll === true : state.kind === 'all-lost';
     if (state?.kind === 'one-lost') this.loss = lossOfOne(journal, state.nth);
-    if (state?.kind === 'torn')
-      this.loss = lossOfTear(journal, state.keepsStart ?? this.draw(CHOICE.tear, 0, 3) > 0, (most) =>
-        this.draw(CHOICE.tear, 1, most),
-      );
+    if (state?.kind === 'torn') {
+      const lacks = state.lacks ?? (this.draw(CHOICE.tear, 0, 3) > 0 ? 'end' : 'start');
+      this.loss = lossOfTear(journal, lacks, (most) => this.draw(CHOICE.tear, 1, most));
+    }
   }
 
   apply(mode: PowerLossOptions['mode']): void {

@@ -23,10 +23,16 @@ export interface Hit {
   readonly layers: Strike['layers'];
 }
 
-function stateOf({ state, change = 1 }: FaultPlan['params']): ChosenState | undefined {
-  if (state === 'one-lost') return { kind: state, nth: Number(change) };
-  if (state === 'end-lost' || state === 'start-lost') return { kind: 'torn', keepsStart: state === 'end-lost' };
-  return state === 'all-lost' || state === 'torn' ? { kind: state } : undefined;
+const STATES: Readonly<Record<string, ChosenState>> = {
+  'all-lost': { kind: 'all-lost' },
+  torn: { kind: 'torn' },
+  'start-lost': { kind: 'torn', lacks: 'start' },
+  'middle-lost': { kind: 'torn', lacks: 'middle' },
+  'end-lost': { kind: 'torn', lacks: 'end' },
+};
+
+function stateOf({ state = 'random', change = 1 }: FaultPlan['params']): ChosenState | undefined {
+  return state === 'one-lost' ? { kind: state, nth: Number(change) } : STATES[state];
 }
 
 export class Effects {

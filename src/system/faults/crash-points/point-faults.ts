@@ -20,10 +20,11 @@ interface Row {
   isPossible(call: CallInProgress, allowed: ReadonlySet<string>, unsynced: Unsynced): boolean;
 }
 
-const tear = (sort: Unsynced['tear'], state: string): Row => ({
+const tear = (sort: Unsynced['tear'], state: string, pagesMin = 1): Row => ({
   kind: POWER_LOSS,
   params: { when: 'inside', state },
-  isPossible: (_call, allowed, unsynced) => allowed.has('host.power-loss') && unsynced.tear === sort,
+  isPossible: ({ pages }, allowed, unsynced) =>
+    allowed.has('host.power-loss') && pages >= pagesMin && unsynced.tear === sort,
 });
 
 const lossOf = (change: number): Row => ({
@@ -47,7 +48,7 @@ export const ROWS: Readonly<Record<PointFault, Row>> = {
   'kill-inside': {
     kind: CRASH,
     params: { when: 'between-pages' },
-    isPossible: (call, allowed) => allowed.has('process.crash') && call.spansPages,
+    isPossible: (call, allowed) => allowed.has('process.crash') && call.pages > 1,
   },
   'power-before': {
     kind: POWER_LOSS,
@@ -66,6 +67,7 @@ export const ROWS: Readonly<Record<PointFault, Row>> = {
   'power-lost-older': lossOf(OLDER_CHANGES),
   'torn-append': tear('append', 'end-lost'),
   'torn-hole': tear('append', 'start-lost'),
+  'torn-gap': tear('append', 'middle-lost', 3),
   'torn-overwrite': tear('overwrite', 'torn'),
   full: {
     kind: DISK_FULL,
@@ -113,6 +115,6 @@ export function isRecordOf(fault: PointFault, { kind, params }: FaultPlan): bool
 /** Whether a recorded hit can do at this call what its plan says, whatever the definition allows by now. */
 export function canRepeat({ kind, params }: FaultPlan, call: CallInProgress): boolean {
   if (kind === DISK_FULL) return call.needsRoom();
-  if (params['when'] === 'between-pages') return call.spansPages;
+  if (params['when'] === 'between-pages') return call.pages > 1;
   return params['when'] !== 'inside' || possibleTear(call.journal) !== undefined;
 }
