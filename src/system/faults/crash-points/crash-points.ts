@@ -186,7 +186,7 @@ export class CrashPoints {
 
   private sweeps(armed: Armed, pass: Pass, nth: number): boolean {
     const { call, site, offers } = pass;
-    const offer = armed.sweep!.choose(offers);
+    const offer = armed.sweep!.choose(call.host, offers);
     if (offer === undefined) return false;
     const { kind, params } = ROWS[offer.fault];
     const lost = params.change === OLDER_CHANGES && {

@@ -36,6 +36,10 @@ const REVISITS_MAX = 8;
 /** An open point is hit within this share of its usual passes, because the hits before it shorten the work. */
 const EARLY_SHARE = 1 / 8;
 const WEIGHT_MAX = 4;
+/** Enough for a recovery and the first writes after it. */
+const SYNCS_BETWEEN_MAX = 16;
+
+const isBeforeSync = ({ fault }: Offer): boolean => fault === 'power-before';
 
 export class Sweep {
   private readonly options: SweepOptions;
@@ -47,6 +51,8 @@ export class Sweep {
   private readonly stretches = new Map<string, number>();
   /** How much weight each stretch lets pass before its hit. */
   private readonly gaps = new WeakMap<Stretch, number>();
+  /** By host: the syncs until the power loss that follows an unfinished sync. */
+  private readonly syncsLeft = new Map<number, number>();
   private hits = 0;
   private revisits = 0;
 
@@ -57,17 +63,36 @@ export class Sweep {
   }
 
   /** Returns the offer that is to be hit now, if any. */
-  choose(offers: readonly Offer[]): Offer | undefined {
+  choose(host: number, offers: readonly Offer[]): Offer | undefined {
     if (this.hits >= this.options.hits) return undefined;
-    const chosen =
-      offers.find(({ point }) => point === this.table?.from && this.hits === 0) ??
-      offers.find((offer) => this.takesOpen(offer)) ??
-      offers.find((offer) => this.takesAny(offer));
+    const chosen = this.syncsLeft.has(host) ? this.secondFault(host, offers) : this.firstFault(host, offers);
     if (chosen === undefined) return undefined;
     this.hits++;
     for (const key of [chosen.point, keyDuring(chosen.point, chosen.stretch.circumstance)])
       this.tried.set(key, (this.tried.get(key) ?? 0) + 1);
     return chosen;
+  }
+
+  private firstFault(host: number, offers: readonly Offer[]): Offer | undefined {
+    const { table, draw } = this;
+    const chosen =
+      offers.find(({ point }) => point === table?.from && this.hits === 0) ??
+      offers.find((offer) => this.takesOpen(offer)) ??
+      offers.find((offer) => this.takesAny(offer));
+    if (chosen === undefined || table === undefined || !offers.some(isBeforeSync)) return chosen;
+    if (chosen.fault === 'error' || (chosen.fault === 'kill' && draw.chance(1, 2)))
+      this.syncsLeft.set(host, draw.int(1, SYNCS_BETWEEN_MAX));
+    return chosen;
+  }
+
+  /** The host is left alone until then, so that it can make promises on the data that only its cache has. */
+  private secondFault(host: number, offers: readonly Offer[]): Offer | undefined {
+    const powerLoss = offers.find(isBeforeSync);
+    if (powerLoss === undefined) return undefined;
+    const left = this.syncsLeft.get(host)! - 1;
+    if (left > 0) this.syncsLeft.set(host, left);
+    else this.syncsLeft.delete(host);
+    return left > 0 ? undefined : powerLoss;
   }
 
   private triesOf(key: string): number {
