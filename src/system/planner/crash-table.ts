@@ -1,6 +1,6 @@
 /** The table of the crash points that a search has seen and tried. It derives the runs that go for the open ones. */
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
-import { pointsOf } from '../../plan/crash-points.ts';
+import { partsOfKey, pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { CrashPlans } from './crash-plans.ts';
@@ -12,6 +12,8 @@ const CAMPAIGNS_KEPT = 7;
 const STEMS_KEPT = 32;
 /** A plan holds the table, so that must not grow without end. */
 const POINTS_MAX = 10_000;
+/** What an I/O error leaves on the disk is random, and shows only after a second fault. So it needs more tries. */
+const TRIES_OF_ERROR = 4;
 const RECENT_SEEDS = 16;
 /** When no point is open, derived runs become rarer, down to one after so many seeds. */
 const SEEDS_BETWEEN_MAX = 8;
@@ -159,9 +161,10 @@ export class CrashTable implements Deriver {
   }
 
   private leastTried(draw: Stream): Entry[] {
-    const { usualTries } = this;
-    const few = [...this.points].filter(([key]) => (this.tries.get(key) ?? 0) <= usualTries);
-    return draw.shuffle(few).slice(0, this.plans.hitsMax);
+    const triesOf = ([key]: Entry): number =>
+      (this.tries.get(key) ?? 0) / (partsOfKey(key).fault === 'error' ? TRIES_OF_ERROR : 1);
+    const ascending = draw.shuffle([...this.points]).toSorted((one, other) => triesOf(one) - triesOf(other));
+    return ascending.slice(0, this.plans.hitsMax >> 1);
   }
 
   /** Points that no campaign has tried come first, and among them the rare ones. */
