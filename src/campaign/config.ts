@@ -6,7 +6,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type BaselineUse, type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
 import { addedSystems, findSystem, register } from '../engine/systems/known.ts';
-import { systemReason, UserError } from '../plan/user-error.ts';
+import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
 import { activeConfig } from './active-config.ts';
 
 const REMEDY = 'give --config a module that ends with: export default defineSystem({ ... })';
@@ -80,6 +80,8 @@ async function importConfig(file: string): Promise<Record<string, unknown>> {
   try {
     return await import(url);
   } catch (error) {
+    // A file that the config reads, such as a Compose file, has its own place and remedy.
+    if (isUserError(error) && error.name === 'InputError') throw error;
     const place = /file:\S+:\d+/.exec((error as Error)?.stack ?? '')?.[0];
     throw new UserError(
       `${place === undefined || place.includes('/campaign/config.') ? file : place}: ${error}`,

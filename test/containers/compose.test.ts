@@ -1,11 +1,12 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are the variables of Compose files
-import { existsSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type ComposeOptions, compose } from '../../src/library/node.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { userProject } from '../support/user-project.ts';
 
 function read(text: string, files: Record<string, string> = {}, options: ComposeOptions = {}) {
   const folder = scratch({ 'compose.yaml': text, ...files });
@@ -144,13 +145,16 @@ it.each([
 ])('reports an error in the file (%#)', (text, problem) => expect(() => read(text)).toThrow(problem));
 
 describe('init', () => {
-  it('writes the config in which a refusal can be settled', () => {
-    const folder = scratch({ 'compose.yaml': two('mem_limit: 1g') });
+  it('writes the config in which a refusal can be settled, and then asks for the workload', () => {
+    const folder = userProject({ 'compose.yaml': two('mem_limit: 1g').replaceAll('store', './img') });
     expect(firedrillIn(folder, 'init')).toMatchObject({
       code: 64,
       err: expect.stringContaining('services.b.mem_limit'),
     });
-    expect(existsSync(join(folder, 'firedrill.config.mjs'))).toBe(true);
+    expect(firedrillIn(folder, 'init').err).toMatch(/^(firedrill: )?compose.yaml:2:21: services.a.mem_limit/m);
+    const config = join(folder, 'firedrill.config.mjs');
+    writeFileSync(config, readFileSync(config, 'utf8').replace('ignore: []', "ignore: ['mem_limit']"));
+    expect(firedrillIn(folder, 'init')).toMatchObject({ code: 64, err: expect.stringContaining('no workload yet') });
   });
 
   it("does not take a Go project's database for its cluster", () => {

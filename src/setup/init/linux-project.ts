@@ -1,5 +1,7 @@
 /** `init` for a project whose own config runs Linux programs. It needs only a policy and the files for CI. */
 import { existsSync } from 'node:fs';
+import { UserError } from '../../plan/user-error.ts';
+import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { ciOf, type InitOptions } from './answers.ts';
 import { Files } from './files.ts';
@@ -47,6 +49,10 @@ export function executablesOf({ services = {}, operations }: SystemDefinition): 
 }
 
 export async function initialiseLinux(definition: SystemDefinition, config: string, options: InitOptions) {
+  const { services, workload, clients, journeys } = definition;
+  // A policy that is written now would lack the incidents, and a later `init` would keep it.
+  if (Object.values(services).some(hasImage) && !(workload ?? clients ?? journeys))
+    throw new UserError(`${config} has no workload yet`, 'write the adapter, turn `workload` on, and run init again');
   const tooling = toolingOf(options.manager);
   const ci = ciOf(options, tooling);
   const executables = executablesOf(definition).join(', ');
