@@ -56,7 +56,7 @@ export interface ImageParts {
   readonly pack?: (layer: Buffer) => Buffer;
 }
 
-export function configOf({ layers, config = {}, architecture = 'amd64' }: ImageParts): string {
+function configOf({ layers, config = {}, architecture = 'amd64' }: ImageParts): string {
   const rootfs = { type: 'layers', diff_ids: layers.map((layer) => `sha256:${hash('sha256', layer)}`) };
   return JSON.stringify({ os: 'linux', architecture, config, rootfs });
 }
