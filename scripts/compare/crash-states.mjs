@@ -1,24 +1,30 @@
 // Compares the states that the simulated disk leaves after a power loss with those of the real ext4 and XFS, on generated
 // sequences of file calls. It needs root, a loop device, cc, mkfs.ext4 and mkfs.xfs, but no build. It exits with 1 if
 // the simulated disk misses a real state. It also lists the simulated states for which it finds no reason, to be read by a person.
-//   node scripts/compare/crash-states.mjs [--first 1] [--count 300] [--only ext4|xfs] [--record FILE] [--recorded FILE]
+//   node scripts/compare/crash-states.mjs [--first 2001] [--count 300] [--only ext4|xfs] [--record FILE] [--recorded FILE]
 // --record writes the real states. --recorded reads them instead, and needs no root.
+// --schedules only checks that the schedules of test/kernel/real-crashes/rare-states.ts leave their states for real.
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { stream } from '../../src/sim/random.ts';
 import { textOf } from '../../test/kernel/real-crashes/calls.ts';
 import { Comparison, readRecordings } from '../../test/kernel/real-crashes/compare.ts';
-import { generateSequence } from '../../test/kernel/real-crashes/generate.ts';
+import { FURTHER_CALLS_FROM, generateSequence } from '../../test/kernel/real-crashes/generate.ts';
+import { RARE_STATES } from '../../test/kernel/real-crashes/rare-states.ts';
 import { Image } from './crash-states/image.mjs';
 
 /** The copies of a sequence in each round. Another round follows as long as a simulated state has no reason. */
 const COPIES = [12, 24, 48, 96, 192];
+/** Some schedules work only if their calls fall into one tick of the kernel. */
+const SCHEDULE_TRIES = 40;
 const FILE_SYSTEMS = ['ext4', 'xfs'];
 
 const text = { type: 'string' };
-const { values } = parseArgs({ options: { first: text, count: text, only: text, record: text, recorded: text } });
-const first = Number(values.first ?? 1);
+const { values } = parseArgs({
+  options: { first: text, count: text, only: text, record: text, recorded: text, schedules: { type: 'boolean' } },
+});
+const first = Number(values.first ?? FURTHER_CALLS_FROM);
 const count = Number(values.count ?? 300);
 const fileSystems = FILE_SYSTEMS.filter((name) => name === (values.only ?? name));
 
@@ -62,10 +68,30 @@ function* comparisonsOf(fileSystem) {
     if (recording.fileSystem === fileSystem) yield new Comparison(recording);
 }
 
+/** @type {(image: Image) => void} */
+function checkSchedules(image) {
+  for (const { seed, states, reason } of RARE_STATES.filter((each) => each.fileSystems.includes(image.type))) {
+    console.log(`${image.type}, sequence ${seed}: ${reason}`);
+    for (const [state, schedule] of Object.entries(states)) {
+      if (schedule === null) continue;
+      let left;
+      for (let tries = 0; tries < SCHEDULE_TRIES && left !== state; tries++)
+        left = image.stateWith(generateSequence(seed), schedule);
+      console.log(left === state ? `  shown: ${state}` : `  not shown: ${state}. The last run left ${left}`);
+      if (left !== state) process.exitCode = 1;
+    }
+  }
+}
+
 if (!Number.isInteger(first) || !Number.isInteger(count) || count < 1)
   reject('--first and --count take whole numbers.');
 if (fileSystems.length === 0) reject('--only takes ext4 or xfs.');
+if (values.schedules && values.recorded !== undefined) reject('--schedules makes real runs. Leave --recorded out.');
 if (values.recorded === undefined) ensurePrivateMounts();
+if (values.schedules) {
+  for (const fileSystem of fileSystems) checkSchedules(new Image(fileSystem));
+  process.exit();
+}
 if (values.recorded === undefined && values.record !== undefined) writeFileSync(values.record, '');
 for (const fileSystem of fileSystems) {
   const sums = { sequences: 0, 'real states': 0, missing: 0, unexplained: 0 };

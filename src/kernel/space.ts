@@ -52,8 +52,12 @@ export class Space {
     if (reserves && disk.lacks(disk.unallocatedBytes(file, offset, end))) return 'ENOSPC';
     const state = journal.stateOf(file);
     if (clears) journal.contents.clear(state, { fromBytes: offset, untilBytes: end }, reserves);
+    // ext4 raises the size before it zeroes a range, or in the same transaction.
+    const needsSize = clears && grows && end > file.sizeBytes && journal.rules().raisesSizeEarly;
+    const clearing = journal.pending.length - 1;
     if (reserves) journal.reserve(file, Math.floor(offset / sectorBytes), Math.ceil(end / sectorBytes));
     if (grows) journal.contents.extend(state, end);
+    if (needsSize) for (const change of journal.pending.slice(clearing, -1)) change.needsNext = true;
     return undefined;
   }
 

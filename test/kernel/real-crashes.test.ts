@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
 import { compiled } from '../linux/kit.ts';
-import { everyNth } from '../support/sweep.ts';
+import { everyNth, sweep } from '../support/sweep.ts';
 import { callOf, lineOf, sequenceOf } from './real-crashes/calls.ts';
 import { Comparison, readRecordings, reasonFor } from './real-crashes/compare.ts';
+import { FURTHER_CALLS, FURTHER_CALLS_FROM } from './real-crashes/generate.ts';
 
 const RECORDINGS = readRecordings(join(import.meta.dirname, 'real-crashes/recorded.jsonl'));
 
@@ -24,10 +25,31 @@ it('the comparison tells one file system from the other', () => {
   expect(swapped('ext4', 'xfs').some((each) => new Comparison(each).missingIn(200).length > 0)).toBe(true);
 });
 
+it('a listed rare state explains no other state, sequence or file system', () => {
+  const recording = RECORDINGS.find(({ seed, fileSystem }) => seed === 1088 && fileSystem === 'ext4')!;
+  const listed = 'a=100p4900_ b=100o d/';
+  expect(reasonFor(listed, recording)).toBe('read in the source');
+  expect(reasonFor('a=100p4901_ b=100o d/', recording)).toBe('unexplained');
+  expect(reasonFor('a=100p4900_ b=100_ d/', recording)).toBe('unexplained');
+  expect(reasonFor(listed, { ...recording, sequence: `${recording.sequence}, syncfs` })).toBe('unexplained');
+  expect(reasonFor(listed, { ...recording, fileSystem: 'xfs' })).toBe('unexplained');
+});
+
+/** A sample in which each of the further calls reaches its handler. Sequences with the seed 0 are written by hand. */
+function sampleForHandlers(): typeof RECORDINGS {
+  const sample = new Set([...everyNth(12, RECORDINGS), ...RECORDINGS.filter(({ seed }) => seed === 0)]);
+  for (const call of FURTHER_CALLS) {
+    const recording = [...sample, ...RECORDINGS].find(({ sequence }) => sequence.includes(` ${call} `));
+    if (recording === undefined) throw new Error(`No recording has the call ${call}.`);
+    sample.add(recording);
+  }
+  return [...sample];
+}
+
 describe('the recorded program, run as a service', () => {
   const root = compiled({ sequence: ['../storage/sequence.c'] });
 
-  it.each(everyNth(12, RECORDINGS))('leaves states of the real $fileSystem after sequence $seed', async (recording) => {
+  it.each(sampleForHandlers())('leaves states of the real $fileSystem after sequence $seed', async (recording) => {
     const { setUp, calls } = sequenceOf(recording.sequence);
     const all = [callOf('begin'), ...setUp, callOf('syncfs'), callOf('sleep'), ...calls, callOf('pause')];
     const input = all.map((call) => `0 ${lineOf(call)}`).join('\n');
@@ -41,7 +63,7 @@ describe('the recorded program, run as a service', () => {
       finalRestart: false,
       fileSystem: recording.fileSystem,
     });
-    for (let seed = 1; seed <= 3; seed++) {
+    for (let seed = 1; seed <= (recording.seed < FURTHER_CALLS_FROM ? 3 : sweep(1, 3)); seed++) {
       const state = (await replay(system, seed)).logs('db').join().replace(';', '').trim();
       expect(reasonFor(state, recording), `${state} after ${recording.sequence}`).not.toBe('unexplained');
     }

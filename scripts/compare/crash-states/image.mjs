@@ -11,8 +11,8 @@ import { FILES, PAGES_MAX } from '../../../test/kernel/real-crashes/generate.ts'
 /** @import { Call, Sequence } from '../../../test/kernel/real-crashes/calls.ts' */
 
 const SOURCE = join(import.meta.dirname, '../../../test/fixtures/linux/storage/sequence.c');
-const NAME_CHANGES = ['create', 'rename', 'link', 'symlink', 'unlink', 'mkdir', 'rmdir'];
-const SYNCS = [...SYNCED_WRITES, 'fsync', 'fdatasync', 'syncfs'];
+const NAME_CHANGES = ['create', 'mknod', 'rename', 'link', 'symlink', 'unlink', 'mkdir', 'rmdir'];
+const SYNCS = [...SYNCED_WRITES, 'fsync', 'fsync-part', 'fdatasync', 'syncfs'];
 
 /** @type {(command: string, ...words: string[]) => string} */
 const run = (command, ...words) => execFileSync(command, words, { encoding: 'utf8' }).trim();
@@ -26,6 +26,12 @@ function byPages(call) {
   if (!PLAIN_WRITES.includes(call.name) || call.length <= length) return [call];
   return [{ ...call, length }, ...byPages({ ...call, offset: call.offset + length, length: call.length - length })];
 }
+
+/**
+ * Whether XFS shares the blocks of a copy depends on the offset in the source, which a sequence leaves open.
+ * @type {(call: Call) => Call}
+ */
+const unshared = (call) => (call.route === 'copy' ? { ...call, route: 'unaligned-copy' } : call);
 
 /**
  * The last call that surely flushes the cache of the device. XFS does nothing to sync a folder that has not changed.
@@ -65,7 +71,8 @@ function drawWriteBacks(calls, draw) {
  */
 function disturbed({ setUp, calls }, flushed, draw) {
   const stop = draw.chance(1, 2) ? calls.length : draw.int(flushed, calls.length - 1);
-  const parts = calls.map((call, index) => (index > stop ? [] : byPages(call)));
+  const varied = calls.map((call) => (call.route === 'copy' && draw.chance(1, 2) ? unshared(call) : call));
+  const parts = varied.map((call, index) => (index > stop ? [] : byPages(call)));
   parts[stop]?.splice(draw.int(1, parts[stop].length));
   const pagesAfter = drawWriteBacks(parts.flat(), draw);
   /** @type {(part: Call) => Call[]} */
@@ -122,6 +129,25 @@ export class Image {
     writeFileSync(join(this.point, 'scratch-image'), '');
   }
 
+  /** @type {(lines: string[]) => string[]} */
+  crash(lines) {
+    const options = { input: lines.join('\n'), encoding: 'utf8' };
+    const output = execFileSync(this.program, [this.device, this.type, this.point], options);
+    return output.split(';').map((state) => state.trim());
+  }
+
+  /**
+   * The state of a sequence that runs alone, with a schedule of rare-states.ts.
+   * @type {(sequence: Sequence, schedule: readonly string[]) => string}
+   */
+  stateWith({ setUp, calls }, schedule) {
+    const steps = calls.map((call, index) => [
+      ...byPages(unshared(call)),
+      ...(schedule[index] ? schedule[index].split(', ').map(callOf) : []),
+    ]);
+    return this.crash(linesOfCrash([[setUp.flatMap(byPages), ...steps]], []))[0];
+  }
+
   /**
    * The states without a commit from outside, and then those with the last one after each call.
    * @type {(sequence: Sequence, copies: number, commitsOften: boolean, draw: Stream) => string[][]}
@@ -142,9 +168,7 @@ export class Image {
       const alone = plain.with(commitAfter + 1, [...plain[commitAfter + 1], ...writeBacks]);
       if (runsAlone(commitAfter)) crashes.push(linesOfCrash([alone], [commitAfter]));
     }
-    const options = { input: crashes.flat().join('\n'), encoding: 'utf8' };
-    const output = execFileSync(this.program, [this.device, this.type, this.point], options);
-    const states = output.split(';').map((state) => state.trim());
+    const states = this.crash(crashes.flat());
     return places.map((place) => [...new Set(states.splice(0, runsAlone(place) ? copies + 1 : copies))]);
   }
 }

@@ -76,11 +76,12 @@ function chown(caller: Caller, { file, status }: Target, user: number, group: nu
   const { credentials, job } = caller.process;
   const uid = user === -1 ? status.uid : user;
   const gid = group === -1 ? status.gid : group;
-  if (uid === status.uid && gid === status.gid) return 0;
+  // Even with the same owner the inode changes, so that its next sync commits the journal.
+  const isSame = uid === status.uid && gid === status.gid;
   const isOwner = uid === status.uid && uid === credentials.owner.uid;
   const isMember = gid === credentials.owner.gid || credentials.groups.includes(gid);
-  if (!credentials.has(CAPABILITY.CHOWN) && !(isOwner && isMember)) fail('EPERM');
-  if (isInImage(caller, file)) return job.container!.changeAttributes(String(file), { uid, gid });
+  if (!isSame && !credentials.has(CAPABILITY.CHOWN) && !(isOwner && isMember)) fail('EPERM');
+  if (isInImage(caller, file)) return isSame ? 0 : job.container!.changeAttributes(String(file), { uid, gid });
   // Scripts also give their standard output away, whose owner does not matter here.
   if (typeof file === 'number' || (file.startsWith('/') && job.storage.files.knows(file)))
     job.storage.now(['chown', file, uid, gid]);

@@ -41,7 +41,10 @@ export class DiskFile extends SeekableFile {
   readAt(offset: number, length: number): Uint8Array {
     this.checkAlignment(offset, length);
     this.storage.mapped.collect(this.inode, offset, length);
-    if (this.flags & FLAG.O_DIRECT) this.dropCleanPages();
+    if (this.flags & FLAG.O_DIRECT) {
+      this.storage.files.journal.noteDirectRead(this.name, { fromBytes: offset, untilBytes: offset + length });
+      this.dropCleanPages();
+    }
     return this.storage.now(['read', this.handle, length, offset]) as Uint8Array;
   }
 

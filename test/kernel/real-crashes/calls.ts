@@ -6,6 +6,8 @@ import { type FileSystem, Host } from '../host.ts';
 
 export interface Call {
   readonly name: string;
+  /** The interface of routes.h that makes the call, or '' for the usual one. It makes no difference to the disk. */
+  readonly route: string;
   readonly path: string;
   /** A second path, or the letter to write. */
   readonly other: string;
@@ -27,15 +29,17 @@ export const ALLOCATIONS: Readonly<Record<string, Allocation>> = {
   reserve: { clears: false, reserves: true, grows: false },
   punch: { clears: true, reserves: false, grows: false },
   zero: { clears: true, reserves: true, grows: true },
+  'zero-inside': { clears: true, reserves: true, grows: false },
 };
 
 export function callOf(text: string): Call {
-  const [name = '', path = '-', other = '-', offset = 0, length = 0] = text.trim().split(' ');
-  return { name, path, other, offset: Number(offset), length: Number(length) };
+  const [word = '', path = '-', other = '-', offset = 0, length = 0] = text.trim().split(' ');
+  const [name = '', route = ''] = word.split(':').reverse();
+  return { name, route, path, other, offset: Number(offset), length: Number(length) };
 }
 
-export const lineOf = ({ name, path, other, offset, length }: Call): string =>
-  `${name} ${path} ${other} ${offset} ${length}`;
+export const lineOf = ({ name, route, path, other, offset, length }: Call): string =>
+  `${route === '' ? name : `${route}:${name}`} ${path} ${other} ${offset} ${length}`;
 
 export function textOf({ setUp, calls }: Sequence): string {
   const brief = (call: Call): string => lineOf(call).replace(/( -)* 0 0$/, '');
@@ -54,14 +58,22 @@ function changeContents({ files }: Host, { name, path, other, offset, length }: 
   if (typeof fd === 'string') return fd;
   const range = { fromBytes: offset, untilBytes: offset + length };
   const write = (): unknown => files.write(fd, Buffer.alloc(length, other), offset);
-  if (name.startsWith('direct')) files.journal.directly(pathOf(path), write);
+  if (name === 'direct' || name === 'direct-dsync') files.journal.directly(pathOf(path), write);
   else if (WRITES.includes(name)) write();
   if (SYNCED_WRITES.includes(name))
     files.fsync(fd, scopeOfWrite(name === 'osync' ? OPEN.O_SYNC : OPEN.O_DSYNC, offset, length));
   if (name === 'direct' || name === 'sync-range') files.journal.noteInDevice(pathOf(path), { range });
+  if (name === 'direct-read') files.journal.noteDirectRead(pathOf(path), range);
+  if (name === 'fsync-part') files.fsync(fd, { range: { ...range, untilBytes: range.untilBytes + 1 } });
   if (name === 'truncate') files.ftruncate(fd, offset);
   if (name === 'close') files.journal.noteClose(pathOf(path));
   return name in ALLOCATIONS ? files.fallocate(fd, offset, length, ALLOCATIONS[name]!) : undefined;
+}
+
+function makePipe({ files }: Host, path: string): unknown {
+  const fd = files.open(path, OPEN.O_CREAT | OPEN.O_EXCL);
+  if (typeof fd === 'number') files.inode(path).kind = 'device';
+  return fd;
 }
 
 /** Returns an errno if the call fails. */
@@ -74,6 +86,8 @@ export function perform(host: Host, call: Call): unknown {
   if (name === 'unlink' || name === 'mkdir' || name === 'rmdir') return files[name](path);
   if (name === 'symlink') return files.symlink(path, 'nowhere');
   if (name === 'chmod') return files.chmod(path, 0o700);
+  if (name === 'chown') return files.chown(path, -1, -1);
+  if (name === 'mknod') return makePipe(host, path);
   if (name === 'utime') return files.utime(path, 0, 0);
   if (name === 'fsync' || name === 'fdatasync') return host.sync(path, { isDataOnly: name === 'fdatasync' });
   if (name === 'syncfs') return host.disk.syncAll();
@@ -103,6 +117,7 @@ export function simulatedState(fileSystem: FileSystem, { setUp, calls }: Sequenc
   disk.powerLoss('cut');
   const shown = disk.files().map((name) => {
     if (name.endsWith('/')) return name;
+    if (files.inode(name).kind === 'device') return `${name}|`;
     return files.targetOf(name) === '' ? `${name}=${runsOf(disk.peekCached(name, 0, Infinity)!)}` : `${name}@`;
   });
   return shown.join(' ').replaceAll('/app/', '');

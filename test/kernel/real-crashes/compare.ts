@@ -1,8 +1,9 @@
 /** Compares the states of the simulated disk with those that a real file system has left. */
 import { readFileSync } from 'node:fs';
 import { PAGE } from '../host.ts';
-import { PLAIN_WRITES, sequenceOf, simulatedState } from './calls.ts';
-import { FILES } from './generate.ts';
+import { PLAIN_WRITES, sequenceOf, simulatedState, textOf } from './calls.ts';
+import { FILES, generateSequence } from './generate.ts';
+import { RARE_STATES } from './rare-states.ts';
 
 interface Recording {
   readonly fileSystem: 'ext4' | 'xfs';
@@ -13,13 +14,20 @@ interface Recording {
 }
 
 /** Why a state is possible although no real run has left it. docs/reference/disk.md has the sources. */
-type Reason = 'other pages written back' | 'torn page' | 'size before data' | 'write-back under way' | 'unexplained';
+type Reason =
+  | 'other pages written back'
+  | 'torn page'
+  | 'size before data'
+  | 'write-back under way'
+  | 'shown by a schedule'
+  | 'read in the source'
+  | 'unexplained';
 
 const SECTOR = 512;
 /** The states of so many seeds need a reason. */
 const SEEDS_MIN = 100;
 /** Further seeds only look for the real states that have not appeared yet. */
-const SEEDS_MAX = 50_000;
+const SEEDS_MAX = 200_000;
 
 const namesOf = (state: string): string => state.replace(/=\S*/g, '=');
 const contentsOf = (state: string): string[] =>
@@ -55,7 +63,7 @@ function withoutNewPages(file: string, letters: string): string {
   return file.replace(/.{1,4096}/g, (page) => (isNew.test(page) ? '_'.repeat(page.length) : page));
 }
 
-export function reasonFor(state: string, { fileSystem, sequence, states }: Recording): Reason {
+function generalReasonFor(state: string, { fileSystem, sequence, states }: Recording): Reason {
   const files = contentsOf(state);
   const commits = states
     .map((list) => list.filter((each) => namesOf(each) === namesOf(state)).map(contentsOf))
@@ -75,6 +83,20 @@ export function reasonFor(state: string, { fileSystem, sequence, states }: Recor
   return holdsAtOneCommit((file, real) => isMixOf(file, withUnwritten(real), SECTOR))
     ? 'write-back under way'
     : 'unexplained';
+}
+
+export function reasonFor(state: string, recording: Recording): Reason {
+  const general = generalReasonFor(state, recording);
+  if (general !== 'unexplained') return general;
+  for (const { fileSystems, seed, states } of RARE_STATES) {
+    if (seed !== recording.seed || !fileSystems.includes(recording.fileSystem)) continue;
+    if (textOf(generateSequence(seed)) !== recording.sequence) continue;
+    const mix = generalReasonFor(state, { ...recording, states: [Object.keys(states)] });
+    if (mix !== 'other pages written back' && mix !== 'torn page') continue;
+    if (Object.values(states).includes(null)) return 'read in the source';
+    return state in states ? 'shown by a schedule' : mix;
+  }
+  return 'unexplained';
 }
 
 export function readRecordings(path: string): Recording[] {

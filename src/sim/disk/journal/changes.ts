@@ -24,6 +24,8 @@ export interface Entry {
 export interface Change extends Entry {
   readonly sequence: number;
   readonly atUs: Us;
+  /** Whether it survives only together with the next change. */
+  needsNext?: boolean;
 }
 
 const asFolder = (name: string): string => (name.endsWith('/') ? name : `${name}/`);

@@ -44,7 +44,11 @@ export class Contents {
     const growsInPage = untilBytes > sizeBytes && fromBytes < endOfPage && sizeBytes < endOfPage;
     if (raisesSizeEarly && growsInPage && !state.isDirect && state.writeBackAt(sizeBytes) !== 'none') {
       // This entry and the write take a sequence number each.
-      this.raiseSize(state, Math.min(untilBytes, endOfPage), journal.sequenceNow() + 2);
+      const below = journal.sequenceNow() + 2;
+      // The transaction with the size also zeroes a gap, and so waits for the page.
+      const waits = fromBytes > sizeBytes && state.writeBackAt(sizeBytes) === 'done';
+      const wait = waits ? state.awaitWriteAt(sizeBytes, below - 1) : undefined;
+      this.raiseSize(state, Math.min(untilBytes, endOfPage), below, wait);
       journal.touch(file, true);
     }
     state.noteWrite(fromBytes, untilBytes, journal.takeSequence(), state.isDirect && isOrdered);
@@ -111,9 +115,17 @@ export class Contents {
   }
 
   /** How far the write-back of a range can raise the size on the disk. */
-  sizeAfter({ file, directEndBytes }: FileState, { untilBytes }: ByteRange): number {
+  sizeAfter(state: FileState, range: ByteRange): number {
+    const { file, directEndBytes, newPages } = state;
+    const { untilBytes } = range;
     const { sectorBytes } = file.context;
-    return untilBytes === directEndBytes ? untilBytes : Math.ceil(untilBytes / sectorBytes) * sectorBytes;
+    const pages = Math.ceil(untilBytes / sectorBytes);
+    const endsInHole = untilBytes < file.sizeBytes && !file.sectors[pages - 1];
+    if (endsInHole) return ((state.pagesIn(range).at(-1)?.index ?? -1) + 1) * sectorBytes;
+    const last = untilBytes <= file.durableSizeBytes ? file.sectors[pages - 1] : null;
+    // On ext4 only a write-back that allocates a block changes the size.
+    const keepsSize = last && !newPages.has(last) && this.journal.rules().raisesSizeEarly;
+    return keepsSize || untilBytes === directEndBytes ? untilBytes : pages * sectorBytes;
   }
 
   /** A range reaches the cache of the device, which the next commit or sync of any file flushes. */
@@ -129,7 +141,7 @@ export class Contents {
     if (changesInode) state.dataBelow = state.changedBelow = state.newBlocksBelow = sequence + 1;
     const isInPlace = !changesInode && state.newBlocksBelow <= (journal.pending[0]?.sequence ?? Infinity);
     const flushes = isInPlace ? [] : (this.inDevice.get(file) ?? []);
-    flushes.push(isInPlace ? () => file.finishSync(set) : state.requireOverwrites(range));
+    flushes.push(isInPlace ? () => file.finishSync(set) : state.flushOf(range));
     this.inDevice.set(file, flushes);
     const commit = (): void => {
       file.finishSync(set);
@@ -148,13 +160,24 @@ export class Contents {
     if (pages.length === 0) return;
     const sizeBytes = pages.reduce((most, [, page]) => Math.max(most, page.sizeBytes), 0);
     const { sectorBytes } = state.file.context;
-    if (journal.rules().raisesSizeEarly) this.raiseSize(state, Math.ceil(sizeBytes / sectorBytes) * sectorBytes);
+    if (journal.rules().raisesSizeEarly) this.raiseSizeAtStart(state, Math.ceil(sizeBytes / sectorBytes) * sectorBytes);
     const sequence = journal.sequenceNow();
     const commit = (): void => {
       for (const [sector] of pages) if (sector.durable === null) state.requireVersion(sector, -Infinity);
       state.commitAppends(sequence, sizeBytes);
     };
     journal.enqueueAfterWriteBack({ file: state.file, text: '', names: [], writesBack: true, commit });
+  }
+
+  /** Any later sync of the file commits this size. Linux may have raised it earlier, right after the appends. */
+  private raiseSizeAtStart(state: FileState, sizeBytes: number): void {
+    this.raiseSize(state, sizeBytes);
+    const last = state.appends.findLast(({ fromBytes }) => fromBytes < sizeBytes);
+    if (last === undefined) return;
+    const below = last.sequence + 1;
+    state.startedSize = { below, sizeBytes };
+    state.dataBelow = Math.max(state.dataBelow, below);
+    state.changedBelow = Math.max(state.changedBelow, below);
   }
 
   /** The page in which a file ends or ended must reach the device before a commit, or old bytes could show behind the end. */
@@ -169,8 +192,11 @@ export class Contents {
   }
 
   /** The size on the disk follows the appends before `below` as far as `sizeBytes`, without their data. */
-  private raiseSize(state: FileState, sizeBytes: number, below = this.journal.sequenceNow()): void {
-    const commit = (): void => state.commitAppends(below, sizeBytes);
+  private raiseSize(state: FileState, sizeBytes: number, below = this.journal.sequenceNow(), wait?: Commit): void {
+    const commit = (): void => {
+      wait?.();
+      state.commitAppends(below, sizeBytes);
+    };
     this.journal.enqueue({ file: state.file, text: '', names: [], sizeBytes, commit });
   }
 }

@@ -96,7 +96,9 @@ export class Crash {
     const isSizeOfAppend = pending[drawn]?.text === '' && pending[drawn]?.sizeBytes !== undefined;
     if (isSizeOfAppend && this.draw(CHOICE.boundary, 0, 2) > 0) drawn++;
     const chosen = this.loss?.change === undefined ? pending.length : pending.indexOf(this.loss.change);
-    return pending.slice(0, this.decided(nextSequence, this.loss === undefined ? drawn : chosen, pending.length));
+    let count = this.decided(nextSequence, this.loss === undefined ? drawn : chosen, pending.length);
+    while (pending[count - 1]?.needsNext) count--;
+    return pending.slice(0, count);
   }
 
   private anySubset(): Change[] {

@@ -53,6 +53,10 @@ export class FileState {
   readonly newPages = new Map<Sector, NewPage>();
   /** Dirty pages of which the device has this version or a later one, as long as no sync has written them. */
   private readonly required = new Map<Sector, { readonly version: number; readonly durableVersion: number }>();
+  /** The version of a page that a sync set has brought to the device, whether or not the journal leads to its block. */
+  private readonly flushed = new Map<Sector, { readonly version: number; readonly set: number }>();
+  /** The size that a started write-back has put into the journal, for the appends before `below`. */
+  startedSize: { readonly below: number; readonly sizeBytes: number } | undefined;
   /** The journal's sequence after the latest change that `fsync` must commit, and the same for `fdatasync`. */
   changedBelow = 0;
   dataBelow = 0;
@@ -118,7 +122,7 @@ export class FileState {
     return this.file.sectors[Math.floor(offsetBytes / this.file.context.sectorBytes)] ?? null;
   }
 
-  private pagesIn({ fromBytes, untilBytes }: ByteRange): Sector[] {
+  pagesIn({ fromBytes, untilBytes }: ByteRange): Sector[] {
     const { sectors, context } = this.file;
     const until = Math.ceil(untilBytes / context.sectorBytes);
     return sectors.slice(Math.floor(fromBytes / context.sectorBytes), until).filter((sector) => sector !== null);
@@ -137,7 +141,7 @@ export class FileState {
     const page = this.newPages.get(sector);
     const { version } = sector;
     return () => {
-      if (page !== undefined) page.oldestVersion = version;
+      if (page !== undefined) page.oldestVersion = Math.max(version, page.oldestVersion ?? 0);
     };
   }
 
@@ -185,14 +189,27 @@ export class FileState {
     this.required.set(sector, { version: Math.max(version, known), durableVersion: sector.durableVersion });
   }
 
-  /** Returns a function after which the pages of a range that have a block are on the device as they are now or later. */
-  requireOverwrites(range: ByteRange): () => void {
+  /** Returns what a flush of the device's cache does to a range whose write-back has begun. */
+  flushOf(range: ByteRange): () => void {
     const pages = this.pagesIn(range)
-      .filter(({ durable, set }) => durable !== null && set !== null)
-      .map((sector) => ({ sector, version: sector.version, durableVersion: sector.durableVersion }));
+      .filter(({ set }) => set !== null)
+      .map((sector) => ({ sector, version: sector.version, set: sector.set!.sequence }));
     return () => {
-      for (const { sector, version, durableVersion } of pages)
-        if (sector.durableVersion === durableVersion) this.requireVersion(sector, version);
+      for (const page of pages) {
+        this.flushed.set(page.sector, page);
+        const newPage = this.newPages.get(page.sector);
+        if (newPage !== undefined) newPage.oldestVersion = Math.max(page.version, newPage.oldestVersion ?? 0);
+      }
+    };
+  }
+
+  /** Returns a commit that waits for a page as the write of that sequence is about to leave it. */
+  awaitWriteAt(offsetBytes: number, sequence: number): () => void {
+    const sector = this.pageAt(offsetBytes)!;
+    const { version, durableVersion } = sector;
+    return () => {
+      const isSynced = this.syncedBelow > sequence && sector.durableVersion !== durableVersion;
+      if (sector.set !== null && !isSynced) this.requireVersion(sector, version + 1);
     };
   }
 
@@ -207,7 +224,14 @@ export class FileState {
   }
 
   requiredVersions(): Map<Sector, number> {
-    return new Map([...this.required.keys()].map((sector) => [sector, this.requiredVersion(sector) ?? Infinity]));
+    const versions = new Map([...this.required.keys()].map((each) => [each, this.requiredVersion(each) ?? Infinity]));
+    const unfinished = new Set(this.file.inFlight.map(({ sequence }) => sequence));
+    for (const [sector, { version, set }] of this.flushed) {
+      const known = this.requiredVersion(sector);
+      const hasBlock = sector.durable !== null || known !== undefined;
+      if (hasBlock && unfinished.has(set)) versions.set(sector, Math.max(version, known ?? version));
+    }
+    return versions;
   }
 
   /** Consecutive writes to the same dirty pages share their fate, so they are listed as one. */
@@ -261,6 +285,7 @@ export class FileState {
   forgetSynced(below: number): void {
     this.writes = this.unsyncedWrites().filter(({ sequence }) => sequence >= below);
     for (const sector of this.required.keys()) if (sector.set === null) this.required.delete(sector);
+    for (const sector of this.flushed.keys()) if (sector.set === null) this.flushed.delete(sector);
     for (const sector of this.newPages.keys())
       if (sector.set === null || sector.durable !== null) this.newPages.delete(sector);
   }

@@ -2,7 +2,7 @@ import type { Us } from '../../time.ts';
 import type { DiskContext } from '../context.ts';
 import { discardFile, type Metadata } from '../directory.ts';
 import { DiskFile } from '../file.ts';
-import type { Sector, SyncScope } from '../sector.ts';
+import type { ByteRange, Sector, SyncScope } from '../sector.ts';
 import { type Change, changesEntryOf, changesIn, type Entry, withFoundations } from './changes.ts';
 import { Contents } from './contents.ts';
 import { FileState } from './file-state.ts';
@@ -151,6 +151,12 @@ export class Journal implements Metadata {
     if (state !== undefined && this.rules().isOrdered) this.contents.writeAndWait(state, range);
   }
 
+  /** A direct read first writes back the cached changes of its range. */
+  noteDirectRead(name: string, range: ByteRange): void {
+    const state = this.stateAt(name);
+    if (state?.pagesIn(range).some(({ set }) => set === state.file.open)) this.noteInDevice(name, { range });
+  }
+
   /** The sequence of the next change. Write-backs that have ended by now come before it. */
   sequenceNow(): number {
     while (this.underWay.length > 0 && this.underWay[0]!.atUs <= this.context.core.nowUs) {
@@ -191,6 +197,8 @@ export class Journal implements Metadata {
       this.committedBelow = Math.max(this.committedBelow, Math.min(needed, below));
     }
     this.commit(covers === 'own' || covers === 'size' ? withFoundations(issued, isOwn) : issued.slice(0, count));
+    const started = state?.startedSize;
+    if (started !== undefined && started.below <= below) state?.commitAppends(started.below, started.sizeBytes);
     state?.commitAppends(below, this.contents.sizeAfter(state, scope?.range ?? WHOLE_FILE));
     state?.forgetSynced(scope?.range === undefined ? below : 0);
     if (state !== undefined && this.rules().flushesOnClose === 'cut') state.flushesOnClose = false;
