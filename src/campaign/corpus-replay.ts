@@ -1,20 +1,56 @@
-import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
-import { entrySignature, type KeptEntry } from './corpus.ts';
+import { entrySignature, type KeptEntry, storedFailure } from './corpus.ts';
+import type { Execute, Runner } from './retest/measure.ts';
+import { isRetested, retest, retestDocument } from './retest/retest.ts';
 import { covers, signatureOf } from './signature.ts';
-
-/** Runs plans, in any order, and gives the results in the order of the plans. */
-export type Execute = (plans: readonly RunPlan[]) => Promise<readonly RunResult[]>;
 
 /** What became of an entry. `kept`: as it says. `broken`: not so. `lost`: the run crashed or hung and says nothing. */
 export interface CorpusVerdict {
   readonly name: string;
   readonly expect: 'passes' | 'fails';
   readonly signature: string;
-  readonly outcome: 'kept' | 'broken' | 'lost';
+  readonly outcome: 'kept' | 'broken' | 'lost' | 'inconclusive';
   /** What happened instead, in one line; '' for a kept entry. */
   readonly instead: string;
+  readonly retest?: ReturnType<typeof retestDocument>;
+  /** The bundle of a retest's run that has failed. */
+  readonly bundle?: string | undefined;
+}
+
+/** Retests the entries that call for it, and replays the others once. `save` writes the bundle of a failure. */
+export async function runCorpus(
+  kept: readonly KeptEntry[],
+  runner: Runner,
+  save: (result: RunResult) => string | undefined,
+): Promise<CorpusVerdict[]> {
+  const retested = kept.filter(({ entry }) => entry.expect === 'passes' && isRetested(entry.plan));
+  const verdicts = await replayCorpus(
+    kept.filter((each) => !retested.includes(each)),
+    runner.execute,
+  );
+  const results = await runner.execute(retested.map(({ entry }) => entry.plan));
+  for (const [at, { name, entry }] of retested.entries()) {
+    const own = results[at]!;
+    const tested = await retest(storedFailure(entry), runner, own);
+    const document = retestDocument(tested);
+    // The entry's own plan must not fail in any way.
+    const failed = tested.failure?.result ?? (own.verdict === 'failed' ? own : undefined);
+    let outcome: CorpusVerdict['outcome'] = tested.answer === 'passes' ? 'kept' : 'inconclusive';
+    if (failed !== undefined) outcome = 'broken';
+    if (tested.others.some(isLost)) outcome = 'lost';
+    const instead = failed === own ? insteadOfPassing(own) : document.text;
+    verdicts.push({
+      name,
+      expect: entry.expect,
+      signature: entrySignature(entry),
+      outcome,
+      instead: outcome === 'kept' ? '' : instead,
+      retest: document,
+      bundle: failed && save(failed),
+    });
+  }
+  return verdicts.sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
 /**

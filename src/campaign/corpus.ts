@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../plan/input/json.ts';
 import { readText } from '../plan/input/text.ts';
@@ -9,6 +9,9 @@ import type { RunPlan } from '../plan/plan.ts';
 import { readPlan } from '../plan/plan-file.ts';
 import { planText } from '../plan/read.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
+import { activeConfig } from './active-config.ts';
+import { MEASUREMENT, type Measurement } from './retest/measure.ts';
+import type { StoredFailure } from './retest/retest.ts';
 import { failureSignature } from './signature.ts';
 
 /** Version of the entry's own form; the plan in it has its own. */
@@ -32,6 +35,8 @@ export interface CorpusEntry {
   /** The mutant, the guards that are off, or the literal variant, without which a `fails` entry would pass. */
   readonly needs: readonly string[];
   readonly plan: RunPlan;
+  /** How often variations failed on the build that had the bug. */
+  readonly measured?: Measurement;
 }
 
 /** An entry with the file that it stands in. */
@@ -53,6 +58,7 @@ const form = z.strictObject({
   site: z.string(),
   needs: z.array(line),
   plan: z.unknown(),
+  measured: MEASUREMENT.optional(),
 });
 
 /** Everything that makes an honest run of this plan impossible. */
@@ -66,8 +72,8 @@ export function entrySignature({ property, site }: Pick<CorpusEntry, 'property' 
 }
 
 /** The text of an entry: one spelling, so that equal entries are equal files. */
-export function entryText({ version, expect, note, property, site, needs, plan }: CorpusEntry): string {
-  const head = { version, expect, note, property, site, needs, plan: JSON.parse(planText(plan)) as unknown };
+export function entryText({ version, expect, note, property, site, needs, plan, measured }: CorpusEntry): string {
+  const head = { version, expect, note, property, site, needs, plan: JSON.parse(planText(plan)) as unknown, measured };
   return `${JSON.stringify(head, null, 1)}\n`;
 }
 
@@ -87,12 +93,9 @@ export function readEntry(path: string): CorpusEntry {
     const place = issue.path.length === 0 ? 'entry' : issue.path.join('.');
     throw new UserError(`${path}: ${place}: ${issue.message}`, 'write it as the other files of the corpus are');
   }
-  const { plan: unread, ...head } = read.data;
-  const reading = readPlan(unread);
-  if (reading.kind !== 'plan') {
-    throw new UserError(`${path}: plan.${reading.mistake.path}: ${reading.mistake.problem}`, reading.mistake.remedy);
-  }
-  const needs = needsOf(reading.plan);
+  const { plan: unread, measured, ...head } = read.data;
+  const plan = planAt(`${path}: plan`, unread);
+  const needs = needsOf(plan);
   const wanted = head.expect === 'fails' ? needs : [];
   if (head.expect === 'fails' && needs.length === 0) {
     throw new UserError(
@@ -106,7 +109,24 @@ export function readEntry(path: string): CorpusEntry {
       `write ${JSON.stringify(wanted)} there`,
     );
   }
-  return { ...head, plan: reading.plan };
+  if (measured === undefined) return { ...head, plan };
+  return { ...head, plan, measured: { ...measured, plan: planAt(`${path}: measured.plan`, measured.plan) } };
+}
+
+function planAt(place: string, unread: unknown): RunPlan {
+  const reading = readPlan(unread);
+  if (reading.kind === 'plan') return reading.plan;
+  throw new UserError(`${place}.${reading.mistake.path}: ${reading.mistake.problem}`, reading.mistake.remedy);
+}
+
+export function storedFailure(entry: CorpusEntry): StoredFailure {
+  const { plan, property, site, measured } = entry;
+  return { plan, measured, sought: { property, signature: site === '' ? undefined : entrySignature(entry) } };
+}
+
+/** In the working folder, or else beside the config. It need not exist. */
+export function usualCorpus(): string {
+  return existsSync('corpus') ? 'corpus' : join(dirname(activeConfig()?.file ?? '.'), 'corpus');
 }
 
 /** All entries of a folder, by file name. A folder that is not there is an empty corpus only where `mayMiss` says so. */

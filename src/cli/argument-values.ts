@@ -86,3 +86,9 @@ export function readSeconds(option: string, text: string): number {
     `write a time such as ${option} 10`,
   );
 }
+
+export function readRuns(runs: string | undefined): number | undefined {
+  if (runs === undefined) return undefined;
+  if (/^[1-9]\d{0,4}$/.test(runs)) return Number(runs);
+  throw new UserError(`--runs ${runs} is not a number from 1 to 99999`, 'write such as --runs 100');
+}

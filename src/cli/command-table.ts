@@ -7,7 +7,7 @@ import type { InitOptions } from '../setup/init/answers.ts';
 import type { RecordOptions } from '../setup/record/record.ts';
 import type { AcceptOptions } from './accept/accept.ts';
 import { ACCEPT } from './accept/row.ts';
-import { readInteger, readJobs, readNode, readSeeds, readTimeUs } from './argument-values.ts';
+import { readInteger, readJobs, readNode, readRuns, readSeeds, readTimeUs } from './argument-values.ts';
 import type { BenchOptions } from './bench/bench.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
 import { BISECT } from './bisect/row.ts';
@@ -207,6 +207,7 @@ const REPLAY: CommandRow = {
     value('from', 'show the trace from this virtual time on, such as 12.5s or 300ms'),
     value('until', 'show it up to this virtual time'),
     value('node', 'only this host, by name or number'),
+    value('runs', 'on another build, the most runs that look for the failure; 1 runs only the plan itself'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
     value('history', 'write the client operations to this file, for check-history; as EDN if it ends in .edn'),
     JSON_FLAG,
@@ -229,6 +230,7 @@ const REPLAY: CommandRow = {
       ...(isSet(values, 'strace') ? { strace: true } : {}),
       ...(text(values, 'export') === undefined ? {} : { exportTo: text(values, 'export')! }),
       ...(text(values, 'core') === undefined ? {} : { core: text(values, 'core')! }),
+      runs: readRuns(text(values, 'runs')),
       node: readNode(text(values, 'node')),
       kinds: (text(values, 'kind') ?? '').split(',').filter((kind) => kind !== ''),
       json: isSet(values, 'json'),

@@ -8,6 +8,8 @@ export type Moment = Extract<Trigger, { kind: 'on' }>;
 
 /** Begins the label of a fault that only sets the scene: that it fired proves nothing (R17). */
 export const SETTING_LABEL = 'setting-';
+/** Begins the label of a fault that stays on a minority of the nodes while the others must serve. */
+export const LASTING_LABEL = 'lasting-';
 
 export const REACHER: Target = { kind: 'role', role: 'reacher', index: 0 };
 export const EVERYBODY: Target = { kind: 'role', role: 'all-replicas', index: 0 };

@@ -1,17 +1,18 @@
 /** Heals a majority of the nodes, and leaves the others faulty. */
+
 import type { Engine } from '../engine/engine.ts';
 import { leaveNote, NOTE } from '../engine/narrator.ts';
+import { LASTING_LABEL } from '../faults/script.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { listText } from '../report/explain/words.ts';
 
-/** Begins the label of a fault that starts when a quorum is healed, and the mark at which it starts. */
-export const LASTING = 'lasting-';
+/** The mark at which the lasting faults start. */
 export const QUORUM_HEALED = 'quorum-healed';
 
 /** The other shapes also cut links within the quorum, or hide a healthy leader from the clients. */
 const SHAPES_AROUND_HOSTS = ['symmetric', 'one-way', 'isolate-one', 'isolate-each', 'region'];
 
-export const isLasting = ({ label }: FaultPlan): boolean => label.startsWith(LASTING);
+export const isLasting = ({ label }: FaultPlan): boolean => label.startsWith(LASTING_LABEL);
 
 /** Consensus does not promise to replace a leader that is only slow or short of space, so such faults must end. */
 function mayStay({ kind, params }: FaultPlan): boolean {

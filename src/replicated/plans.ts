@@ -3,7 +3,7 @@
 import type { FaultKind } from '../faults/kind.ts';
 import { faultKind } from '../faults/kinds.ts';
 import { ownKind } from '../faults/own-kind.ts';
-import { EVERYBODY, following, inLine, REACHER } from '../faults/script.ts';
+import { EVERYBODY, following, inLine, LASTING_LABEL, REACHER } from '../faults/script.ts';
 import { fired, later, refused } from '../faults/strike.ts';
 import type { FaultPlan, RunPlan, Target, Trigger } from '../plan/plan.ts';
 import { type Stream, stream } from '../sim/random.ts';
@@ -15,7 +15,7 @@ import { isStorageFault } from '../system/definition/storage-faults.ts';
 import type { Baseline, Generated } from '../system/planner/draw.ts';
 import { clusterOf } from './cluster.ts';
 import { damagedNodesMax, limitsDamage } from './damage.ts';
-import { LASTING, QUORUM_HEALED } from './healed-quorum.ts';
+import { QUORUM_HEALED } from './healed-quorum.ts';
 
 export function actionKindsOf(definition: Definition<unknown>): FaultKind[] {
   return actionFaultsOf(definition).map((kind) =>
@@ -119,7 +119,7 @@ function lasting(nodes: number, { faults = USUAL_FAULTS }: Definition<unknown>, 
   const first = draw.pick([0, draw.int(1, nodes - 1)]);
   return chosen.map((fault, at) => ({
     ...fault,
-    label: `${LASTING}${at + 1}`,
+    label: `${LASTING_LABEL}${at + 1}`,
     trigger: { kind: 'on', mark: QUORUM_HEALED, nth: 1, host: -1, delayUs: 0 },
     target: inLine(first + at),
     durationUs: 0,

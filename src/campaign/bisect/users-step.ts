@@ -6,11 +6,13 @@ import { isUserError } from '../../plan/user-error.ts';
 import { runPlan } from '../../scenarios/run.ts';
 import { readBundle } from '../bundles/bundle.ts';
 import { addSystems, readConfig } from '../config.ts';
+import { type Measurement, measure, oneByOne } from '../retest/measure.ts';
+import { retest } from '../retest/retest.ts';
+import { soughtIn } from '../retest/sought.ts';
 import { git, STEP } from './bisect.ts';
-import { type Sample, type Sought, sampleCommit } from './nearby.ts';
 import { buildProject, cleanProject, type UsersProject } from './project.ts';
 
-export interface UsersStep extends Sought {
+export interface UsersStep {
   readonly project: UsersProject;
   readonly bundle: string;
   readonly system: string;
@@ -19,13 +21,39 @@ export interface UsersStep extends Sought {
   readonly testedFile: string;
 }
 
-export interface TestedCommit extends Sample {
+export interface TestedCommit {
   readonly commit: string;
   readonly outcome: keyof typeof STEP;
+  readonly runs: number;
+  readonly passed: number;
+  /** The numbers of the variations that had the failure. The bundle's own plan has the number 0. */
+  readonly failing: readonly number[];
+  readonly signature: string | undefined;
+  /** Only the bad revision has it. */
+  readonly measured?: Measurement;
 }
 
 export function readTested(file: string): TestedCommit[] {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
+}
+
+/** The bad revision measures the failure, and the other commits are compared with it. */
+async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<Omit<TestedCommit, 'commit'>> {
+  const bundle = readBundle(step.bundle);
+  const sought = bad?.measured?.sought ?? soughtIn(bundle);
+  const runner = { ...oneByOne(runPlan), runs: step.runsMax };
+  const { runs, passed, others, failure } = await retest(
+    { plan: bundle.plan, sought, measured: bad?.measured },
+    runner,
+  );
+  const counts = { runs, passed, signature: sought.signature };
+  // Too few passes do not skip a commit. They make the result of the whole search unsure.
+  if (failure === undefined)
+    return { outcome: passed >= Math.max(1, others.length) ? 'passes' : 'skip', ...counts, failing: [] };
+  if (bad !== undefined) return { outcome: 'fails', ...counts, failing: [failure.number] };
+  const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner);
+  const { signature } = measured.sought;
+  return { outcome: 'fails', runs: measured.runs, passed: passes, failing: measured.failing, signature, measured };
 }
 
 async function testCommit(tree: string, step: UsersStep): Promise<TestedCommit> {
@@ -33,14 +61,7 @@ async function testCommit(tree: string, step: UsersStep): Promise<TestedCommit> 
   const earlier = readTested(testedFile);
   process.chdir(join(tree, project.folder));
   await addSystems((await readConfig(resolve(tree, project.config))).filter(({ name }) => name === step.system));
-  const { plan } = readBundle(step.bundle);
-  const sample = await sampleCommit(plan, step, earlier[0], async (each) => {
-    const { result } = await runPlan(each, { recording: false });
-    return result;
-  });
-  // Where most runs end in another failure, that one may hide the one that is sought.
-  const outcome = sample.failing.length > 0 ? 'fails' : 2 * sample.passed >= sample.runs ? 'passes' : 'skip';
-  const tested: TestedCommit = { commit: git(tree, 'rev-parse', 'HEAD'), outcome, ...sample };
+  const tested = { commit: git(tree, 'rev-parse', 'HEAD'), ...(await sample(step, earlier[0])) };
   writeFileSync(testedFile, JSON.stringify([...earlier, tested]));
   return tested;
 }

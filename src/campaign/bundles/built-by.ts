@@ -78,8 +78,7 @@ export function changedSince(bundle: Written & Versions, own: Versions): string 
   }
   const change = variablesChange(bundle.project);
   if (change !== undefined) return `${change}, so this is another run`;
-  if (environmentChanges(bundle).length > 0)
-    return 'the binaries or the machine differ, so this is another run; explore again to learn whether the failure is gone';
+  if (environmentChanges(bundle).length > 0) return 'the binaries or the machine differ, so this is another run';
   if (isOwnCode && bundle.environment !== undefined)
     return `the binaries are the same, but the definition of ${plan?.system} or a file that its programs read has changed; installing a package can change such files in /etc`;
   if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;

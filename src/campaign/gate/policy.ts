@@ -140,6 +140,10 @@ export const policySchema = z.strictObject({
       }),
     )
     .optional(),
+  corpus: z
+    .union([WORDS, z.literal(false)], { error: 'is neither a folder nor false' })
+    .optional()
+    .describe('the folder of the stored failures to retest, or false; default: corpus, if it exists'),
   waivers: z.array(waiver).default([]),
   waived_max: fraction.default(0.75).describe('the share of runs that may end in a waived or accepted failure'),
   accepted: z

@@ -63,7 +63,7 @@ export async function bisect(
 }
 
 function stepOf(
-  { plan, expected: { property }, failure }: BundleContent,
+  { plan, expected: { property } }: BundleContent,
   options: BisectCommandOptions,
   repository: string,
   folder: string,
@@ -73,8 +73,6 @@ function stepOf(
       project: projectOf(options, repository),
       bundle: resolve(options.bundle),
       system: plan.system,
-      property: failure?.signature.split(' @ ')[0] ?? property,
-      signature: failure?.signature,
       runsMax: options.runs ?? RUNS_DEFAULT,
       testedFile: join(folder, 'tested.json'),
     };

@@ -1,4 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
+import { readRuns } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { BisectCommandOptions } from './bisect.ts';
 
@@ -32,9 +33,6 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
       throw new UserError('--good is missing', 'name a revision where the plan passes: --good REV');
     }
     const bad = text(values, 'bad') ?? 'HEAD';
-    const runs = text(values, 'runs');
-    if (runs !== undefined && !/^[1-9]\d{0,4}$/.test(runs))
-      throw new UserError(`--runs ${runs} is not a number from 1 to 99999`, 'write such as --runs 100');
     const options = {
       bundle: text(values, 'bundle')!,
       good,
@@ -42,7 +40,7 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
       build: text(values, 'build'),
       config: text(values, 'config'),
       copy: text(values, 'copy')?.split(','),
-      runs: runs === undefined ? undefined : Number(runs),
+      runs: readRuns(text(values, 'runs')),
       json: isSet(values, 'json'),
     };
     return { name: 'bisect', options };

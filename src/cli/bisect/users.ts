@@ -1,16 +1,14 @@
 /** What `bisect` needs to know of a user's repository, and how sure its answer is there. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { missChance } from '../../campaign/bisect/nearby.ts';
 import type { UsersProject } from '../../campaign/bisect/project.ts';
 import type { TestedCommit } from '../../campaign/bisect/users-step.ts';
 import { findConfig } from '../../campaign/config.ts';
+import { MISS_CHANCE_MAX, missChance } from '../../campaign/retest/retest.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 /** `init` writes this script for the workflows of CI. */
 const BUILD_SCRIPT = 'firedrill.build.sh';
-/** With a greater chance of a missed failure, the result is inconclusive. */
-const MISS_CHANCE_MAX = 0.1;
 
 export interface ProjectOptions {
   readonly config?: string | undefined;
@@ -50,7 +48,11 @@ const fewestPasses = (tested: readonly TestedCommit[]): number =>
 
 export function certaintyOf(tested: readonly TestedCommit[]): Certainty {
   const chance = missChance(tested[0]!, fewestPasses(tested));
-  return { isSure: chance <= MISS_CHANCE_MAX, missChance: chance, tested };
+  return {
+    isSure: chance <= MISS_CHANCE_MAX,
+    missChance: chance,
+    tested: tested.map(({ measured: _, ...counts }) => counts),
+  };
 }
 
 export function certaintyLines({ isSure, missChance: chance, tested }: Certainty): string[] {

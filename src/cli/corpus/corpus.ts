@@ -1,28 +1,34 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
+import { type BundleContent, bundleOf, bundlePath, readBundle, writeBundle } from '../../campaign/bundles/bundle.ts';
 import {
   CORPUS_VERSION,
   type CorpusEntry,
+  entryName,
   entrySignature,
   type KeptEntry,
   keepEntry,
   needsOf,
   readCorpus,
 } from '../../campaign/corpus.ts';
-import { type CorpusVerdict, replayCorpus } from '../../campaign/corpus-replay.ts';
-import { runPool } from '../../campaign/pool.ts';
+import { type CorpusVerdict, runCorpus } from '../../campaign/corpus-replay.ts';
+import { Pool } from '../../campaign/pool.ts';
+import { firedrill } from '../../campaign/project.ts';
+import { measure, type Runner } from '../../campaign/retest/measure.ts';
+import { isRetested, retest } from '../../campaign/retest/retest.ts';
+import { soughtIn } from '../../campaign/retest/sought.ts';
 import { siteOf } from '../../campaign/signature.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 
 export interface CorpusOptions {
   readonly action: 'add' | 'list' | 'run';
@@ -33,49 +39,96 @@ export interface CorpusOptions {
   readonly folder: string;
   /** null: as many as there are cores. */
   readonly jobs: number | null;
+  readonly runs?: number | undefined;
   readonly json: boolean;
 }
 
-type Workers = Pick<Engine, 'worker' | 'watchdogMs'>;
+type Workers = Pick<Engine, 'worker' | 'watchdogMs' | 'versions'>;
 
 /**
- * Keeps, lists or replays plans. `run` returns 1 when an entry ended otherwise than it says and 70 when a run was lost;
+ * Keeps, lists or replays plans. `run` returns 1 when an entry ended otherwise than it says, 2 when a retest is
+ * inconclusive and 70 when a run was lost;
  * `add` and `list` return 0. An empty corpus proves nothing and is bad input for `run`.
  */
 export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Workers): Promise<number> {
-  switch (options.action) {
-    case 'add':
-      return add(options, out, engine);
-    case 'list':
-      return list(options, out);
-    case 'run':
-      return replayAll(options, out, engine);
+  if (options.action === 'list') return list(options, out);
+  const width = options.jobs ?? availableParallelism();
+  const pool = new Pool({ jobs: width, worker: engine.worker, watchdogMs: engine.watchdogMs });
+  const runner: Runner = {
+    execute: async (plans) => (await pool.run(plans)).map(({ result }) => result),
+    width,
+    runs: options.runs,
+    say: (text) => out.stderr(`corpus: ${text}\n`),
+  };
+  try {
+    return await (options.action === 'add' ? add(options, out, runner) : replayAll(options, out, runner, engine));
+  } finally {
+    pool.close();
   }
 }
 
-async function add(options: CorpusOptions, out: CommandOutput, engine: Workers): Promise<number> {
+/** The entry of a bundle, with a measurement if this build has the failure. */
+async function measuredEntry(bundle: BundleContent, result: RunResult, options: CorpusOptions, runner: Runner) {
+  const entry = entryOf(bundle, result, options);
+  const { plan, property } = entry;
+  if (entry.expect === 'fails' || !isRetested(plan) || existsSync(join(options.folder, entryName(entry)))) return entry;
+  const sought = result.verdict === 'failed' ? { property } : soughtIn(bundle);
+  const { failure } = await retest({ plan, sought }, runner, result);
+  if (failure === undefined) return entry;
+  return { ...entry, measured: (await measure(failure.result, sought, runner)).measurement };
+}
+
+function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunResult): string[] {
+  if (expect === 'fails') return [];
+  const stillFails = 'it still fails: firedrill corpus run exits with 1 until the bug is fixed';
+  if (measured !== undefined) {
+    const { failing, runs } = measured;
+    return [
+      verdict === 'failed' ? stillFails : 'the plan itself does not fail in this build, but a variation of it does',
+      `${failing.length} of ${runs} variations fail in this build`,
+      ...(failing.length === 0 ? [TOO_RARE] : []),
+    ];
+  }
+  if (verdict === 'failed') return [stillFails];
+  if (verdict === 'passed')
+    return ['the plan does not fail in this build, so nothing shows that this entry can find the bug'];
+  return [`it proves nothing (${reason}), so firedrill corpus run may reject it: keep a plan that passes`];
+}
+
+const TOO_RARE =
+  'so a pass in another build will be inconclusive: delete the entry, and add a shrunk bundle or raise --runs';
+
+async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): Promise<number> {
   const bundle = readBundle(options.bundle!);
-  const [result] = await execute(options, engine)([bundle.plan]);
-  const entry = entryOf(bundle, result!, options);
+  const result = (await runner.execute([bundle.plan]))[0]!;
+  const entry = await measuredEntry(bundle, result, options, runner);
   if (options.database !== null) markKnown(options.database, entry);
   const { name, isNew } = keepEntry(options.folder, entry);
   const path = join(options.folder, name);
-  const { expect, note, needs } = entry;
+  const { expect, note, needs, measured } = entry;
   if (options.json) {
-    const document = { path, added: isNew, expect, signature: entrySignature(entry), note, needs };
+    const document = {
+      path,
+      added: isNew,
+      expect,
+      signature: entrySignature(entry),
+      note,
+      needs,
+      verdict: result.verdict,
+      measured: rateOf(measured),
+    };
     out.stdout(`${JSON.stringify(document, null, 2)}\n`);
     return EXIT.expected;
   }
   out.stdout(
     `${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (must ${expect === 'passes' ? 'not ' : ''}fail by ${entrySignature(entry)})\n`,
   );
-  if (expect === 'passes' && result!.verdict === 'failed') {
-    out.stdout('it still fails: firedrill corpus run exits with 1 until the bug is fixed\n');
-  } else if (expect === 'passes' && result!.verdict === 'inconclusive') {
-    out.stdout(`it proves nothing (${result!.reason}), so firedrill corpus run exits 1: keep a plan that passes\n`);
-  }
+  for (const line of stateLines(entry, result)) out.stdout(`${line}\n`);
   return EXIT.expected;
 }
+
+const rateOf = (measured: CorpusEntry['measured']) =>
+  measured && { runs: measured.runs, failed: measured.failing.length };
 
 /** A database that is not there is no place for triage: opening would create an empty one. */
 function markKnown(path: string, entry: CorpusEntry): void {
@@ -121,10 +174,11 @@ function siteIn({ findings }: RunResult, property: string): string {
 function list({ folder, json }: CorpusOptions, out: CommandOutput): number {
   const kept = readCorpus(folder);
   if (json) {
-    const rows = kept.map(({ name, entry: { plan, version: _version, ...words } }) => ({
+    const rows = kept.map(({ name, entry: { plan, measured, version: _version, ...words } }) => ({
       name,
       ...words,
       ...sizeOf(plan),
+      measured: rateOf(measured),
     }));
     out.stdout(`${JSON.stringify(rows, null, 2)}\n`);
     return EXIT.expected;
@@ -143,18 +197,19 @@ function sizeOf({ scenario, variant, seed, faults }: RunPlan): object {
   return { scenario, variant, seed, faults: faults.length };
 }
 
-async function replayAll(options: CorpusOptions, out: CommandOutput, engine: Workers): Promise<number> {
+async function replayAll(options: CorpusOptions, out: CommandOutput, runner: Runner, engine: Workers): Promise<number> {
   const kept = readCorpus(options.folder);
   if (kept.length === 0) {
     throw new UserError(`the corpus ${options.folder} is empty`, 'add a failure: firedrill corpus add BUNDLE');
   }
   for (const { name, entry } of kept) checkPlanNames(entry.plan, `${join(options.folder, name)}: plan`);
-  const verdicts = await replayCorpus(kept, execute(options, engine));
+  const verdicts = await runCorpus(kept, runner, (result) => save(result, engine));
   if (options.json) out.stdout(`${JSON.stringify({ entries: verdicts }, null, 2)}\n`);
   else out.stdout(`${verdictLines(verdicts, kept).join('\n')}\n`);
   return worstExit(
     verdicts.map(({ outcome }) => {
       if (outcome === 'lost') return EXIT.internal;
+      if (outcome === 'inconclusive') return EXIT.inconclusive;
       return outcome === 'broken' ? EXIT.unexpected : EXIT.expected;
     }),
   );
@@ -165,17 +220,26 @@ const NO_LONGER_APPLIES =
 
 function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): string[] {
   const off = verdicts.filter(({ outcome }) => outcome !== 'kept');
-  const lines = off.flatMap(({ name, expect, signature, outcome, instead }) => [
+  const lines = off.flatMap(({ name, expect, signature, outcome, instead, retest: tested, bundle }) => [
     `${name}: ${outcome === 'lost' ? 'lost' : `must ${expect === 'passes' ? 'pass' : 'fail'}`} (${signature}), ${instead}`,
     `  ${kept.find((each) => each.name === name)?.entry.note ?? ''}`,
-    ...(instead.endsWith('vacuous') ? [`  ${NO_LONGER_APPLIES}`] : []),
+    ...(bundle === undefined ? [] : [`  ${firedrill()} replay ${targetWords(bundle)}`]),
+    ...(instead.endsWith('vacuous') || tested?.answer === 'not-reached' ? [`  ${NO_LONGER_APPLIES}`] : []),
   ]);
-  return [...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as expected`];
+  const passes = verdicts.flatMap((each) =>
+    each.outcome === 'kept' && each.retest ? [`${each.name}: ${each.retest.text}`] : [],
+  );
+  return [...passes, ...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as expected`];
 }
 
-function execute({ jobs }: CorpusOptions, { worker, watchdogMs }: Workers) {
-  return async (plans: readonly RunPlan[]): Promise<RunResult[]> => {
-    const runs = await runPool(plans, { jobs: jobs ?? availableParallelism(), worker, watchdogMs, onRun: () => {} });
-    return runs.map(({ result }) => result);
-  };
+/** A bundle that cannot be written must not cost the verdict. */
+function save(result: RunResult, { versions }: Workers): string | undefined {
+  const path = bundlePath('reports/corpus', result);
+  try {
+    writeBundle(path, bundleOf(result, versions));
+    return path;
+  } catch (error) {
+    if (isUserError(error)) return undefined;
+    throw error;
+  }
 }

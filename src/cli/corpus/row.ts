@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import { readJobs } from '../argument-values.ts';
+import { readJobs, readRuns } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { CorpusOptions } from './corpus.ts';
 
@@ -17,20 +17,21 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     value('note', 'for add: one line on what went wrong (not needed for a mutant)'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
     value('corpus', 'folder of the entries (default: corpus)'),
+    value('runs', 'for add: the variations to measure (default: 20); for run: the most runs of an entry'),
     value('jobs', 'worker processes (default: one for each core)'),
     JSON_FLAG,
   ],
   examples: [
     [
       '$0 corpus add reports/runs/b.json --note "a retry was charged twice"',
-      'keep the plan of a bug after it is fixed',
+      'keep the plan of a bug, before you fix it',
     ],
     ['$0 corpus run', 'exit with 1 if an entry no longer ends as expected'],
   ],
   notes: [
     'An entry must pass once its bug is fixed. An entry with a mutant, a guard that is switched off or a literal',
     'variant must keep failing in the same way. The corpus stores plans and not seeds, so an entry survives changes',
-    'to the generator.',
+    'to the generator. Entries of Linux programs and of workloads also run in variations (docs/reference/retests.md).',
   ].join(' '),
   read: (values) => ({ name: 'corpus', options: readCorpusOptions(values) }),
 };
@@ -60,6 +61,7 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
     database: database ?? null,
     folder: text(values, 'corpus') ?? 'corpus',
     jobs: readJobs(text(values, 'jobs')),
+    runs: readRuns(text(values, 'runs')),
     json: isSet(values, 'json'),
   };
 }

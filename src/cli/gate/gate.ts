@@ -127,10 +127,9 @@ async function judge(
   };
   const own = ownCode(ledger.judged, ledger.tried, evidence.systems);
   for (const warning of own.warnings) out.stderr(`firedrill: warning: ${warning}\n`);
-  const reasons = [...gateReasons(inputs.policy, evidence), ...own.reasons, ...ran.code.reasons];
+  const reasons = [...gateReasons(inputs.policy, evidence), ...own.reasons, ...ran.code.reasons, ...ran.corpus.reasons];
   const exitCode = exitOf(reasons);
   const verdict = reasons.length === 0 ? 'passed' : 'failed';
-  const totals = ledger.totals();
   const attestation: Attested = {
     subject: ledger.assembly.subject(),
     verdict,
@@ -146,7 +145,8 @@ async function judge(
     config: inputs.config?.cited ?? null,
     seeds: { ...ran.seeds, commit },
     ...ledger.attested(),
-    totals,
+    totals: ledger.totals(),
+    ...(ran.corpus.lines.length > 0 && { corpus: ran.corpus.lines }),
     ...ledger.restsOn(),
     ...(races.length > 0 && { races }),
     canaries: ran.canaries.map(attestedCanary),
@@ -290,6 +290,7 @@ function gateText(
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
     ...attestation.exercised!.lines,
     ...(attestation.restsOn ?? []),
+    ...(attestation.corpus ?? []),
     ...coverage,
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),

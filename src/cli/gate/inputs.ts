@@ -1,11 +1,13 @@
+import { existsSync } from 'node:fs';
 import { Accepted } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
+import { type KeptEntry, readCorpus, usualCorpus } from '../../campaign/corpus.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
 import type { Upgrade } from '../../campaign/gate/upgrade-plans.ts';
 import { allSystems, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { readText } from '../../plan/input/text.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
 import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { refuseBroken } from '../../scenarios/selection/select.ts';
@@ -23,6 +25,7 @@ export interface GateInputs {
   readonly upgrade: Upgrade | null;
   readonly source: ScenarioSource;
   readonly acceptedFailures: Accepted;
+  readonly corpus: readonly KeptEntry[];
 }
 
 /** Reads the policy and the configuration. Throws errors of the user with the place of each mistake. */
@@ -50,8 +53,24 @@ export async function readGateInputs(
     config,
     source,
     acceptedFailures,
+    corpus: corpusOf(policy, file),
     upgrade: upgradeOf(policy),
   };
+}
+
+function corpusOf({ corpus }: GatePolicy, file: string): KeptEntry[] {
+  if (corpus === false || activeConfig() === undefined) return [];
+  if (corpus !== undefined && !existsSync(corpus))
+    throw new UserError(
+      `${file}: corpus: there is no folder ${corpus}`,
+      'name it from the working folder, or remove the key',
+    );
+  try {
+    return readCorpus(corpus ?? usualCorpus(), true);
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    throw new UserError(error.message, `if that folder is not firedrill's, write "corpus: false" in ${file}`);
+  }
 }
 
 function upgradeOf({ upgrade }: GatePolicy): Upgrade | null {

@@ -19,6 +19,7 @@ import type { Attestation } from './attestation.ts';
 import type { Builds } from './builds.ts';
 import { huntCanaries } from './canaries.ts';
 import { type Comparison, compare } from './comparison.ts';
+import { type GatedCorpus, retestCorpus } from './corpus.ts';
 import { Estimate } from './estimate.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
@@ -37,6 +38,7 @@ interface Setting {
 }
 
 interface Tried {
+  readonly corpus: GatedCorpus;
   readonly canaries: readonly CanaryRow[];
   readonly seeds: Attestation['seeds'];
   readonly upgrade: Comparison | null;
@@ -143,10 +145,13 @@ export async function tryAll(setting: Setting, from: number, found: readonly Run
         distinct.search(part),
       );
     for (const probe of config?.probes(from) ?? []) ledger.add(await probe(await context.engine.runPlan()));
+    const corpus = await retestCorpus(inputs, ledger.tried, pool, jobs);
+    await distinct.run(corpus.failing);
     // A canary may be the candidate's own binary, and what only it has reached was not tested.
     setting.endCounting();
     const { repeated } = distinct;
     return {
+      corpus,
       canaries: await huntCanaries(policy, { pool, jobs, context, passed: ledger.passed, waivers: ledger.waivers }),
       upgrade: upgrade && compare(upgrade, results, ofLast),
       seeds: { from, rehearsals, drawn: seeds, strategies, ...(repeated > 0 && { repeated }) },

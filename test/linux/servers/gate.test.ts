@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { missChance } from '../../../src/campaign/bisect/nearby.ts';
+import { missChance } from '../../../src/campaign/retest/retest.ts';
 import { canaryLines } from '../../../src/cli/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
 import { userProject } from '../../support/user-project.ts';
@@ -145,5 +145,5 @@ it("bisect builds the commits of a user's repository, which are older than its c
 });
 
 it("bisect is not sure of a failure that only the bundle's own plan has", () => {
-  expect(missChance({ runs: 30, passed: 29, failing: [0] }, 30)).toBeCloseTo(0.5);
+  expect(missChance({ runs: 29, failing: [] }, 30)).toBeCloseTo(0.5);
 });

@@ -1,0 +1,96 @@
+/** Gives a failure several chances in one run. Each further fault waits until the system acknowledges writes again. */
+import { EVERYBODY, LASTING_LABEL, type Moment, next } from '../../faults/script.ts';
+import { STRUCK_MARK } from '../../faults/triggers.ts';
+import { isAtSite, timeOfHit } from '../../plan/crash-points.ts';
+import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { Sought } from './sought.ts';
+
+const ROUNDS = 4;
+/** As many as a run of the search has at most. */
+const FAULTS_MAX = 48;
+/** A correct system survives any number of these on any node. That is not so for damage and changes of membership. */
+const REPEATABLE =
+  /^(process\.(crash|pause|stall)|host\.power-loss|net\.(partition|clog|degrade)|thread\.|load\.|disk\.(slow|stall))/;
+const ACKNOWLEDGED = 'write-acknowledged';
+/** The first answers after a fault may have been sent before it. */
+const WRITES_BETWEEN = 5;
+const CALM_US = 1_500 * MS;
+const ADDED_US_MAX = 60 * SECOND;
+
+export function isRepeatable(fault: FaultPlan): boolean {
+  if (fault.label.startsWith(LASTING_LABEL) || fault.params['mode'] === 'unreadable') return false;
+  return isAtSite(fault) || REPEATABLE.test(fault.kind);
+}
+
+export const follows = (trigger: Trigger, label: string): boolean =>
+  trigger.kind === 'on' && (trigger.after === label || trigger.mark === STRUCK_MARK + label);
+
+const afterRecoveryFrom = ({ label, durationUs }: FaultPlan, delayUs: Us): Moment =>
+  next(ACKNOWLEDGED, label, durationUs + delayUs, WRITES_BETWEEN);
+
+/** With the setting `calmUs`, the workload goes on until no fault has come for so long. */
+function extended(plan: RunPlan, faults: readonly FaultPlan[]): RunPlan {
+  const delaysUs = faults.map(({ trigger }) => (trigger.kind === 'on' ? trigger.delayUs : 0));
+  const calmUs = Math.max(Number(plan.settings?.['calmUs'] ?? 0), CALM_US + Math.max(...delaysUs));
+  return {
+    ...plan,
+    faults: [...plan.faults, ...faults],
+    settings: { ...plan.settings, calmUs },
+    faultPhaseUs: plan.faultPhaseUs + ADDED_US_MAX,
+  };
+}
+
+/** The power loss at the end of each run is no fault of the plan. As one, it can be repeated. */
+export function withPowerLoss(plan: RunPlan, { circumstance }: Sought): RunPlan | undefined {
+  if (circumstance !== 'across a power loss' || plan.faults.some(({ kind }) => kind === 'host.power-loss'))
+    return undefined;
+  const last = plan.faults.findLast(isRepeatable);
+  const early: Moment = { kind: 'on', mark: ACKNOWLEDGED, nth: WRITES_BETWEEN, host: -1, delayUs: 0 };
+  const loss: FaultPlan = {
+    label: 'added-power-loss',
+    kind: 'host.power-loss',
+    trigger: last === undefined ? early : afterRecoveryFrom(last, 0),
+    target: EVERYBODY,
+    durationUs: 0,
+    params: { outageUs: 100 * MS, bootUs: 50 * MS },
+  };
+  return extended(plan, [loss]);
+}
+
+/** A copy of the faults that begins after `previous`. They keep their distances, and wait for each other as before. */
+function roundOf(faults: readonly FaultPlan[], previous: FaultPlan, suffix: string, laterUs: Us): FaultPlan[] {
+  const firstUs = Math.min(...faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : Infinity)));
+  const within = (moment: Moment): Moment => ({
+    ...moment,
+    ...(faults.some(({ label }) => moment.mark === STRUCK_MARK + label) && { mark: moment.mark + suffix }),
+    ...(faults.some(({ label }) => moment.after === label) && { after: moment.after + suffix }),
+  });
+  const triggerOf = ({ trigger }: FaultPlan): Trigger => {
+    if (trigger.kind === 'at') return afterRecoveryFrom(previous, trigger.atUs - firstUs);
+    if (faults.some(({ label }) => follows(trigger, label))) return within(trigger);
+    return { ...trigger, after: previous.label };
+  };
+  return faults.map((fault) => ({
+    ...fault,
+    label: fault.label + suffix,
+    trigger: triggerOf(fault),
+    ...(fault.endsOn && { endsOn: within(fault.endsOn) }),
+    ...(isAtSite(fault) && { params: { ...fault.params, time: `${timeOfHit(fault) + laterUs}` } }),
+  }));
+}
+
+export function repeated(plan: RunPlan): RunPlan | undefined {
+  const faults = plan.faults.filter(isRepeatable);
+  const rounds = Math.min(ROUNDS, Math.floor(FAULTS_MAX / faults.length));
+  if (faults.length === 0 || rounds < 2) return undefined;
+  const periodUs = Math.max(...faults.map(timeOfHit)) + 1;
+  const copies: FaultPlan[] = [];
+  for (let round = 1; round < rounds; round++) {
+    // The number of faults keeps apart the labels of a plan that is repeated twice.
+    const suffix = `-again-${plan.faults.length + copies.length}`;
+    copies.push(...roundOf(faults, copies.at(-1) ?? faults.at(-1)!, suffix, round * periodUs));
+  }
+  const labels = new Set(plan.faults.map(({ label }) => label));
+  return copies.some(({ label }) => labels.has(label)) ? undefined : extended(plan, copies);
+}

@@ -1,0 +1,42 @@
+/** A gate retests the stored failures of the systems that it has run. */
+import { storedFailure } from '../../campaign/corpus.ts';
+import type { GateReason } from '../../campaign/gate/rules.ts';
+import { onRelease, UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
+import type { Pool } from '../../campaign/pool.ts';
+import { isRetested, retest, retestText } from '../../campaign/retest/retest.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
+import type { GateInputs } from './inputs.ts';
+
+export interface GatedCorpus {
+  readonly lines: string[];
+  readonly reasons: GateReason[];
+  /** These run again among the gate's own plans, and are then waived or reported like any other. */
+  readonly failing: RunPlan[];
+}
+
+export async function retestCorpus(
+  { corpus, upgrade }: GateInputs,
+  systems: ReadonlySet<string>,
+  pool: Pool,
+  width: number,
+): Promise<GatedCorpus> {
+  const onCandidate = (plan: RunPlan): RunPlan =>
+    plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
+      ? onRelease(plan, upgrade.to)
+      : plan;
+  const execute = async (plans: readonly RunPlan[]) =>
+    (await pool.run(plans.map(onCandidate))).map(({ result }) => result);
+  const gated: GatedCorpus = { lines: [], reasons: [], failing: [] };
+  for (const { name, entry } of corpus) {
+    if (entry.expect !== 'passes' || !systems.has(entry.plan.system) || !isRetested(entry.plan)) continue;
+    checkPlanNames(entry.plan, `${name}: plan`);
+    const tested = await retest(storedFailure(entry), { execute, width });
+    const text = `corpus entry ${name}: ${retestText(tested)}`;
+    if (tested.answer === 'passes' || tested.answer === 'fails') gated.lines.push(text);
+    else gated.reasons.push({ rule: 'verdict-not-allowed', text, replay: null });
+    gated.failing.push(...tested.others.map(({ plan }) => plan));
+    if (tested.failure !== undefined) gated.failing.push(tested.failure.result.plan);
+  }
+  return gated;
+}

@@ -1,0 +1,102 @@
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { measure, oneByOne } from '../../src/campaign/retest/measure.ts';
+import { retest, retestText } from '../../src/campaign/retest/retest.ts';
+import { rewritesOf, variationOf } from '../../src/campaign/retest/variations.ts';
+import { register } from '../../src/engine/systems/known.ts';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { defineSystem } from '../../src/library/node.ts';
+import { isAtSite } from '../../src/plan/crash-points.ts';
+import type { RunPlan } from '../../src/plan/plan.ts';
+import type { RunResult } from '../../src/plan/result.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { REPETITION } from '../support/sweep.ts';
+import { projectOf } from './code/kit.ts';
+import { compiled } from './kit.ts';
+import { kvStore } from './kv-store.ts';
+
+const root = compiled({
+  adapter: ['kv-adapter.c'],
+  faulty: ['-DSKIPS=4', 'kv.c'],
+  edited: ['-DSKIPS=4', '-DLOG', 'kv.c'],
+  fixed: ['-DSKIPS=0', 'kv.c'],
+  renamed: ['-DSKIPS=0', '-DNAME="1.table"', 'kv.c'],
+});
+const sought = { property: 'INV-WORKLOAD' };
+
+afterAll(() => register());
+
+async function buildOf(binary: string) {
+  const system = await systemOf(defineSystem(kvStore(root, binary)));
+  register();
+  register(system);
+  const firstRun = async (isWanted: (result: RunResult) => boolean): Promise<RunResult> => {
+    for (let seed = 1; seed < 60; seed++) {
+      const { result } = await runSeed(system, seed, false);
+      if (isWanted(result)) return result;
+    }
+    throw new Error('no seed gives such a run');
+  };
+  return { ...oneByOne((plan, how) => runOn(system, plan, how)), firstRun };
+}
+
+it('a measured failure outlasts an edit, and is gone after its fix', { timeout: 300_000 }, async () => {
+  const faulty = await buildOf('faulty');
+  const failed = await faulty.firstRun(({ verdict }) => verdict === 'failed');
+  const { measurement: measured } = await measure(failed, sought, { ...faulty, runs: 4 });
+  const stored = { plan: failed.plan, sought, measured };
+  expect((await retest(stored, await buildOf('edited'))).answer).toBe('fails');
+  const fixed = await buildOf('fixed');
+  expect(retestText(await retest(stored, fixed))).toMatch(
+    /^it reached the trigger in \d+ runs and failed in none, where \d of 4 failed before$/,
+  );
+  const tooRare = { ...stored, measured: { ...measured, runs: 20, failing: [1] } };
+  expect((await retest(tooRare, { ...fixed, runs: 2 })).answer).toBe('unsure');
+});
+
+it('a build that lacks the site of a crash is not called fixed', async () => {
+  const fixed = await buildOf('fixed');
+  const { plan } = await fixed.firstRun((result) => result.plan.faults.some(isAtSite));
+  expect((await retest({ plan, sought }, { ...fixed, runs: 1 })).answer).toBe('passes');
+  expect((await retest({ plan, sought }, { ...(await buildOf('renamed')), runs: 3 })).answer).toBe('not-reached');
+});
+
+it('each rewrite gives a plan that a correct store passes, and the added faults take effect', async () => {
+  const fixed = await buildOf('fixed');
+  const found = await fixed.firstRun(({ plan }) => plan.faults.filter(isAtSite).length > 1);
+  let plan: RunPlan = { ...found.plan, faults: found.plan.faults.filter(isAtSite).slice(0, 1) };
+  for (const { apply, words } of new Set(rewritesOf(plan, true))) {
+    const rewritten = apply(plan, { ...sought, circumstance: 'across a power loss' });
+    if (rewritten === undefined) continue;
+    plan = rewritten;
+    const [result] = await fixed.execute([variationOf(plan, 1)]);
+    expect([result!.verdict, result!.faultsFired.length], words).toEqual(['passed', plan.faults.length]);
+  }
+  expect(plan.faults).toHaveLength(8);
+});
+
+it('replay, corpus run and the gate give the same answers', { ...REPETITION, timeout: 900_000 }, async () => {
+  const { plan } = await (await buildOf('faulty')).firstRun(({ verdict }) => verdict === 'failed');
+  const folder = projectOf(kvStore(root, 'kv'), { 'firedrill.gate.yaml': 'version: 1\nname: x\ndrawn: {seeds: 1}\n' });
+  const install = (binary: string) => copyFileSync(join(root, binary), join(root, 'kv'));
+  const run = (line: string) => firedrillIn(folder, ...line.split(' '));
+  install('faulty');
+  expect(run(`run kv-swarm --seed ${plan.seed} --bundle --jobs 1`).code).toBe(1);
+  const bundle = `reports/runs/${readdirSync(join(folder, 'reports/runs'))[0]}`;
+  expect(run(`corpus add ${bundle} --note unsynced --runs 4 --jobs 1`).out).toMatch(/\d of 4 variations fail/);
+  const commands = [`replay ${bundle}`, 'corpus run --jobs 1', 'gate --commit a --jobs 1'];
+  install('edited');
+  for (const command of commands)
+    expect(run(command), command).toMatchObject({ code: 1, out: expect.stringMatching(/fail/) });
+  install('fixed');
+  for (const command of commands)
+    expect(run(command), command).toMatchObject({ code: 0, out: expect.stringContaining('of 4 failed before') });
+  expect(run(`corpus add ${bundle} --note late --corpus other --runs 2 --jobs 1`).out).toContain(
+    'does not fail in this build',
+  );
+  const file = join(folder, 'corpus', readdirSync(join(folder, 'corpus'))[0]!);
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"runs": 4', '"runs": 0'));
+  expect(run('corpus run')).toMatchObject({ code: 64, err: expect.stringContaining('measured.runs') });
+});
