@@ -29,7 +29,7 @@ it.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('recorded:
   expect(wrong).toEqual([]);
 });
 
-const shared = new URL('../../../shared/shell/cases.json', import.meta.url);
+const shared = new URL('../../../../shared/shell/cases.json', import.meta.url);
 // skipped: the shared cases lie beside the repository in some checkouts only
 describe.skipIf(!existsSync(shared))('the shared cases', () => {
   it('end as in bash, all of them', () => {
