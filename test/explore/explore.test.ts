@@ -117,7 +117,7 @@ it.each<[object, RegExp]>([
   [{ services: { s: 'missing.ts' } }, /missing.ts: there is no such file/],
   [{ strikes: [{ fault: 'host.down', host: 'c', atMs: 1 }] }, /c is not a service/],
   [
-    { services: { s: { entry: 'a.ts', files: { a: new URL('absent', import.meta.url) } } } },
+    { services: { s: { entry: new URL(import.meta.url), files: { a: new URL('absent', import.meta.url) } } } },
     /cannot copy .*absent to a/,
   ],
   [{ faults: ['fire'] }, /faults.0: .*net.partition/],

@@ -6,6 +6,7 @@ import { bootOnce } from '../../src/assembly/boot.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { definitionOf } from '../../src/system/definition/defined.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { IDLE, needs } from '../linux/kit.ts';
 import { program } from '../node/programs.ts';
 import { scratch } from '../support/scratch.ts';
@@ -84,7 +85,12 @@ describe('an adapter that is a Linux program', () => {
         services: { n1: { command: ['/usr/bin/python3', '-S', 'json-lines.py', bug] } },
         workload: { ...kind, watch: true, fill: true, adapter, clients: 1, everyMs: 30 },
       });
-      const { result, subject } = await runSeed(await systemOf(system), 0, false);
+      const prepared = await systemOf(system);
+      const { result, subject } = await runOn(
+        prepared,
+        { ...prepared.draw(0), isBaseline: true },
+        { recording: false },
+      );
       expect(result.findings[0]?.site ?? result.verdict).toBe(ending);
       const done = subject.evidence.attempts.filter(({ outcome }) => outcome === 'ok').map(({ input }) => input.op);
       const own = kind === LOG ? ['commit', 'committed', 'trim', 'unwatch'] : ['delete', 'dump', 'lease', 'renew'];
