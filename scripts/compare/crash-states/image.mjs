@@ -145,7 +145,11 @@ export class Image {
       ...byPages(unshared(call)),
       ...(schedule[index] ? schedule[index].split(', ').map(callOf) : []),
     ]);
-    return this.crash(linesOfCrash([[setUp.flatMap(byPages), ...steps]], []))[0];
+    const all = steps.flat();
+    const stop = all.findIndex(({ name }) => name === 'stop');
+    if (stop >= 0 && all.splice(stop).some(({ name }) => SYNCS.includes(name)))
+      throw new Error('A schedule stops before a sync.');
+    return this.crash(linesOfCrash([[setUp.flatMap(byPages), all]], []))[0];
   }
 
   /**

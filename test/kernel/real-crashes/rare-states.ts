@@ -9,6 +9,7 @@ interface RareStates {
   /**
    * Each state has a schedule that leaves it on the real file system, or null if the source is its only evidence.
    * A schedule lists what Linux does after each call. The number of a write-back has a bit for each page.
+   * `stop` leaves the remaining calls out, which stands for a device that loses its cache. None of them may be a sync.
    */
   readonly states: Readonly<Record<string, readonly string[] | null>>;
 }
@@ -18,8 +19,68 @@ const XFS_ZEROES_FIRST =
 const COMMITTED_ALREADY =
   'The file is committed already, so its sync commits nothing newer (ext4_fsync_journal, xfs_fsync_seq).';
 const SAME_TICK = `${COMMITTED_ALREADY} A write in the same tick does not change the inode (inode_needs_update_time).`;
+const PAGES_APART = 'Each page is written back at a moment of its own.';
 
 export const RARE_STATES: readonly RareStates[] = [
+  {
+    fileSystems: ['xfs'],
+    seed: 2,
+    reason: PAGES_APART,
+    states: {
+      'a=5000C3192_1808D b=100o d/': ['', '', 'write-back a - 3', 'write-back a - 4, commit'],
+      'a=5000C5000D b=100o d/': ['', '', 'write-back a - 3', 'write-back a - 6, commit'],
+    },
+  },
+  {
+    fileSystems: ['xfs'],
+    seed: 30,
+    reason: PAGES_APART,
+    states: {
+      'a=50C8142_1000B30D b=100o d/': ['', '', '', 'write-back a - 4, commit', 'write-back a - 1, stop'],
+      'a=4096F4096_1000B30D b=100o d/': ['', '', '', 'write-back a - 4, commit', '', 'write-back a - 1'],
+    },
+  },
+  {
+    fileSystems: ['ext4', 'xfs'],
+    seed: 77,
+    reason: PAGES_APART,
+    states: {
+      'a=100p4900_100B3092_1908C b=100o d/': ['', 'write-back a - 2', 'write-back a - 4, commit, stop'],
+      'a=100p4900_100B5000C b=100o d/': ['', 'write-back a - 2', 'write-back a - 6, commit, stop'],
+    },
+  },
+  {
+    fileSystems: ['xfs'],
+    seed: 106,
+    reason: PAGES_APART,
+    states: {
+      'a=100p3996_904A3192_904D b=100o d/': ['', '', 'write-back a - 2', 'write-back a - 4, commit'],
+      'a=100p3996_4096A904D b=100o d/': ['', '', '', 'write-back a - 4, commit'],
+      'a=100p3996_904A4096D b=100o d/': ['', '', '', 'write-back a - 6, commit'],
+    },
+  },
+  {
+    fileSystems: ['xfs'],
+    seed: 134,
+    reason: PAGES_APART,
+    states: {
+      'a=1000A3096_1904B4096D b=100o d/': ['write-back a - 1', '', '', 'write-back a - 6, commit'],
+      'a=4096_1904B2192_1904D b=100o d/': ['', 'write-back a - 2', '', 'write-back a - 4, commit'],
+      'a=1000A5000B4096D b=100o d/': ['', '', '', 'write-back a - 7, commit'],
+    },
+  },
+  {
+    fileSystems: ['xfs'],
+    seed: 217,
+    reason: PAGES_APART,
+    states: { 'a=5000B3192_100D100E b=100o d/': ['', 'write-back a - 3', '', '', 'write-back a - 4, commit'] },
+  },
+  {
+    fileSystems: ['xfs'],
+    seed: 283,
+    reason: PAGES_APART,
+    states: { 'a=4096p954C b=100o d/': ['', '', 'write-back a - 2, commit, stop'] },
+  },
   {
     fileSystems: ['xfs'],
     seed: 1051,
