@@ -74,7 +74,8 @@ export class FileRequests {
   announce(owner: Owner, call: FileCall): CallVisit | undefined {
     const { files, host } = this;
     const [name, file] = call;
-    if (!owner.isAlive || (name !== 'write' && name !== 'fsync' && !changesNames(call))) return undefined;
+    const changes = name === 'open' ? changesNames(call) : CHANGING_CALLS.some((each) => each === name);
+    if (!owner.isAlive || !changes) return undefined;
     const path = typeof file === 'string' ? file : files.descriptors.get(file)?.name;
     if (path === undefined) return undefined;
     const write = call[0] === 'write' ? call : undefined;

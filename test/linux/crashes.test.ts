@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { deriversOfStrategy } from '../../src/campaign/search/derivers.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, explore, replay, type World } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { searchOf } from '../campaign/searches.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled } from './kit.ts';
 
@@ -205,11 +208,14 @@ it('the steps of a node that stays down show the mildest fault, the restart, a r
 it.each(['chmod', 'utime'])('a generated kill inside a call of %s takes effect', async (call) => {
   const script = 'while sleep 0.2; do touch -c once; chmod 600 once; done';
   const prepared = await systemOf(system(script, { faults: ['process.crash'], durationMs: 1_000 }));
-  const plans = Array.from({ length: 200 }, (_, seed) => prepared.draw(seed + 1));
-  const isAimed = ({ params }) => params.call === call;
-  const plan = plans.find(({ faults }) => faults.some(isAimed))!;
-  const fault = plan.faults.find(isAimed)!;
-  const faults = [{ ...fault, params: { ...fault.params, nth: 1 } }];
-  const { result } = await runOn(prepared, { ...plan, faults }, { recording: false });
-  expect(result.faultsFired).toEqual([fault.label]);
+  const search = searchOf(prepared, 1, 2, deriversOfStrategy(prepared, 'crash-points'));
+  const calls: unknown[] = [];
+  for (let slot = search.next(); slot !== undefined && !calls.includes(call); slot = search.next()) {
+    const { result } = await runOn(prepared, search.planOf(slot), { recording: false });
+    search.report(slot, result);
+    const fired = result.plan.faults.filter(({ label }) => result.faultsFired.includes(label));
+    for (const fault of fired) expect(validateFault(fault, prepared.faults)).toBeNull();
+    calls.push(...fired.map(({ params }) => params['call']));
+  }
+  expect(calls).toContain(call);
 });

@@ -6,15 +6,24 @@ import type { Search } from './search.ts';
 /** Most failures need one hit, or one more that leads into the recovery. */
 const NEEDED_MAX = 3;
 
-/** Tries the plan with only its last few hits, which delta debugging would need many runs to get to. */
+/** Finds the last hit that matters, and drops all but a few before it. Delta debugging would need many more runs. */
 export async function keepLastHits(search: Search): Promise<void> {
   const { plan } = search.best;
   const others = plan.faults.filter((fault) => !isAtSite(fault));
   const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
-  for (let count = 1; count <= NEEDED_MAX && count < hits.length; count++) {
+  // A check may come long after the damage. Without its later hits, the run stays the same up to them.
+  for (let tooFew = -1; tooFew + 1 < hits.length; ) {
+    const count = (tooFew + hits.length) >> 1;
+    const dropped = hits.slice(count);
+    const faults = search.best.plan.faults.filter(({ label }) => !dropped.some((hit) => hit.label === label));
+    if (await search.improve({ ...plan, faults })) hits.length = count;
+    else tooFew = count;
+  }
+  for (let count = 1; count <= NEEDED_MAX && count <= hits.length; count++) {
     const [first, ...rest] = hits.slice(-count) as [FaultPlan, ...FaultPlan[]];
-    for (const start of [first, atItsTime(first)])
-      if (await search.improve({ ...plan, faults: [...others, start, ...rest] })) return;
+    for (const kept of [[], others])
+      for (const start of [first, atItsTime(first)])
+        if (await search.improve({ ...plan, faults: [...kept, start, ...rest] })) return;
   }
 }
 

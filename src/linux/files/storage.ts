@@ -65,6 +65,9 @@ export class Storage {
     if (name === 'write' || name === 'fsync' || name === 'rename') host.sockets.passes({ type: 'file', call: name });
     const onDone = (result: unknown): void => {
       answer = { result };
+      // A disk that fills up cuts a write short, and some programs give up on that without asking for the errno.
+      if (call[0] === 'write' && typeof result === 'number' && result < call[2].length)
+        owner.launch.onDiskError?.('ENOSPC');
       if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path, isRange);
       if (call[0] === 'rename' && result === undefined) owner.steps?.renames(path, call[2]);
       if (typeof result !== 'string') this.watches.used(call, path);
