@@ -64,6 +64,11 @@ function stemsOf({ plan, sought, measured }: StoredFailure): RunPlan[] {
 
 /** A run in which no fault took effect is inconclusive anyway. */
 function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
+  // A site of a Node program is named after the call before it, so a fix that adds a sync renames it.
+  if (systemOf(plan.system).environment === undefined) {
+    const atSites = measured?.plan.faults.filter(isAtSite).map(triggerName) ?? [];
+    return measured?.trigger.filter((name) => !atSites.includes(name)) ?? [];
+  }
   const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
   return measured?.trigger ?? hits.slice(-1).map(triggerName);
 }
