@@ -48,7 +48,7 @@ const PEER_TROUBLE = anyOf(
   NETWORK_ERROR,
   /time[d ]*out|deadline|unavailable|unreachable|connect|\bjoin|expired|went away|peer.*\b(eof|down|gone)\b/,
   /\b(lost|no|without) (\w+ ){0,2}(leader|lease|quorum|majority|peer|lock|session|heartbeat)/,
-  /(leader|lease|quorum|majority|peer|lock|session)\w* (\w+ )?lost/,
+  /(leader|(?<!re)lease|quorum|majority|peer|(?<!b)lock|session)\w* (\w+ )?lost/,
 );
 const CLOCK_TROUBLE = /\bclock|\btime (went|moved|jumped)/;
 /** How the C library and the runtimes word the errors of a refused call. */
@@ -176,7 +176,8 @@ export function exitIn(lines: readonly string[], ending: LastMoment): Exit {
     printed,
     excuse: excuseOf(fatal ?? last.join('\n'), ending, printed),
     isFatal: fatal !== undefined,
-    blames: blamedIn(printed.toLowerCase()),
+    // Loggers name the source file, and connection.cc or clock.go is no complaint.
+    blames: blamedIn(printed.replace(FRAME, '').toLowerCase()),
   };
 }
 

@@ -96,7 +96,8 @@ export class LinuxProgram implements Running {
 
   signal(name: string): void {
     this.wasSignalled = true;
-    this.host.around.crashes.signalled(this.host.machine.id);
+    // Neither a child's signal nor the SIGKILL for a program that has already ended reaches the service.
+    if (this.isAlive && this.unit.birth === undefined) this.host.around.crashes.signalled(this.host.machine.id);
     this.note(`gets ${name}`, '');
     if (this.isAlive) this.started?.signal(name);
   }

@@ -8,13 +8,17 @@ needs('bash');
 
 const LISTENS = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {})).listen(7);`;
 
+const once = (script: string) => ({
+  command: ['bash', '-c', `[ -e once ] || { : >once; ${script}; }; exec sleep 999`],
+});
+
 /** `db` connects to `peer` and never to `stranger`. It prints the line and exits after 12 s, in its first life only. */
 function system(line: string, strike: object) {
   const script = `sleep 0.5; exec 3<>/dev/tcp/peer/7; sleep 11.5; echo "${line}"; exit 1`;
   return defineSystem({
     root: scratch(),
     services: {
-      db: { command: ['bash', '-c', `[ -e once ] || { : >once; ${script}; }; exec sleep 999`] },
+      db: once(script),
       peer: program(LISTENS),
       stranger: { command: ['sleep', '999'] },
     },
@@ -41,6 +45,9 @@ it.each([
   [CORRUPT, 'process.crash', 'peer', 2_000, 100, 'failed'],
   ['FATAL entry 7 differs from that of the quorum', 'process.crash', 'peer', 11_500, 100, 'failed'],
   ['FATAL the clock went back', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['FATAL block 7 lost', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['F0101 connection.cc:12] Check failed: sum', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
   [GONE, 'process.crash', 'peer', 11_500, 100, 'passed'],
   ['panic: connection reset', 'process.crash', 'peer', 11_500, 100, 'passed'],
   ['FATAL timed out', 'host.power-loss', 'peer', 2_000, 100, 'passed'],
@@ -51,6 +58,52 @@ it.each([
   const outcome = await replay(system(line, { fault, host, atMs, forMs }), 1);
   expect(outcome.verdict, outcome.reason).toBe(verdict);
   if (verdict === 'failed') expect(outcome.reason).toContain(line);
+});
+
+it.each([
+  ['the host whose lookup has failed', 'exit 1', 'sleep 999', 'passed'],
+  ['the host whose name it was', 'sleep 999', `sleep 12.5; echo ${CORRUPT}; exit 1`, 'failed'],
+])('an outage of DNS, and then an exit of %s', async (_, afterLookup, ofPeer, verdict) => {
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: once(`sleep 12; : <>/dev/udp/peer/7 || ${afterLookup}`), peer: once(ofPeer) },
+    faults: [],
+    strikes: [{ fault: 'dns.failure', host: 'peer', atMs: 11_000, forMs: 30_000 }],
+    durationMs: 45_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const outcome = await replay(defined, 1);
+  expect(outcome.logs('db').join()).toContain('name resolution');
+  expect(outcome.verdict, outcome.reason).toBe(verdict);
+});
+
+it('a signal to a child of another program excuses nothing', async () => {
+  const killer = `import { spawn } from 'node:child_process';
+    const child = spawn('sleep', ['99']);
+    setTimeout(() => child.kill(), 1_000);
+    setInterval(() => {}, 1_000);`;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: [once(`sleep 1.5; echo ${CORRUPT}; exit 1`), { entry: program(killer), tools: ['sleep'] }] },
+    faults: [],
+    durationMs: 3_000,
+    requireWork: false,
+  });
+  expect((await replay(defined, 1)).reason).toContain(CORRUPT);
+});
+
+it('the end of the grace period of an earlier life excuses nothing', async () => {
+  const [, , second] = once(`sleep 4.3; echo ${CORRUPT}; exit 1`).command;
+  const defined = defineSystem({
+    root: scratch(),
+    services: { db: { command: ['bash', '-c', `[ -e first ] || { : >first; exec sleep 999; }; ${second}`] } },
+    faults: [],
+    strikes: [{ fault: 'process.terminate', host: 'db', atMs: 500, forMs: 4_000 }],
+    durationMs: 8_000,
+    requireWork: false,
+  });
+  expect((await replay(defined, 1)).reason).toContain(CORRUPT);
 });
 
 it('the summary has each excused line once, without its time or secrets', async () => {

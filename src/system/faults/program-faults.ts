@@ -32,6 +32,8 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   readonly outages: ProgramHosts['outages'] = new Map();
   readonly goHosts = new Set<number>();
   readonly named = new Set<number>();
+  /** By host: when its latest failing lookup ends. */
+  readonly failedLookupUs: Us[] = [];
 
   constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
     this.engine = engine;
@@ -77,7 +79,9 @@ export class ProgramFaults implements Conditions, ProgramHosts {
     for (const [label, { hosts, hangsUntilUs }] of this.outages) {
       if (!hosts.includes(host) && !hosts.includes(named)) continue;
       nemesis.onFired(label);
-      return Math.max(0, Math.min(RESOLVER_US, hangsUntilUs - world.nowUs));
+      const hangsUs = Math.max(0, Math.min(RESOLVER_US, hangsUntilUs - world.nowUs));
+      this.failedLookupUs[host] = world.nowUs + hangsUs;
+      return hangsUs;
     }
     return -1;
   }

@@ -10,7 +10,7 @@ import { FROM_FAULTS, LACKS_PEER } from '../../supervisor/boot.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { CrashJudge, Unit } from '../../supervisor/unit.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import { AFTER_SIGNAL, Disturbances, WITHOUT_PEER } from './disturbances.ts';
+import { AFTER_SIGNAL, Disturbances, type Lookups, WITHOUT_PEER } from './disturbances.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
 const COMES_BACK_US = 60 * SECOND;
@@ -43,12 +43,12 @@ export class Crashes implements CrashJudge {
   private readonly isExcused: (host: number) => boolean;
 
   /** `isExcused` says whether a host is damaged or no member at this moment. */
-  constructor(engine: Engine, definition: SystemDefinition, isExcused: Crashes['isExcused']) {
+  constructor(engine: Engine, definition: SystemDefinition, lookups: Lookups, isExcused: Crashes['isExcused']) {
     this.logLines = definition.logLines;
     this.engine = engine;
     this.failOnCrash = definition.failOnCrash ?? 'unexpected';
     this.isExcused = isExcused;
-    this.disturbances = new Disturbances(engine);
+    this.disturbances = new Disturbances(engine, lookups);
   }
 
   signalled(host: number): void {

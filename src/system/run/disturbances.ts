@@ -42,11 +42,17 @@ export interface Life {
   readonly blames: Blamed;
 }
 
+export interface Lookups {
+  /** By host: when its latest failing lookup of a name ends. */
+  readonly failedLookupUs: readonly Us[];
+}
+
 const instant = (atUs: Us = -Infinity): Period => ({ fromUs: atUs, untilUs: atUs });
 const hits = ({ hosts }: NotedFault, host: number): boolean => hosts.length === 0 || hosts.includes(host);
 
 export class Disturbances {
   private readonly engine: Engine;
+  private readonly lookups: Lookups;
   private readonly faults: NotedFault[] = [];
   /** By the number of a pair of hosts: when the first one last had business with the second. */
   private readonly contactUs: Us[] = [];
@@ -59,7 +65,8 @@ export class Disturbances {
   /** Whether something other than a fault has stopped a program, such as an upgrade or the last restart. */
   wasInterrupted = false;
 
-  constructor(engine: Engine) {
+  constructor(engine: Engine, lookups: Lookups) {
+    this.lookups = lookups;
     this.engine = engine;
   }
 
@@ -135,7 +142,9 @@ export class Disturbances {
     if (own.some((fault) => this.followsClock(life, fault))) return 'after a change of the clock';
     if (blames === 'clock') return '';
     if (this.follows(life, instant(this.signalledUs[host]))) return AFTER_SIGNAL;
-    if (recent.some(({ disturbs }) => disturbs === 'names')) return LOST_PEER;
+    if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return LOST_PEER;
+    // A node whose name the others cannot look up notices only that they stay away.
+    if (blames === 'peer' && recent.some(({ disturbs }) => disturbs === 'names')) return LOST_PEER;
     const { world, subject } = this.engine;
     const peers = this.contactsOf(life).filter((peer) => peer !== host && subject.servers.includes(peer));
     const hasLostPeer = peers.some((peer) => this.hasLost(life, peer));

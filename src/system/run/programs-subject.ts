@@ -83,7 +83,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
     this.fallbacks = new Fallbacks(definition, engine.plan);
-    this.crashes = new Crashes(engine, definition, (host) => this.cluster?.isExcused(host) === true);
+    this.crashes = new Crashes(engine, definition, this.faults, (host) => this.cluster?.isExcused(host) === true);
     this.isFirstRun = baseline === null;
     this.upgradeUs =
       baseline === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), baseline.fromUs, baseline.untilUs);
