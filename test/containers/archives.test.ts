@@ -129,6 +129,11 @@ it('chooses an image by its tag and platform', async () => {
   await expect(load(`${layout}#v3`)).rejects.toThrow('its tags: latest, v2');
 });
 
+it('prefers the whole tag to the end of another', async () => {
+  const layout = layoutOf({ ...plain('1'), tag: 'old/store:1' }, { ...plain('2'), tag: 'store:1' });
+  expect(textsOf(await load(`${layout}#store:1`))).toEqual({ '/bin/tool': '2' });
+});
+
 it('unpacks again when the archive or the store has changed', async () => {
   const cache = scratch();
   const archive = fileOf(dockerArchiveOf(plain('old')));

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type ComposeOptions, compose } from '../../src/library/node.ts';
+import { masked } from '../../src/plan/secrets/masking.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { userProject } from '../support/user-project.ts';
@@ -117,11 +118,38 @@ it.each([
   [two('volumes: [v:/v]', 'volumes: [v:/w:ro]'), '/v', 'the writable volume v is also in b'],
   [two('volumes: [./d/a:/v]', 'volumes: [./d:/w:ro]'), '/v', 'the writable volume ./d/a is also in b'],
   [two('networks: [front]', ''), 'networks', 'a shares no network with b'],
+  [one('healthcheck: {tests: [CMD, x]}'), 'tests', 'healthcheck.tests'],
+  [one('volumes: [{type: volume, target: /v, readonly: true}]'), 'readonly', 'volumes[0].readonly'],
+  [one('volumes: [data:/v, data:/w:ro]'), '/v', 'data is also mounted at /w'],
+  [`${one('')}networks: {default: {driver: bridge, enable_ipv6: true}}`, 'enable_ipv6', 'networks.default.enable_ipv6'],
+  [`${one('configs: [c]')}configs: {c: {content: x, template_driver: golang}}`, 'template_driver', 'configs.c'],
   [`include: [other.yaml]\n${one('')}`, 'include', 'include is not simulated'],
 ])('refuses what is not simulated, until it is ignored by name (%#)', (text, key, problem) => {
   expect(() => read(text)).toThrow(problem);
   expect(() => read(text)).toThrow(`add '${key}' to \`ignore\``);
   expect(JSON.stringify(read(text, {}, { ignore: [key] }).services)).not.toContain('/srv');
+});
+
+it('does not leave out a file that COMPOSE_FILE names', () => {
+  const files = {
+    'compose.yaml': one(''),
+    'more.yaml': one('user: me'),
+    '.env': 'COMPOSE_FILE=compose.yaml:more.yaml',
+  };
+  const folder = scratch(files);
+  const paths = [join(folder, 'compose.yaml'), join(folder, 'more.yaml')];
+  expect(() => compose(paths[0]!)).toThrow('COMPOSE_FILE names more.yaml');
+  expect(compose(paths).services['a']!.user).toBe('me');
+});
+
+it('takes the last volume at a target, a read-only tmpfs, and an override file of comments', () => {
+  const { services } = read(one('volumes: [./a:/v/, data:/v], tmpfs: /t:ro'), { 'compose.override.yaml': '# none\n' });
+  expect(services['a']!.volumes).toEqual([{ target: '/v' }, { target: '/t', tmpfs: true, readOnly: true }]);
+});
+
+it('masks a secret of .env that a service gets without its name', () => {
+  read(one('command: login $DB_PASSWORD'), { '.env': 'DB_PASSWORD=pq81xk29vnlz' });
+  expect(masked('login pq81xk29vnlz')).toBe('login <secret:DB_PASSWORD>');
 });
 
 it('accepts keys without an effect, and what services share only to read', () => {

@@ -4,9 +4,11 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { defineSystem, replay } from '../../src/library/node.ts';
+import { masked } from '../../src/plan/secrets/masking.ts';
 import { explanationOf, projectOf } from '../linux/code/kit.ts';
 import { IDLE, needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { scratch } from '../support/scratch.ts';
 import { REPETITION } from '../support/sweep.ts';
 import {
   digestOf,
@@ -67,6 +69,20 @@ it("never takes the machine's loader for that of the image", async () => {
   await expect(run(without)).rejects.toThrow('is not in its image');
   const dynamic = writeLayout(join(root, 'dynamic'), withLayer({ [LOADER]: { link: '/bin/counter' } }));
   await expect(run(dynamic)).rejects.toThrow('neither a binary');
+});
+
+it('an entrypoint of one empty word is none, as in Docker', async () => {
+  const db = { image: layout, entrypoint: [''], command: ['counter', 'sync'] };
+  const { logs } = await replay(defineSystem({ root, ...definitionOf(db) }), 2);
+  expect(logs('db')[0]).toContain('counter /bin/counter');
+});
+
+it("masks the secrets in an image's variables and in a mounted folder", async () => {
+  const config = { ...onMusl.config, Env: ['API_TOKEN=vn81xk29qlzp'] };
+  const volumes = [{ target: '/settings', source: scratch({ 'store.conf': 'password = zq47mw03hbtr\n' }) }];
+  const db = { image: writeLayout(join(root, 'secret'), { ...onMusl, config }), volumes };
+  await replay(defineSystem({ root, ...definitionOf(db) }), 2);
+  expect(masked('vn81xk29qlzp zq47mw03hbtr')).toBe('<secret:API_TOKEN> <secret:store.conf>');
 });
 
 it('a program that hangs shows its stack', async () => {

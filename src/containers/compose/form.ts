@@ -98,6 +98,7 @@ export function fileForm(folder: string) {
     name: TEXT,
     services: orEmpty(z.record(TEXT.regex(/^[a-z0-9][\w.-]*$/i), orEmpty(serviceForm(folder)))),
     volumes: orEmpty(table(orEmpty(keys({ name: TEXT })))),
+    networks: orEmpty(table(orEmpty(keys({})))),
     configs: contents,
     secrets: contents,
   });

@@ -78,7 +78,7 @@ function readFile(path: string, folder: string, variables: Variables): ReadFile 
   const reset = taggedPaths(document.contents, RESET);
   let plain: unknown;
   try {
-    plain = document.toJS({ maxAliasCount: -1 });
+    plain = document.toJS({ maxAliasCount: -1 }) ?? {};
   } catch (error) {
     throw wholeFile(file, `the YAML is broken: ${(error as Error).message}`, 'let each << name a table');
   }

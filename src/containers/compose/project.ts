@@ -36,6 +36,7 @@ const projectName = (text: string): string =>
 export class ComposeProject {
   readonly name: string;
   readonly folder: string;
+  readonly paths: readonly string[];
   readonly variables: Variables;
   readonly whole: ComposeFile;
   /** Those that the profiles turn on. */
@@ -44,6 +45,7 @@ export class ComposeProject {
 
   /** `paths` are absolute. The variables of the `shell` win over those of `.env`. */
   constructor(paths: readonly string[], shell: Variables, profiles?: readonly string[]) {
+    this.paths = paths;
     this.folder = dirname(paths[0]!);
     const dotEnv = join(this.folder, '.env');
     const hasDotEnv = statSync(dotEnv, { throwIfNoEntry: false })?.isFile();

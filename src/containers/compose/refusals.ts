@@ -1,6 +1,6 @@
 /** Finds what a Compose project asks for and firedrill does not simulate. An unknown key counts as such. */
 import { statSync } from 'node:fs';
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import type { Service, ServiceVolume } from './form.ts';
 import { isTable } from './merge.ts';
@@ -39,6 +39,11 @@ const USUAL_VALUES = new Map([
 ]);
 const TABLES = ['deploy', 'deploy.restart_policy', 'networks', 'networks.*', 'ulimits'];
 const TOP_LEVEL = /^(version|name|services|networks|volumes|configs|secrets|x-.*)$/;
+const HEALTH_KEYS = /^(test|disable|interval|timeout|retries|start_period|start_interval)$/;
+/** The form adds `isAbsolute`. */
+const VOLUME_KEYS = /^(type|source|target|read_only|bind|volume|tmpfs|image|consistency|isAbsolute)$/;
+const NETWORK_KEYS = /^(name|labels|driver|external|internal|attachable)$/;
+const CONTENT_KEYS = /^(name|labels|file|content|environment|external)$/;
 /** Simulated clocks are in UTC. */
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
 
@@ -50,6 +55,11 @@ const ignoring = (key: string): string => `add '${key}' to \`ignore\` of compose
 
 function notSimulated(path: Path, key = String(path.at(-1))): Refusal {
   return { path, key, problem: `${key} is not simulated`, remedy: `remove it, or run without it: ${ignoring(key)}` };
+}
+
+function* otherKeys(table: object | undefined, known: RegExp, path: Path): Generator<Refusal> {
+  for (const [key, value] of Object.entries(table ?? {}))
+    if (!known.test(key) && !key.startsWith('x-') && value !== 'false') yield notSimulated([...path, key]);
 }
 
 function* refusedKeys(table: object, path: Path, prefix = ''): Generator<Refusal> {
@@ -88,6 +98,15 @@ export function sharersOf(project: ComposeProject, name: string, volume: Service
 function* refusedVolume(project: ComposeProject, name: string, volume: ServiceVolume, path: Path): Generator<Refusal> {
   const { type, source = '', target } = volume;
   if (!/^(bind|volume|tmpfs)$/.test(type)) yield notSimulated([...path, 'type'], type);
+  yield* otherKeys(volume, VOLUME_KEYS, path);
+  const own = project.services.get(name)!.volumes!;
+  const twin = own.find(
+    (other) => other.source === source && other.target !== target && other.volume?.subpath === volume.volume?.subpath,
+  );
+  if (type === 'volume' && twin !== undefined && !volume.read_only) {
+    const problem = `the volume ${source} is also mounted at ${twin.target}, and one volume in two places is not simulated`;
+    yield { path, key: target, problem, remedy: `mount it once, or run with separate folders: ${ignoring(target)}` };
+  }
   if (volume.volume?.nocopy) yield notSimulated(path, 'nocopy');
   if (isOfMachine(project, volume)) {
     const remedy = `copy it into the project, or run with an empty folder there: ${ignoring(target)}`;
@@ -112,11 +131,34 @@ export const isTimeZone = ({ source = '' }: ServiceVolume): boolean => TIME_ZONE
 const networksOf = ({ networks = {} }: Service): string[] =>
   Object.keys(networks).length > 0 ? Object.keys(networks) : ['default'];
 
+/** `docker compose up` would read these files, so a run without them would test another cluster. */
+function* unreadFiles({ variables, folder, paths }: ComposeProject): Generator<Refusal> {
+  const key = 'COMPOSE_FILE';
+  const listed = variables.get(key)?.split(variables.get('COMPOSE_PATH_SEPARATOR') || ':') ?? [];
+  const unread = listed.filter((file) => file !== '' && !paths.includes(resolve(folder, file)));
+  const problem = `${key} names ${unread.join(', ')}, which compose() was not given`;
+  if (unread.length > 0) yield { path: [], key, problem, remedy: `give it a list of all files, or ${ignoring(key)}` };
+}
+
+/** Looks at the networks, configs and secrets that services use. */
+function* refusedDeclarations({ services, whole }: ComposeProject): Generator<Refusal> {
+  const all = [...services.values()];
+  for (const name of new Set(all.flatMap(networksOf)))
+    yield* otherKeys(whole.networks?.[name], NETWORK_KEYS, ['networks', name]);
+  for (const kind of ['configs', 'secrets'] as const) {
+    const names = all.flatMap((service) => service[kind] ?? []).map(({ source }) => source);
+    for (const name of new Set(names)) yield* otherKeys(whole[kind]?.[name], CONTENT_KEYS, [kind, name]);
+  }
+}
+
 export function* refusalsOf(project: ComposeProject): Generator<Refusal> {
+  yield* unreadFiles(project);
+  yield* refusedDeclarations(project);
   for (const key of Object.keys(project.whole)) if (!TOP_LEVEL.test(key)) yield notSimulated([key]);
   for (const [name, service] of project.services) {
     const path = ['services', name];
     yield* refusedKeys(service, path);
+    yield* otherKeys(service.healthcheck, HEALTH_KEYS, [...path, 'healthcheck']);
     for (const [at, volume] of (service.volumes ?? []).entries())
       yield* refusedVolume(project, name, volume, [...path, 'volumes', at]);
     const isReached = (other: Service): boolean => networksOf(other).some((each) => networksOf(service).includes(each));

@@ -131,7 +131,8 @@ export function readManifest(parts: Parts, tag: string): Manifest {
   const platforms = new Set<string>();
   const all = candidatesIn(parts, platforms);
   const isMeant = (name: string): boolean => name === tag || name.endsWith(`/${tag}`) || name.endsWith(`:${tag}`);
-  const tagged = all.filter(({ tags }) => tag === '' || tags.some(isMeant));
+  const exact = all.filter(({ tags }) => tags.includes(tag));
+  const tagged = exact.length > 0 ? exact : all.filter(({ tags }) => tag === '' || tags.some(isMeant));
   const remedy = `end its path with # and one of its tags: ${listed(all.flatMap(({ tags }) => tags)) || 'it has none'}`;
   if (tagged.length === 0 && all.length > 0) throw new UserError(`it has no image with the tag ${tag}`, remedy);
   const read = tagged.map(({ config, layers }) => ({ ...readDocument(parts, config, CONFIG), layers }));

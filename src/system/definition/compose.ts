@@ -8,7 +8,7 @@ import { ComposeProject, withOverride } from '../../containers/compose/project.t
 import { isMountedFile, isOfMachine, isTimeZone, refusalsOf, sharersOf } from '../../containers/compose/refusals.ts';
 import { restartOfPolicy } from '../../containers/compose/texts.ts';
 import { healthCommand } from '../../containers/images/image.ts';
-import { declareSecret } from '../../plan/secrets/masking.ts';
+import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { checkForm } from './form.ts';
 import type { Volume } from './image-programs.ts';
@@ -89,9 +89,15 @@ function dependenciesOf(project: ComposeProject, name: string, options: ComposeO
   return needs.length === 0 ? undefined : Object.fromEntries(needs);
 }
 
+function tmpfsOf(text: string): Volume {
+  const [target = '', flags = ''] = text.split(':');
+  return { target, tmpfs: true, ...(flags.split(',').includes('ro') && { readOnly: true }) };
+}
+
 function volumesOf(project: ComposeProject, name: string): Volume[] {
   const { volumes = [], tmpfs = [] } = project.services.get(name)!;
-  const mounted = volumes
+  // Of several volumes at one target, Compose takes the last.
+  const mounted = [...new Map(volumes.map((volume) => [volume.target, volume])).values()]
     .filter((volume) => !isTimeZone(volume))
     .map(
       (volume): Volume => ({
@@ -102,7 +108,7 @@ function volumesOf(project: ComposeProject, name: string): Volume[] {
         ...(isMountedFile(volume) && sharersOf(project, name, volume).length > 0 && { shared: true }),
       }),
     );
-  return [...mounted, ...tmpfs.map((each) => ({ target: each.split(':')[0]!, tmpfs: true }))];
+  return [...mounted, ...tmpfs.map(tmpfsOf)];
 }
 
 /** The `configs` and `secrets` of a service. */
@@ -186,6 +192,13 @@ export function projectOf(given: Entry | readonly Entry[], options: ComposeOptio
   return project;
 }
 
+/** A secret that is filled into a command or another variable has lost the name by which it would be known. */
+function declareUsedVariables({ variables }: ComposeProject, result: Composed): void {
+  const text = JSON.stringify(result);
+  for (const [name, value] of variables)
+    if (value.length >= 8 && text.includes(JSON.stringify(value).slice(1, -1))) declareVariable(name, value);
+}
+
 export function composed(project: ComposeProject, options: ComposeOptions): Composed {
   const refusals = [...refusalsOf(project)].filter(({ key }) => !options.ignore?.includes(key));
   if (refusals.length > 0) throw project.error(refusals);
@@ -198,5 +211,6 @@ export function composed(project: ComposeProject, options: ComposeOptions): Comp
     const isJob = options.jobs?.includes(name) || isAwaitedJob(project, name);
     result[isJob ? 'jobs' : 'services'][hostOf(name)] = programOf(project, name, options);
   }
+  declareUsedVariables(project, result);
   return result;
 }

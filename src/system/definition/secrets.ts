@@ -1,6 +1,8 @@
 /** Tells the masking which secrets a definition holds. */
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { declarePublic, declareVariable } from '../../plan/secrets/masking.ts';
 import { isSecretName } from '../../plan/secrets/names.ts';
 import { parseDotenv } from './dotenv.ts';
@@ -21,6 +23,18 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
   // A config may pass a variable of the real environment on under another name, or inside a longer text.
   for (const [key, value = ''] of Object.entries(process.env))
     if (value.length >= 8 && variables.some(([, text]) => text.includes(value))) declareVariable(key, value);
+}
+
+/** Declares those of a mounted file of settings, or of such files at the top of a mounted folder. */
+export function declareSecretsAt(source: string): void {
+  const names = statSync(source).isDirectory() ? globSync(['*', '.*'], { cwd: source }).sort() : [''];
+  for (const path of names.map((name) => join(source, name))) {
+    try {
+      for (const variable of settingsIn(basename(path), pathToFileURL(path))) declareVariable(...variable);
+    } catch {
+      // No program can print a file that cannot be read.
+    }
+  }
 }
 
 /** The variables and arguments of every kind of program, wherever it is: a service, a migration, a release or a stand-in. */

@@ -13,9 +13,11 @@ import { start } from '../../linux/start.ts';
 import type { Commands, ContainerFacts } from '../../linux/surroundings.ts';
 import { signalName } from '../../linux/tasks/signals.ts';
 import { cacheFolder } from '../../node/cache-folder.ts';
+import { declareVariable } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Volume } from '../definition/image-programs.ts';
 import type { AnyProgram } from '../definition/programs.ts';
+import { declareSecretsAt } from '../definition/secrets.ts';
 import { digestOf, machineOf, onHost, SYSTEM_PATH } from './commands.ts';
 import { givenFiles } from './files.ts';
 import { tracer } from './tracer.ts';
@@ -35,7 +37,9 @@ function stopSignalOf(given: string): string {
 }
 
 function argvOf({ entrypoint, command, image }: AnyProgram, { image: { defaults } }: ImageTree): string[] {
-  const argv = [...(entrypoint ?? defaults.entrypoint), ...(command ?? (entrypoint ? [] : defaults.command))];
+  const first = entrypoint ?? defaults.entrypoint;
+  // Docker takes [''] for no entrypoint.
+  const argv = [...(first.join() === '' ? [] : first), ...(command ?? (entrypoint ? [] : defaults.command))];
   if (argv[0]) return argv;
   throw new UserError(`the image ${image} has no entrypoint and no command`, 'give the program a `command`');
 }
@@ -51,7 +55,10 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
   const image = await loadImage(sourceOf(program.image!, root), cacheFolder());
   const { digest, defaults } = image;
   const { cores = 1, ioUring, packages, hostname, volumes, workingDir = defaults.workingDir } = program;
-  const tree = new ImageTree(image, volumes?.map((each) => mountOf(each, root)) ?? [], workingDir);
+  const mounted = volumes?.map((each) => mountOf(each, root)) ?? [];
+  for (const variable of Object.entries(defaults.env)) declareVariable(...variable);
+  for (const { source } of mounted) if (source !== undefined) declareSecretsAt(source);
+  const tree = new ImageTree(image, mounted, workingDir);
   const argv = argvOf(program, tree);
   const folder = tree.resolve(workingDir);
   const placeOf = (name: string): string => tree.resolve(posix.resolve(folder, name));
