@@ -185,6 +185,13 @@ describe('init', () => {
     expect(firedrillIn(folder, 'init')).toMatchObject({ code: 64, err: expect.stringContaining('no workload yet') });
   });
 
+  it('keeps secret variables out of the config', () => {
+    const folder = userProject({ 'compose.yaml': one('') });
+    const { out } = firedrillIn(folder, 'init', '--env', 'DB_PASSWORD=xk29vnq81lzp', '--env', 'TAG=7');
+    expect(out).toContain('Set DB_PASSWORD in .env');
+    expect(readFileSync(join(folder, 'firedrill.config.mjs'), 'utf8')).toContain('env: {"TAG":"7"},');
+  });
+
   it("does not take a Go project's database for its cluster", () => {
     const folder = scratch({ 'go.mod': '', 'compose.yaml': one('') });
     expect(JSON.parse(firedrillIn(folder, 'init', '--json').out).found).toEqual({ language: 'go' });

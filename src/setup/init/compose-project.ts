@@ -4,6 +4,7 @@ import { relative } from 'node:path';
 import type { Service } from '../../containers/compose/form.ts';
 import type { ComposeProject } from '../../containers/compose/project.ts';
 import { FILE_NAMES } from '../../containers/compose/texts.ts';
+import { isSecretSetting, secretSpans } from '../../plan/secrets/names.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { composed, hostOf, imageOf, isAwaitedJob, projectOf } from '../../system/definition/compose.ts';
 import { type InitOptions, nameOf } from './answers.ts';
@@ -25,6 +26,8 @@ function looksLikeJob({ services }: ComposeProject, name: string): boolean {
   return depends_on !== undefined && !isNeeded && (JOB_NAME.test(name) || staysDown);
 }
 
+const holdsSecret = (name: string, value: string): boolean =>
+  isSecretSetting(name, value) || secretSpans(value).length > 0;
 const stemOf = (name: string): string => name.replace(/\d+/g, '');
 const originOf = ({ image, build }: Service): string => image ?? JSON.stringify(build);
 
@@ -68,6 +71,7 @@ function requireSimulated(project: ComposeProject, firedrill: string): void {
 export function initialiseCompose(file: string, options: InitOptions) {
   const { env = {} } = options;
   const project = projectOf(file, { env });
+  const secrets = Object.keys(env).filter((name) => holdsSecret(name, env[name]!));
   const names = [...project.services.keys()];
   const guessed = names.filter((name) => looksLikeJob(project, name));
   const services = names.filter((name) => !guessed.includes(name) && !isAwaitedJob(project, name));
@@ -77,7 +81,7 @@ export function initialiseCompose(file: string, options: InitOptions) {
   const values: Record<string, string> = {
     NAME: quoted(nameOf(options.name, project.name)),
     FILE: quoted(`./${relative('.', file).split('/').map(encodeURIComponent).join('/')}`),
-    ENV: JSON.stringify(env),
+    ENV: JSON.stringify(Object.fromEntries(Object.entries(env).filter(([name]) => !secrets.includes(name)))),
     JOBS: listed(guessed),
     // Without a list, a node that is added to the file is tested too.
     NODES: nodes.length === services.length ? 'Object.keys(services)' : `[${listed(nodes.map(hostOf))}]`,
@@ -97,6 +101,7 @@ export function initialiseCompose(file: string, options: InitOptions) {
   const missing = [
     ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
     ...(isBuilt ? ['Build the images with docker compose build. firedrill does not build them.'] : []),
+    ...secrets.map((name) => `Set ${name} in .env or in your shell. It looks secret, so the config does not have it.`),
     `Watch the cluster start with ${firedrill} boot.`,
     `Complete the places marked FILL IN in ${adapter.texts[0]![0]}, and turn on the workload in ${CLUSTER_CONFIG}.`,
     ...(files.written.includes(BUILD_SCRIPT) ? [`Build the adapter with sh ${BUILD_SCRIPT}.`] : []),
