@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { failuresOf, waives } from '../../src/campaign/waivers.ts';
 import type { System } from '../../src/engine/system.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
-import { endOf, type Moment, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
+import { endOf, type Moment, PASSED_ON, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';
 import { type Json, LEASE_MS, REFUSED } from './stores.ts';
 
 const KEYS = { kind: 'key-value', cas: false } as const;
@@ -215,4 +215,9 @@ it('the summary counts the members that were read back, and names the others', a
     'Members: read back from 3 of 3 members in 2 runs; read back from 1 of 3 members in 1 run',
     '  not read back, because the node refused while one other node served: n2 in 1 run, n3 in 1 run',
   ]);
+});
+
+it('a node for which another one answers is not counted as read back', async () => {
+  const answer = (_: Json, { node }: Moment) => (node === 'n1' ? undefined : PASSED_ON);
+  expect(await endOf({ answer })).toBe('1 of 3, n2 not-asked, n3 not-asked');
 });

@@ -5,6 +5,8 @@ import { readBackIn } from '../../src/plan/read-back.ts';
 import { adapter, type Json, LEASE_MS } from './stores.ts';
 
 export const SILENCE = Symbol('no answer');
+/** The node hands the request to n1, which answers the client directly. */
+export const PASSED_ON = Symbol('passed on');
 
 class Store {
   readonly log: { offset: number; value: string }[] = [];
@@ -58,12 +60,13 @@ export function sketched({ workload = { kind: 'log' }, size = 3, answer, state, 
     const moment = (): Moment => ({ node, hasRestarted, upMs: performance.now() - startMs, store });
     // A state is read after each event of its node.
     const tick = (): void => host.setTimer(0, 100_000, 100_000, 0);
-    function onMessage(from: number, { body: { id, input } }: Json): void {
-      if (store.seen.has(id)) return;
+    function onMessage(from: number, { body: { id, input, client = from } }: Json): void {
+      if (client === from && store.seen.has(id)) return;
       store.seen.add(id);
       const own = answer?.(input, moment());
       if (own === SILENCE) return;
-      host.send(from, message('answer', { id, output: own === undefined ? store.perform(input, node) : own }));
+      if (own === PASSED_ON) host.send(0, message('request', { id, input, client }));
+      else host.send(client, message('answer', { id, output: own === undefined ? store.perform(input, node) : own }));
     }
     return { moment, onStart: tick, onTimer: tick, onMessage };
   };

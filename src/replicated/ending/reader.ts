@@ -18,7 +18,7 @@ export interface Reading {
   readonly error: string;
   /** The answers so far, if they lack something. */
   readonly lacking: readonly Attempt[] | undefined;
-  /** What the network shows of the node's part. It is `bypassed` if the adapter has not even tried to reach it. */
+  /** What the network shows of the node's part. It is `bypassed` if the adapter has not tried to reach it, or another node has answered for it. */
   readonly part: 'answered' | 'silent' | 'bypassed';
 }
 
@@ -129,8 +129,9 @@ export class Reader {
   }
 }
 
-/** A client library may get its answer from another node. In some protocols the node that was asked has passed the request on. */
-function partInSuccess({ askedUs, spokeUs }: Contact, beganUs: Us, sinceUs: Us): Reading['part'] {
+/** A client library may get its answer from another node. That proves nothing about this one, even if it was asked too. */
+function partInSuccess({ askedUs, answeredUs, spokeUs }: Contact, beganUs: Us, sinceUs: Us): Reading['part'] {
   if (askedUs < beganUs) return 'bypassed';
-  return spokeUs >= sinceUs ? 'answered' : 'silent';
+  if (answeredUs >= beganUs) return 'answered';
+  return spokeUs >= sinceUs ? 'bypassed' : 'silent';
 }
