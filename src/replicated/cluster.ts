@@ -70,7 +70,7 @@ export class Cluster implements ClusterPhases {
     this.states = state === undefined ? undefined : new NodeStates(engine, evidence, this.members, properties);
     this.overlaps = this.clients && new Overlaps(engine, this.clients, this.states);
     this.claims = new Claims(engine, evidence, properties, run.evaluate);
-    this.damage = limitsDamage(definition) ? new DamageBudget(world, definition, this.members) : undefined;
+    this.damage = limitsDamage(definition) ? new DamageBudget(run, this.members) : undefined;
     for (const host of subject.servers) noteLosses(world, world.machines[host]!);
     if (hasClients) Sightings.watch(engine);
     clusters.set(world, this);

@@ -5,6 +5,7 @@ import { type Definition, LYING_FSYNC } from '../system/definition/definition.ts
 import { nodeHostsOf } from '../system/definition/hosts.ts';
 import { isStorageFault } from '../system/definition/storage-faults.ts';
 import { NODE_NOTE } from '../system/explain/notes.ts';
+import type { ClusterRun } from '../system/run/replication.ts';
 import type { Membership } from './membership.ts';
 
 /** Without `damage`, a lying fsync alone may hit every host and excuses nothing. */
@@ -23,14 +24,14 @@ export class DamageBudget {
   private readonly world: World;
   private readonly definition: Definition<unknown>;
   private readonly members: Membership;
-  /** By host: what its disk holds before the run, such as its configuration. */
+  /** By host: what its disk holds before the first boot, such as its configuration. */
   private readonly given: readonly ReadonlySet<string>[];
 
-  constructor(world: World, definition: Definition<unknown>, members: Membership) {
+  constructor({ engine: { world }, definition, evidence }: ClusterRun, members: Membership) {
     this.world = world;
     this.members = members;
     this.definition = definition;
-    this.given = world.machines.map(({ disk }) => new Set(disk.files()));
+    this.given = world.machines.map(({ id, disk }) => new Set(evidence.givenFiles.get(id) ?? disk.files()));
   }
 
   /** Whether some group has no undamaged majority. A damaged service outside the cluster counts in each group. */

@@ -129,6 +129,23 @@ describe('with Linux programs', () => {
     expect((await runOf(definition, 2)).logs('n1')[0]).toBe(line);
   });
 
+  it('damage hits the files of a saved disk, but not those of the definition', async () => {
+    const { n1 } = shell('[ -e data ] || { echo records >data; sync; echo made; }; echo up; exec sleep 99');
+    const { result, records, logs } = await runOf(
+      {
+        ...BARE,
+        services: { n1: { ...n1, files: { settings: 'given' } } },
+        ready: { line: /up/ },
+        saveDisks: true,
+        strikes: [{ fault: 'disk.bit-rot', host: 'n1', atMs: 10 }],
+      },
+      2,
+    );
+    expect(logs('n1')).not.toContain('made');
+    expect(result.faultsFired).toHaveLength(1);
+    expect(records.find(({ text }) => text.includes('the damage hits'))?.text).toContain('/app/data');
+  });
+
   it('names a startTime at which a new certificate works', async () => {
     const folder = userProject();
     const words = 'req -x509 -newkey ed25519 -nodes -keyout key -out new.pem -subj /CN=n1'.split(' ');

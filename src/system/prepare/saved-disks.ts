@@ -57,7 +57,11 @@ function setUp(system: System, plan: RunPlan): Saved | undefined {
 
 function restore(subject: ProgramsSubject, { disks, unixMs }: Saved): void {
   const { world, installations, startup } = subject;
-  for (const [host, image] of disks) restoreDisk(world.machines[host]!.disk, installations[host]!.inodes, image);
+  for (const [host, image] of disks) {
+    const { disk } = world.machines[host]!;
+    subject.evidence.givenFiles.set(host, [...disk.files()]);
+    restoreDisk(disk, installations[host]!.inodes, image);
+  }
   subject.startUnixMs = unixMs;
   startup!.isRestored = true;
   subject.crashes.disturbances.wasInterrupted = true;

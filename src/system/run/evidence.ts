@@ -17,6 +17,8 @@ const AT_END_MS = 15_000;
 
 /** What a run leaves for the user's checks, and the way from those to findings. */
 export class Evidence {
+  /** By host whose disk was restored from a saved one: the files that the definition itself had put there. */
+  readonly givenFiles = new Map<number, readonly string[]>();
   readonly history: Operation<unknown, unknown>[] = [];
   /** The same with all that is known of each operation, and with those that were not done. */
   readonly attempts: Attempt<unknown>[] = [];
