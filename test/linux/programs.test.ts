@@ -220,7 +220,12 @@ describe('when things go wrong', () => {
       ['b.py:2', 'a.py:9'],
     ],
   ])('the stack of %j is read', (lines, error, frames) => {
-    expect(crashIn(lines, { code: 2, signal: '', diskError: '' })).toEqual({ error, code: '', frames });
+    expect(crashIn(lines, { code: 2, signal: '', diskError: '' })).toEqual({
+      error,
+      code: '',
+      frames,
+      inFunction: expect.any(String),
+    });
     expect(crashIn(lines, { code: 137, signal: 'SIGKILL', diskError: '' })).toBeUndefined();
   });
 });
