@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
@@ -115,7 +115,7 @@ describe('with Linux programs', () => {
   const shell = (script: string) => ({ n1: { command: ['sh', '-c', script] } });
   const configOf = (script: string, more = '') => ({
     'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
-      import { appendFileSync } from 'node:fs';
+      import { appendFileSync, existsSync } from 'node:fs';
       export default defineSystem({ services: ${JSON.stringify(shell(script))}, requireWork: false, ${more} });`,
   });
 
@@ -175,11 +175,16 @@ describe('with Linux programs', () => {
 
   it('a replay makes one run, and a worker none without faults', () => {
     const more = `faults: [], strikes: [{ fault: 'process.crash', host: 'n1', atMs: 200 }],
-      atEnd({ touched, fail }) { appendFileSync('runs', 'x'); if (touched('n1')) fail('hit'); }`;
+      atEnd({ touched, fail }) { appendFileSync('runs', 'x'); if (touched('n1') && existsSync('bug')) fail('hit'); }`;
     const folder = userProject(configOf('exec sleep 99', more));
     const runs = (): number => readFileSync(join(folder, 'runs')).length;
-    expect([firedrillIn(folder, 'run', 'app-swarm', '--seed', '1', '--jobs', '1').code, runs()]).toEqual([1, 2]);
+    const run = () => firedrillIn(folder, 'run', 'app-swarm', '--seed', '1', '--jobs', '1').code;
+    expect([run(), runs()]).toEqual([0, 2]);
+    // A failure takes further runs, for the explanation that its bundle keeps.
+    writeFileSync(join(folder, 'bug'), '');
+    expect(run()).toBe(1);
+    const before = runs();
     expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
-    expect(runs()).toBe(3);
+    expect(runs()).toBe(before + 1);
   });
 });

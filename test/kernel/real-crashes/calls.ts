@@ -24,7 +24,7 @@ export interface Sequence {
 export const PLAIN_WRITES = ['write', 'append', 'writev', 'sendfile', 'store'];
 export const SYNCED_WRITES = ['dsync', 'osync', 'msync', 'direct-dsync'];
 export const WRITES = [...PLAIN_WRITES, ...SYNCED_WRITES, 'direct'];
-export const ALLOCATIONS: Readonly<Record<string, Allocation>> = {
+const ALLOCATIONS: Readonly<Record<string, Allocation>> = {
   allocate: { clears: false, reserves: true, grows: true },
   reserve: { clears: false, reserves: true, grows: false },
   punch: { clears: true, reserves: false, grows: false },
