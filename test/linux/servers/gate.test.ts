@@ -105,7 +105,9 @@ it("a gate fails with a surviving canary or a failed run without faults, and set
   expect(canaryLines([{ id: 'ack-before-sync', system: 'kimberlite', killed: true, status: 'killed' }])).toEqual([
     '1 of 1 canaries found in the built-in model kimberlite, which says nothing about your system',
   ]);
-  expect(out).toMatch(/unexpected-failure: .*only without faults.*\n +npx firedrill replay/);
+  expect(out).toMatch(
+    /unexpected-failure: .*only without faults.*\n +Without any injected fault.*\n +npx firedrill replay/,
+  );
   const campaign = await inProject(
     folder,
     'fuzz',
