@@ -36,6 +36,10 @@ it('reads env_file, below environment', () => {
   expect(services['a']!.env).toEqual({ A: 'one', B: 'one\n$A', C: '$A\nD=inside', E: 'own=1', F: 'a#b', PASSED: 'on' });
 });
 
+it('rejects an env_file with open quotes', () => {
+  expect(() => read(one('env_file: a.env'), { 'a.env': 'A="one\n' })).toThrow('the value of A are not closed');
+});
+
 it('reads numbers and escapes as Compose does', () => {
   const keys = `environment: {A: 0755, B: 1_000, C: '0755', D: yes}, command: 'say "a\\nb" \\q 2>&1', networks: []`;
   expect(read(two(keys)).services['a']).toMatchObject({

@@ -56,6 +56,7 @@ export function variablesOfFile(text: string, outer: Variables, reject: Reject):
   const own = new Map<string, string>();
   const known = new Map(outer);
   for (const [, name = '', single, double, bare] of text.replace(/^\uFEFF|\r(?=\n)/g, '').matchAll(ASSIGNMENT)) {
+    if (/^['"]/.test(bare ?? '')) reject(`the quotes around the value of ${name} are not closed`);
     const template =
       double?.replace(/\\(.)/g, (all, letter) => ESCAPES[letter] ?? all) ?? bare?.replace(/ #.*/, '').trim();
     const literal = single?.replaceAll("\\'", "'") ?? outer.get(name);
