@@ -111,6 +111,8 @@ export interface ContainerFacts {
   placeOf(name: string): string;
   /** What lies below the disk of this host, for an operator's shell. */
   filesOn(host: Surroundings): Project;
+  /** The mounted paths that programs have listed or asked for so far, including those that do not exist. */
+  lookups(): string[];
 }
 
 /** The Linux programs that a definition names for one host. */

@@ -11,7 +11,7 @@ const digests = new WeakMap<Uint8Array, string>();
 
 function digestIn({ project, commands }: Image, path: string): string {
   const ofLinux = commands?.digestAt(path) ?? MISSING;
-  const bytes = ofLinux === MISSING ? project.contents(path) : null;
+  const bytes = ofLinux === MISSING && !commands?.container ? project.contents(path) : null;
   if (bytes === null) return ofLinux;
   if (!digests.has(bytes)) digests.set(bytes, `sha256:${hash('sha256', bytes)}`);
   return digests.get(bytes)!;
@@ -40,6 +40,7 @@ export function fileReaderOf(prepared: Prepared): (release: string, also?: Files
   const covered = new Set(atStart.filter((path) => path.includes('/node_modules/')));
   const pathsOf = ({ commands, code, project }: Image): string[] => [
     ...Object.keys(commands?.files() ?? {}),
+    ...(commands?.container?.lookups() ?? []),
     ...(commands?.argv ? [] : [...code.loadedFiles, ...project.read].filter((path) => !covered.has(path))),
   ];
   return (release, also = {}) => {

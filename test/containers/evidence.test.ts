@@ -9,7 +9,7 @@ import { explanationOf, projectOf } from '../linux/code/kit.ts';
 import { IDLE, needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
-import { REPETITION } from '../support/sweep.ts';
+import { everyNth, REPETITION } from '../support/sweep.ts';
 import {
   digestOf,
   dockerArchiveOf,
@@ -79,7 +79,7 @@ it('an entrypoint of one empty word is none, as in Docker', async () => {
 
 it("masks the secrets in an image's variables and in a mounted folder", async () => {
   const config = { ...onMusl.config, Env: ['API_TOKEN=vn81xk29qlzp'] };
-  const volumes = [{ target: '/settings', source: scratch({ 'store.conf': 'password = zq47mw03hbtr\n' }) }];
+  const volumes = [{ target: '/settings', source: scratch({ 'conf.d/store.conf': 'password = zq47mw03hbtr\n' }) }];
   const db = { image: writeLayout(join(root, 'secret'), { ...onMusl, config }), volumes };
   await replay(defineSystem({ root, ...definitionOf(db) }), 2);
   expect(masked('vn81xk29qlzp zq47mw03hbtr')).toBe('<secret:API_TOKEN> <secret:store.conf>');
@@ -119,6 +119,22 @@ it('an attestation names the image, and holds for no other', () => {
   expect(gateOn(tarOf(writeLayout(join(root, 'glibc'), onGlibc), '.'), '--verify', attestation).code).toBe(0);
   const other = gateOn(dockerArchiveOf(withLayer({ unread: '' }, onGlibc)), '--verify', attestation);
   expect([other.code, other.out]).toEqual([1, expect.stringContaining('the image of db: changed')]);
+});
+
+it.each(
+  everyNth(2, [
+    [{}, '/data on db: changed'],
+    [{ other: '' }, '/data/starts on db: new'],
+  ]),
+)('an attestation does not hold once a mounted folder has a file that was looked for (%#)', (files, change) => {
+  const source = scratch(files);
+  const db = { image: layout, volumes: [{ target: '/data', source }] };
+  const folder = projectOf(definitionOf(db), { 'policy.yaml': 'version: 1\nname: test\ndrawn: {seeds: 2}\n' });
+  expect(firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1').code).toBe(0);
+  const verify = () => firedrillIn(folder, 'gate', '--verify', 'reports/gate/attestation.json');
+  expect(verify()).toMatchObject({ code: 0 });
+  writeFileSync(join(source, 'starts'), '');
+  expect(verify()).toMatchObject({ code: 1, out: expect.stringContaining(change) });
 });
 
 describe('images of umoci and skopeo', REPETITION, () => {

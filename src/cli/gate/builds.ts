@@ -78,7 +78,7 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
     Object.entries(digests).flatMap(([path, digest]) => {
       // An earlier release recorded one digest for each path, and only for Linux services.
       const was = files === undefined ? (parts[path] ?? digest) : files[host]?.[path];
-      const change = was === undefined ? 'new' : digest === 'missing' ? digest : 'changed';
+      const change = was === undefined || was === 'missing' ? 'new' : digest === 'missing' ? digest : 'changed';
       return was === digest ? [] : [{ path, text: `${path} on ${host}: ${change}` }];
     }),
   );

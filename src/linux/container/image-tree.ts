@@ -87,28 +87,49 @@ export class ImageTree {
   }
 
   entry(path: string): Entry | null {
-    if (!this.entries.has(path)) this.entries.set(path, this.lookUp(path) ?? this.madeFolder(path));
+    if (!this.entries.has(path)) this.entries.set(path, this.find(path));
     return this.entries.get(path)!;
   }
 
   names(folder: string): readonly string[] {
     if (this.entry(folder)?.status.kind !== 'folder') return [];
     if (!this.listings.has(folder)) {
-      const prefix = posix.join(folder, '/');
-      const real = this.sourceOf(folder);
-      const mounted = real && mountedEntry(folder, real) ? readMounted(real, () => readdirSync(real)) : [];
-      const leading = this.made.flatMap((end) =>
-        end.startsWith(prefix) ? end.slice(prefix.length).split('/', 1) : [],
-      );
-      const all = new Set([...namesInImage(this.image, folder), ...mounted, ...leading]);
-      this.listings.set(folder, [...all].filter((name) => name !== '' && this.entry(prefix + name)).sort());
+      const present = this.candidatesIn(folder).filter((name) => this.find(posix.join(folder, name)));
+      this.listings.set(folder, present.sort());
     }
     return this.listings.get(folder)!;
+  }
+
+  /**
+   * The mounted paths whose presence a run may depend on: the folders that were listed, and the names that were asked for.
+   * An empty folder stands for all names in it, because a program that keeps its data there asks for many.
+   */
+  mountedLookups(): string[] {
+    const isFolder = (path: string): boolean => this.entry(path)?.status.kind === 'folder';
+    const isMounted = (path: string): boolean => this.mountAt(path)?.kind === 'bind';
+    const names = [...this.entries.keys()].filter((path) => isMounted(path) && !isFolder(path));
+    const asked = [...Map.groupBy(names, (path) => posix.dirname(path))].flatMap(([folder, paths]) => {
+      if (!isFolder(folder)) return [];
+      return this.candidatesIn(folder).length === 0 ? [folder] : paths;
+    });
+    return [...new Set([...asked, ...[...this.listings.keys()].filter(isMounted)])];
+  }
+
+  private candidatesIn(folder: string): string[] {
+    const prefix = posix.join(folder, '/');
+    const real = this.sourceOf(folder);
+    const mounted = real && mountedEntry(folder, real) ? readMounted(real, () => readdirSync(real)) : [];
+    const leading = this.made.flatMap((end) => (end.startsWith(prefix) ? end.slice(prefix.length).split('/', 1) : []));
+    return [...new Set([...namesInImage(this.image, folder), ...mounted, ...leading])].filter((name) => name !== '');
   }
 
   private sourceOf(path: string): string | undefined {
     const mount = this.mountAt(path);
     return mount?.source && mount.source + path.slice(mount.target.length);
+  }
+
+  private find(path: string): Entry | null {
+    return this.lookUp(path) ?? this.madeFolder(path);
   }
 
   private lookUp(path: string): Entry | null {

@@ -1,6 +1,6 @@
 /** Tells the masking which secrets a definition holds. */
 
-import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { declarePublic, declareVariable } from '../../plan/secrets/masking.ts';
@@ -14,6 +14,7 @@ type Variable = readonly [name: string, value: string];
 const DEPTH_MAX = 8;
 /** A longer file holds data rather than settings. */
 const SETTINGS_LENGTH_MAX = 200_000;
+const MOUNT_DEPTH_MAX = 3;
 export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
@@ -25,10 +26,19 @@ export function declareSecretsOf(name: string, definition: SystemDefinition): vo
     if (value.length >= 8 && variables.some(([, text]) => text.includes(value))) declareVariable(key, value);
 }
 
-/** Declares those of a mounted file of settings, or of such files at the top of a mounted folder. */
+/** A whole project may be mounted, so the search is bounded and leaves out its dependencies. */
+function filesBelow(folder: string, depth: number): string[] {
+  const names = globSync(['*', '.*'], { cwd: folder }).filter((name) => !/^(node_modules|vendor|\.git)$/.test(name));
+  return names.sort().flatMap((name) => {
+    const path = join(folder, name);
+    if (!lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
+    return depth < MOUNT_DEPTH_MAX ? filesBelow(path, depth + 1) : [];
+  });
+}
+
+/** Declares those of a mounted file of settings, or of such files in a mounted folder. */
 export function declareSecretsAt(source: string): void {
-  const names = statSync(source).isDirectory() ? globSync(['*', '.*'], { cwd: source }).sort() : [''];
-  for (const path of names.map((name) => join(source, name))) {
+  for (const path of statSync(source).isDirectory() ? filesBelow(source, 0) : [source]) {
     try {
       for (const variable of settingsIn(basename(path), pathToFileURL(path))) declareVariable(...variable);
     } catch {

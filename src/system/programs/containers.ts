@@ -1,4 +1,5 @@
 /** Starts the programs that run from a container image. This file is loaded only for systems that have some. */
+import { hash } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -50,6 +51,13 @@ function mountedDigests(tree: ImageTree, files: Iterable<[string, string]>): Rec
   return Object.fromEntries(mounted.sort().map(([path, real]) => [path, digestOf(real)]));
 }
 
+/** A folder is known by its names, and a link by its target. */
+function digestAt(tree: ImageTree, path: string): string {
+  const entry = tree.entry(path);
+  if (entry === null || entry.real !== undefined) return digestOf(entry?.real ?? '');
+  return `sha256:${hash('sha256', JSON.stringify(entry.target ?? tree.names(path)))}`;
+}
+
 export async function containerCommands(program: AnyProgram, root: string): Promise<Commands> {
   const addon = tracer();
   const image = await loadImage(sourceOf(program.image!, root), cacheFolder());
@@ -82,7 +90,16 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
   const filesOn: ContainerFacts['filesOn'] = (host) => new Container(host, options).forOperator();
   return {
     argv,
-    container: { digest, settings, names, healthCheck, dependsOn, placeOf, filesOn },
+    container: {
+      digest,
+      settings,
+      names,
+      healthCheck,
+      dependsOn,
+      placeOf,
+      filesOn,
+      lookups: () => tree.mountedLookups(),
+    },
     tree,
     launching: [digest, settings],
     opened: tree.opened,
@@ -96,7 +113,7 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
     },
     code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages, isInImage: true })),
     files: () => mountedDigests(tree, [...tree.loaded, ...tree.opened]),
-    digestAt: (path) => digestOf(tree.entry(path)?.real ?? ''),
+    digestAt: (path) => digestAt(tree, path),
     environment: () => ({ ...machineOf(addon), ...mountedDigests(tree, tree.loaded) }),
   };
 }
