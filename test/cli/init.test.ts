@@ -91,7 +91,7 @@ describe('init', () => {
   });
 
   it('writes nothing where it cannot tell what the service is', () => {
-    const cwd = userProject();
+    const cwd = userProject({ 'lib/shop.js': '' });
     expect(init(cwd)).toMatchObject({ code: 64, err: expect.stringContaining('--entry') });
     expect(() => readFileSync(join(cwd, 'firedrill.config.ts'))).toThrow();
   });

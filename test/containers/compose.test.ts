@@ -177,7 +177,7 @@ it.each([
 ])('reports an error in the file (%#)', (text, problem) => expect(() => read(text)).toThrow(problem));
 
 describe('init', () => {
-  it('writes the config in which a refusal can be settled, and then asks for the workload', () => {
+  it('writes the config in which a refusal can be settled, and asks for a workload that is turned off', () => {
     const folder = userProject({ 'compose.yaml': two('mem_limit: 1g').replaceAll('store', './img') });
     expect(firedrillIn(folder, 'init')).toMatchObject({
       code: 64,
@@ -185,7 +185,9 @@ describe('init', () => {
     });
     expect(firedrillIn(folder, 'init').err).toMatch(/^(firedrill: )?compose.yaml:2:21: services.a.mem_limit/m);
     const config = join(folder, 'firedrill.config.mjs');
-    writeFileSync(config, readFileSync(config, 'utf8').replace('ignore: []', "ignore: ['mem_limit']"));
+    const text = readFileSync(config, 'utf8');
+    expect(text).toMatch(/^ +workload: /m);
+    writeFileSync(config, text.replace('ignore: []', "ignore: ['mem_limit']").replace('workload: ', '// $&'));
     expect(firedrillIn(folder, 'init')).toMatchObject({ code: 64, err: expect.stringContaining('no workload yet') });
   });
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -51,19 +51,22 @@ describe.each([
   ['go', 'go', 'go.mod', 'module example.com/own\n\ngo 1.21\n'],
   ['rust', 'cargo', 'Cargo.toml', '[workspace]\n'],
   ['java', 'javac', 'pom.xml', ''],
+  ['cpp', 'c++', 'CMakeLists.txt', 'project(store CXX)'],
+  ['javascript', 'sh', 'README.md', 'This folder has no sources.'],
   ['python', '/usr/bin/python3', 'pyproject.toml', ''],
 ])('init in a project in %s', (language, tool, sign, text) => {
   needs(tool);
 
   it('writes a config and an adapter that find lost data', { timeout: COLD_BUILD_MS }, async ({ skip }) => {
     skip(language === 'rust' && !isFetched('rust-log', 'cargo fetch'), 'run cargo fetch in examples/rust-log');
-    const folder = userProject({ [sign]: text, 'test/store.mjs': SERVER });
+    const folder = userProject({ [sign]: text });
     const { code, out } = firedrillIn(folder, 'init', '--json');
     expect([code, JSON.parse(out).found]).toEqual([2, { language }]);
-    sh(folder, 'tail -n 1 firedrill.build.sh | sh');
+    sh(folder, 'test ! -e firedrill.build.sh || tail -n 1 firedrill.build.sh | sh');
+    writeFileSync(join(folder, 'store.mjs'), SERVER);
     const config = join(folder, 'firedrill.config.mjs');
     const filledIn = readFileSync(config, 'utf8')
-      .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./test/store.mjs', import.meta.url),")
+      .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./store.mjs', import.meta.url),")
       .replace('cas: false,', '$& clients: 1,')
       .replace('ready:', 'faults: [], durationMs: 1000, $&');
     writeFileSync(config, filledIn);
@@ -74,6 +77,25 @@ describe.each([
       subject.world.machine('workload-1')!.incarnation + 1,
     ]);
   });
+});
+
+it('boot tries the adapter once it is edited, and init then writes the policy', { timeout: 120_000 }, () => {
+  const folder = userProject();
+  firedrillIn(folder, 'init');
+  writeFileSync(join(folder, 'store.mjs'), SERVER);
+  const config = join(folder, 'firedrill.config.mjs');
+  const filledIn = readFileSync(config, 'utf8')
+    .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./store.mjs', import.meta.url),")
+    .replace('ready:', 'durationMs: 1000, $&');
+  writeFileSync(config, filledIn);
+  expect(firedrillIn(folder, 'boot')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('No operation was tried'),
+  });
+  appendFileSync(join(folder, 'firedrill-adapter/adapter.mjs'), '// Edited.\n');
+  expect(firedrillIn(folder, 'boot')).toMatchObject({ code: 0, out: expect.stringContaining('put k') });
+  const { out } = firedrillIn(folder, 'init');
+  expect(out).toMatch(/wrote +firedrill.gate.yaml/);
 });
 
 it('init keeps an adapter that has been edited', () => {

@@ -1,9 +1,11 @@
+import { dirname } from 'node:path';
 import { type Booted, bootOnce } from '../../assembly/boot.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
+import { unwrittenAdapter } from '../../setup/init/languages.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
@@ -37,6 +39,17 @@ async function chosenSystem(wanted: string | undefined): Promise<[name: string, 
   const definition = definitionOf(system);
   if (definition !== undefined) return [system.name, definition];
   throw new UserError(`${system.name} does not come from defineSystem`, 'try it with firedrill explore --seeds 1');
+}
+
+/** The nodes alone, without the keys that need an adapter. */
+function withoutWorkload({ workload: _, state, ready, ...rest }: SystemDefinition): SystemDefinition {
+  return {
+    ...rest,
+    ...(state !== undefined && state !== 'adapter' && { state }),
+    ...(ready !== undefined && ready !== 'first-write' && { ready }),
+    faults: [],
+    healQuorum: false,
+  };
 }
 
 function hostLines({
@@ -78,7 +91,9 @@ function summaryLines(name: string, { problem, atUs, operations, states, hosts, 
 export async function boot(options: BootOptions, out: CommandOutput): Promise<number> {
   if (options.timeoutUs === 0)
     throw new UserError('--timeout must be more than 0', 'write a time such as --timeout 10s');
-  const [name, definition] = await chosenSystem(options.system);
+  const [name, given] = await chosenSystem(options.system);
+  const template = unwrittenAdapter(given, dirname(activeConfig()!.file));
+  const definition = template === undefined ? given : withoutWorkload(given);
   const timeoutMs =
     options.timeoutUs === null ? (definition.timeoutMs ?? TIMEOUT_MS) : Math.ceil(options.timeoutUs / MS);
   let width = 0;
@@ -92,6 +107,8 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
   const up = booted.problem === '';
   if (options.json) out.stdout(`${JSON.stringify({ version: 1, system: name, up, ...booted }, null, 2)}\n`);
   else out.stdout(`${width > 0 ? '\n' : ''}${summaryLines(name, booted).join('\n')}\n`);
+  if (template !== undefined)
+    out.stderr(`No operation was tried, because ${template} is still as init wrote it. Fill it in, and boot again.\n`);
   if (booted.isBadInput) return EXIT.usage;
   return up ? EXIT.expected : EXIT.unexpected;
 }

@@ -15,7 +15,9 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'go',
       'rust',
       'java',
+      'cpp',
       'python',
+      'javascript',
     ]),
     value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),
     value('entry', 'the file that starts the service (default: from the scripts of package.json)'),
@@ -38,10 +40,11 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
   ],
   examples: [
     ['$0 init', 'read the project, and ask what it does not show'],
+    ['$0 init --language javascript', 'a cluster in any language, with an adapter in JavaScript'],
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
   ],
   notes:
-    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that. Beside the Compose file of a cluster, or in a Go, Rust, Java or Python project, it writes a config and an adapter to fill in. With a config of Linux programs it writes only the policy and the CI files.',
+    'For a cluster, run it twice. The first time it writes a config and an adapter to fill in, from the Compose file if there is one. The second time it writes a gate policy and the CI jobs. For a Node web service, it boots the service in the simulation and generates a journey from its routes, and writes all files at once. It never overwrites a file that you have edited. It exits with 0 if the run without faults passes and changes data, and with 2 if something is still missing for that.',
   read: (values) => ({ name: 'init', options: readInit(values) }),
 };
 

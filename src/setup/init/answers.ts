@@ -15,7 +15,7 @@ import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, sto
 
 export interface InitOptions {
   readonly name: string | undefined;
-  readonly language?: 'go' | 'rust' | 'java' | 'python' | undefined;
+  readonly language?: 'go' | 'rust' | 'java' | 'cpp' | 'python' | 'javascript' | undefined;
   readonly package: string | undefined;
   /** The path of a Compose file, or `none`. */
   readonly compose?: string | undefined;
@@ -178,7 +178,7 @@ async function launchFor(own: Package, options: InitOptions, ask: Ask): Promise<
     entry === ''
       ? `no script of ${own.path('package.json')} shows which file starts the service`
       : `there is no file ${entry}`,
-    'name the file with --entry FILE',
+    'name the file with --entry FILE; for a cluster, give --language',
   );
 }
 

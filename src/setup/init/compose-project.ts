@@ -5,12 +5,14 @@ import type { Service } from '../../containers/compose/form.ts';
 import type { ComposeProject } from '../../containers/compose/project.ts';
 import { FILE_NAMES } from '../../containers/compose/texts.ts';
 import { isSecretSetting, secretSpans } from '../../plan/secrets/names.ts';
+import { shellWord } from '../../plan/shell-word.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { composed, hostOf, imageOf, isAwaitedJob, projectOf } from '../../system/definition/compose.ts';
 import { type InitOptions, nameOf } from './answers.ts';
+import { BUILD_SCRIPT, IMAGES_ARCHIVE } from './cluster-jobs.ts';
 import { Files } from './files.ts';
 import { adapterTemplate, CLUSTER_CONFIG, hasNodeService, languageOf, readTemplate } from './languages.ts';
-import { BUILD_SCRIPT } from './linux-project.ts';
+import { buildScript } from './linux-project.ts';
 import { isFile, toolingOf } from './project.ts';
 import { commandOf, quoted } from './templates.ts';
 
@@ -68,6 +70,17 @@ function requireSimulated(project: ComposeProject, firedrill: string): void {
   }
 }
 
+/** The lines that build the project's own images. A CI job keeps those, because a replay needs them. */
+function imageBuild(project: ComposeProject, file: string): string[] {
+  const built = [...project.services].flatMap(([name, { build }]) => (build ? imageOf(project, name) : []));
+  if (built.length === 0) return [];
+  return [
+    // With -f, Compose would not read the override file.
+    file === FILE_NAMES.find(isFile) ? 'docker compose build' : `docker compose -f ${shellWord(file)} build`,
+    `if [ -n "$CI" ]; then mkdir -p reports && docker save -o ${IMAGES_ARCHIVE} ${[...new Set(built)].map(shellWord).join(' ')}; fi`,
+  ];
+}
+
 export function initialiseCompose(file: string, options: InitOptions) {
   const { env = {} } = options;
   const project = projectOf(file, { env });
@@ -76,7 +89,7 @@ export function initialiseCompose(file: string, options: InitOptions) {
   const guessed = names.filter((name) => looksLikeJob(project, name));
   const services = names.filter((name) => !guessed.includes(name) && !isAwaitedJob(project, name));
   const nodes = nodesOf(project, services);
-  const adapter = adapterTemplate(languageOf(options));
+  const adapter = adapterTemplate(languageOf(options) ?? 'javascript');
   const listed = (words: readonly string[]): string => words.map(quoted).join(', ');
   const values: Record<string, string> = {
     NAME: quoted(nameOf(options.name, project.name)),
@@ -93,6 +106,8 @@ export function initialiseCompose(file: string, options: InitOptions) {
     readTemplate('compose.template').replace(/\$([A-Z]+)/g, (_, key: string) => values[key]!),
   );
   for (const [path, text] of adapter.texts) files.write(path, text);
+  const build = [...imageBuild(project, file), ...adapter.build];
+  files.write(BUILD_SCRIPT, buildScript(build));
   const firedrill = commandOf({ tooling: toolingOf(options.manager) });
   requireSimulated(project, firedrill);
   const jobs = names.filter((name) => !services.includes(name));
@@ -103,8 +118,8 @@ export function initialiseCompose(file: string, options: InitOptions) {
     ...(isBuilt ? ['Build the images with docker compose build. firedrill does not build them.'] : []),
     ...secrets.map((name) => `Set ${name} in .env or in your shell. It looks secret, so the config does not have it.`),
     `Watch the cluster start with ${firedrill} boot.`,
-    `Complete the places marked FILL IN in ${adapter.texts[0]![0]}, and turn on the workload in ${CLUSTER_CONFIG}.`,
-    ...(files.written.includes(BUILD_SCRIPT) ? [`Build the adapter with sh ${BUILD_SCRIPT}.`] : []),
+    `Complete the places marked FILL IN in ${adapter.texts[0]![0]}.`,
+    ...(adapter.build.length > 0 ? [`Build the adapter with sh ${BUILD_SCRIPT}.`] : []),
   ];
   return {
     found: {

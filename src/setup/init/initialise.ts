@@ -12,7 +12,7 @@ import { composeFileOf, initialiseCompose } from './compose-project.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
-import { CLUSTER_CONFIG, hasNodeService, languageOf, writeTemplates } from './languages.ts';
+import { CLUSTER_CONFIG, hasNodeService, lacksNodeCode, languageOf, writeTemplates } from './languages.ts';
 import { executablesOf, initialiseLinux } from './linux-project.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
 import { neededChanges } from './repairs/rules.ts';
@@ -64,14 +64,15 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
     );
   const composeFile = hasConfig ? undefined : composeFileOf(given);
   if (composeFile !== undefined) return initialiseCompose(composeFile, given);
-  const language = languageOf(given);
+  const language = languageOf(given) ?? (!hasConfig && lacksNodeCode(given) ? 'javascript' : undefined);
   if (language !== undefined && (!hasConfig || given.language !== undefined))
     return writeTemplates(language, hasConfig ? config : undefined, given);
   // Such a project's broken config is the error to report, not its lack of a Node service.
   if ((language !== undefined || (config === CLUSTER_CONFIG && !hasNodeService())) && !mayWrite(config))
     await readConfig(config);
   const own = mayWrite(config) ? undefined : await definitionIn(config);
-  if (own !== undefined && executablesOf(own).length > 0) return initialiseLinux(own, config, given);
+  if (own !== undefined && (own.workload !== undefined || executablesOf(own).length > 0))
+    return initialiseLinux(own, config, given);
   return initialiseNode(config, given, ask, tell);
 }
 

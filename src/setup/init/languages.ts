@@ -1,47 +1,44 @@
-/** `init` for a project in Go, Rust, Java or Python that has no config yet. It copies the templates in examples/adapters. */
-import { existsSync, readFileSync } from 'node:fs';
+/** `init` for a cluster that has no config yet. It copies the templates in examples/adapters. */
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type InitOptions, nameOf } from './answers.ts';
+import { BUILD_SCRIPT } from './cluster-jobs.ts';
 import { Files } from './files.ts';
-import { BUILD_SCRIPT, buildScript } from './linux-project.ts';
+import { buildScript, usualBuild } from './linux-project.ts';
 import { isFile, Package, toolingOf } from './project.ts';
 import { mainFileOf, serviceOf } from './scripts.ts';
 import { commandOf, quoted } from './templates.ts';
+import { OWN_PYTHON, SYSTEM_PYTHON, textOf, toolchainsOf } from './toolchains.ts';
 
 type Language = NonNullable<InitOptions['language']>;
 
 interface Template {
-  /** One of these is at the root of such a project. */
-  readonly signs: readonly string[];
   readonly files: readonly string[];
   readonly build: readonly string[];
-  readonly adapter: readonly string[];
+  /** The command of the adapter, or its file if firedrill runs it itself. */
+  readonly adapter: readonly string[] | string;
   /** How the command of a node usually begins. */
   readonly server: readonly string[];
 }
 
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
 const FOLDER = 'firedrill-adapter';
-const SYSTEM_PYTHON = '/usr/bin/python3';
-const OWN_PYTHON = '.venv/bin/python';
 
 const TEMPLATES: Readonly<Record<Language, Template>> = {
   go: {
-    signs: ['go.mod'],
     files: ['adapter.go', 'lines.go'],
-    build: [`go build -o ${FOLDER}/adapter ./${FOLDER}`],
+    build: [`go build -o ${FOLDER}/adapter ${FOLDER}/*.go`],
     adapter: [`${FOLDER}/adapter`],
     server: ['bin/YOUR-SERVER'],
   },
   rust: {
-    signs: ['Cargo.toml'],
     files: ['src/main.rs', 'src/lines.rs', 'Cargo.toml'],
     build: [`cargo build --manifest-path ${FOLDER}/Cargo.toml --target-dir target/firedrill`],
     adapter: ['target/firedrill/debug/adapter'],
     server: ['target/release/YOUR-SERVER'],
   },
   java: {
-    signs: ['pom.xml', 'build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'],
     files: ['Adapter.java', 'Lines.java'],
     build: [
       `# FILL IN: copy the JAR files of your client library to ${FOLDER}/lib.`,
@@ -50,8 +47,17 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
     adapter: ['java', '-XX:TieredStopAtLevel=1', '-cp', `${FOLDER}/classes:${FOLDER}/lib/*`, 'Adapter'],
     server: ['java', '-jar', 'YOUR-SERVER.jar'],
   },
+  cpp: {
+    files: ['adapter.cpp', 'lines.hpp'],
+    build: [
+      '# FILL IN: add the headers and the library of your client.',
+      `c++ -std=c++17 -pthread -o ${FOLDER}/adapter ${FOLDER}/adapter.cpp`,
+    ],
+    adapter: [`${FOLDER}/adapter`],
+    server: ['build/YOUR-SERVER'],
+  },
+  javascript: { files: ['adapter.mjs'], build: [], adapter: `${FOLDER}/adapter.mjs`, server: ['YOUR-SERVER'] },
   python: {
-    signs: ['pyproject.toml', 'setup.py', 'requirements.txt'],
     files: ['adapter.py'],
     build: [],
     // As a module, the adapter can import the packages at the root of the project.
@@ -67,12 +73,24 @@ export function hasNodeService(): boolean {
   return [here, ...here.members()].some(serviceOf) || isFile(mainFileOf(here));
 }
 
-/** Undefined for a Node project. */
+function hasSources(endings: string): boolean {
+  const exclude = ['**/node_modules', '**/firedrill[.-]*'];
+  return globSync(`{,*/,*/*/}*.{${endings}}`, { exclude }).length > 0;
+}
+
+/** The language that an option or the project's files show. It is undefined for a Node project. */
 export function languageOf(options: InitOptions): Language | undefined {
   if (options.language !== undefined || options.entry !== undefined || options.package !== undefined)
     return options.language;
-  const found = (Object.keys(TEMPLATES) as Language[]).find((language) => TEMPLATES[language].signs.some(isFile));
+  const found = toolchainsOf()[0] ?? (isFile('Makefile') && hasSources('c,cc,cpp,cxx') ? 'cpp' : undefined);
   return found === undefined || hasNodeService() ? undefined : found;
+}
+
+/** Whether nothing here could be a Node service, as in an empty folder for a packaged server. */
+export function lacksNodeCode(options: InitOptions): boolean {
+  if (options.entry !== undefined || options.package !== undefined || hasNodeService()) return false;
+  const startsSomething = isFile('package.json') && new Package('.').manifest.scripts?.['start'] !== undefined;
+  return !startsSomething && !hasSources('js,mjs,cjs,jsx,ts,mts,cts,tsx');
 }
 
 export const readTemplate = (name: string): string =>
@@ -81,28 +99,45 @@ export const readTemplate = (name: string): string =>
 const listed = (words: readonly string[]): string =>
   words.map((word) => quoted(word === SYSTEM_PYTHON && existsSync(OWN_PYTHON) ? OWN_PYTHON : word)).join(', ');
 
-/** The files of an adapter to fill in, the main one first, and how a config names it. Without a language it is JavaScript. */
-export function adapterTemplate(language: Language | undefined): { expression: string; texts: [string, string][] } {
-  if (language === undefined) {
-    const path = `${FOLDER}/adapter.mjs`;
-    return { expression: `new URL('./${path}', import.meta.url)`, texts: [[path, readTemplate('node/adapter.mjs')]] };
-  }
-  const { files, adapter, build, server } = TEMPLATES[language];
-  const sources = files.map((name): [string, string] => [`${FOLDER}/${name}`, readTemplate(`${language}/${name}`)]);
+interface AdapterTemplate {
+  /** How a config names the adapter. */
+  readonly expression: string;
+  /** Its files, the main one first. */
+  readonly texts: readonly [path: string, text: string][];
+  readonly build: readonly string[];
+}
+
+export function adapterTemplate(language: Language): AdapterTemplate {
+  const { files, adapter, build } = TEMPLATES[language];
   return {
-    expression: `{ command: [${listed(adapter)}] }`,
-    texts: [...sources, [BUILD_SCRIPT, buildScript(build, server)]],
+    expression:
+      typeof adapter === 'string' ? `new URL('./${adapter}', import.meta.url)` : `{ command: [${listed(adapter)}] }`,
+    texts: files.map((name) => [`${FOLDER}/${name}`, readTemplate(`${language}/${name}`)]),
+    build,
   };
+}
+
+/** The main file of the workload's adapter, if that is still exactly as `init` wrote it into `folder`. */
+export function unwrittenAdapter({ workload }: SystemDefinition, folder: string): string | undefined {
+  const named = JSON.stringify(workload?.adapter) ?? '';
+  const present = (Object.keys(TEMPLATES) as Language[])
+    .filter((language) => named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`))
+    .flatMap((language) => adapterTemplate(language).texts)
+    .filter(([path]) => isFile(resolve(folder, path)));
+  return present.every(([path, text]) => textOf(resolve(folder, path)) === text) ? present[0]?.[0] : undefined;
 }
 
 /** `present` is a config that the project has already. It is kept. */
 export function writeTemplates(language: Language, present: string | undefined, options: InitOptions) {
   const template = TEMPLATES[language];
+  const adapter = adapterTemplate(language);
+  const build = [...usualBuild(template.server), ...adapter.build];
   const config = readTemplate('config.template')
     .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))
     .replace('$SERVER', listed(template.server))
-    .replace('$ADAPTER', listed(template.adapter));
-  const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapterTemplate(language).texts]);
+    .replace('$ADAPTER', adapter.expression);
+  const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapter.texts]);
+  if (build.length > 0) texts.set(BUILD_SCRIPT, buildScript(build));
   const files = new Files();
   for (const [path, text] of texts) files.write(path, text);
   const { written, kept } = files;
@@ -110,16 +145,20 @@ export function writeTemplates(language: Language, present: string | undefined, 
   const firedrill = commandOf({ tooling: toolingOf(options.manager) });
   const missing = [
     ...(marked.length === 0 ? [] : [`Complete the places marked FILL IN in ${marked.join(', ')}.`]),
+    ...(present === undefined ? [] : [`The workload in ${present} must have adapter: ${adapter.expression}`]),
     ...(kept.includes(BUILD_SCRIPT) ? template.build.slice(-1).map((line) => `${BUILD_SCRIPT} must run: ${line}`) : []),
     ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
-    `Build with sh ${BUILD_SCRIPT}, and watch the cluster start with ${firedrill} boot.`,
+    ...(build.length > 0 ? [`Build with sh ${BUILD_SCRIPT}.`] : []),
+    `Watch the cluster start with ${firedrill} boot.`,
   ];
-  const nothing = { changes: [], routes: [], writes: [], notes: [] };
+  const nothing = { changes: [], routes: [], writes: [] };
+  const choice = `--language chooses the language of the adapter: ${Object.keys(TEMPLATES).join(', ')}.`;
   return {
     found: { language },
     written,
     kept,
     ...nothing,
+    notes: options.language === undefined ? [choice] : [],
     firstRun: 'not run' as const,
     missing,
     next: `${firedrill} init`,

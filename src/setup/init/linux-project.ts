@@ -1,15 +1,14 @@
-/** `init` for a project whose own config runs Linux programs. It needs only a policy and the files for CI. */
+/** `init` for a project whose own config has a workload or runs Linux programs. It needs only a policy and the files for CI. */
 import { existsSync } from 'node:fs';
 import { UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { ciOf, type InitOptions } from './answers.ts';
+import { BUILD_SCRIPT, clusterJobs } from './cluster-jobs.ts';
 import { Files } from './files.ts';
 import { firstRun } from './first-run.ts';
 import { toolingOf } from './project.ts';
-import { CONFIG, ciFiles, commandOf, example, POLICY } from './templates.ts';
-
-export const BUILD_SCRIPT = 'firedrill.build.sh';
+import { CONFIG, commandOf, example, POLICY } from './templates.ts';
 
 /** The usual build command of a project that has this file. The first match counts. */
 const BUILDS = [
@@ -18,7 +17,11 @@ const BUILDS = [
   ['Cargo.toml', 'cargo build --release'],
   ['pom.xml', 'mvn --batch-mode -DskipTests package'],
   ['gradlew', './gradlew assemble'],
-  ['CMakeLists.txt', 'cmake -B build && cmake --build build'],
+  ['build.gradle', 'gradle assemble'],
+  ['build.gradle.kts', 'gradle assemble'],
+  ['CMakeLists.txt', 'cmake -B build -DCMAKE_BUILD_TYPE=RelWithDebInfo && cmake --build build'],
+  ['meson.build', 'meson setup build && meson compile -C build'],
+  ['configure.ac', 'autoreconf --install && ./configure && make'],
 ] as const;
 
 const INCIDENTS = `rehearsals:
@@ -28,12 +31,16 @@ const INCIDENTS = `rehearsals:
 # upgrade: {from: last, rollback: true}
 `;
 
-/** `more` are the lines that follow the project's usual build. Go puts its binaries where `programs` are. */
-export function buildScript(more: readonly string[], programs: readonly string[]): string {
-  const about = '# CI runs this before firedrill. It must build or install the programs that the config names.';
+/** The project's usual build command, if it has one. Go puts its binaries where `programs` are. */
+export function usualBuild(programs: readonly string[]): string[] {
   const build = BUILDS.find(([sign]) => existsSync(sign))?.[1];
-  const usual = programs.some((path) => /^(\.\/)?bin\//.test(path)) ? build?.replace('-o . ', '-o bin/ ') : build;
-  return [about, 'set -e', ...(usual ? [usual] : []), ...more, ''].join('\n');
+  if (build === undefined) return [];
+  return [programs.some((path) => /^(\.\/)?bin\//.test(path)) ? build.replace('-o . ', '-o bin/ ') : build];
+}
+
+export function buildScript(lines: readonly string[]): string {
+  const about = '# CI runs this before firedrill. It must build or install the programs that the config names.';
+  return [about, 'set -e', ...lines, ''].join('\n');
 }
 
 /** The executables and images that a definition names. There are none if one of its services is a Node program. */
@@ -58,20 +65,21 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const executables = executablesOf(definition).join(', ');
   const files = new Files();
   files.write(POLICY, example(POLICY) + (definition.workload ? INCIDENTS : ''));
-  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript([], executablesOf(definition)));
-  for (const [path, text] of ciFiles({ ci, tooling }, [`sh ${BUILD_SCRIPT}`]))
-    files.write(path, text.replaceAll(CONFIG, config));
+  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
+  const jobs = clusterJobs(definition, { ci, tooling });
+  for (const [path, text] of jobs.texts) files.write(path, text.replaceAll(CONFIG, config));
   const run = await firstRun(config);
   const { written, kept } = files;
   // A workload has had its writes acknowledged, although no route shows a change.
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
   const missing = verdict === 'passed' ? [] : [...run.problems];
-  if (written.includes(BUILD_SCRIPT)) missing.push(`Make sure that ${BUILD_SCRIPT} builds or installs ${executables}.`);
+  if (written.includes(BUILD_SCRIPT) && executables !== '')
+    missing.push(`Make sure that ${BUILD_SCRIPT} builds or installs ${executables}.`);
   if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
     missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');
-  if (ci === 'gitlab') missing.push('A runner in Docker needs security_opt = ["seccomp=unconfined"].');
+  missing.push(...jobs.missing);
   const next = `${commandOf({ tooling })} ${verdict === 'passed' ? `gate --policy ${POLICY}` : 'init'}`;
-  const found = { programs: executables };
+  const found = { programs: executables || Object.keys(services).join(', ') };
   return {
     found,
     written,

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Answers } from './answers.ts';
 import { near } from './project.ts';
+import { aptStep, type CiStep } from './toolchains.ts';
 
 export const CONFIG = 'firedrill.config.ts';
 export const CLIENT = 'firedrill.client.mjs';
@@ -149,10 +150,34 @@ ${UNLESS_RECORDED}
 `;
 }
 
+/** What the jobs of a cluster do before they run firedrill, and which further files they keep. */
+interface ClusterBuild {
+  readonly steps: readonly CiStep[];
+  readonly artifacts: readonly string[];
+}
+
+/** `head` begins the line of a step. Actions name files from the root of the repository, where this is `folder`. */
+function stepText(step: CiStep, head: string, folder: string): string {
+  if (typeof step === 'string') return head + step;
+  const indent = head.replace(/-.*/, '');
+  const inputs = Object.entries(step.inputs).map(
+    ([key, value]) => `    ${key}: ${JSON.stringify(key.endsWith('-file') ? posix.join(folder, value) : value)}`,
+  );
+  return [`- uses: ${step.uses}`, '  with:', ...inputs].map((line) => indent + line).join('\n');
+}
+
+/** Keeps the artifacts beside the bundles. The step for the corpus goes, because a cluster's gate retests that itself. */
+function forCluster(text: string, { artifacts }: ClusterBuild): string {
+  return text
+    .replace(/^( +- name: .*\n)?.* corpus run .*\n/m, '')
+    .replace(/^( +)path: (reports\/gate\/)$/m, '$1path: |\n$1  $2')
+    .replace(/^([ -]+)reports\/(?:runs|gate)\/$/gm, (line, head) => [line, ...artifacts].join(`\n${head}`));
+}
+
 /** The files of examples/ci, with this project's package manager, servers and folder. */
 export function ciFiles(
   answers: Pick<Answers, 'ci' | 'tooling'> & Partial<Answers>,
-  build: readonly string[] = [],
+  cluster?: ClusterBuild,
 ): (readonly [path: string, text: string])[] {
   const { ci, tooling, postgres, redis, mongodb, mysql } = answers;
   const names = {
@@ -172,7 +197,7 @@ export function ciFiles(
   const steps = [
     ...(ci === 'gitlab' && isBelow ? [`cd ${shellWord(here)}`] : []),
     tooling.installIn === '.' ? plain : `(cd ${shellWord(tooling.installIn)} && ${plain})`,
-    ...(servers.length === 0 ? [] : [`${sudo}apt-get update && ${sudo}apt-get install -y gcc ${servers.join(' ')}`]),
+    ...(servers.length === 0 ? [] : [aptStep(ci === 'github', ['gcc', ...servers])]),
     ...(mongodb
       ? [
           `conda create -y -p /tmp/mongodb -c conda-forge mongodb && ${sudo}ln -s /tmp/mongodb/bin/mongod /usr/local/bin`,
@@ -183,11 +208,11 @@ export function ciFiles(
           `conda create -y -p /tmp/mysql -c conda-forge mysql-server && ${sudo}ln -s /tmp/mysql/bin/mysqld /usr/local/bin`,
         ]
       : []),
-    ...build,
+    ...(cluster?.steps ?? []),
   ];
   const adapted = (text: string): string => {
-    const own = text
-      .replace(/^(.*)npm ci$/m, (_, head) => steps.map((step) => head + step).join('\n'))
+    const own = (cluster === undefined ? text : forCluster(text, cluster))
+      .replace(/^(.*)npm ci$/m, (_, head) => steps.map((step) => stepText(step, head, here)).join('\n'))
       .replaceAll('npx firedrill', commandOf(answers));
     if (!isBelow) return own;
     // Caches and artifacts are named from the root of the repository, commands from this folder.

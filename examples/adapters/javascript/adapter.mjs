@@ -2,7 +2,7 @@
 // An operation that throws may or may not have taken effect.
 
 // FILL IN: the port and the requests of your store, or the calls of its client library.
-const urlOf = (node, key) => `http://${node}:8080/keys/${key}`;
+const urlOf = (node, key) => `http://${node}:8000/kv/${key}`;
 
 export async function put({ node, key, value, signal }) {
   const response = await fetch(urlOf(node, key), { method: 'PUT', body: value, signal });

@@ -1,0 +1,63 @@
+// Does firedrill's operations on your store.
+// node_modules/firedrill/docs/reference/adapters.md describes the requests.
+#include "lines.hpp"
+
+#include <cstring>
+#include <netdb.h>
+#include <sys/socket.h>
+
+static std::string call(const std::string &method, const Request &request);
+
+// Runs in a thread of its own for each request, and returns the result as JSON.
+std::string perform(const Request &request) {
+  // FILL IN: call your client library. You can also add "cas", "state" and "action".
+  // Throw NotDone only if the operation certainly has had no effect, and never will.
+  if (request["op"] == "get") return call("GET", request); // The value, or null if the key has none.
+  if (request["op"] == "put") return call("PUT", request);
+  throw Unsupported();
+}
+
+int main() { serve(); }
+
+// The rest stands in for a client library.
+struct Socket {
+  const int fd = socket(AF_INET, SOCK_STREAM, 0);
+  ~Socket() { close(fd); }
+};
+
+static std::string round_trip(const std::string &node, long timeout_ms, const std::string &message) {
+  const Socket connection;
+  const timeval timeout{timeout_ms / 1000, timeout_ms % 1000 * 1000};
+  for (int option : {SO_RCVTIMEO, SO_SNDTIMEO}) setsockopt(connection.fd, SOL_SOCKET, option, &timeout, sizeof timeout);
+  addrinfo hints{};
+  hints.ai_family = AF_INET;
+  addrinfo *address;
+  if (getaddrinfo(node.c_str(), "8000", &hints, &address) != 0) throw NotDone("cannot look up " + node);
+  const int error = connect(connection.fd, address->ai_addr, address->ai_addrlen) == 0 ? 0 : errno;
+  freeaddrinfo(address);
+  if (error != 0) throw NotDone(std::strerror(error));
+  if (dprintf(connection.fd, "%s", message.c_str()) < 0) throw std::runtime_error(std::strerror(errno));
+  std::string response;
+  char buffer[4096];
+  while (const ssize_t count = read(connection.fd, buffer, sizeof buffer)) {
+    if (count < 0) throw std::runtime_error(std::strerror(errno));
+    response.append(buffer, count);
+  }
+  return response;
+}
+
+static std::string call(const std::string &method, const Request &request) {
+  const std::string value = request["value"];
+  const std::string message = method + " /kv/" + request["key"] + " HTTP/1.0\r\n" +
+                              "Content-Length: " + std::to_string(value.size()) + "\r\n\r\n" + value;
+  const std::string response = round_trip(request["node"], std::stol(request["timeoutMs"]), message);
+  const size_t head_size = response.find("\r\n\r\n");
+  if (head_size == std::string::npos) throw std::runtime_error("the response is incomplete");
+  const std::string body = response.substr(head_size + 4);
+  const char *length = strcasestr(response.c_str(), "\r\nContent-Length:");
+  if (length && std::stoul(std::strchr(length, ':') + 1) > body.size()) throw std::runtime_error("the response is incomplete");
+  const int status = std::stoi(response.substr(response.find(' ')));
+  if (status == 404 && method == "GET") return "null";
+  if (status >= 300) throw std::runtime_error(std::to_string(status) + ": " + body);
+  return json_string(body);
+}

@@ -1,0 +1,57 @@
+import { execSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import { clusterJobs } from '../../../src/setup/init/cluster-jobs.ts';
+import { toolingOf } from '../../../src/setup/init/project.ts';
+import { ciFiles } from '../../../src/setup/init/templates.ts';
+import { scratch } from '../../support/scratch.ts';
+
+function enter(files: Record<string, string>, below = '.'): void {
+  const before = process.cwd();
+  process.chdir(join(scratch({ '.git/HEAD': '', ...files }), below));
+  onTestFinished(() => process.chdir(before));
+}
+
+function jobs(ci: 'github' | 'gitlab', command = ['./server']): string[] {
+  const { texts } = clusterJobs({ services: { n1: { command } } }, { ci, tooling: toolingOf('npm') });
+  return texts.map(([, text]) => text);
+}
+
+it.each([
+  ['go.mod', 'module a\n\ngo 1.22\n', 'actions/setup-go', 'go1.22.0.linux-amd64'],
+  ['Cargo.toml', '', 'rustup toolchain install', 'sh.rustup.rs'],
+  ['pom.xml', '<maven.compiler.release>25<', '"java-version":"25"', 'maven.*latest/25/'],
+  ['CMakeLists.txt', '', 'sudo apt-get install -y build-essential cmake', 'build-essential cmake'],
+  ['requirements.txt', '', 'pip install .* -r requirements.txt', 'pip install .* -r requirements.txt'],
+  ['firedrill.build.sh', 'cd server && go build', 'actions/setup-go', 'go.dev'],
+])('the jobs install the toolchain that %s shows before they build', (file, text, github, gitlab) => {
+  enter({ [file]: text });
+  const building = (step: string) => expect.stringMatching(`${step}.*"sh firedrill.build.sh"`);
+  const parsed = [...jobs('github'), ...jobs('gitlab')].map((job) => JSON.stringify(parse(job)));
+  expect(parsed).toEqual([building(github), building(github), building(gitlab)]);
+});
+
+it('the jobs create the virtual environment that the config uses', () => {
+  enter({ 'requirements.txt': '' });
+  expect(jobs('gitlab', ['.venv/bin/python', 'server.py'])[0]).toMatch(/-m venv .venv\n +- .venv\/bin\/python -m pip/);
+});
+
+it('the jobs keep what the build has made, also in a subfolder', ({ skip }) => {
+  skip(process.platform !== 'linux', 'the jobs use the find and tar of Linux');
+  const build = 'sleep 0.05; mkdir bin; touch "bin/my server" a.jar a.o; chmod +x bin/*';
+  enter({ 'log/go.mod': '', 'log/old.jar': '', 'log/firedrill.build.sh': build }, 'log');
+  const gitlab = parse(jobs('gitlab')[0]!);
+  const lines = [...gitlab['.firedrill'].before_script.slice(-3), 'tar -tzf reports/binaries.tar.gz | sort'];
+  expect(execSync(lines.join(' && '), { encoding: 'utf8' })).toBe('./a.jar\n./bin/my server\n');
+  for (const job of ['firedrill-nightly', 'firedrill-gate'])
+    expect(gitlab[job].artifacts.paths).toContain('log/reports/binaries.tar.gz');
+  for (const text of jobs('github'))
+    expect(text).toMatch(/go-version-file: "log\/go.mod".*upload-artifact.* log\/reports\/binaries.tar.gz/s);
+});
+
+it.each(['github', 'gitlab'] as const)('on %s, only the jobs of a web service run the corpus after the gate', (ci) => {
+  enter({});
+  expect(jobs(ci).join()).not.toMatch(/corpus run|failures that were kept/);
+  expect(ciFiles({ ci, tooling: toolingOf('npm') }).join()).toContain('corpus run');
+});
