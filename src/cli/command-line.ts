@@ -30,7 +30,7 @@ export async function readCommandLine(argv: readonly string[], version: string):
   let command: CommandLine | undefined;
   const parser = yargs()
     .scriptName('firedrill')
-    .usage('$0 <command>: rehearses incidents against a simulated system, the same way every time')
+    .usage('$0 <command>: tests a replicated log under faults, in a deterministic simulation')
     .parserConfiguration({
       'boolean-negation': false,
       'camel-case-expansion': false,
@@ -48,8 +48,10 @@ export async function readCommandLine(argv: readonly string[], version: string):
     .help('help')
     .alias('help', 'h')
     .version(version)
-    .example('$0 run quorum-loss', 'one incident, from the fault to the recovery')
-    .example('$0 run', 'every scenario, safe and literal, with the default seed')
+    .example('$0 init', 'write a config and an adapter for your cluster')
+    .example('$0 run quorum-loss', 'run one scenario, from the fault to the recovery')
+    .example('$0 fuzz --for 10m', 'search with random faults')
+    .example('$0 replay', 'repeat and explain the newest failure')
     .epilogue(EPILOGUE);
   for (const row of COMMANDS) addCommand(parser, row, (read) => (command = read));
   const outcome = await new Promise<CommandLine>((settle) => {

@@ -53,7 +53,7 @@ import type { WhyOptions } from './why/why.ts';
 import { WORKER } from './worker/row.ts';
 import type { WorkerCommandOptions } from './worker/worker.ts';
 
-/** Issue 2, acceptance 4: each mutant is found within this many runs. */
+/** Each mutant is found within this many runs. */
 const MUTANT_SEEDS_MAX = 2_000;
 /** R27. */
 const MUTANT_STARTS = 20;
@@ -112,7 +112,7 @@ const LIST: CommandRow = {
 const RUN: CommandRow = {
   name: 'run',
   usage: 'run [scenario..]',
-  summary: 'run scenarios and check their results',
+  summary: 'run scenarios, such as quorum-loss, and check their results',
   positionals: [['scenario', 'ids as firedrill list shows them, or paths of files; all of them when none is named']],
   scenarios: { namedBy: 'scenario', only: true },
   options: [
@@ -151,7 +151,7 @@ const RUN: CommandRow = {
     `The names ${[...INCIDENTS.keys()].join(', ')} run that incident on your system if it has a workload and state, and else on the built-in log if that has it.`,
     `Without --seed or --seeds, all scenarios run with seed ${DEFAULT_SEED}, so that CI sees the same runs each time.`,
     'A single named scenario gets a random seed, which is printed first. A literal variant that fails only on some',
-    'seeds uses its pinned seed. An expected failure exits with 0. To run randomly generated plans, name swarm as the',
+    'seeds uses its pinned seed. An expected failure exits with 0. For random faults, name SYSTEM-swarm (or swarm, for the built-in log) as the',
     'scenario. A profile that the scenario does not list has no expected results, so the table only shows what',
     'happens.',
   ].join(' '),
@@ -204,8 +204,8 @@ const REPLAY: CommandRow = {
     flag('strace', 'show the system calls of Linux programs; --from, --until and --node choose among them'),
     value('export', "write the hosts' files to this new folder, as they are at --until or at the end"),
     value('core', 'write the Linux program of --node to this new core file, as it is at --until or at the end'),
-    value('from', 'show the trace from this virtual time on, such as 12.5s or 300ms'),
-    value('until', 'show it up to this virtual time'),
+    value('from', 'show the trace from this simulated time on, such as 12.5s or 300ms'),
+    value('until', 'show it up to this simulated time'),
     value('node', 'only this host, by name or number'),
     value('runs', 'on another build, the most runs that look for the failure; 1 runs only the plan itself'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
@@ -262,7 +262,7 @@ const MUTANTS: CommandRow = {
     value('seeds-max', `seeds to try before a mutant counts as not found (default: ${MUTANT_SEEDS_MAX})`),
     value('starts', `starting seeds; the table shows median, p95 and maximum over them (default: ${MUTANT_STARTS})`),
     value('jobs', 'worker processes (default: one for each core)'),
-    value('strategy', 'how random plans are generated (default: portfolio)', [
+    value('strategy', 'how random faults are chosen (default: portfolio)', [
       'uniform',
       'swarm',
       'storm',
@@ -338,11 +338,10 @@ function withConfig(row: CommandRow): CommandRow {
 
 /** The commands by the job that they do, in the order of the help. */
 export const COMMAND_GROUPS: readonly (readonly [job: string, rows: readonly CommandRow[]])[] = [
-  ['Run incidents', [RUN, LIST, EXPLAIN]],
-  ['Understand a failure', [REPLAY, TUI, SHRINK, WHY, REPORT, BISECT]],
-  ['Fuzz at night, and gate a deploy', [FUZZ, WORKER, GATE, CORPUS, ACCEPT]],
-  ['Test your own system', [INIT, RECORD, BOOT, EXPLORE, CHECK_HISTORY]],
-  ['Write runbooks and scenarios', [RUNBOOK, DRILL, SHELL, LINT, REFERENCE]],
+  ['Test your log, from the first run to a release gate', [INIT, BOOT, RUN, FUZZ, REPLAY, ACCEPT, CORPUS, GATE]],
+  ['Look closer at a failure', [TUI, SHRINK, WHY, REPORT, BISECT]],
+  ['Search in other ways', [EXPLORE, WORKER, RECORD, CHECK_HISTORY]],
+  ['Read and write scenarios and runbooks', [LIST, EXPLAIN, RUNBOOK, DRILL, SHELL, LINT, REFERENCE]],
   ['Measure firedrill itself', [MUTANTS, BENCH]],
 ];
 

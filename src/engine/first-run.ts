@@ -9,6 +9,8 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
   /** It did no work and has no failure that is worth showing, so no seed needs to run. */
   readonly isFutile: boolean;
   readonly hasFailed: boolean;
+  /** If it failed only after its last restart, the words that say so. They follow the verb of a sentence. */
+  readonly when?: string;
   /** Absent for a system with journeys, which has a run for each. */
   readonly findings?: RunResult['findings'];
   /** The plans that show its failures again. Every search runs them, because no seed need have the same failure. */

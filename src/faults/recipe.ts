@@ -45,7 +45,7 @@ export const REVEALED = {
 } as const;
 
 /** The usual reason why a kind is never drawn. */
-export const ALIKE = 'only scenarios have it; generated plans use faults with the same effect';
+export const ALIKE = 'only scenarios have it; runs with random faults use faults with the same effect';
 
 export function between(min: number, max: number): Range {
   return { min, max };

@@ -15,7 +15,7 @@ function meaningOf(property: string, system = ''): string | undefined {
 const REASON: Readonly<Record<InconclusiveReason, string>> = {
   vacuous: 'what the scenario is about did not happen, so the run proves nothing',
   excused: 'the faults made recovery impossible, and an injected fault accounts for every missing copy',
-  'out-of-budget': 'the limit of events or of virtual time ended the run first',
+  'out-of-budget': 'the limit of events or of simulated time ended the run first',
   'out-of-model': 'a property failed after a fault had broken an assumption of the model (--unrestricted)',
   crashed: 'the process of this run crashed twice; this says nothing about the system',
   hung: 'firedrill gave the run up after ten times its wall time; this says nothing about the system',

@@ -8,8 +8,5 @@ export function noWorkText(firstRun: FirstRun | undefined): string {
 /** The errors of a run without faults, under a heading. No lines if there are none. */
 export function errorLines(errors: readonly string[] = []): string[] {
   if (errors.length === 0) return [];
-  return [
-    'The run without faults, at whose work all faults are aimed, had errors:',
-    ...errors.map((line) => `  ${line}`),
-  ];
+  return ['The run without faults had errors:', ...errors.map((line) => `  ${line}`)];
 }

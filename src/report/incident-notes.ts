@@ -4,13 +4,15 @@ import type { RunResult } from '../plan/result.ts';
 
 /** One bug that needs no fault fails every incident, and must not look like several bugs. */
 function needOf({ plan, findings: [finding], faultsFired }: RunResult): string[] {
-  const usual = findSystem(plan.system)?.firstRun?.findings;
+  const { findings: usual, when = '' } = findSystem(plan.system)?.firstRun ?? {};
   if (finding === undefined || usual === undefined) return [];
   if (faultsFired.length === 0) return ['It failed before any fault, so this failure does not need the incident.'];
   if (usual.some(({ property, site }) => property === finding.property && site === finding.site))
-    return [`The run without faults also fails with "${finding.site}", so this failure does not need the incident.`];
+    return [
+      `The run without faults also fails with "${finding.site}"${when}, so this failure does not need the incident.`,
+    ];
   if (usual.length === 0) return ['The run without faults does not have this failure.'];
-  return [`The run without faults fails too, with "${usual[0]!.site}". Both may have the same cause.`];
+  return [`The run without faults fails too, with "${usual[0]!.site}"${when}. Both may have the same cause.`];
 }
 
 /** Later faults wait for earlier ones, so the first that is missing explains the rest. */

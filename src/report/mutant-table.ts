@@ -37,7 +37,7 @@ export function mutantTable(rows: readonly MutantFate[], paint: Painter, columns
 }
 
 function protocolTable(rows: readonly MutantFate[], paint: Painter, columns: number): string {
-  const times = ['virtual time: median', 'p95', 'max'];
+  const times = ['simulated time: median', 'p95', 'max'];
   const cells = rows.map((row) => {
     const { id, property, medianVirtualUs, p95VirtualUs, maxVirtualUs, runs, fired } = row;
     const spent = [medianVirtualUs, p95VirtualUs, maxVirtualUs].map(durationText);

@@ -112,7 +112,7 @@ describe('firedrill fuzz', () => {
   it('runs drawn plans and says what no failure means', async () => {
     const { code, report, heard } = await run(['--db', database(), '--seeds', '1..300']);
     expect(code).toBe(0);
-    expect(heard.err).toContain('campaign 1: seeds 1..300 of swarm (portfolio)');
+    expect(heard.err).toContain('campaign 1: seeds 1..300 of swarm (random faults)');
     expect(report).toMatchObject({
       exitCode: 0,
       campaign: { state: 'finished', strategy: 'portfolio', seedFrom: 1, seedTo: 300, engine: 'local', jobs: 1 },
@@ -322,8 +322,8 @@ describe('firedrill fuzz', () => {
   it.each([
     [['--scenario', 'fake-raft', '--system', 'kimberlite', '--seeds', '1..2'], 'no run is left'],
     [['--scenario', 'swarm', '--scenario', 'fake-loses'], 'do not share a campaign'],
-    [['--scenario', 'fake-loses', '--strategy', 'swarm'], '--strategy is for generated plans'],
-    [['--scenario', 'fake-loses', '--unrestricted'], '--unrestricted is for generated plans'],
+    [['--scenario', 'fake-loses', '--strategy', 'swarm'], '--strategy is for runs with random faults'],
+    [['--scenario', 'fake-loses', '--unrestricted'], '--unrestricted is for runs with random faults'],
     [['--scenario', 'fake-lose'], 'did you mean fake-loses'],
     [['--variant', 'safe'], 'no run is left'],
     [['--resume'], 'so there is no campaign to resume'],

@@ -218,7 +218,7 @@ describe('a policy with a mistake is refused with its place', () => {
     ],
     [
       'version: 1\nname: a\nrehearsals:\n  scenarios: [scn1, swarm]\n',
-      'gate.yaml:4:21: rehearsals.scenarios[1]: swarm stands for generated plans and is not a scenario; leave it out and add',
+      'gate.yaml:4:21: rehearsals.scenarios[1]: swarm stands for runs with random faults and is not a scenario; leave it out and add',
     ],
     [
       'version: 1\nname: a\nrehearsals:\n  scenarios: [scn1, scn2]\n  variants: [literal]\n',

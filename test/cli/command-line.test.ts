@@ -131,7 +131,8 @@ describe('help', () => {
     const help = await read('--help');
     const text = help.kind === 'text' ? help.text : '';
     for (const { name } of COMMANDS) expect(text).toContain(`\n  ${name} `);
-    expect(text).toMatch(/^Run incidents:\n {2}run /m);
+    const first = text.match(/(?<=^ {2})[a-z]+/gm)!.slice(0, 8);
+    expect(first.join(' ')).toBe('init boot run fuzz replay accept corpus gate');
     expect(text).toContain('Exit codes: 0');
     expect(await read('--version')).toEqual({ kind: 'text', text: '1.2.3\n' });
   });

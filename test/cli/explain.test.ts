@@ -52,7 +52,7 @@ describe('firedrill explain', () => {
 
   it('says of drawn plans what they are', () => {
     expect(() => explain({ scenario: 'swarm', json: false }, listen(), pages)).toThrow(
-      /generated plans[\s\S]*run swarm --seed/,
+      /runs with random faults[\s\S]*run swarm --seed/,
     );
   });
 

@@ -30,11 +30,11 @@ const state: FuzzProgressState = {
 describe('progress of a campaign', () => {
   it('is a line in a log', () => {
     expect(progressLine(state)).toBe(
-      '500/2000 runs, 38.3 runs/s, 956.3k events/s, 25 min 30 s of virtual time a second, 4512 features, ' +
+      '500/2000 runs, 38.3 runs/s, 956.3k events/s, 25 min 30 s of simulated time a second, 4512 features, ' +
         '3 inconclusive, 3 failures by 2 signatures, 1 new, 39 s left',
     );
     expect(progressLine({ ...state, total: -1, features: 0, signatures: [], secondsLeft: -1 })).toBe(
-      '500 runs, 38.3 runs/s, 956.3k events/s, 25 min 30 s of virtual time a second, 3 inconclusive, 0 failures',
+      '500 runs, 38.3 runs/s, 956.3k events/s, 25 min 30 s of simulated time a second, 3 inconclusive, 0 failures',
     );
   });
 
@@ -42,7 +42,7 @@ describe('progress of a campaign', () => {
     const { lastFrame } = render(createElement(LinesView, { lines: progressLines(state) }));
     expect(lastFrame()!.split('\n')).toEqual([
       `fuzzing [${'#'.repeat(7)}${'.'.repeat(23)}] 500/2000, 39 s left`,
-      '  38.3 runs/s, 956.3k events/s, 25 min 30 s of virtual time a second',
+      '  38.3 runs/s, 956.3k events/s, 25 min 30 s of simulated time a second',
       '  coverage 4512 features ▁▄██',
       '  3 inconclusive, failures:',
       '    2 x INV-PREFIX @ log (new)',
@@ -115,10 +115,10 @@ describe('the report of a campaign', () => {
       '0 of 999: below 3/999 per run of this distribution with 95 % confidence',
       'median run: 25180 events, 90 acknowledged operations, 5 faults that took effect',
       'the median of acknowledged is 90, it should be at least 100',
-      'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of virtual time a second',
+      'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of simulated time a second',
     ]);
     expect(text).toContain('checkpoint-no-space');
-    expect(text).toMatch(/^\d+ coverage points belong to scenarios: generated plans cannot reach them/m);
+    expect(text).toMatch(/^\d+ coverage points belong to scenarios: runs with random faults cannot reach them/m);
     expect(fuzzText(fuzzReport({ ...parts, state: 'interrupted' }), painter(false))).toContain('PARTIAL, interrupted');
   });
 

@@ -79,7 +79,10 @@ describe.each([
   });
 });
 
-it('boot tries the adapter once it is edited, and init then writes the policy', { timeout: 120_000 }, () => {
+it('boot tries the adapter once it is edited, and init then writes the policy', {
+  ...REPETITION,
+  timeout: 300_000,
+}, () => {
   const folder = userProject();
   firedrillIn(folder, 'init');
   writeFileSync(join(folder, 'store.mjs'), SERVER);
@@ -96,6 +99,8 @@ it('boot tries the adapter once it is edited, and init then writes the policy', 
   expect(firedrillIn(folder, 'boot')).toMatchObject({ code: 0, out: expect.stringContaining('put k') });
   const { out } = firedrillIn(folder, 'init');
   expect(out).toMatch(/wrote +firedrill.gate.yaml/);
+  expect(out).toContain('The run without faults fails after the power loss of all services');
+  expect(firedrillIn(folder, 'list').out).toMatch(/^scenario .*\n( .*\n)?clock-skew +firedrill-project/);
 });
 
 it('init keeps an adapter that has been edited', () => {

@@ -46,7 +46,7 @@ const drawn = z
     system: WORDS.toLowerCase()
       .optional()
       .describe(
-        'the system to generate plans for; by default the first of rehearsals.systems, else those of the config',
+        'the system that gets random faults; by default the first of rehearsals.systems, else those of the config',
       ),
     strategies: z.array(z.enum(STRATEGIES)).min(1).default(['portfolio']),
     races: z
@@ -115,7 +115,11 @@ export const policySchema = z.strictObject({
   inconclusive_max: fraction.default(0).describe('share of all runs'),
   coverage: z
     .strictObject({
-      features: z.int().min(1).optional().describe('the least number of features that generated plans must cover'),
+      features: z
+        .int()
+        .min(1)
+        .optional()
+        .describe('the least number of features that runs with random faults must cover'),
       marks: z.array(WORDS).min(1).optional().describe('marks that some run must reach'),
       crash_points: fraction.optional().describe('the least share of the reached crash points that must be tried'),
       functions: z.array(WORDS).min(1).optional().describe('functions of your binaries that some run must reach'),

@@ -98,7 +98,7 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   }
   if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
     mistakes.push(
-      mistake(['coverage', 'features'], 'counts features of generated plans, and there are none', 'add drawn'),
+      mistake(['coverage', 'features'], 'counts features of runs with random faults, and there are none', 'add drawn'),
     );
   }
   return mistakes;
@@ -133,7 +133,7 @@ function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
     return missing.map(([key, tag]) => mistake(['upgrade', key], `${system.id} has no release ${tag}`, remedy));
   if (from === to) return [mistake(['upgrade', 'from'], 'is the candidate itself', 'name the last release')];
   if (drawn === undefined || to === release) return [];
-  const problem = `generated plans would test ${release}, and not ${to}`;
+  const problem = `runs with random faults would test ${release}, and not ${to}`;
   return [mistake(['upgrade', 'to'], problem, 'put the candidate under services, or leave out drawn')];
 }
 
@@ -166,7 +166,7 @@ function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames): Mistak
       return runs(found.variants) ? [] : wrong(`${id} has no variant ${wanted}`, `it has ${own}: correct variants`);
     }
     return names.scenarios.includes(id)
-      ? wrong(`${id} stands for generated plans and is not a scenario`, 'leave it out and add drawn')
+      ? wrong(`${id} stands for runs with random faults and is not a scenario`, 'leave it out and add drawn')
       : wrong(`there is no scenario ${id}`, scenarioRemedy(id, ids));
   });
   const ofSystems = systems.flatMap((system, index) => {

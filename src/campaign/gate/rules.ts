@@ -275,7 +275,7 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   }
   const least = accepted.features * (1 - rule.coverage_loss_max);
   if (accepted.features >= 0 && features < least) {
-    const words = features < 0 ? 'no generated plans' : `${features} features`;
+    const words = features < 0 ? 'no runs with random faults' : `${features} features`;
     reasons.push(reason('coverage-lost', `${words}, the accepted run had ${accepted.features} features`));
   }
   for (const { scenario, medianUs } of rule.recovery_slower_max === undefined ? [] : now.recoveries) {

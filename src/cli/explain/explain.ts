@@ -23,7 +23,7 @@ export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, 
   }
   if (page === null && systemDrawnAs(scenario) !== undefined) {
     throw new UserError(
-      `${scenario} stands for generated plans, which differ for each seed and have no description`,
+      `${scenario} stands for runs with random faults, which differ for each seed and have no description`,
       `run one with firedrill run ${scenario} --seed 7; docs/internals/strategies.md says where they come from`,
     );
   }

@@ -5,7 +5,7 @@ import type { ExploreCommandOptions } from './explore.ts';
 export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreCommandOptions }> = {
   name: 'explore',
   usage: 'explore',
-  summary: 'search your system for races, then run seeds until one fails, and shrink that failure',
+  summary: 'search until the first failure, and shrink it; in a web service, try races first',
   positionals: [],
   options: [
     value('system', 'only this system of the config'),

@@ -99,14 +99,17 @@ async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
   const drawn = entries.find(({ variants }) => variants.includes('swarm'));
   if (drawn !== undefined && entries.length > 1) {
     throw new UserError(
-      `generated plans (${drawn.id}) and scenarios do not share a campaign`,
+      `runs with random faults (${drawn.id}) and scenarios do not share a campaign`,
       `run one campaign with --scenario ${drawn.id} and another with the rest`,
     );
   }
   if (drawn !== undefined) return drawnCase(drawn.id, drawn.system, options);
   if (strategy !== null || unrestricted || profile !== undefined) {
     const option = strategy !== null ? '--strategy' : unrestricted ? '--unrestricted' : '--profile';
-    throw new UserError(`${option} is for generated plans, not for scenarios`, `leave out ${option} or --scenario`);
+    throw new UserError(
+      `${option} is for runs with random faults, not for scenarios`,
+      `leave out ${option} or --scenario`,
+    );
   }
   const cases = entries.flatMap((entry) =>
     variantsOf(entry, { variant, without: null }).map((each) => ({ entry, variant: each })),
@@ -126,7 +129,7 @@ function drawnCase(id: string, system: string, { variant, strategy, profile }: F
   if (profile !== undefined) checkProfile(profile, [system]);
   if (variant !== null && systemDrawnAs(id)?.drawLiteral === undefined) {
     throw new UserError(
-      `no run is left: the generated plans of ${system} have one form only`,
+      `no run is left: the runs with random faults of ${system} have one form only`,
       'leave out --variant, or name a --scenario',
     );
   }

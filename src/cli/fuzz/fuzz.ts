@@ -43,7 +43,7 @@ import { type FuzzProgress, fuzzProgressOn } from './progress.ts';
 import { searchFirst } from './races.ts';
 import { type FuzzReport, fuzzReport } from './report.ts';
 import { beginSearch } from './search.ts';
-import { fuzzText } from './text.ts';
+import { fuzzText, strategyText } from './text.ts';
 
 /** Runs a campaign to its end, its time or Ctrl-C, reports what it shows, and returns the exit code. */
 export async function fuzz(
@@ -140,7 +140,7 @@ function makeOwnFolder(db: string): void {
 function announce({ record }: OpenCampaign, { json, resume }: FuzzOptions, out: CommandOutput): void {
   const { seedFrom, seedTo, scenarios, strategy } = record.spec;
   const seeds = seedTo < 0 ? `seeds from ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
-  const text = `campaign ${record.id}${resume ? ' resumed' : ''}: ${seeds} of ${[...new Set(scenarios)].join(', ')} (${strategy})\n`;
+  const text = `campaign ${record.id}${resume ? ' resumed' : ''}: ${seeds} of ${[...new Set(scenarios)].join(', ')} (${strategyText(strategy)})\n`;
   if (json) out.stderr(text);
   else out.stdout(text);
 }

@@ -44,7 +44,7 @@ function speedParts({ runsPerSecond, eventsPerSecond, virtualPerSecond }: FuzzPr
   return [
     `${runsPerSecond.toFixed(1)} runs/s`,
     `${countText(eventsPerSecond)} events/s`,
-    `${durationText(Math.round(virtualPerSecond * 1_000_000))} of virtual time a second`,
+    `${durationText(Math.round(virtualPerSecond * 1_000_000))} of simulated time a second`,
   ];
 }
 

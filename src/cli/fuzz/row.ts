@@ -29,15 +29,15 @@ const FOR_MS_MIN = 1_000;
 export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }> = {
   name: 'fuzz',
   usage: 'fuzz',
-  summary: 'run a campaign of many plans and store their results',
+  summary: 'search for failures with random faults, and store the results as a campaign',
   positionals: [],
   scenarios: { namedBy: 'scenario', only: false },
   options: [
     SCENARIOS_OPTION,
     value('system', 'the system to test'),
-    value('scenario', 'a scenario to run on each seed; may be repeated (default: swarm, which means generated plans)'),
-    value('variant', 'only this variant of the scenarios or of the generated plans', ['safe', 'literal']),
-    value('profile', 'the profile of generated plans, such as as_built (default: intended)'),
+    value('scenario', 'a scenario to run on each seed; may be repeated (default: none, but random faults)'),
+    value('variant', 'only this variant of the scenarios or of the runs with random faults', ['safe', 'literal']),
+    value('profile', 'the profile of runs with random faults, such as as_built (default: intended)'),
     value('seed', 'one seed'),
     value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 1000 from a random one)'),
     value('for', 'run for this long, such as 30m or 8h, instead of up to a last seed'),
@@ -45,7 +45,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('jobs', 'worker processes (default: one for each core); the results do not depend on it'),
     value('db', 'database of campaigns (default: campaigns.db in the folder of the reports)'),
     flag('resume', 'continue the newest unfinished campaign in the database'),
-    value('strategy', 'how random plans are generated (default: portfolio, a mixture of the others)', STRATEGY_NAMES),
+    value('strategy', 'how random faults are chosen (default: portfolio, a mixture of the others)', STRATEGY_NAMES),
     flag('unrestricted', 'also generate plans beyond the fault budget, whose failures count as inconclusive'),
     value('engine', 'run the plans on this machine (local), or on workers behind a Redis queue (bullmq)', [
       'local',
@@ -60,7 +60,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     JSON_FLAG,
   ],
   examples: [
-    ['$0 fuzz --seeds 1..20000 --jobs 2', 'run generated plans for a range of seeds'],
+    ['$0 fuzz --seeds 1..20000 --jobs 2', 'inject random faults for a range of seeds'],
     ['$0 fuzz --for 8h', 'run for a night'],
     ['$0 fuzz --resume', 'continue after Ctrl-C or a power cut'],
     ['$0 fuzz --scenario scn3-clock --variant safe --seeds 1..500', 'one scenario on many seeds'],

@@ -1,5 +1,6 @@
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { covers } from '../../campaign/signature.ts';
+import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { runName } from '../../plan/run-name.ts';
@@ -44,7 +45,7 @@ function stateText({ campaign, summary }: FuzzReport): string {
   const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
   const left = summary.leftOut === 0 ? '' : `; ${summary.leftOut} runs of an incomplete generation left out`;
   const partial = state === 'interrupted' ? ' PARTIAL, interrupted; go on with --resume;' : '';
-  return `${state};${partial} ${seeds} of ${what.join(', ')} (${strategy})${left}`;
+  return `${state};${partial} ${seeds} of ${what.join(', ')} (${strategyText(strategy)})${left}`;
 }
 
 function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): string[] {
@@ -97,7 +98,7 @@ function sessionLine({ session, campaign }: FuzzReport): string {
     `this session: ${runs} runs in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${campaign.jobs} workers` : `over ${campaign.engine}`}`,
     `${runsPerSecond.toFixed(1)} runs/s`,
     `${countText(eventsPerSecond)} events/s`,
-    `${durationText(virtualUsPerSecond)} of virtual time a second`,
+    `${durationText(virtualUsPerSecond)} of simulated time a second`,
   ].join(', ');
 }
 
@@ -151,12 +152,12 @@ function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[
     lines.push(fittedTable(head, rows, columns));
   } else
     lines.push(
-      `every coverage point that generated plans can reach was reached in at least 0.1 % of the ${summary.runs} runs`,
+      `every coverage point that runs with random faults can reach was reached in at least 0.1 % of the ${summary.runs} runs`,
     );
   // Why each cannot be reached stands in the system's table of marks and in the JSON; here only what contradicts it.
   if (elsewhere.length > 0)
     lines.push(
-      `${elsewhere.length} coverage points belong to scenarios: generated plans cannot reach them (--json has the reasons)`,
+      `${elsewhere.length} coverage points belong to scenarios: runs with random faults cannot reach them (--json has the reasons)`,
     );
   for (const { mark, runs, onlyElsewhere } of elsewhere) {
     if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${runs} runs all the same`);
@@ -167,4 +168,9 @@ function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[
 /** Shares in per cent, with the digits that a bar of 0.5 % needs. */
 export function percent(share: number): string {
   return `${Number((share * 100).toFixed(share < 0.01 ? 3 : 2))} %`;
+}
+
+/** Only a user who has chosen a strategy needs its name. */
+export function strategyText(strategy: string): string {
+  return strategy === DEFAULT_STRATEGY ? 'random faults' : strategy;
 }

@@ -52,7 +52,7 @@ export function compare(upgrade: Upgrade, gated: readonly RunResult[], last: rea
   const scenarios = ids.map((id) => ({ scenario: id, last: timesOf(last, id), candidate: timesOf(candidate, id) }));
   const [onlyCandidate, onlyLast] = [failuresOnlyIn(candidate, last), failuresOnlyIn(last, candidate)];
   const noNews =
-    ids.length === 0 ? 'the policy has no rehearsals on which to compare them' : `no rehearsal failed only on ${to}`;
+    ids.length === 0 ? 'the policy has no scenarios on which to compare them' : `no scenario failed only on ${to}`;
   const lines = [
     `${system.id} ${from} -> ${to}, ${rollback ? 'and back' : 'without a rollback'}`,
     ...serviceLines(gated.filter(({ plan }) => UPGRADE_SCENARIOS.includes(plan.scenario))),

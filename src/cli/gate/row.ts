@@ -14,7 +14,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
     value('accepted', 'attestation of the last accepted run, to compare with'),
     value('verify', 'only check that this attestation is of a gate that passed on the present build'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
-    value('config-from', 'use this cluster configuration in generated plans'),
+    value('config-from', 'use this cluster configuration in runs with random faults'),
     flag('config-schema', 'print the JSON Schema of such a configuration, and exit'),
     value('out', 'folder of the report, the JUnit file and the attestation (default: reports/gate)'),
     value('jobs', 'worker processes (default: one for each core); the verdict does not depend on it'),

@@ -55,7 +55,7 @@ function reportText(report: InitReport): string {
     ...kept.map((path) => `kept      ${path}, which was there already`),
     ...section('The boots have shown this:', changes),
     '',
-    `One seed without faults: ${firstRun}.`,
+    `The run without faults: ${firstRun}.`,
     ...(writes.length === 0 ? [] : [`These routes changed data: ${writes.join(', ')}.`]),
     ...section('Still missing:', missing),
     ...section('Good to know:', notes),

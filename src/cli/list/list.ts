@@ -1,7 +1,11 @@
+import { drawnId } from '../../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
+import { addedSystem, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
 import { plainTexts } from '../../report/plain-text.ts';
+import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { isAbout, scenarioRemedy } from '../../scenarios/selection/topics.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -13,7 +17,9 @@ export interface ListOptions {
   readonly topic?: string;
 }
 
-/** Prints the scenarios. Drawn plans are none; the text says how to run them. */
+const isOwn = ({ system, file }: ScenarioEntry): boolean => file !== undefined || !isBuiltIn(system);
+
+/** Prints the scenarios. The user's own come first. */
 export async function list(
   { json, topic = '' }: ListOptions,
   out: CommandOutput,
@@ -22,7 +28,9 @@ export async function list(
   const all = (await engine.source())
     .list()
     .filter(({ variants, aside }) => !variants.includes('swarm') && aside !== true);
-  const entries = all.filter((entry) => isAbout(entry, topic));
+  const entries = all
+    .filter((entry) => isAbout(entry, topic))
+    .sort((one, other) => Number(isOwn(other)) - Number(isOwn(one)));
   if (topic !== '' && entries.length === 0)
     throw new UserError(`no scenario is about ${topic}`, scenarioRemedy(topic, all));
   if (json) {
@@ -39,7 +47,7 @@ export async function list(
     out.stdout(`${JSON.stringify(rows, null, 2)}\n`);
   } else {
     out.stdout(
-      `${listTable(plainTexts(entries), columnsOf(out))}\n\nincidents by name: firedrill run ${[...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name)).join(' ')}\ndrawn plans: firedrill run swarm --seeds 1..100\n`,
+      `${listTable(plainTexts(entries), columnsOf(out))}\n\nincidents by name: firedrill run ${[...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name)).join(' ')}\nrandom faults: firedrill run ${drawnId(addedSystem()?.id ?? FIRST_SYSTEM_ID)} --seeds 1..100\n`,
     );
   }
   return EXIT.expected;

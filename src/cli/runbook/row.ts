@@ -34,7 +34,7 @@ export const RUNBOOK: Row<{ readonly name: 'runbook'; readonly options: RunbookO
       STAND_INS,
     ),
     value('seed', 'of the run (default: 1)'),
-    value('timeout', 'virtual time after which a command counts as never ending (default: 5m)'),
+    value('timeout', 'simulated time after which a command counts as never ending (default: 5m)'),
     value('write', 'also write a scenario skeleton with these commands to this new file'),
     flag('github', 'also print annotations for GitHub Actions'),
     SCENARIOS_OPTION,

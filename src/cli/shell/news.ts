@@ -25,7 +25,7 @@ export class News {
 
   /** Says that the run cannot go on; answers the exit code. */
   exhausted(): number {
-    this.out.stderr('firedrill: the run has reached its limit of events, virtual time or memory\n');
+    this.out.stderr('firedrill: the run has reached its limit of events, simulated time or memory\n');
     return EXIT.inconclusive;
   }
 }

@@ -20,7 +20,7 @@ export const SHELL: Row<{ readonly name: 'shell'; readonly options: ShellOptions
     value('before', "run the scenario's steps up to this one first"),
     value('variant', 'of the scenario (default: safe)', ['safe', 'literal']),
     value('seed', 'of the run (default: 1)'),
-    value('timeout', 'virtual time after which a script is cut off with code 124 (default: 1h)'),
+    value('timeout', 'simulated time after which a script is cut off with code 124 (default: 1h)'),
     SCENARIOS_OPTION,
     JSON_FLAG,
   ],

@@ -143,7 +143,7 @@ export const CLOCK_NTP_DOWN = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [choice('cause', ['daemon', 'server'], 'daemon')],
-  drawn: { never: 'stops a time daemon; generated plans have none, and use clock.drift' },
+  drawn: { never: 'stops a time daemon; runs with random faults have none, and use clock.drift' },
   strike(strike) {
     const { label } = strike.fault;
     const server = strike.choice('cause') === 'server';

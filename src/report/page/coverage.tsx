@@ -76,7 +76,7 @@ export function Mutants({ model }: { model: ReportModel }) {
           'seeds: median',
           '95 %',
           'most',
-          'virtual time: median',
+          'simulated time: median',
           'fired',
         ]}
       >

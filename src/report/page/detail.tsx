@@ -150,7 +150,7 @@ function Head({ detail, signature }: { detail: ReportDetail; signature: ReportSi
           ['variant', run.variant],
           run.derived === undefined ? ['seed', String(run.seed)] : ['derived run', run.derived],
           ['events', grouped(run.events)],
-          ['virtual time', durationOf(run.virtualUs)],
+          ['simulated time', durationOf(run.virtualUs)],
         ]}
       />
       <p>

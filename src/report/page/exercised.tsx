@@ -45,7 +45,7 @@ export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { m
       </ul>
       {firstRunErrors.length === 0 ? null : (
         <>
-          <p>The run without faults, at whose work all faults are aimed, had errors:</p>
+          <p>The run without faults had errors:</p>
           <ul class="problems">
             {firstRunErrors.map((error) => (
               <li key={error}>{error}</li>

@@ -25,7 +25,7 @@ export function Overview({ model }: { model: ReportModel }) {
             ['inconclusive', grouped(totals.inconclusive)],
             ['not as expected', grouped(totals.unexpected), totals.unexpected > 0 ? 'bad' : 'good'],
             ['events', grouped(totals.events)],
-            ['virtual time', durationOf(totals.virtualUs)],
+            ['simulated time', durationOf(totals.virtualUs)],
           ]}
         />
         {reasons === '' ? null : <p class="quiet">By reason: {reasons}</p>}

@@ -23,7 +23,7 @@ export function Runs({ model }: { model: ReportModel }) {
           {model.runsLeftOut > 0 ? `; ${countOf(model.runsLeftOut, 'run')} that ended no worse left out` : ''}
         </span>
       </div>
-      <Table heads={['run', 'seed', 'verdict', 'why', 'events', 'virtual time', 'run it again']}>
+      <Table heads={['run', 'seed', 'verdict', 'why', 'events', 'simulated time', 'run it again']}>
         {first.map((run) => (
           <tr key={run.id}>
             <td>

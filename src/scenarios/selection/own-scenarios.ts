@@ -12,7 +12,7 @@ import { readShelf, type Shelf, type Shelved } from './shelf.ts';
 
 /** What the drawn plans of any system are listed as. */
 const DRAWN: Omit<ScenarioEntry, 'id' | 'system'> = {
-  title: 'a plan generated from the seed: any faults within the budget',
+  title: 'random faults, which the seed chooses',
   severity: '',
   variants: ['swarm'],
   covers: [],

@@ -11,6 +11,7 @@ import { isServerPart } from '../../system/definition/servers.ts';
 import { excerptOf } from '../../system/explain/excerpt.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
+import { afterLastRestart } from '../../system/work/first-run.ts';
 import { SERVICE } from './setup.ts';
 
 export interface FirstRun {
@@ -45,7 +46,7 @@ export async function firstRun(config: string): Promise<FirstRun> {
     const host = subject.world.machine(SERVICE);
     const printed = excerptOf(host === null ? [] : subject.evidence.logs(host.id)).map((line) => `  ${line}`);
     const problem = [
-      `The run fails even without faults: ${finding === undefined ? explanation(result) : headline(finding)}`,
+      `The run without faults fails${afterLastRestart(subject.lastRestart)}: ${finding === undefined ? explanation(result) : headline(finding)}`,
       ...(printed.length > 0 ? ['The service printed:', ...printed] : []),
     ];
     return { verdict: 'failed', problems: [problem.join('\n')], warnings, notes, writes: [] };

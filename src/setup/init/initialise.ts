@@ -98,7 +98,7 @@ async function initialiseNode(config: string, given: InitOptions, ask: Ask, tell
     files.write(path, asDraft(path, text, path === config ? answers.options : undefined));
   if (hasClient) files.write(CLIENT, clientText(openReads(entries)));
   const mayRun = blockers.length === 0 && tried.obstacles.length === 0;
-  if (mayRun) tell('running one seed without faults ...');
+  if (mayRun) tell('starting the run without faults ...');
   const run = mayRun ? await firstRun(config) : undefined;
   const verdict = run?.verdict ?? (blockers.length > 0 ? 'not run' : 'failed');
   if (verdict === 'passed') for (const [path, text] of texts) files.write(path, text);

@@ -112,7 +112,11 @@ export async function runBaseline<Run extends UserSubject>(runnable: Runnable<Ru
   const system = blankSystem(runnable, null);
   const plan: RunPlan = { ...system.draw(definition[FIRST_SEED] ?? 0), isBaseline: true };
   const { subject, result } = await runOn(system, plan, { recording: false });
-  return { subject: subject as Run, result, firstRun: judgedFirstRun(result, subject.observe(), definition) };
+  return {
+    subject: subject as Run,
+    result,
+    firstRun: judgedFirstRun(result, subject.observe(), definition, subject.lastRestart),
+  };
 }
 
 /** `code` identifies the user's code that has run. */

@@ -219,8 +219,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.crashes.disturbances.noteStop(machine.id, cause);
     this.kernels[machine.id]?.halt(cause !== 'power-loss');
     // What Linux programs have stored through mappings reaches the page cache only now.
-    if (this.keepsUnsynced) machine.disk.syncAll();
-    this.realServers.stop(machine.id, this.keepsUnsynced ? 'crash' : cause);
+    if (this.lastRestart === 'kill') machine.disk.syncAll();
+    this.realServers.stop(machine.id, this.lastRestart === 'kill' ? 'crash' : cause);
   }
 
   withSettings<Texts extends object>(texts: Texts): Texts {

@@ -65,8 +65,8 @@ export abstract class UserSubject implements Subject, Judging {
   private meter: Meter | undefined;
   protected readonly view: View;
   protected readonly engine: Engine;
-  /** The last restart is under way, and it is to lose nothing that was written. */
-  protected keepsUnsynced = false;
+  /** This is set when the last restart begins. A kill loses nothing that was written. */
+  lastRestart: 'power loss' | 'kill' | undefined;
   protected readonly definition: Definition<unknown>;
   protected readonly clients: readonly number[];
   private readonly marks = new ReachedMarks();
@@ -353,7 +353,7 @@ export abstract class UserSubject implements Subject, Judging {
     const losesPower = (this.definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
     const text = `${LAST_RESTART}${losesPower ? 'lose power' : 'are killed'} and start again`;
     if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
-    this.keepsUnsynced = !losesPower;
+    this.lastRestart = losesPower ? 'power loss' : 'kill';
     for (const machine of this.servers.map((host) => this.machine(host))) {
       if (!losesPower) machine.disk.syncAll();
       machine.powerLoss('epilogue', 'mix');

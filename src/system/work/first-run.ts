@@ -49,15 +49,22 @@ export function errorsIn(meter: Meter, logs: readonly (readonly string[])[]): st
   ]);
 }
 
+/** Even a run without faults ends with a restart, which the reader of its failure would not expect. */
+export function afterLastRestart(lastRestart: string | undefined): string {
+  return lastRestart === undefined ? '' : ` after the ${lastRestart} of all services that ends every run`;
+}
+
 export function judgedFirstRun(
   result: RunResult,
   { noWork, errors }: Observed,
   definition: Definition<unknown>,
+  lastRestart: string | undefined,
 ): FirstRun {
   const [finding] = result.findings;
   const isOfService =
     Object.hasOwn(definition.services, finding?.args['on'] ?? '') || finding?.site === 'service-stays-down';
-  const how = finding === undefined ? `has no verdict: ${explanation(result)}` : `failed: ${finding.site}`;
+  const when = finding === undefined ? '' : afterLastRestart(lastRestart);
+  const how = finding === undefined ? `has no verdict: ${explanation(result)}` : `failed${when}: ${finding.site}`;
   const ending = result.verdict === 'passed' ? [] : [cut(`the run ${how}`, LINE_LENGTH_MAX)];
   const lack = definition.requireWork === false ? undefined : noWork;
   return {
@@ -65,6 +72,7 @@ export function judgedFirstRun(
     remedy: lack === undefined ? '' : `${lack.remedy}. If this is meant, set \`requireWork: false\``,
     isFutile: lack !== undefined && (result.verdict !== 'failed' || (lack.isSetUp && !isOfService)),
     hasFailed: result.verdict === 'failed',
+    when,
     failedPlans: result.verdict === 'failed' ? [result.plan] : [],
     errors: [...errors, ...ending],
     findings: result.findings,
