@@ -200,10 +200,16 @@ const REPLAY: CommandRow = {
   summary: 'run a bundle again, check that it reproduces, and explain why it failed',
   positionals: [['bundle', 'a file from reports/runs (default: the newest)']],
   options: [
+    flag('logs', "show the nodes' output in one order of time, with the faults between the lines"),
+    value('exec', 'run this shell command on --node inside the run, at --until or at the end'),
+    value('exec-for', 'the simulated time that this command may take (default: 10s)'),
     flag('raw', 'show the last records of the trace before the failure, in place of the explanation'),
     flag('strace', 'show the system calls of Linux programs; --from, --until and --node choose among them'),
     value('export', "write the hosts' files to this new folder, as they are at --until or at the end"),
-    value('core', 'write the Linux program of --node to this new core file, as it is at --until or at the end'),
+    value(
+      'core',
+      'write the Linux program of --node to this new core file, as it is at --until, at its crash or at the end',
+    ),
     value('from', 'show the trace from this simulated time on, such as 12.5s or 300ms'),
     value('until', 'show it up to this simulated time'),
     value('node', 'only this host, by name or number'),
@@ -214,6 +220,8 @@ const REPLAY: CommandRow = {
   ],
   examples: [
     ['$0 replay reports/runs/scn3-network-literal-1-0123abcd.json', 'the steps that led to the failure'],
+    ['$0 replay --logs --from 10s', 'what the nodes printed from then on'],
+    ["$0 replay --until 12s --node n2 --exec 'ls -l data'", 'the files of one node at that moment'],
     ['$0 replay reports/runs/b.json --kind operator', 'the commands that the operator typed, with their output'],
     ['$0 replay reports/runs/b.json --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
@@ -227,6 +235,8 @@ const REPLAY: CommandRow = {
       bundle: text(values, 'bundle') ?? '',
       ...readPart(text(values, 'from'), text(values, 'until')),
       ...(isSet(values, 'raw') ? { raw: true } : {}),
+      ...(isSet(values, 'logs') ? { logs: true } : {}),
+      ...execOptions(values),
       ...(isSet(values, 'strace') ? { strace: true } : {}),
       ...(text(values, 'export') === undefined ? {} : { exportTo: text(values, 'export')! }),
       ...(text(values, 'core') === undefined ? {} : { core: text(values, 'core')! }),
@@ -238,6 +248,12 @@ const REPLAY: CommandRow = {
     },
   }),
 };
+
+function execOptions(values: Record<string, unknown>): Pick<ReplayOptions, 'exec' | 'execForUs'> {
+  const exec = text(values, 'exec');
+  const execForUs = readTimeUs('--exec-for', text(values, 'exec-for'));
+  return { ...(exec !== undefined && { exec }), ...(execForUs !== null && { execForUs }) };
+}
 
 function historyOption(values: Record<string, unknown>): { readonly history?: string } {
   const history = text(values, 'history');

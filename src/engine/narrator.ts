@@ -50,6 +50,8 @@ export interface Moment {
   readonly source?: string;
   /** The failure is a fact from here on, although a check may notice it only later. */
   readonly isDecisive?: boolean;
+  /** The last acknowledged write before an outage. */
+  readonly isOnset?: boolean;
   /** How the headline refers to it after the word "after". */
   readonly cause?: string;
 }

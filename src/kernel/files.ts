@@ -16,6 +16,8 @@ const FILE_BYTES_MAX = (2 ** 32 - 1) * BLOCK_BYTES;
 export interface OpenFile {
   /** Its name on the disk: the path; with a closing slash for a folder; `#…` once it has none. */
   name: string;
+  /** The path that it had before it was deleted or replaced. */
+  formerPath?: string;
   readonly flags: number;
   position: number;
   /** How many failed write-backs of the file it need not report any more. */
@@ -360,7 +362,10 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     if (holders.length === 0 || !this.disk.fileExists(name)) return;
     const orphan = `#${++this.inodes.count}${isFolder(name) ? '/' : ''}`;
     this.journal.link(name, orphan);
-    for (const file of holders) file.name = orphan;
+    for (const file of holders) {
+      file.name = orphan;
+      file.formerPath = name;
+    }
   }
 
   holders(name: string): OpenFile[] {

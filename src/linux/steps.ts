@@ -1,8 +1,12 @@
-import type { Address } from '../kernel/calls.ts';
+import { type Address, OPEN } from '../kernel/calls.ts';
+import type { ChangingCall } from '../kernel/file-requests.ts';
+import type { Disk } from '../sim/disk/disk.ts';
 import type { CodeStack, ProgramEvent, Waiter } from '../sim/events.ts';
 
 const TEXT_MAX = 110;
 const SAMPLE_BYTES = 4_096;
+/** Only so much of a discarded part of a file is searched for values. */
+const DISCARDED_BYTES_MAX = 8 << 20;
 /** The other events may come while another thread runs. */
 const OF_RUNNING_THREAD = new Set<ProgramEvent['type']>([
   'answer',
@@ -25,6 +29,31 @@ function readable(bytes: Uint8Array): string {
   return line.length > TEXT_MAX ? `${line.slice(0, TEXT_MAX)}…` : line;
 }
 
+function fileOf({ path, formerPath }: ProgramEvent & { readonly path: string }): string {
+  return formerPath === undefined ? path : `the file that used to be ${formerPath}`;
+}
+
+function valuesIn(bytes: Uint8Array | null): string[] {
+  const text = Buffer.from(bytes ?? []).toString('latin1');
+  return text.match(/v\d{3,7}/g) ?? [];
+}
+
+/** What a call will do to the name or the size of a file, if it succeeds. */
+function effectOf(call: ChangingCall, path: string, disk: Disk): ProgramEvent | undefined {
+  const discarding = (type: 'truncate' | 'remove', toBytes: number): ProgramEvent | undefined => {
+    const fromBytes = disk.fileSizeBytes(path);
+    if (type === 'truncate' && toBytes >= fromBytes) return undefined;
+    const length = Math.min(DISCARDED_BYTES_MAX, Math.max(0, disk.writtenBytes(path) - toBytes));
+    return { type, path, fromBytes, toBytes, values: valuesIn(disk.peekCached(path, toBytes, length)) };
+  };
+  if (call[0] === 'rename') return { type: 'rename', path, to: call[2] };
+  if (call[0] === 'unlink') return discarding('remove', 0);
+  if (call[0] === 'ftruncate') return discarding('truncate', call[2]);
+  if (call[0] !== 'open') return undefined;
+  if (!disk.fileExists(path)) return { type: 'create', path };
+  return call[2] & OPEN.O_TRUNC ? discarding('truncate', 0) : undefined;
+}
+
 export function sentenceOf(event: ProgramEvent): string {
   switch (event.type) {
     case 'answer':
@@ -32,13 +61,19 @@ export function sentenceOf(event: ProgramEvent): string {
     case 'send':
       return `sends to ${event.address}:${event.port}: ${contentOf(event)}`;
     case 'write':
-      return `writes ${event.bytes} bytes to ${event.path}`;
+      return `writes ${event.bytes} bytes to ${fileOf(event)}`;
+    case 'create':
+      return `creates ${event.path}`;
+    case 'remove':
+      return `removes ${event.path}`;
+    case 'truncate':
+      return `truncates ${event.path} from ${event.fromBytes} to ${event.toBytes} bytes`;
     case 'lookup':
       return `looks for ${event.path}`;
     case 'sync-begin':
-      return `begins to sync ${event.isRange ? 'a range of ' : ''}${event.path}`;
+      return `begins to sync ${event.isRange ? 'a range of ' : ''}${fileOf(event)}`;
     case 'sync-end':
-      return `has synced ${event.isRange ? 'a range of ' : ''}${event.path}`;
+      return `has synced ${event.isRange ? 'a range of ' : ''}${fileOf(event)}`;
     case 'rename':
       return `renames ${event.path} to ${event.to}`;
     case 'failure':
@@ -65,10 +100,12 @@ export function contentOf({ excerpt, bytes }: { readonly excerpt: string; readon
 /** Reports what a program does to a recorded trace. src/system/explain/linux-moments.ts weighs these events. */
 export class Steps {
   private readonly note: (event: ProgramEvent) => void;
+  private readonly stack: () => CodeStack;
   private readonly sought = new Set<string>();
 
   /** `stack` reads that of the running thread. */
   constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack) {
+    this.stack = stack;
     this.note = (event) => note(OF_RUNNING_THREAD.has(event.type) ? { ...event, stack: stack() } : event);
   }
 
@@ -88,29 +125,24 @@ export class Steps {
     this.note({ type: isAnswer ? 'answer' : 'send', address, port, bytes: bytes.length, excerpt: readable(bytes) });
   }
 
-  writes(path: string, bytes: Uint8Array): void {
-    const values =
-      Buffer.from(bytes)
-        .toString('latin1')
-        .match(/v\d{3,7}/g) ?? [];
-    this.note({ type: 'write', path, bytes: bytes.length, values });
+  /** The running thread begins a call that changes the disk. The returned function is to be called if that succeeds. */
+  changes(call: ChangingCall, path: string, formerPath: string | undefined, disk: Disk): () => void {
+    if (call[0] === 'write')
+      this.note({ type: 'write', path, formerPath, bytes: call[2].length, values: valuesIn(call[2]) });
+    if (call[0] === 'fsync') {
+      const isRange = call[2]?.range !== undefined;
+      this.note({ type: 'sync-begin', path, formerPath, isRange });
+      return () => this.note({ type: 'sync-end', path, formerPath, isRange });
+    }
+    const effect = effectOf(call, path, disk);
+    if (effect === undefined) return () => {};
+    const stack = this.stack();
+    return () => this.note({ ...effect, stack });
   }
 
   /** The program asks for a file that its disk has or once had. Only the first time is of interest. */
   looksFor(path: string): void {
     if (this.sought.size < this.sought.add(path).size) this.note({ type: 'lookup', path });
-  }
-
-  beginsSync(path: string, isRange: boolean): void {
-    this.note({ type: 'sync-begin', path, isRange });
-  }
-
-  hasSynced(path: string, isRange: boolean): void {
-    this.note({ type: 'sync-end', path, isRange });
-  }
-
-  renames(path: string, to: string): void {
-    this.note({ type: 'rename', path, to });
   }
 
   fails(call: string, path: string, errno: string): void {

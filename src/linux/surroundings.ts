@@ -120,6 +120,8 @@ export interface Commands {
   /** The command of the service or client. Undefined for a Node program that only has tools. */
   readonly argv: readonly string[] | undefined;
   readonly tree: Pick<Tree, 'entry' | 'names' | 'loaded' | 'opened'>;
+  /** The real folders that they see beside the system's and the project's. */
+  readonly mounts?: readonly string[];
   /** Where the executables were found, and the variables that they get by default. */
   readonly launching: unknown;
   readonly container?: ContainerFacts;

@@ -78,15 +78,21 @@ export class Circumstances {
   }
 
   /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */
-  of({ name, attempts }: Anomaly): Finding['args'] {
+  of({ name, attempts, course }: Anomaly): Finding['args'] {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
-    const untilUs = last.returnUs ?? Infinity;
-    const between = this.endings.filter(({ atUs }) => atUs >= before.callUs && atUs <= untilUs);
+    const ofOperations = this.within(before.callUs, last.returnUs ?? Infinity);
+    if (course === undefined) return ofOperations;
+    // Earlier versions looked only between the two dumps, and users have accepted failures by that.
+    return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations['circumstance']! };
+  }
+
+  private within(fromUs: Us, untilUs: Us): Finding['args'] {
+    const between = this.endings.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
     const { action, when } = between.find((each) => each.action !== undefined) ?? {};
     if (between.length === 0) return { circumstance: 'without a restart' };
     const powerLossesUs = between.filter(({ losesPower }) => losesPower).map(({ atUs }) => atUs);
-    const conditions = this.conditions.between(before.callUs, untilUs, powerLossesUs);
+    const conditions = this.conditions.between(fromUs, untilUs, powerLossesUs);
     if (action !== undefined) return { circumstance: `across a restart ${when} ${action}`, ...conditions };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
     const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };

@@ -14,7 +14,7 @@ import {
   hasOutput,
   operationsOf,
 } from '../engine/histories/workloads/check.ts';
-import { attemptText, inputText } from '../engine/histories/workloads/words.ts';
+import { inputText } from '../engine/histories/workloads/words.ts';
 import { readableLine } from '../plan/log-line.ts';
 import { UserError } from '../plan/user-error.ts';
 import { cut } from '../report/explain/words.ts';
@@ -26,7 +26,7 @@ import { RECORD } from '../sim/trace.ts';
 import type { Workload } from '../system/definition/cluster.ts';
 import { ADMIN, adapterName, clientNames, lanesOf, WATCHER } from '../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
-import { noteAnomaly } from '../system/explain/notes.ts';
+import { noteAnomaly, noteOutcome } from '../system/explain/notes.ts';
 import { ACTION_TIMEOUT, KEEPS_LEASE, PLANNER_SETTINGS, WATCH_SKIPS } from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
@@ -238,9 +238,10 @@ export class WorkloadClients {
   remove(): void {
     const client = this.clients.find(({ machine }) => machine.name === ADMIN) ?? this.clients[0]!;
     const { script, members, writes } = this;
+    const isInScenario = this.engine.plan.alerts !== null;
     function* steps(): Steps {
       client.node = members.serving.find(({ name }) => name === writes.at(-1)?.node) ?? client.node;
-      if (script.remove !== undefined) yield* script.remove(client.draw);
+      if (script.remove !== undefined) yield* script.remove(client.draw, isInScenario);
     }
     client.tasks.push(steps());
   }
@@ -286,7 +287,7 @@ export class WorkloadClients {
     const found = (isLast ? checkWorkload : checkData)(this.workload, history);
     if (found === 'too-large') this.evidence.isUndecided = true;
     if (found === null || found === 'too-large') return;
-    noteAnomaly(this.engine.world, found.attempts);
+    noteAnomaly(this.engine.world, found.attempts, found.course);
     this.engine.report('INV-WORKLOAD', found.name, { problem: found.text, ...this.circumstances.of(found) });
   }
 
@@ -356,7 +357,7 @@ export class WorkloadClients {
       0,
     );
     if (world.trace.recording)
-      machine.traceLine('workload', attemptText(attempt) + ('error' in result ? `: ${result.error}` : ''));
+      noteOutcome(machine, attempt, this.writes.at(-1) === attempt, 'error' in result ? result.error : undefined);
   }
 
   /** A watch of a whole store also delivers keys that are not checked, such as those of `fill`. */

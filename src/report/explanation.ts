@@ -3,7 +3,7 @@ import { plainText } from './plain-text.ts';
 
 /** Why a run failed, as every view shows it first. Plain data, made by `src/report/explain`. */
 export interface Explanation {
-  /** One sentence. */
+  /** One sentence. That of an outage has another before it, with the time of the last write. */
   readonly headline: string;
   /** At most {@link STEPS_MAX}, or a few more for a workload, in the order of time. The last one is the violation. */
   readonly steps: readonly Step[];

@@ -4,7 +4,7 @@ import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
-import type { TraceModel } from './trace-model.ts';
+import type { OutputLine, TraceModel } from './trace-model.ts';
 
 /** Version of {@link ReportModel} as `--format json` prints it (docs/reference/reports.md). A reader refuses any other. */
 export const REPORT_VERSION = 1;
@@ -177,6 +177,8 @@ export interface ReportDetail {
   /** Of a user's service: its code at the steps, and the statements that real servers got near them. */
   readonly excerpts?: readonly ReportExcerpt[];
   readonly statements?: readonly ReportStatement[];
+  /** Of a cluster or of Linux programs: what the nodes printed near the steps, with all faults. */
+  readonly output?: readonly OutputLine[];
   readonly findings: readonly ReportFinding[];
   /** The window of the trace, at most `DETAIL_EVENTS_MAX` records, with whole-run figures of what lies outside. */
   readonly trace: TraceModel;

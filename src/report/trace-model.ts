@@ -89,3 +89,14 @@ export interface TraceState {
   readonly op: number;
   readonly commit: number;
 }
+
+/** A line that a program has printed, or one about what happened between such lines. */
+export interface OutputLine {
+  readonly atUs: number;
+  /** Empty for a fault, a phase of the run and a failure. */
+  readonly node: string;
+  readonly kind: 'output' | 'event' | 'fault' | 'failure';
+  readonly text: string;
+  /** In a report: how many lines before this one are left out. */
+  readonly skipped?: number;
+}

@@ -1,5 +1,6 @@
 import type { Step } from './explanation.ts';
-import type { TraceEntry, TraceModel, TraceState } from './trace-model.ts';
+import { plainText } from './plain-text.ts';
+import type { OutputLine, TraceEntry, TraceModel, TraceState } from './trace-model.ts';
 
 /** A part of a trace with the number of records on both sides. */
 export interface TraceWindow {
@@ -55,6 +56,24 @@ export function windowWithSteps(trace: TraceModel, centreUs: number, steps: read
   const messages = trace.messages.filter(({ id }) => there.has(id));
   const part = { ...trace, records: shown, messages, states: trace.states.filter((state) => states.has(state)) };
   return { trace: part, before: records.length - shown.length - main.after, after: main.after };
+}
+
+const OUTPUT_LENGTH_MAX = 600;
+
+/** At most `max` lines: the faults and restarts, and the printed lines that are nearest to one of these times. */
+export function outputAround(lines: readonly OutputLine[], timesUs: readonly number[], max: number): OutputLine[] {
+  const centres = timesUs.map((us) => lines.findLastIndex(({ atUs }) => atUs <= us));
+  const distances = lines.map(({ kind }, place) =>
+    kind === 'output' ? Math.min(...centres.map((centre) => Math.abs(place - centre))) : 0,
+  );
+  const nearest = [...lines.keys()].sort((one, other) => distances[one]! - distances[other]! || other - one);
+  const places = nearest.slice(0, max).sort((one, other) => one - other);
+  return places.map((place, at) => {
+    const line = lines[place]!;
+    const skipped = place - (places[at - 1] ?? -1) - 1;
+    const text = line.text.length > OUTPUT_LENGTH_MAX ? `${line.text.slice(0, OUTPUT_LENGTH_MAX)}…` : line.text;
+    return { ...line, text: plainText(text), ...(skipped > 0 && { skipped }) };
+  });
 }
 
 function statesOf(states: readonly TraceState[], fromUs: number, toUs: number): TraceState[] {

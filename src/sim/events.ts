@@ -21,7 +21,11 @@ export interface Waiter {
 }
 
 /** A step of a Linux program. It accompanies a line of a recorded trace. */
-export type ProgramEvent = ProgramStep & { readonly stack?: CodeStack };
+export type ProgramEvent = ProgramStep & {
+  readonly stack?: CodeStack;
+  /** Of a write or a sync: the path that the file had before it was deleted or replaced. */
+  readonly formerPath?: string | undefined;
+};
 
 type ProgramStep =
   | { readonly type: 'failpoint'; readonly name: string }
@@ -48,7 +52,15 @@ type ProgramStep =
       /** The values of a workload that are among those bytes. */
       readonly values: readonly string[];
     }
-  | { readonly type: 'lookup'; readonly path: string }
+  | {
+      readonly type: 'truncate' | 'remove';
+      readonly path: string;
+      readonly fromBytes: number;
+      readonly toBytes: number;
+      /** The values of a workload that are among the discarded bytes. */
+      readonly values: readonly string[];
+    }
+  | { readonly type: 'lookup' | 'create'; readonly path: string }
   | { readonly type: 'sync-begin' | 'sync-end'; readonly path: string; readonly isRange?: boolean }
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
@@ -77,6 +89,17 @@ export interface OperationEvent {
   readonly value: string | undefined;
 }
 
+/** A client of a workload has its answer, or has given up. */
+export interface OutcomeEvent {
+  readonly type: 'outcome';
+  readonly op: string;
+  readonly isOk: boolean;
+  /** Whether it shows that the system accepts writes. */
+  readonly isProgress: boolean;
+  readonly callUs: number;
+  readonly value: string | undefined;
+}
+
 /** A fault hits a node on which an action of the adapter is under way, or has just been answered. */
 interface Interruption {
   readonly type: 'interruption';
@@ -85,4 +108,4 @@ interface Interruption {
   readonly when: 'during' | 'just after';
 }
 
-export type TraceEvent = OperationEvent | Interruption | ProgramEvent | LifeEvent | HostStop;
+export type TraceEvent = OperationEvent | OutcomeEvent | Interruption | ProgramEvent | LifeEvent | HostStop;

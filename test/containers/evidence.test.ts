@@ -104,6 +104,18 @@ it('a bundle names the image, and a replay says when the image is another', () =
   ]);
 });
 
+it('--exec runs a program of an image without a shell, as its user', REPETITION, () => {
+  const strikes = [{ fault: 'host.power-loss', host: 'db', atMs: 200 }];
+  const db = { image: writeLayout(join(root, 'glibc'), onGlibc), command: [] };
+  const folder = projectOf({ ...definitionOf(db), faults: [], strikes });
+  firedrillIn(folder, 'explore', '--reports', 'reports', '--jobs', '1', '--shrink-for', '1ms');
+  const exec = (line: string) => firedrillIn(folder, 'replay', '--node', 'db', '--until', '100ms', '--exec', line);
+  const { out, err } = exec('counter "a | b"');
+  expect(out, err).toMatch(/counter \/bin\/counter pid=\d{4} uid=65532/);
+  expect(exec('ls')).toMatchObject({ code: 64, err: expect.stringContaining('is not in its image') });
+  expect(exec('counter | counter')).toMatchObject({ code: 64, err: expect.stringContaining('has no /bin/sh') });
+});
+
 it('an attestation names the image, and holds for no other', () => {
   const policy = 'version: 1\nname: test\ndrawn: {seeds: 2}\ncoverage: {functions: [count_start]}\n';
   const folder = projectOf(definitionOf({ image: 'image.tar' }), { 'policy.yaml': policy });

@@ -97,7 +97,7 @@ describe('a Linux program that loses power', () => {
   it('is explained by the lost file that it looks for, and by its error', async () => {
     // Until it is shrunk, the run may have crash points at the other file.
     const { message } = await explore(withBug('identity'), { shrinkRuns: 15, reports: false }).catch((error) => error);
-    expect(message).toMatch(/^After .*changes to identity, which the restarted program looked for/m);
+    expect(message).toMatch(/^The last write .* After .*changes to identity, which the restarted program looked for/m);
     expect(message).toMatch(/n1 +prints.*: ERROR this node is a stranger/);
     expect(message).not.toMatch(/scratch|before that write|INFO started/);
   });

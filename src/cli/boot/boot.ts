@@ -52,12 +52,21 @@ function withoutWorkload({ workload: _, state, ready, ...rest }: SystemDefinitio
   };
 }
 
+function firstExitLines(
+  { atUs, code, errors }: NonNullable<HostDiagnosis['firstExit']>,
+  lastErrors: readonly string[],
+): string[] {
+  if (errors.length > 0 && errors.every((line) => lastErrors.includes(line))) return [];
+  return [`  first exited with ${code} at ${seconds(atUs)} s`, ...errors.map((line) => `    after printing: ${line}`)];
+}
+
 function hostLines({
   host,
   isService,
   listens,
   starts,
   exitCode,
+  firstExit,
   lastErrors,
   failedConnections,
 }: HostDiagnosis): string[] {
@@ -69,6 +78,7 @@ function hostLines({
   if (facts.length + lastErrors.length + Object.keys(failedConnections).length === 0) return [];
   return [
     `${host} ${facts.join(', ')}`.trimEnd(),
+    ...(firstExit && starts > 1 ? firstExitLines(firstExit, lastErrors) : []),
     ...Object.entries(failedConnections).map(
       ([place, count]) => `  ${place} refused ${countText(count, 'connection')}`,
     ),

@@ -1,15 +1,18 @@
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { writeCore } from '../../linux/debugging/core-file.ts';
-import type { Process } from '../../linux/tasks/tasks.ts';
-import type { RunPlan } from '../../plan/plan.ts';
+import { isInFaultHandler } from '../../linux/tasks/delivery.ts';
+import { signalName } from '../../linux/tasks/signals.ts';
+import type { Thread } from '../../linux/tasks/tasks.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { instantText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
-import type { Us } from '../../sim/time.ts';
-import type { CodeWatcher } from '../../system/code/watcher.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
+import { programsOf, runWith, visitAt } from './moment.ts';
 
 export interface WrittenCore {
   readonly file: string;
@@ -17,7 +20,23 @@ export interface WrittenCore {
   readonly atUs: Us;
   readonly pid: number;
   readonly threads: number;
+  /** Only of a crash: the name of its signal, or `exit`. */
+  readonly crash?: string;
 }
+
+/** A thread gets a signal that usually means a crash, or with the signal 0 exits with an error. */
+interface Trouble {
+  readonly atUs: Us;
+  readonly tid: number;
+  readonly signal: number;
+  /** Whether it is in the handler of an earlier segmentation fault. */
+  readonly isInHandler: boolean;
+  readonly isShell: boolean;
+}
+
+/** A runtime prints its report between a fault and the end of the process. */
+const REPORT_US = SECOND;
+const SHELL = /\/((ba|da)?sh|busybox|tini|dumb-init)$/;
 
 export function checkCoreFile(file: string, node: number | null): void {
   if (node === null) throw new UserError('--core needs a host', 'add --node NAME');
@@ -28,11 +47,11 @@ export function checkCoreFile(file: string, node: number | null): void {
     );
 }
 
-function write(process: Process, file: string, atUs: Us): WrittenCore {
+function write(thread: Thread, signal: number, file: string, atUs: Us): WrittenCore {
   let fd: number | undefined;
   try {
     fd = openSync(file, 'wx', 0o600);
-    writeCore(process, fd);
+    writeCore(thread, signal, fd);
   } catch (error) {
     if (fd !== undefined) rmSync(file);
     if (Object(error).syscall === undefined) throw error;
@@ -40,47 +59,98 @@ function write(process: Process, file: string, atUs: Us): WrittenCore {
   } finally {
     if (fd !== undefined) closeSync(fd);
   }
-  const { pid, threads, executable, job } = process;
+  const { pid, threads, executable, job } = thread.process;
   return { file, executable: job.tree.loaded.get(executable) ?? executable, atUs, pid, threads: threads.size };
 }
 
-/** Runs a plan again until a moment, or until its end if that comes first, and dumps a process there. */
+function dumpRunning(engine: Engine, file: string, node: number): WrittenCore {
+  const { machines, nowUs } = engine.world;
+  const processes = programsOf(engine)?.code.processesOn(node) ?? [];
+  // A server has more threads than the script that has started it, or at least it is younger.
+  const [thread] = processes.sort((one, other) => one.threads.size - other.threads.size).at(-1)?.threads ?? [];
+  if (thread !== undefined) return write(thread, 0, file, nowUs);
+  throw new UserError(
+    `--core: no Linux program runs on ${machines[node]!.name} at ${instantText(nowUs)} s`,
+    'choose another --node or --until; `replay --logs` shows when hosts are up',
+  );
+}
+
+/** The trouble that began the crash at `endUs`. A handler may exit, abort or fault again, and a script passes an exit on. */
+function originOf(troubles: readonly Trouble[], endUs: Us): Trouble | undefined {
+  const last = troubles.findLast(({ atUs }) => atUs <= endUs);
+  if (last === undefined) return undefined;
+  const recent = troubles.filter(({ atUs }) => atUs >= last.atUs - REPORT_US && atUs <= last.atUs);
+  const fatal = recent.findLast(({ isShell }) => !isShell) ?? last;
+  if (fatal.signal !== 0 && !fatal.isInHandler) return fatal;
+  return recent.findLast(({ tid, signal, isInHandler }) => tid === fatal.tid && signal !== 0 && !isInHandler) ?? fatal;
+}
+
+/** Runtimes survive many such signals, so one run lists them all, and a second one stops at the fatal one. */
+async function dumpCrash(
+  { plan }: RunResult,
+  runPlan: RunPlanFunction,
+  file: string,
+  node: number,
+  endUs: Us,
+): Promise<WrittenCore | undefined> {
+  let troubles: Trouble[] = [];
+  let written: WrittenCore | undefined;
+  const runUntil = (wanted: number): Promise<void> =>
+    runWith(plan, runPlan, (engine) => {
+      troubles = [];
+      programsOf(engine)!.code.onTrouble = (host, thread, signal) => {
+        if (host !== node) return;
+        const atUs = engine.world.nowUs;
+        if (troubles.length === wanted) {
+          written = { ...write(thread, signal, file, atUs), crash: signal === 0 ? 'exit' : signalName(signal) };
+          engine.giveUp('the core file has been written');
+        }
+        troubles.push({
+          atUs,
+          tid: thread.tid,
+          signal,
+          isInHandler: isInFaultHandler(thread),
+          isShell: SHELL.test(thread.process.executable),
+        });
+      };
+    });
+  await runUntil(-1);
+  const origin = originOf(troubles, endUs);
+  if (origin !== undefined) await runUntil(troubles.indexOf(origin));
+  return written;
+}
+
+/** When the node has ended, if that is what the run has failed by. */
+function crashedUs({ plan, findings }: RunResult, node: number): Us | undefined {
+  const system = systemOf(plan.system);
+  const { name } = system.hosts(plan)[node]!;
+  const finding = findings.find(
+    ({ site, args }) =>
+      /^(crash at |fatal-exit|service-stays-down)| exits with \d+$/.test(site) &&
+      String(args['on'] ?? args['pending']).split(' ')[0] === name,
+  );
+  return finding && system.environment && Number(finding.args['exitedUs'] ?? finding.atUs);
+}
+
+/** Runs a plan again, and dumps a process at a moment, at its crash or at the end of the run, whichever comes first. */
 export async function dumpCore(
-  plan: RunPlan,
+  replayed: RunResult,
   runPlan: RunPlanFunction,
   file: string,
   node: number,
   untilUs: Us | null,
 ): Promise<WrittenCore> {
-  let written: WrittenCore | undefined;
-  const dump = (engine: Engine, code: CodeWatcher | undefined): void => {
-    if (written !== undefined || engine.mustRepeat) return;
-    const { machines, nowUs } = engine.world;
-    // A server has more threads than the script that has started it, or at least it is younger.
-    const process = code
-      ?.processesOn(node)
-      .sort((one, other) => one.threads.size - other.threads.size)
-      .at(-1);
-    if (process === undefined)
-      throw new UserError(
-        `--core: no Linux program runs on ${machines[node]!.name} at ${instantText(untilUs ?? nowUs)} s`,
-        'choose another --node or --until; `replay --kind start,crash` shows when hosts are up',
-      );
-    written = write(process, file, Math.min(nowUs, untilUs ?? nowUs));
-    engine.giveUp('the core file has been written');
-  };
-  const act = (engine: Engine, atUs: Us): void => {
-    const { code } = Object(engine.subject.surface.own) as { code?: CodeWatcher };
-    if (code === undefined || atUs === untilUs) dump(engine, code);
-    else code.onEnd = () => dump(engine, code);
-  };
-  await runPlan(plan, { recording: false, pauses: { atUs: untilUs === null ? [-1] : [-1, untilUs], act } });
-  return written!;
+  const endUs = crashedUs(replayed, node);
+  const isOfCrash = endUs !== undefined && endUs <= (untilUs ?? Infinity);
+  const ofCrash = isOfCrash ? await dumpCrash(replayed, runPlan, file, node, endUs) : undefined;
+  return ofCrash ?? visitAt(replayed.plan, runPlan, untilUs, (engine) => dumpRunning(engine, file, node));
 }
 
-export function coreLines({ file, executable, atUs, pid, threads }: WrittenCore): string[] {
+export function coreLines({ file, executable, atUs, pid, threads, crash }: WrittenCore): string[] {
+  const place = crash === 'exit' ? 'in the call with which it exits' : `at the instruction where it got ${crash}`;
   return [
     `Wrote process ${pid} with ${countText(threads, 'thread')} to ${file}, as it was at ${instantText(atUs)} s.`,
+    ...(crash === undefined ? [] : [`Its first thread is ${place}.`]),
     "It holds the program's memory, in which secrets are not masked.",
     `To open it: gdb ${shellWord(executable)} ${shellWord(file)}`,
   ];

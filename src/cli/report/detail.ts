@@ -5,10 +5,12 @@ import { explainChecked } from '../../report/explain/needless.ts';
 import type { Explanation } from '../../report/explanation.ts';
 import { findingText } from '../../report/findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail, type ReportRun } from '../../report/model.ts';
+import { showsOutputFirst } from '../../report/program-line.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
 import { savedOdds } from '../../report/recording/saved-odds.ts';
 import { serverHosts, type TracedRun } from '../../report/recording/trace-of-run.ts';
-import { causalChain, windowWithSteps } from '../../report/trace-window.ts';
+import { causalChain, outputAround, windowWithSteps } from '../../report/trace-window.ts';
+import { outputOf } from '../../system/explain/output.ts';
 import { excerptsOf, statementsOf } from './around-steps.ts';
 import type { ReportContext } from './context.ts';
 
@@ -43,6 +45,7 @@ export function detailWithoutRun(
   const reported = mainFinding(system, result);
   const atUs = reported?.atUs ?? result.virtualUs;
   const steps = explanation?.steps ?? [];
+  const timesUs = [atUs, ...steps.map((step) => step.atUs)];
   // The timers of a Node program are numbers that mean nothing to its author.
   const records =
     system.narrator?.source === undefined ? trace.records : trace.records.filter(({ kind }) => kind !== 'timer');
@@ -50,7 +53,8 @@ export function detailWithoutRun(
   return {
     ...(explanation === null ? {} : { explanation }),
     excerpts: excerptsOf(system.narrator, steps),
-    statements: statementsOf(recorded.records, [atUs, ...steps.map((step) => step.atUs)]),
+    statements: statementsOf(recorded.records, timesUs),
+    ...(showsOutputFirst(system) && { output: outputAround(outputOf(system, recorded), timesUs, DETAIL_EVENTS_MAX) }),
     findings: result.findings.map((finding) => ({
       property: finding.property,
       site: finding.site,

@@ -10,7 +10,7 @@ const NT = { PRSTATUS: 1, FPREGSET: 2, PRPSINFO: 3, AUXV: 6, FILE: 0x4649_4c45 }
 const [ET_CORE, EM_X86_64, PT_LOAD, PT_NOTE] = [4, 62, 1, 4];
 const IDENT = [...Buffer.from('\x7fELF\x02\x01\x01')];
 /** Sizes and offsets in `elf_prstatus` and `elf_prpsinfo`. */
-const PRSTATUS = { size: 336, pr_pid: 32, pr_reg: 112 };
+const PRSTATUS = { size: 336, si_signo: 0, pr_cursig: 12, pr_pid: 32, pr_reg: 112 };
 const PRPSINFO = { size: 136, pr_pid: 24, pr_fname: 40, pr_psargs: 56 };
 const [REGISTER_BYTES, FXSAVE_BYTES, CHUNK_BYTES] = [216, 512, 1 << 16];
 
@@ -23,8 +23,10 @@ function note(type: number, content: Buffer): Buffer {
   ]);
 }
 
-function threadNotes({ tid, tracee }: Thread): Buffer[] {
+function threadNotes({ tid, tracee }: Thread, signal: number): Buffer[] {
   const status = Buffer.alloc(PRSTATUS.size);
+  status.writeInt32LE(signal, PRSTATUS.si_signo);
+  status.writeInt16LE(signal, PRSTATUS.pr_cursig);
   status.writeInt32LE(tid, PRSTATUS.pr_pid);
   tracee.state.copy(status, PRSTATUS.pr_reg, 0, REGISTER_BYTES);
   return [note(NT.PRSTATUS, status), note(NT.FPREGSET, padded(FXSAVE_BYTES, tracee.vectors()))];
@@ -60,13 +62,14 @@ function fileNote(regions: ReturnType<typeof regionsOf>): Buffer {
   );
 }
 
-/** `fd` is an empty file. Memory that holds only zeros becomes a hole in it. */
-export function writeCore(process: Process, fd: number): void {
-  const threads = [...process.threads];
-  const { tracee, name } = threads[0]!;
+/** `fd` is an empty file. Memory that holds only zeros becomes a hole in it. A debugger opens on the thread `first`. */
+export function writeCore(first: Thread, signal: number, fd: number): void {
+  const { process } = first;
+  const threads = [...new Set([first, ...process.threads])];
+  const { tracee, name } = first;
   const regions = regionsOf(tracee);
   const ofProcess = [processNote(process, name), note(NT.AUXV, tracee.auxiliaryVector()), fileNote(regions)];
-  const notes = Buffer.concat([...ofProcess, ...threads.flatMap(threadNotes)]);
+  const notes = Buffer.concat([...ofProcess, ...threads.flatMap((thread) => threadNotes(thread, signal))]);
   const phnum = regions.length + 1;
   const notesAt = EHDR.size + phnum * PHDR.size;
   const sizes = { phoff: EHDR.size, ehsize: EHDR.size, phentsize: PHDR.size, phnum };

@@ -52,7 +52,6 @@ export class Storage {
     const { host, owner } = this;
     const [name, file] = call;
     const path = typeof file === 'string' ? file : this.pathOf(file);
-    const isRange = call[0] === 'fsync' && call[2]?.range !== undefined;
     const done = new WaitQueue();
     let answer: { readonly result: unknown } | undefined;
     if (host.machine.disk.allocatedBytes > DISK_BYTES_MAX)
@@ -60,16 +59,15 @@ export class Storage {
     host.conditions.calls.passes(host.machine.id, 'before', name, path);
     const visit = host.files.announce(owner, call);
     if (!owner.isAlive) return 0;
-    if (call[0] === 'write') owner.steps?.writes(path, call[2]);
-    if (name === 'fsync') owner.steps?.beginsSync(path, isRange);
+    const formerPath = typeof file === 'string' ? undefined : this.files.descriptors.get(file)?.formerPath;
+    const noteSuccess = owner.steps?.changes(call, path, formerPath, host.machine.disk);
     if (name === 'write' || name === 'fsync' || name === 'rename') host.sockets.passes({ type: 'file', call: name });
     const onDone = (result: unknown): void => {
       answer = { result };
       // A disk that fills up cuts a write short, and some programs give up on that without asking for the errno.
       if (call[0] === 'write' && typeof result === 'number' && result < call[2].length)
         owner.launch.onDiskError?.('ENOSPC');
-      if (name === 'fsync' && result === undefined) owner.steps?.hasSynced(path, isRange);
-      if (call[0] === 'rename' && result === undefined) owner.steps?.renames(path, call[2]);
+      if (result === undefined || (name === 'open' && typeof result === 'number')) noteSuccess?.();
       if (typeof result !== 'string') this.watches.used(call, path);
       done.notify();
     };

@@ -31,11 +31,16 @@ export function deliverSignals(host: LinuxHost, thread: Thread): void {
   }
 }
 
+function announceCrash(host: LinuxHost, thread: Thread, signal: number): void {
+  thread.process.job.launch.onCrashSignal?.();
+  host.onTrouble?.(thread, signal);
+}
+
 function deliver(host: LinuxHost, thread: Thread, signal: PendingSignal): void {
   const { process } = thread;
   const action = handlerOf(thread, signal.number);
   if (isIgnored(process, signal.number)) return;
-  if (signal.number === SIGNAL.SIGABRT) process.job.launch.onCrashSignal?.();
+  if (signal.number === SIGNAL.SIGABRT) announceCrash(host, thread, signal.number);
   if (action !== undefined) {
     if (!enterHandler(thread, signal, action)) endProcess(host, process, SIGNAL.SIGSEGV);
   } else if (STOPPING.includes(signal.number)) {
@@ -46,14 +51,19 @@ function deliver(host: LinuxHost, thread: Thread, signal: PendingSignal): void {
 
 /** A signal that the thread's own instruction has caused can be neither blocked nor ignored. */
 export function deliverFault(host: LinuxHost, thread: Thread, number: number): void {
-  thread.process.job.launch.onCrashSignal?.();
+  announceCrash(host, thread, number);
   if (number === SIGNAL.SIGSEGV) thread.isHandlingFault = true;
   if (handlerOf(thread, number) === undefined || thread.blocked & bitOf(number))
     endProcess(host, thread.process, number);
   else deliver(host, thread, { number, info: thread.tracee.signalInfo });
 }
 
-/** A process that exits from its handler of a segmentation fault has crashed. A long jump out of the handler unblocks the signal. */
-export function reportExitInHandler({ isHandlingFault, blocked, process }: Thread): void {
-  if (isHandlingFault && blocked & bitOf(SIGNAL.SIGSEGV)) process.job.launch.onChildKilled?.('SIGSEGV');
+/** A long jump out of the handler of a segmentation fault unblocks the signal. */
+export function isInFaultHandler({ isHandlingFault, blocked }: Thread): boolean {
+  return isHandlingFault && Boolean(blocked & bitOf(SIGNAL.SIGSEGV));
+}
+
+/** A process that exits from that handler has crashed. */
+export function reportExitInHandler(thread: Thread): void {
+  if (isInFaultHandler(thread)) thread.process.job.launch.onChildKilled?.('SIGSEGV');
 }

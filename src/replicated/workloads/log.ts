@@ -30,6 +30,7 @@ export class LogScript implements Script {
   private readonly commits: boolean;
   /** Whether one partition keeps its committed offset from the first fault on. */
   private readonly retiresCommits: boolean;
+  private readonly canTrim: boolean;
   private trims: boolean;
 
   constructor(workload: WorkloadKind & { kind: 'log' }, shape: Stream, fresh: () => string, uses: Uses) {
@@ -37,6 +38,7 @@ export class LogScript implements Script {
     this.partitions = partitionsOf(workload).map((where) => ({ where, end: 0, consumed: -1, keepsCommit: false }));
     this.readsInSix = shape.int(1, 3);
     this.commits = workload.commit === true;
+    this.canTrim = workload.trim === true;
     // A trim would hide the loss of old entries, so half of the runs have none.
     this.trims = uses(workload.trim, 2);
     // With a single partition, some runs must still commit during the faults.
@@ -69,9 +71,9 @@ export class LogScript implements Script {
     return append;
   }
 
-  *remove(draw: Stream): Steps {
+  *remove(draw: Stream, isInScenario: boolean): Steps {
     const { where, end } = this.pick(draw);
-    if (!this.trims) return;
+    if (!(isInScenario ? this.canTrim : this.trims)) return;
     const last = itemsOf<LogEntry>(yield { op: 'read', from: end, ...where }).at(-1);
     if (last !== undefined) yield { op: 'trim', before: last.offset + 1, ...where };
   }

@@ -12,8 +12,8 @@ export interface Script {
   turn(draw: Stream): Steps;
   /** One write of a burst. */
   write(draw: Stream): Steps<Attempt>;
-  /** Removes data for good, where the workload can. */
-  remove?(draw: Stream): Steps;
+  /** Removes data for good, where the workload can. A scenario that asks for a trim gets it, although it has no others. */
+  remove?(draw: Stream, isInScenario: boolean): Steps;
   /**
    * Reads all data, or with `isBrief` only that in use. Returns the reads that must lack nothing.
    * It stops at the first read that fails, and returns that one too.

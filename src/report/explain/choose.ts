@@ -38,6 +38,8 @@ export function choose(
   const isAtJump = ({ place }: Moment): boolean => jumpsUs.includes(run.records[place]?.atUs ?? -1);
   const scores = scoresOf(run, groups).map((score, at) => (isAtJump((groups[at] as Group).moment) ? score * 4 : score));
   const picked = new Map<number, number>();
+  // The steps of a workload often have stacks below them.
+  const linesMax = stepsMax > STEPS_MAX ? 2 * LINES_MAX : LINES_MAX;
   let lines = 0;
   while (picked.size < stepsMax - 1) {
     const best = scores.reduce((found, score, at) => (score > (scores[found] ?? 0) ? at : found), -1);
@@ -48,7 +50,7 @@ export function choose(
     const cost = 1 + (group.moment.details?.length ?? 0);
     // The last place is kept for a fault, if none has been picked.
     const isLast = picked.size === stepsMax - 2 && group.moment.kind !== 'fault';
-    if (lines + cost > LINES_MAX || (isLast && lacksFault(groups, scores, picked))) continue;
+    if (lines + cost > linesMax || (isLast && lacksFault(groups, scores, picked))) continue;
     lines += cost;
     picked.set(best, score);
     if (group.moment.kind === 'fault') continue;

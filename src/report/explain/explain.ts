@@ -8,6 +8,7 @@ import { type Explanation, type Odds, type OddsJump, oddsText, type Step, second
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
 import { type FaultMoment, faultMoments } from './fault-moments.ts';
+import { fromOnset, withFewHits } from './focus.ts';
 import { givenExplanation } from './given.ts';
 import { ruleLines, violationOf } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
@@ -58,7 +59,7 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, check: P
       dropped.push(moment as FaultMoment);
     else left.push(moment);
   }
-  const moments = system.hasWorkload ? withKeyFaults(left, check.needed) : left;
+  const moments = withFewHits(run, system.hasWorkload ? fromOnset(run, withKeyFaults(left, check.needed)) : left);
   return {
     run,
     moments,
@@ -110,7 +111,7 @@ export function explain(
     ...(typeof finding.args['at'] === 'string' && finding.args['at'] !== '' ? { source: finding.args['at'] } : {}),
   };
   return {
-    headline: headlineOf(sentence, moments, chosen, faults, dropped.length > 0),
+    headline: withOnset(headlineOf(sentence, moments, chosen, faults, dropped.length > 0), run, moments),
     steps: withJumps([...inOrder(chosen).map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
     ...(odds === undefined ? {} : { odds }),
     notes: [
@@ -123,6 +124,14 @@ export function explain(
       ...(dropped.length === 0 ? [] : [`The same failure also comes without ${faultList(dropped, run)}.`]),
     ],
   };
+}
+
+/** The step of the last write has the clients' error, so the headline of an outage leaves it out. */
+function withOnset(headline: string, { records }: FailedRun, moments: readonly Moment[]): string {
+  const onset = moments.find(({ isOnset }) => isOnset);
+  if (onset === undefined) return headline;
+  const brief = headline.replace(/: no write is acknowledged: .*/s, '.');
+  return `The last write was acknowledged at ${secondsText(records[onset.place]!.atUs)}. ${brief}`;
 }
 
 /** A jump stands at the step at which it happens, or else at the step that it follows. */

@@ -2,12 +2,13 @@ import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
 import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
-import type { FaultPlan } from '../../plan/plan.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { RECORD } from '../../sim/trace.ts';
+import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { durationText } from '../duration.ts';
 import { secondsText } from '../explanation.ts';
 import { shownLines } from './commands.ts';
+import { hitWords } from './hit-words.ts';
 import { countText, cut, listText } from './words.ts';
 
 /** A fault that took effect before the failure. */
@@ -37,22 +38,24 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
     const fault = faults.get(c | 0);
     if (fault === undefined || a % 2 === 1) return [];
     const kind = faultKind(fault.kind, ownKinds);
-    const hosts = (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
+    const hosts = hostsIn(text);
     const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
     // A fault that has no end although firedrill has since ended all faults had nothing left to end.
     const isOver = endedUs === undefined && healed > place;
-    const lasts = !isOver && (kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed'));
+    // The duration of an orderly restart is only its grace period.
+    const lasts =
+      !isOver && !kind?.restarts && (kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed'));
     const traits: FaultTraits = kind ?? {};
     const { stops } = traits;
     const isMild = traits.isMild || traits.disturbs === 'clock' || traits.ordinary === 'load';
     const backUs = hosts.map((each) => restartUs(run, place, each));
     const endUs = stops ? Math.max(atUs, ...backUs) : lasts ? (endedUs ?? Infinity) : atUs;
-    const words = wordsOf(fault, kind, listText(hosts.map(run.nameOf)));
+    const words = described(fault, kind, listText(hosts.map(run.nameOf)));
     const moment: FaultMoment = {
       place,
       host,
       kind: 'fault',
-      text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, backUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
+      text: `fault ${fault.kind}: ${words}${stops ? downText(atUs, backUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
       weight: !isMild ? 7 : plan.alerts !== null || ABOUT_TIME.test(finding.property) ? 6 : 3.5,
       topic: `fault ${fault.kind}`,
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
@@ -64,6 +67,28 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
     };
     return [inWorkload(run, moment)];
   });
+}
+
+const hostsIn = (text: string): number[] => (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
+
+/** The beginning or the end of a fault, in words. */
+export function faultTurn(
+  { a, c, text }: TraceRecord,
+  plan: RunPlan,
+  ownKinds: readonly FaultKind[] | undefined,
+  nameOf: FailedRun['nameOf'],
+): string {
+  const fault = plan.faults.find((each) => (labelKey(each) | 0) === (c | 0));
+  if (fault === undefined) return `fault ${text}`;
+  const kind = faultKind(fault.kind, ownKinds);
+  const names = kind?.ordinary === 'load' ? '' : listText(hostsIn(text).map(nameOf));
+  const what = `fault ${fault.kind}${names && ` on ${names}`}`;
+  return a % 2 === 1 ? `${what} ends` : `${what}: ${described(fault, kind, names)}`;
+}
+
+function described(fault: FaultPlan, kind: FaultKind | null, names: string): string {
+  const words = wordsOf(fault, kind, names);
+  return hitWords(fault, words) ?? (words === kind?.words ? words + paramsText(fault, kind) : words);
 }
 
 function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {

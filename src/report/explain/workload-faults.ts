@@ -3,9 +3,9 @@ import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import type { FaultMoment } from './fault-moments.ts';
 import { listText } from './words.ts';
 
-const KEY_WEIGHT = 15;
+export const KEY_WEIGHT = 15;
 
-const isFault = (moment: Moment): moment is FaultMoment => moment.kind === 'fault';
+export const isFault = (moment: Moment): moment is FaultMoment => moment.kind === 'fault';
 
 /** The last fault of each needed kind is always shown. So is the last action of each name, and the last fault within one. */
 export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): Moment[] {

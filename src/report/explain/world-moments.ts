@@ -65,8 +65,17 @@ function actingHost({ kind, host, b }: TraceRecord): number {
 }
 
 /** In a shrunk plan few random decisions are left, and the failure needs each of them. */
-export function decisionMoments({ records, finding, nameOf }: FailedRun, taken: readonly TakenDecision[]): Moment[] {
-  const before = taken.filter(({ atUs }) => atUs <= finding.atUs);
+export function decisionMoments(
+  { plan, records, finding, nameOf }: FailedRun,
+  taken: readonly TakenDecision[],
+): Moment[] {
+  // A crash point chooses the state of the disk, and its own step says which.
+  const choosing = plan.faults.flatMap(({ label, params }) =>
+    (params['state'] ?? 'random') === 'random' ? [] : label,
+  );
+  const before = taken.filter(
+    ({ atUs, decision }) => atUs <= finding.atUs && !('label' in decision && choosing.includes(decision.label)),
+  );
   return before.slice(-20).map(({ decision, atUs }) => {
     const host = decision.kind === 'packet' ? decision.from : decision.host;
     const text = `at random, ${decisionText(decision, nameOf).replace(`${nameOf(host)}: `, '')}`;

@@ -1,8 +1,10 @@
+import { useState } from 'preact/hooks';
 import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
 import { Comparison } from './comparison.tsx';
 import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
 import { Events } from './events.tsx';
 import { Commands, Logs, States } from './logs.tsx';
+import { Output } from './output.tsx';
 import { Figures, Section, ShellLine, Verdict } from './parts.tsx';
 import { Source } from './source.tsx';
 import { SpaceTime } from './space-time.tsx';
@@ -86,7 +88,9 @@ function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
 
 /** A panel that has nothing to show for this system or this run is left out. */
 function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
-  const { trace, logs, commands, explanation } = detail;
+  const { trace, logs, commands, explanation, output } = detail;
+  const [wantsTrace, setWantsTrace] = useState<boolean>();
+  const showsTrace = output === undefined || (wantsTrace ?? chosen.event >= 0);
   const cursor = cursorOf(detail, chosen);
   const onEvent = (event: number) => onChoose({ event, step: -1 });
   return (
@@ -106,6 +110,36 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
       )}
       <Source detail={detail} cursor={cursor} />
       <Transactions detail={detail} cursor={cursor} onChoose={onEvent} />
+      {output === undefined ? null : (
+        <Section title="Output of the nodes">
+          <Output lines={output} atUs={cursor.atUs} />
+          <label>
+            <input type="checkbox" checked={showsTrace} onChange={() => setWantsTrace(!showsTrace)} /> show packets and
+            all other events
+          </label>
+        </Section>
+      )}
+      {showsTrace ? <Trace {...{ detail, chosen, onChoose }} /> : <States trace={trace} untilUs={cursor.atUs} />}
+      {logs.rows.length === 0 ? null : (
+        <Section title="Logs side by side">
+          <Logs detail={detail} />
+        </Section>
+      )}
+      {commands.length === 0 ? null : (
+        <Section title="The operator's commands">
+          <Commands commands={commands} />
+        </Section>
+      )}
+    </>
+  );
+}
+
+function Trace({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
+  const { trace, explanation } = detail;
+  const cursor = cursorOf(detail, chosen);
+  const onEvent = (event: number) => onChoose({ event, step: -1 });
+  return (
+    <>
       <Section title="Events">
         <Events detail={detail} step={explanation?.steps[chosen.step - 1]} chosen={cursor.event} onChoose={onEvent} />
         <p class="quiet">
@@ -123,16 +157,6 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
             step={chosen.step}
             onChoose={onEvent}
           />
-        </Section>
-      )}
-      {logs.rows.length === 0 ? null : (
-        <Section title="Logs side by side">
-          <Logs detail={detail} />
-        </Section>
-      )}
-      {commands.length === 0 ? null : (
-        <Section title="The operator's commands">
-          <Commands commands={commands} />
         </Section>
       )}
     </>

@@ -4,6 +4,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { runName } from '../../plan/run-name.ts';
 import { explainChecked } from '../explain/needless.ts';
 import { explanation } from '../findings.ts';
+import { showsOutputFirst } from '../program-line.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
 import { Recording } from '../tui/recording/recording.ts';
 import { kindNumber } from '../tui/recording/words.ts';
@@ -39,6 +40,7 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
     explanation: explanation(result),
     ...(explained === null ? {} : { explained }),
     reproduced: expectedHash === null ? 'unknown' : expectedHash === result.traceHash ? 'yes' : 'no',
+    showsOutputFirst: showsOutputFirst(systemOf(plan.system)),
     faults: plan.faults,
     alerts: plan.alerts?.rules ?? [],
     findings: recorder.findings.map((finding, index) => ({ ...finding, row: rows[index] ?? finding.row })),

@@ -1,3 +1,4 @@
+import { isLifeLine, printedIn } from '../program-line.ts';
 import type { Chunk } from './recording/chunk.ts';
 import type { Recording } from './recording/recording.ts';
 import { ROW_KINDS } from './recording/words.ts';
@@ -7,6 +8,7 @@ import { hostNamed } from './seek.ts';
 export interface RowMatch {
   readonly text: string;
   readonly accepts: (chunk: Chunk, row: number) => boolean;
+  readonly isOutput?: true;
 }
 
 export type Reading =
@@ -42,6 +44,29 @@ export function readFilter(recording: Recording, text: string): Reading {
   }
   const all = oncePerPlace((chunk, place) => judges.every((judge) => judge(chunk, chunk.firstRow + place)));
   return { ok: true, match: { text: text.trim(), accepts: (chunk, row) => all(chunk, row - chunk.firstRow) } };
+}
+
+const BESIDE_OUTPUT: ReadonlySet<string | undefined> = new Set([
+  'fault',
+  'crash',
+  'start',
+  'operator',
+  'command',
+  'alert',
+  'finding',
+]);
+
+/** What programs have printed, with the faults and the restarts between their lines. */
+export function outputMatch(): RowMatch {
+  const isOutput = oncePerPlace((chunk, number) => {
+    const text = chunk.wordsAt(number);
+    return printedIn(text) !== undefined || isLifeLine(text);
+  });
+  const accepts = (chunk: Chunk, row: number): boolean => {
+    const kind = ROW_KINDS[chunk.kindAt(row)];
+    return kind === 'log' ? isOutput(chunk, chunk.textNumberAt(row)) : BESIDE_OUTPUT.has(kind);
+  };
+  return { text: 'output; v shows packets', accepts, isOutput: true };
 }
 
 const UNKNOWN = 0;

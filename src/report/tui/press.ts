@@ -14,7 +14,7 @@ import {
   stride,
   strideEvents,
 } from './seek.ts';
-import { type Asking, leadRun, PANES, type Session, SPEEDS, type View } from './view.ts';
+import { type Asking, leadRun, outputFilter, PANES, type Session, SPEEDS, showsOutput, type View } from './view.ts';
 
 /** Events that the page keys go. */
 const PAGE_EVENTS = 100;
@@ -99,7 +99,7 @@ function stepsKey(session: Session, view: View, key: string): View {
   if (key !== 'return' || step === undefined) return keyed(session, left, key);
   const there = {
     ...left,
-    filter: null,
+    filter: showsOutput(view) ? view.filter : null,
     pane: 'log',
     message: `step ${view.step + 1}: ${cellText(stepText(step))}`,
   } as const;
@@ -196,6 +196,8 @@ function settings(session: Session, view: View, key: string): View {
       return { ...view, breakpoints: [], message: 'no breakpoints are left' };
     case 'escape':
       return { ...view, filter: null, playing: false };
+    case 'v':
+      return { ...view, pane: 'log', filter: showsOutput(view) ? null : outputFilter(session.runs) };
     case 's':
       return swapped(session, view);
     default:

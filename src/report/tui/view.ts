@@ -1,5 +1,5 @@
 import { type Comparison, counterpart } from './compare.ts';
-import type { RowMatch } from './match.ts';
+import { outputMatch, type RowMatch } from './match.ts';
 import type { Recording } from './recording/recording.ts';
 
 /** Panes of the lower part, in the order of their keys 1 to 4. */
@@ -54,7 +54,7 @@ export function firstView({ runs, comparison }: Session): View {
     speed: SPEEDS.indexOf(10),
     owed: 0,
     pane: 'log',
-    filter: null,
+    filter: comparison === null ? outputFilter(runs) : null,
     scroll: 0,
     breakpoints: [],
     prompt: null,
@@ -65,6 +65,14 @@ export function firstView({ runs, comparison }: Session): View {
     quit: false,
   };
 }
+
+/** Null for a system whose records are all meant to be read. */
+export function outputFilter(runs: Session['runs']): View['filter'] {
+  const matches = runs.map(outputMatch);
+  return runs[0].facts.showsOutputFirst ? { text: matches[0]!.text, matches } : null;
+}
+
+export const showsOutput = ({ filter }: View): boolean => filter?.matches[0]?.isOutput === true;
 
 /** The run that the keys move. */
 export function leadRun({ runs }: Session, { lead }: View): Recording {

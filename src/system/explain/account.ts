@@ -7,11 +7,14 @@ import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Account } from '../../report/account.ts';
-import type { Recorded } from '../../report/explain/explain.ts';
+import { failedRun, mainFinding, type Recorded } from '../../report/explain/explain.ts';
 import { cut } from '../../report/explain/words.ts';
 import { type Explanation, secondsText } from '../../report/explanation.ts';
 import type { ReportListing } from '../../report/model.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { fileListing } from './file-listing.ts';
+import { recoveryLines } from './new-lines.ts';
+import { suspectRestart } from './restart.ts';
 import { programLines } from './story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
@@ -68,12 +71,21 @@ export function listingsOf(system: System, recorded: Recorded): ReportListing[] 
   const logs = logsOf(system, recorded);
   const firstFault = recorded.records.findIndex(({ kind }) => kind === RECORD.fault);
   const versions = firstOfEachKind(logs.flatMap(({ lines }) => lines.filter(({ text }) => VERSION.test(text))));
+  const finding = mainFinding(system, recorded.result);
+  const run = finding && failedRun(system, recorded, finding);
+  const restart = run && suspectRestart(run, programLines(run.records));
+  const recovery = restart
+    ? recoveryLines(run, restart)
+        .slice(0, WARNINGS_MAX)
+        .map(({ place }) => place)
+    : [];
   return [
+    ...(restart ? fileListing(run, restart) : []),
     { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
     { title: 'Binaries and machine', lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')) },
     { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
     ...fileListings(launches),
-    ...logs.map(({ name, lines }) => logListing(name, lines, firstFault)),
+    ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recovery)),
   ].filter(({ lines }) => lines.length > 0);
 }
 
@@ -100,8 +112,13 @@ function fileListings(launches: readonly Launch[]): ReportListing[] {
   }));
 }
 
-/** Each kind of error and warning, the beginning of the first crash, and the end. */
-function logListing(host: string, lines: readonly Printed[], firstFault: number): ReportListing {
+/** Each kind of error and warning, the lines at the places of `recovery`, the beginning of the first crash, and the end. */
+function logListing(
+  host: string,
+  lines: readonly Printed[],
+  firstFault: number,
+  recovery: readonly number[],
+): ReportListing {
   // Many servers complain at every boot, so the lines since the first fault are preferred.
   const kinds = firstOfEachKind([...lines.filter(({ place }) => place > firstFault), ...lines]);
   const warnings = ['error', 'warning'].flatMap((level) => kinds.filter(({ text }) => levelOf(text) === level));
@@ -109,6 +126,7 @@ function logListing(host: string, lines: readonly Printed[], firstFault: number)
   const chosen = new Set([
     ...warnings.slice(0, WARNINGS_MAX),
     ...(crash < 0 ? [] : lines.slice(crash, crash + CRASH_LINES)),
+    ...lines.filter(({ place }) => recovery.includes(place)),
     ...lines.slice(-LAST_LINES),
   ]);
   return {

@@ -4,6 +4,7 @@ import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { isErrorLine } from './excerpt.ts';
+import { outageBegin } from './outage.ts';
 import type { ProgramLine } from './story.ts';
 
 const ABOUT_AN_EXIT = /^(service-stays-down|not-healthy|not-within-mttr|node-does-not-answer|fatal-exit)/;
@@ -36,8 +37,10 @@ export function endingMoments(run: FailedRun, lines: readonly ProgramLine[]): Mo
   const calmUntil = run.records.findIndex(({ kind }) => kind === RECORD.fault || kind === RECORD.operator);
   const first = exits.find(({ place }) => place > calmUntil);
   const shown = meant ? [meant] : exits.filter((exit) => exit === first || exit === exits.at(-1));
+  // The exit of one node may come long before the outage of the cluster, whose steps keep only weighty earlier ones.
+  const weight = outageBegin(run) === undefined ? 9 : 11;
   const moments = shown
     .flatMap((exit) => lifeBefore(exit, own))
-    .map(({ place, host, text }): Moment => ({ place, host, kind: 'event', text, weight: 9 }));
+    .map(({ place, host, text }): Moment => ({ place, host, kind: 'event', text, weight }));
   return moments.length > 0 ? moments : undefined;
 }

@@ -10,7 +10,16 @@ import type { ProgramLine } from './story.ts';
 
 const WRITE_CALLS: ReadonlySet<string> = new Set(['write', 'writev', 'pwrite64', 'pwritev', 'pwritev2']);
 const REFUSAL = /^([345]\d\d [A-Z]|-[A-Z]+ |\W*(?:ERR|[Ee]rror))/;
-const ROUTINE: ReadonlySet<TraceEvent['type']> = new Set(['write', 'sync-begin', 'sync-end', 'delay', 'lookup']);
+const ROUTINE: ReadonlySet<TraceEvent['type']> = new Set([
+  'write',
+  'sync-begin',
+  'sync-end',
+  'delay',
+  'lookup',
+  'create',
+  'remove',
+  'truncate',
+]);
 
 /** Whether a busy server has such events by the thousand. */
 export function isRoutine(event: TraceEvent | undefined): boolean {

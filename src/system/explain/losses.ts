@@ -5,7 +5,9 @@ import { HOME } from '../../kernel/calls.ts';
 import { levelOf } from '../../plan/line-kinds.ts';
 import { listText } from '../../report/explain/words.ts';
 import { RECORD } from '../../sim/trace.ts';
-import { contradictionOf, LAST_RESTART, lossNotes } from './notes.ts';
+import { LAST_RESTART, lossNotes } from './notes.ts';
+import { outageBegin } from './outage.ts';
+import { suspectFromUs } from './restart.ts';
 import type { ProgramLine } from './story.ts';
 
 const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
@@ -22,6 +24,7 @@ export interface Loss {
   readonly isMentioned: boolean;
 }
 
+const briefPath = (path: string): string => path.replace(/^(\/[^/]+){3,}\/(?=[^/]+\/[^/]+\/?$)/, '');
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, '');
 
 /** The path that a line reads. The lines of Node programs have no events. */
@@ -37,9 +40,23 @@ function rankOf({ text, lookup, isMentioned }: Loss): number {
   return (lookup === undefined ? 8 : isMentioned ? 0 : 4) + byKind;
 }
 
+/** A loss is not blamed for an outage if its node kept running afterwards, and the cluster went on to acknowledge writes. */
+function unsurvived(run: FailedRun, lines: readonly ProgramLine[]): ReturnType<typeof lossNotes> {
+  const begin = outageBegin(run) ?? -1;
+  const exits = lines.filter(({ text }) => /^(exits with [1-9]|crashes: )/.test(text));
+  const starts = run.records.flatMap(({ kind, host }, place) =>
+    kind === RECORD.start && place < begin ? { host, place } : [],
+  );
+  return lossNotes(run).filter((note) => {
+    const follows = ({ host, place }: { host: number; place: number }): boolean =>
+      host === note.host && place > note.place;
+    return !starts.some(follows) || exits.some(follows);
+  });
+}
+
 /** The likeliest cause comes first. A folder says nothing that the files in it do not. */
 export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] {
-  const notes = lossNotes(run);
+  const notes = unsurvived(run, lines);
   if (notes.length === 0) return [];
   const distinct = new Map(notes.map((note) => [`${note.host} ${note.atUs} ${note.text}`, note]));
   const reads = Map.groupBy(lines, pathRead);
@@ -79,18 +96,17 @@ function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
 
 export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
   const sought = soughtIn(run, losses);
-  // A loss after the first of the contradicting operations is likely to be their cause.
-  const suspectFromUs = Math.min(...contradictionOf(run).map(({ callUs, returnUs }) => returnUs ?? callUs));
+  const fromUs = suspectFromUs(run) ?? Infinity;
   const undone = [...Map.groupBy(losses, ({ host, atUs }) => `${host} ${atUs}`).values()].map((group): Moment => {
     const { host, atUs } = group[0]!;
     // A fault is recorded after its effects, but must be told before them.
     const fault = run.records.findLastIndex((record) => record.kind === RECORD.fault && record.atUs === atUs);
     const place = Math.min(Math.max(group[0]!.place, fault + 1), run.records.length - 1);
     const text = `the power loss undoes what was never synced: ${lossText(group, LOSSES_MAX)}`;
-    const isSuspect = atUs >= suspectFromUs || group.some((loss) => sought.includes(loss));
+    const isSuspect = atUs >= fromUs || group.some((loss) => sought.includes(loss));
     return { place, host, kind: 'event', text, weight: isSuspect ? 12 : 6, topic: text };
   });
-  const cause = `the loss of unsynced changes to ${listText(sought.map(({ file }) => file))}, which the restarted program looked for`;
+  const cause = `the loss of unsynced changes to ${listText(sought.map(({ file }) => briefPath(file)))}, which the restarted program looked for`;
   const lookups = sought.map(
     ({ lookup, host, file }): Moment => ({
       place: lookup!,

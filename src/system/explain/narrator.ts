@@ -4,10 +4,13 @@ import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { withCode } from './code-moments.ts';
 import { endingMoments } from './ending-moments.ts';
+import { discardedMoments, undoneMoments } from './file-moments.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
-import { lastRestartCause, lossesOf, lossMoments } from './losses.ts';
+import { type Loss, lastRestartCause, lossesOf, lossMoments } from './losses.ts';
 import { newLineMoments } from './new-lines.ts';
 import { notedMoments } from './notes.ts';
+import { outageMoments } from './outage.ts';
+import { suspectRestart } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
 import { suspectStatements } from './suspect-statements.ts';
 import { isAboutWaiting, waitMoments } from './waits.ts';
@@ -74,11 +77,20 @@ function moments(run: FailedRun, replication: ClusterNarrator | undefined, sourc
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
   const endings = endingMoments(run, lines);
-  if (endings !== undefined) return [...phaseMoments(run, lines), ...endings, ...notedMoments(run)];
+  const losses = lossesOf(run, lines);
+  const phases = [...phaseMoments(run, losses), ...outageMoments(run, lines)];
+  if (endings !== undefined) return [...phases, ...endings, ...notedMoments(run)];
   const early = earlyAnswers(run, lines);
   const ofCluster = replication?.moments(run, lines);
-  if (ofCluster !== undefined)
-    return [...early, ...phaseMoments(run, lines), ...ofCluster, ...newLineMoments(run, lines), ...notedMoments(run)];
+  if (ofCluster !== undefined) {
+    const restart = suspectRestart(run, lines);
+    // An answer before the sync is the whole story of the files.
+    const ofFiles =
+      early.length > 0 || restart === undefined
+        ? early
+        : [...undoneMoments(run, restart, losses), ...discardedMoments(run, restart, lines)];
+    return [...ofFiles, ...phases, ...ofCluster, ...newLineMoments(run, lines, restart), ...notedMoments(run)];
+  }
   const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
@@ -108,12 +120,11 @@ function moments(run: FailedRun, replication: ClusterNarrator | undefined, sourc
       count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
     ];
   });
-  return [...phaseMoments(run, lines), ...said, ...early, ...waits, ...notedMoments(run)];
+  return [...phases, ...said, ...early, ...waits, ...notedMoments(run)];
 }
 
 /** The phases of the run, and what its power losses have undone. */
-function phaseMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
-  const losses = lossesOf(run, lines);
+function phaseMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
   const phases = run.records.flatMap(({ kind, text }, place): Moment[] => {
     if (kind !== RECORD.operator) return [];
     const cause = lastRestartCause(run, place, losses);

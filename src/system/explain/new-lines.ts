@@ -4,12 +4,15 @@ import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { cut } from '../../report/explain/words.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
-import { contradictionOf } from './notes.ts';
+import { outageBegin } from './outage.ts';
+import { namedHosts, type Restart, suspectUntilUs } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
 
 const PRINTS = 'prints ';
 /** Lines that follow each other this closely are one step. */
 const EPISODE_US = 200 * MS;
+const RECOVERY_US = 2_000 * MS;
+const RECOVERY_LINES_MAX = 5;
 const [EPISODES_MAX, LINES_MAX, LENGTH_MAX] = [3, 3, 170];
 /** Any fault makes nodes complain about their peers and hold elections. What they say about their data is rarer. */
 const ABOUT_PEERS =
@@ -18,8 +21,7 @@ const ABOUT_DATA = /snapshot|compact|restor|recover|truncat|corrupt|repair|check
 
 interface Episode {
   readonly host: number;
-  readonly place: number;
-  readonly lines: string[];
+  readonly lines: ProgramLine[];
   untilUs: number;
 }
 
@@ -46,7 +48,9 @@ function newLines(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] 
   const calm = lines.filter(({ place, text }) => (calmUntil < 0 ? levelOf(text) !== 'error' : place < calmUntil));
   const usual = new Set(printed(run, [...calm, ...passing.flatMap(programLines)]).map(({ text }) => kindOfLine(text)));
   const seen = new Set<string>();
-  return printed(run, lines).filter(({ host, text }) => {
+  const begin = outageBegin(run) ?? 0;
+  return printed(run, lines).filter(({ place, host, text }) => {
+    if (place < begin && levelOf(text) !== 'error') return false;
     // Where other runs were tried and none passed, a new line is no clue by itself.
     if (run.passing?.length === 0 && levelOf(text) !== 'error') return false;
     const kind = kindOfLine(text);
@@ -54,27 +58,69 @@ function newLines(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] 
   });
 }
 
-export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
-  const last = contradictionOf(run).at(-1);
-  const named = `${last?.node} ${run.finding.args['on']} ${run.finding.args['pending']}`.split(/[^\w.-]+/);
+/** What a node says about its data while it recovers. These lines count even if an earlier boot had them, with other numbers. */
+export function recoveryLines(run: FailedRun, { after }: Restart): ProgramLine[] {
+  const lines = printed(run, after);
+  const untilUs = run.records[lines[0]?.place ?? 0]!.atUs + RECOVERY_US;
+  const telling = lines.filter(
+    ({ place, text }) => run.records[place]!.atUs <= untilUs && ABOUT_DATA.test(kindOfLine(text)),
+  );
+  return [...Map.groupBy(telling, ({ text }) => kindOfLine(text)).values()].map(([first]) => first!);
+}
+
+function recoveryMoment(run: FailedRun, restart: Restart): Moment[] {
+  const firstFault = run.records.findIndex(({ kind }) => kind === RECORD.fault || kind === RECORD.operator);
+  const ofFirstBoot = new Set(
+    printed(
+      run,
+      restart.before.filter(({ place }) => place < firstFault),
+    ).map(({ text }) => kindOfLine(text)),
+  );
+  const lines = recoveryLines(run, restart).filter(({ text }) => !ofFirstBoot.has(kindOfLine(text)));
+  const best = lines.toSorted((one, other) => weightOf(other.text) - weightOf(one.text)).slice(0, RECOVERY_LINES_MAX);
+  const shown = lines.filter((line) => best.includes(line));
+  const [first, ...details] = shown.map(({ text }) => cut(withoutTime(text), LENGTH_MAX));
+  if (first === undefined) return [];
+  return [
+    {
+      place: shown[0]!.place,
+      host: restart.host,
+      kind: 'event',
+      text: `prints while it recovers: ${first}`,
+      details,
+      weight: 13,
+    },
+  ];
+}
+
+export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], restart: Restart | undefined): Moment[] {
+  const untilUs = suspectUntilUs(run);
+  const named = namedHosts(run);
+  const recovery = restart === undefined ? [] : recoveryMoment(run, restart);
+  const told = new Set((restart === undefined ? [] : recoveryLines(run, restart)).map(({ text }) => kindOfLine(text)));
   // A crash has steps of its own, and its stack is no news.
   const crash = lines.findLast(({ text }) => text.startsWith('crashes: '));
   const episodes: Episode[] = [];
-  for (const { place, host, text } of newLines(run, lines)) {
+  for (const line of newLines(run, lines)) {
+    const { place, host, text } = line;
     const { atUs } = run.records[place]!;
-    if (atUs > (last?.returnUs ?? Infinity)) break;
+    if (atUs > untilUs) break;
+    if (told.has(kindOfLine(text))) continue;
     if (host === crash?.host && Math.abs(run.records[crash.place]!.atUs - atUs) < MS) continue;
     const open = episodes.findLast((each) => each.host === host && atUs <= each.untilUs);
-    open?.lines.push(text);
-    if (open === undefined) episodes.push({ host, place, lines: [text], untilUs: atUs + EPISODE_US });
+    open?.lines.push(line);
+    if (open === undefined) episodes.push({ host, lines: [line], untilUs: atUs + EPISODE_US });
   }
-  const moments = episodes.map(({ host, place, lines: texts }): Moment => {
+  const moments = episodes.map(({ host, lines: own }): Moment => {
+    const texts = own.map(({ text }) => text);
     const best = texts.toSorted((one, other) => weightOf(other) - weightOf(one)).slice(0, LINES_MAX);
     const shown = texts.filter((text) => best.includes(text) && weightOf(text) >= Math.min(0, weightOf(best[0]!)));
     const [first, ...details] = shown.map((text) => cut(withoutTime(text), LENGTH_MAX));
-    const weight = 7 + weightOf(best[0]!) + (named.includes(run.nameOf(host)) ? 1.5 : 0);
+    const { place } = own[texts.indexOf(shown[0]!)]!;
+    const weight = 7 + weightOf(best[0]!) + (named.includes(host) ? 1.5 : 0);
     const text = `prints${run.passing?.length ? ', unlike in passing runs' : ''}: ${first}`;
     return { place, host, kind: 'event', text, details, weight, topic: kindOfLine(first!) };
   });
-  return moments.sort((one, other) => other.weight - one.weight || other.place - one.place).slice(0, EPISODES_MAX);
+  moments.sort((one, other) => other.weight - one.weight || other.place - one.place);
+  return [...recovery, ...moments.slice(0, EPISODES_MAX)];
 }

@@ -1,22 +1,24 @@
 /** Notes that a recorded run leaves for its explanation, and the steps that they become. */
-import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { type Attempt, type Course, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { type FailedRun, leaveNote, type Moment } from '../../engine/narrator.ts';
 import { LOSS } from '../../report/explain/on-ext4.ts';
 import { secondsText } from '../../report/explanation.ts';
-import type { OperationEvent } from '../../sim/events.ts';
+import type { OperationEvent, OutcomeEvent } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 
 const OPERATION = 'contradiction at ';
+const COURSE = 'course at ';
 export const NODE_NOTE = 'node: ';
 export const LAST_RESTART = 'at the end all services ';
 
 const READS = /^(get|read|list|committed|dump|watch|poll)$/;
 
-export function noteAnomaly(world: World, attempts: readonly Attempt<unknown>[]): void {
+export function noteAnomaly(world: World, attempts: readonly Attempt<unknown>[], course?: Course): void {
   if (!world.trace.recording) return;
+  for (const { atUs, text } of course?.facts ?? []) leaveNote(world, `${COURSE}${atUs} ${text}`);
   for (const [at, attempt] of attempts.entries()) {
     const { callUs, returnUs, client, node, outcome, output } = attempt;
     const { op, to, value = to } = Object(attempt.input);
@@ -27,6 +29,19 @@ export function noteAnomaly(world: World, attempts: readonly Attempt<unknown>[])
     const text = `${OPERATION}${returnUs ?? callUs} #${at + 1} ${attemptText(attempt)}${sent}`;
     world.trace.record(world.nowUs, RECORD.note, client, 0, 0, 0, text, event);
   }
+}
+
+export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boolean, error: string | undefined): void {
+  const { input, callUs } = attempt;
+  const event: OutcomeEvent = {
+    type: 'outcome',
+    op: input.op,
+    isOk: isOk(attempt),
+    isProgress,
+    callUs,
+    value: writtenValue(attempt),
+  };
+  client.traceLine('workload', attemptText(attempt) + (error === undefined ? '' : `: ${error}`), event);
 }
 
 /** The operations that contradict each other, in the order of their calls. */
@@ -47,16 +62,24 @@ function notesOf({ records }: FailedRun, prefix: string) {
   );
 }
 
-export function notedMoments(run: FailedRun): Moment[] {
-  const operations = notesOf(run, OPERATION).map(({ host, text }): Moment => {
+/** These notes are left at the end of a run, and begin with the time that they are about. */
+function datedMoments(run: FailedRun, prefix: string): Moment[] {
+  return notesOf(run, prefix).map(({ host, text }): Moment => {
     const atUs = Number.parseInt(text, 10);
     const place = run.records.findLastIndex((record) => record.atUs <= atUs);
-    return { place, atUs, host, kind: 'event', text: text.slice(text.indexOf('#')), weight: 20, topic: text };
+    const kind = host < 0 ? 'check' : 'event';
+    return { place, atUs, host, kind, text: text.slice(text.indexOf(' ') + 1), weight: 20, topic: text };
   });
+}
+
+export const courseMoments = (run: FailedRun): Moment[] => datedMoments(run, COURSE);
+
+export function notedMoments(run: FailedRun): Moment[] {
+  const operations = datedMoments(run, OPERATION);
   const last = Math.max(...operations.map(({ place }) => place));
   const proof = operations.map((moment) => ({ ...moment, isDecisive: moment.place === last }));
   const ofNodes = notesOf(run, NODE_NOTE).map(
     ({ atUs: _, ...note }): Moment => ({ ...note, kind: 'event', weight: 7 }),
   );
-  return [...proof, ...ofNodes];
+  return [...courseMoments(run), ...proof, ...ofNodes];
 }

@@ -15,7 +15,7 @@ import type { Addon } from '../../linux/tracing/addon.ts';
 import { cpuid } from '../../linux/tracing/instructions.ts';
 import { isWithin } from '../../node/loading/mounts.ts';
 import type { Project } from '../../node/loading/project.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { isExecutable } from '../../servers/binaries.ts';
 import type { Program } from '../definition/programs.ts';
 import { ProgramFaults } from '../faults/program-faults.ts';
@@ -65,6 +65,16 @@ function locate(name: string, root: string, { files = {} }: Options): Located {
   if (isWithin(real, root)) return { path: join(HOME, relative(root, real)), mounts: [] };
   const path = isWithin(found, root) ? real : join(realpathSync(dirname(found)), basename(found));
   return { path, mounts: [path, real].map(installationOf) };
+}
+
+export function isInstalled(name: string, project: Project): boolean {
+  try {
+    locate(name, resolve(project.mounts.real(HOME)!), {});
+    return true;
+  } catch (error) {
+    ignoreUserError(error);
+    return false;
+  }
 }
 
 function mountOf(path: string): string[] {
@@ -129,7 +139,8 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
   const root = resolve(project.mounts.real(HOME)!);
   const named = [...(argv?.slice(0, 1) ?? []), ...tools].map((name) => [name, locate(name, root, options)] as const);
   const located = new Map([...named.map(([name, each]) => [basename(name), each] as const), ...named]);
-  const tree = new RealTree(project, [...named.flatMap(([, each]) => each.mounts), ...mounts.flatMap(mountOf)]);
+  const visible = [...named.flatMap(([, each]) => each.mounts), ...mounts.flatMap(mountOf)];
+  const tree = new RealTree(project, visible);
   const ownFolders = named.map(([, { path }]) => dirname(path)).filter((folder) => !SYSTEM_PATH.includes(folder));
   const usual = { PATH: [...new Set(ownFolders), ...SYSTEM_PATH].join(':'), HOME: '/home/user' };
   // An upgrade or a tool counts as a part of the system, even if the run without faults does not start it.
@@ -143,6 +154,7 @@ export function commandsOf(argv: readonly string[] | undefined, options: Options
   return {
     argv,
     tree,
+    mounts: visible,
     launching: [located, usual],
     code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages })),
     opened: tree.opened,

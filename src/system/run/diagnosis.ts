@@ -10,6 +10,12 @@ const FRAME_OR_BLANK = /^(\t|\s+at |\s*$)/;
 const ERRORS_SHOWN = 3;
 const LINE_LENGTH_MAX = 300;
 
+interface FirstExit {
+  readonly atUs: number;
+  readonly code: number;
+  readonly errors: readonly string[];
+}
+
 export interface HostDiagnosis {
   readonly host: string;
   readonly isService: boolean;
@@ -18,6 +24,8 @@ export interface HostDiagnosis {
   /** How often its first program has started, and its exit code unless it runs. */
   readonly starts: number;
   readonly exitCode: number | null;
+  /** The first time that one of its programs ended with an error, and the errors that it had printed until then. */
+  readonly firstExit?: FirstExit | undefined;
   /** Its latest distinct lines that look like errors, or else its last line. */
   readonly lastErrors: readonly string[];
   /** The places at which its latest attempts to connect were refused, with their number. */
@@ -32,8 +40,20 @@ function lastErrorsIn(log: readonly string[]): string[] {
   return shown.map((line) => cut(masked(line), LINE_LENGTH_MAX));
 }
 
+/** After a restart, a program often prints only the consequences of its first failure. */
+function watchFirstExits(subject: ProgramsSubject): ReadonlyMap<number, FirstExit> {
+  const exits = new Map<number, FirstExit>();
+  subject.onFailed = (host, code) => {
+    if (!exits.has(host))
+      exits.set(host, { atUs: subject.world.nowUs, code, errors: lastErrorsIn(subject.evidence.logs(host)) });
+  };
+  return exits;
+}
+
 /** Begins to watch a run. The returned function must be called while its programs are still running. */
-export function watchHosts({ world, evidence, installations, servers }: ProgramsSubject): () => HostDiagnosis[] {
+export function watchHosts(subject: ProgramsSubject): () => HostDiagnosis[] {
+  const { world, evidence, installations, servers } = subject;
+  const firstExits = watchFirstExits(subject);
   const { network, machines } = world;
   const refused = machines.map(() => new Map<string, number>());
   const attempts = new Set<string>();
@@ -57,6 +77,7 @@ export function watchHosts({ world, evidence, installations, servers }: Programs
         listens: kernel.sockets.listeningAddresses,
         starts: unit?.lives ?? 1,
         exitCode: unit?.exitCode ?? null,
+        firstExit: firstExits.get(id),
         lastErrors: lastErrorsIn(evidence.logs(id)),
         failedConnections: Object.fromEntries(refused[id]!),
       };

@@ -61,6 +61,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private clusterPrograms: Answering | undefined;
   /** Set in a trial of the search for races, which judges the run itself. */
   protected deaths: string[] | undefined;
+  onFailed: ((host: number, code: number) => void) | undefined;
 
   constructor(
     engine: Engine,
@@ -275,6 +276,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   failed(host: number, unit: Unit, code: number): void {
+    this.onFailed?.(host, code);
     this.crashes.disturbances.noteStop(host, 'exit');
     this.steadyFromUs.set(unit, this.world.nowUs + this.kernels[host]!.restartUs(unit) + this.crashes.steadyUs(unit));
     if (unit.restart !== 'no' || !this.engine.running || this.deaths !== undefined) return;

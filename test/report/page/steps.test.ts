@@ -29,6 +29,15 @@ it('the timeline folds a long idle stretch, and keeps the order of time', () => 
 describe.skipIf(CHROMIUM === undefined)('the steps of a failure', () => {
   const opened = inChromium();
 
+  it("the nodes' output comes first and stays text, and packets come on request", async () => {
+    const output = [{ atUs: 1, node: 'n1', kind: 'output', text: '<b>hello</b>' }];
+    const { page } = await opened(withDetail(await modelOf(await bundleFile(REMOVE_NODE)), { output }));
+    expect(await page.locator('.node-output .text').textContent()).toBe('<b>hello</b>');
+    expect(await page.locator('.events').count()).toBe(0);
+    await page.getByLabel('show packets').check();
+    expect(await page.locator('.events tr').first().textContent()).not.toBe('');
+  });
+
   it('a bundle opens at its failure, and a step moves one cursor through all panels', async () => {
     const model = await modelOf(await bundleFile(REMOVE_NODE));
     const { steps } = model.signatures[0]!.detail!.explanation!;

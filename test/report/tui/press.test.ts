@@ -1,11 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { compareRuns } from '../../../src/report/tui/compare.ts';
 import { readFilter } from '../../../src/report/tui/match.ts';
+import { logLines } from '../../../src/report/tui/panes/log.ts';
 import { play } from '../../../src/report/tui/play.ts';
 import { press } from '../../../src/report/tui/press.ts';
+import { Recording } from '../../../src/report/tui/recording/recording.ts';
 import { kindNumber } from '../../../src/report/tui/recording/words.ts';
+import { RecordingWriter } from '../../../src/report/tui/recording/writer.ts';
 import { firstView, rowsOf, type Session, SPEEDS, type View } from '../../../src/report/tui/view.ts';
-import { smallRun } from './kit.ts';
+import { LAYOUT, plainText, smallRun, type Told, writeEvents } from './kit.ts';
 
 const run = smallRun();
 const session: Session = { runs: [run], comparison: null };
@@ -15,6 +18,22 @@ const keys = (view: View, ...names: string[]): View => names.reduce((now, name) 
 const typed = (view: View, key: string, text: string): View =>
   keys(view, key, ...[...text].map((character) => (character === ' ' ? 'space' : character)), 'return');
 const timeOf = (view: View): number => run.timeAt(view.row);
+
+it("the log of a cluster has the nodes' output and the faults, and v adds the packets", () => {
+  const writer = new RecordingWriter(LAYOUT.cellCount);
+  const rows: Told[] = [
+    { atUs: 1, kind: 'log', host: 0, text: `store: prints ${'long '.repeat(20)}end` },
+    { atUs: 2, kind: 'deliver', host: 1, text: 'a packet' },
+    { atUs: 3, kind: 'log', host: 1, text: 'store: writes 5 bytes' },
+    { atUs: 4, kind: 'fault', host: 1, text: 'a cut' },
+  ];
+  writeEvents(writer, [{ rows }]);
+  const cluster = new Recording(LAYOUT, { ...run.facts, showsOutputFirst: true }, writer.chunks);
+  const own: Session = { runs: [cluster], comparison: null };
+  const logOf = ({ filter }: View): string => plainText(logLines(cluster, 0, filter?.matches[0] ?? null, 10, 80));
+  expect(logOf(firstView(own))).toMatch(/\| long .*\n.* end *\n.*a cut *$/);
+  expect(logOf(press(own, firstView(own), 'v'))).toMatch(/a packet.*writes 5 bytes/s);
+});
 
 describe('moving', () => {
   it.each([

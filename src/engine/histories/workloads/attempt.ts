@@ -71,6 +71,16 @@ export interface Anomaly {
   readonly text: string;
   /** The few operations that contradict each other. */
   readonly attempts: readonly Attempt<unknown>[];
+  /** Where those operations only reveal an older problem: what the history shows of its beginning. */
+  readonly course?: Course;
+}
+
+export interface Course {
+  /** The problem, as far as the history shows it, arose between these times. */
+  readonly fromUs: number;
+  readonly untilUs: number;
+  /** The first is the moment at which the problem showed. The next, if there is one, is at about `fromUs`. */
+  readonly facts: readonly { readonly atUs: number; readonly text: string }[];
 }
 
 /** Null: the history is valid. `too-large`: the checker gave up. */
@@ -91,6 +101,11 @@ export function only<Op extends WorkloadInput['op']>(
 /** An adapter may complete these operations without any answer from the node. */
 export function isOfWatch({ op }: { readonly op: string }): boolean {
   return op === 'watch' || op === 'poll' || op === 'unwatch';
+}
+
+export function writtenValue({ input }: Attempt): string | undefined {
+  if (input.op === 'cas') return input.to;
+  return 'value' in input ? input.value : undefined;
 }
 
 export function partitionOf({ input }: Attempt): number | undefined {

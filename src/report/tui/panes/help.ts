@@ -42,6 +42,7 @@ export const KEYS: readonly (readonly [title: string, keys: readonly (readonly [
     [
       ['1 2 3 4 Tab', 'lower pane: log, terminal, failure, incident'],
       ['{ }', 'scroll the lower pane: terminal, failure, incident'],
+      ['v', "switch between the nodes' output and all records, with packets"],
       ['/', 'filter the log: words, kind:fault,crash host:r2 op:118; Esc shows all'],
       ['d', 'two runs: to where they first differ'],
       ['s', 'two runs: the keys move the other one'],

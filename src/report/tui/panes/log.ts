@@ -1,4 +1,6 @@
+import { withoutTime } from '../../../plan/line-kinds.ts';
 import { instantText } from '../../duration.ts';
+import { printedIn } from '../../program-line.ts';
 import { cell, cellText, fitLine, type Line, shortNames, type Tone } from '../line.ts';
 import type { RowMatch } from '../match.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -22,11 +24,24 @@ const ABOVE = 0.6;
 
 /** The log around a row: what caused an event first, what it did indented below it. `>` marks the row itself. */
 export function logLines(run: Recording, row: number, filter: RowMatch | null, height: number, width: number): Line[] {
-  const above = Math.floor((height - 1) * ABOVE);
-  const before = near(run, row, -1, filter, height - 1);
-  const after = near(run, row, 1, filter, height - 1 - Math.min(above, before.length));
-  const kept = before.slice(0, height - 1 - after.length);
-  return [...kept.reverse(), row, ...after].map((at) => logLine(run, at, at === row, width));
+  const isOutput = filter?.isOutput === true;
+  const own = logLine(run, row, true, isOutput, width);
+  // A printed line is often wider than the screen, so the chosen one is shown whole.
+  const present = isOutput ? unfolded(own, Math.ceil(height / 2), width) : [own];
+  const room = height - present.length;
+  const before = near(run, row, -1, filter, room);
+  const after = near(run, row, 1, filter, room - Math.min(Math.floor(room * ABOVE), before.length));
+  const kept = before.slice(0, room - after.length).reverse();
+  const other = (at: number): Line => logLine(run, at, false, isOutput, width);
+  return [...kept.map(other), ...present, ...after.map(other)].map((line) => fitLine(line, width));
+}
+
+function unfolded([part]: Line, height: number, width: number): Line[] {
+  const { text, tone } = part!;
+  const length = Math.min(height, Math.ceil(text.length / width));
+  return Array.from({ length }, (_, at) => [
+    { text: text.slice(at * width, at === length - 1 ? undefined : (at + 1) * width), tone },
+  ]);
 }
 
 function near(run: Recording, row: number, direction: 1 | -1, filter: RowMatch | null, count: number): number[] {
@@ -40,7 +55,7 @@ function near(run: Recording, row: number, direction: 1 | -1, filter: RowMatch |
   return found;
 }
 
-function logLine(run: Recording, row: number, here: boolean, width: number): Line {
+function logLine(run: Recording, row: number, here: boolean, isOutput: boolean, width: number): Line {
   const { atUs, host, kind, text, flags } = run.row(row);
   const word = ROW_KINDS[kind] ?? 'note';
   const cause = (flags & FLAG.event) !== 0;
@@ -49,11 +64,10 @@ function logLine(run: Recording, row: number, here: boolean, width: number): Lin
   const time = wide ? cell(instantText(atUs), 11, 'right') : cell(instantText(atUs), 10, 'right');
   const where = wide ? cell(name, nameCells(run, 10, width)) : cell(shortNames(name), 5);
   const tone = TONES[word] ?? 'plain';
-  const parts: Line = [
-    {
-      text: `${here ? '>' : ' '}${time} ${where} ${cell(word, 8)} ${cause ? '' : '  '}${cellText(wide ? text : shortNames(text))}`,
-      tone: here ? 'cursor' : tone,
-    },
-  ];
-  return fitLine(parts, width);
+  const printed = isOutput && word === 'log' ? printedIn(text) : undefined;
+  const said =
+    printed === undefined
+      ? `${cell(word, 8)} ${cause ? '' : '  '}${cellText(wide ? text : shortNames(text))}`
+      : `| ${cellText(withoutTime(printed))}`;
+  return [{ text: `${here ? '>' : ' '}${time} ${where} ${said}`, tone: here ? 'cursor' : tone }];
 }

@@ -29,6 +29,8 @@ export interface RecordingFacts {
   readonly explanation: string;
   /** The steps of a run that failed. */
   readonly explained?: Explanation;
+  /** The log begins with only the nodes' output and the faults. */
+  readonly showsOutputFirst?: boolean;
   /** Whether it was the run that its bundle tells of; `unknown` where there is no bundle. */
   readonly reproduced: 'yes' | 'no' | 'unknown';
   readonly faults: readonly FaultPlan[];

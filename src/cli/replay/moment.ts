@@ -1,0 +1,46 @@
+/** Repeats a run in order to look into it at one moment. Nothing before that moment changes. */
+import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Us } from '../../sim/time.ts';
+import { ProgramFaults } from '../../system/faults/program-faults.ts';
+
+/** Undefined for a model, which has no programs. */
+export function programsOf({ subject }: Engine): ProgramFaults | undefined {
+  return subject.surface.own instanceof ProgramFaults ? subject.surface.own : undefined;
+}
+
+/** `built` gets the engine before its first event, and again if the run has to begin anew. */
+export async function runWith(plan: RunPlan, runPlan: RunPlanFunction, built: (engine: Engine) => void): Promise<void> {
+  const watcher = { built, monitored() {}, hired() {}, commandBegins() {}, commandPrints() {}, commandEnds() {} };
+  await runPlan(plan, { recording: false, watcher });
+}
+
+/** Calls `visit` after all events up to `untilUs`, or at the end of the run if that comes first. The run ends there. */
+export async function visitAt<Seen>(
+  plan: RunPlan,
+  runPlan: RunPlanFunction,
+  untilUs: Us | null,
+  visit: (engine: Engine) => Seen,
+): Promise<Seen> {
+  let seen: Seen | undefined;
+  await runWith(plan, runPlan, (engine) => {
+    let hasVisited = false;
+    const stop = (): void => {
+      if (hasVisited || engine.mustRepeat) return;
+      hasVisited = true;
+      seen = visit(engine);
+      engine.giveUp('the replay has stopped here');
+    };
+    const programs = programsOf(engine);
+    if (programs === undefined) stop();
+    else programs.code.onEnd = stop;
+    // An appointment in the queue would make it another run.
+    const advance = engine.advance.bind(engine);
+    engine.advance = (toUs) => {
+      if (untilUs !== null && toUs > untilUs && advance(untilUs)) stop();
+      return advance(toUs);
+    };
+  });
+  return seen!;
+}

@@ -1,0 +1,51 @@
+/** Narrows the steps of a long run to the time in which its failure began. A moment without weight is not shown. */
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { isAtSite } from '../../plan/crash-points.ts';
+import { SECOND } from '../../sim/time.ts';
+import type { FaultMoment } from './fault-moments.ts';
+import { isFault, KEY_WEIGHT } from './workload-faults.ts';
+
+/** Writes that are under way may still be acknowledged so long after the fault that ends them. */
+const LEAD_US = SECOND;
+const FIRST_FAULTS = 2;
+const HITS_MAX = 3;
+
+const hidden = (moment: Moment): Moment => ({ ...moment, weight: 0 });
+
+/**
+ * An outage is told from the last acknowledged write on. Of the time before, only the faults that were still in effect
+ * are kept, with the last action of each name and whatever is known to belong to the cause.
+ */
+export function fromOnset({ records }: FailedRun, moments: readonly Moment[]): readonly Moment[] {
+  const onset = moments.find(({ isOnset }) => isOnset);
+  if (onset === undefined) return moments;
+  const fromUs = records[onset.place]!.atUs - LEAD_US;
+  const faults = moments.filter(isFault);
+  const first = faults.filter(({ place }) => place > onset.place).slice(0, FIRST_FAULTS);
+  const actions = faults.filter(({ place, traits }) => place <= onset.place && traits.ordinary === 'action');
+  const lastActions = [...new Map(actions.map((each) => [each.fault.kind, each])).values()];
+  return moments.map((moment) => {
+    if (!isFault(moment)) return moment.place >= onset.place || moment.weight > 10 ? moment : hidden(moment);
+    const { place, traits, endUs, weight } = moment;
+    if (lastActions.includes(moment)) return { ...moment, weight: KEY_WEIGHT };
+    if (traits.ordinary) return moment === first[0] && traits.ordinary === 'action' ? moment : hidden(moment);
+    if (first.includes(moment)) return { ...moment, weight: KEY_WEIGHT };
+    return place > onset.place || endUs >= fromUs || weight >= KEY_WEIGHT ? moment : hidden(moment);
+  });
+}
+
+/** A run may hit dozens of crash points. Those are kept that come first after the evidence begins, and the last one. */
+export function withFewHits({ records }: FailedRun, moments: readonly Moment[]): readonly Moment[] {
+  const hits = moments.filter(isFault).filter(({ fault }) => isAtSite(fault));
+  if (hits.length <= HITS_MAX) return moments;
+  const fromPlace = Math.min(...moments.flatMap(({ place, weight }) => (weight > KEY_WEIGHT ? place : [])));
+  const writtenUs = records.flatMap(({ event }) => (event?.type === 'operation' && event.isWrite ? event.callUs : []));
+  const after = hits.filter(({ place }) => place >= fromPlace && records[place]!.atUs >= (writtenUs.at(-1) ?? 0));
+  const kept: FaultMoment[] =
+    after.length > 0 ? [...after.slice(0, HITS_MAX - 1), after.at(-1)!] : hits.slice(-HITS_MAX);
+  const instantOf = ({ host, place }: Moment): string => `${host} ${records[place]!.atUs}`;
+  const others = new Set(hits.filter((hit) => !kept.includes(hit)).map(instantOf));
+  return moments.map((moment) =>
+    others.has(instantOf(moment)) && moment.weight <= KEY_WEIGHT ? hidden(moment) : moment,
+  );
+}

@@ -1,0 +1,21 @@
+/** The words for a fault that has hit a crash point. */
+import type { FaultPlan } from '../../plan/plan.ts';
+
+const STATES: Readonly<Record<string, string>> = {
+  'all-lost': 'every unsynced change is lost',
+  'one-lost': 'one unsynced change is lost',
+  torn: 'the write is torn',
+  'end-lost': 'the write loses its end',
+  'start-lost': 'the write loses its start',
+  'middle-lost': 'the write loses a part in its middle',
+};
+
+/** Undefined for any other fault. `words` are those of its kind. */
+export function hitWords({ params }: FaultPlan, words: string): string | undefined {
+  const { site, when = 'before', call = 'write', state } = params;
+  if (!site) return undefined;
+  const what = words.replace(/,? at a (file )?call.*/, '');
+  const moment = !words.endsWith('file call') ? 'at' : when === 'between-pages' ? 'between two pages of' : when;
+  const chosen = STATES[String(state)];
+  return `${what} ${moment} the ${call}${chosen === undefined ? '' : `, and ${chosen}`}`;
+}

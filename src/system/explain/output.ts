@@ -1,0 +1,59 @@
+/** What the nodes printed, in one order of time, with the faults and the restarts between their lines. */
+import { NOTE } from '../../engine/narrator.ts';
+import type { System } from '../../engine/system.ts';
+import { withoutColours } from '../../plan/log-line.ts';
+import { withCommands } from '../../report/explain/commands.ts';
+import type { Recorded } from '../../report/explain/explain.ts';
+import { faultTurn } from '../../report/explain/fault-moments.ts';
+import { LOSS } from '../../report/explain/on-ext4.ts';
+import { violationOf } from '../../report/explain/violation.ts';
+import { isLifeLine, printedIn } from '../../report/program-line.ts';
+import type { OutputLine } from '../../report/trace-model.ts';
+import { RECORD, type TraceRecord } from '../../sim/trace.ts';
+
+type Said = Pick<OutputLine, 'kind' | 'text'>;
+
+function saidIn({ kind, text }: TraceRecord, hasPrograms: boolean): Said | undefined {
+  if (kind === RECORD.log) {
+    const printed = hasPrograms ? printedIn(text) : text;
+    if (printed !== undefined) return { kind: 'output', text: withoutColours(printed) };
+    return isLifeLine(text) ? { kind: 'event', text } : undefined;
+  }
+  if (kind === RECORD.start || kind === RECORD.crash || kind === RECORD.operator) return { kind: 'event', text };
+  if (kind !== RECORD.note) return undefined;
+  if (text.startsWith(LOSS)) return { kind: 'event', text: `the power loss undoes ${text.slice(LOSS.length)}` };
+  return text.startsWith(NOTE.phase)
+    ? { kind: 'event', text: `firedrill ${text.slice(NOTE.phase.length)}` }
+    : undefined;
+}
+
+export function outputOf(system: System, { result, records }: Recorded): OutputLine[] {
+  const { plan, findings } = result;
+  const hosts = system.hosts(plan);
+  const nameOf = (host: number): string => hosts[host]?.name ?? '';
+  const hasPrograms = system.launches !== undefined;
+  const lines: OutputLine[] = [];
+  for (const record of withCommands(result, records)) {
+    const { atUs, kind, host } = record;
+    if (kind === RECORD.fault) {
+      // A fault is recorded after its effects.
+      const before = lines.findLastIndex((line) => line.atUs < atUs || line.kind !== 'event');
+      lines.splice(before + 1, 0, {
+        atUs,
+        node: '',
+        kind: 'fault',
+        text: faultTurn(record, plan, system.faults, nameOf),
+      });
+      continue;
+    }
+    const said = saidIn(record, hasPrograms);
+    if (said === undefined || (kind === RECORD.start && hosts[host]?.role !== 'replica')) continue;
+    // A lost write is noted once for each of its pages.
+    if (kind !== RECORD.note || lines.at(-1)?.text !== said.text) lines.push({ atUs, node: nameOf(host), ...said });
+  }
+  for (const finding of findings) {
+    const [sentence] = violationOf(system, finding, nameOf);
+    lines.push({ atUs: finding.atUs, node: '', kind: 'failure', text: `${finding.property} fails: ${sentence}` });
+  }
+  return lines.sort((one, other) => one.atUs - other.atUs);
+}
