@@ -26,7 +26,7 @@ it('Kimberlite does not serve again after the loss of its quorum', { timeout: SL
   expect(outputOf(userProject({}, 'kimberlite'), 'quorum-loss', 1)).toContain('INV-RECOVERS');
 });
 
-it('NATS passes full disks, given the restart that it documents', SLOW, ({ skip }) => {
+it('NATS passes full disks, given the restart that it documents, and stops after a purge', SLOW, ({ skip }) => {
   skip(!NATS_SERVER, 'NATS_SERVER does not name a current nats-server');
   const [folder, installed] = [userProject({}, 'nats'), scratch()];
   // In the project itself, npm would remove the link to firedrill's sources.
@@ -34,6 +34,7 @@ it('NATS passes full disks, given the restart that it documents', SLOW, ({ skip 
   execFileSync('npm', ['install', '--prefer-offline'], { cwd: installed });
   cpSync(join(installed, 'node_modules'), join(folder, 'node_modules'), { recursive: true });
   expect(outputOf(folder, 'disk-full', 0)).toContain('all answers of the log workload are consistent');
+  expect(outputOf(folder, 'power-loss-after-purge', 1)).toContain('INV-RECOVERS');
 });
 
 it('etcd with its own client loses a snapshot in a power loss', SLOW, ({ skip }) => {
