@@ -6,6 +6,7 @@ import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, RunResult } from '../plan/result.ts';
 import { MASK, masked } from '../plan/secrets/masking.ts';
+import { isUnderFunctionsOf } from '../plan/site-words.ts';
 import { covers, failureSignature, signatureOf } from './signature.ts';
 
 /** A day that the calendar has. */
@@ -149,7 +150,7 @@ export function waives(waiver: FailureKey, failure: Omit<KeyedFailure, 'finding'
       signature === former) &&
     (waiver.circumstance === undefined || circumstances.includes(waiver.circumstance)) &&
     (waiver.function === undefined || waiver.function === key.function) &&
-    (waiver.needs ?? []).every((need) => conditions.includes(need)) &&
+    (waiver.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(need, each))) &&
     (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
     (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)
   );

@@ -81,18 +81,18 @@ export class Circumstances {
   of({ name, attempts, course }: Anomaly): Finding['args'] {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
-    const ofOperations = this.within(before.callUs, last.returnUs ?? Infinity);
+    const ofOperations = this.within(before.callUs, last.returnUs ?? Infinity, before.returnUs);
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
     return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations['circumstance']! };
   }
 
-  private within(fromUs: Us, untilUs: Us): Finding['args'] {
+  private within(fromUs: Us, untilUs: Us, returnUs: Us | null = null): Finding['args'] {
     const between = this.endings.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
     const { action, when } = between.find((each) => each.action !== undefined) ?? {};
     if (between.length === 0) return { circumstance: 'without a restart' };
     const powerLossesUs = between.filter(({ losesPower }) => losesPower).map(({ atUs }) => atUs);
-    const conditions = this.conditions.between(fromUs, untilUs, powerLossesUs);
+    const conditions = this.conditions.between({ callUs: fromUs, returnUs }, untilUs, powerLossesUs);
     if (action !== undefined) return { circumstance: `across a restart ${when} ${action}`, ...conditions };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
     const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };

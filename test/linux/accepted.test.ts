@@ -12,7 +12,8 @@ const root = compiled({
   moved: ['-g', '-DMOVED', 'crashes.c'],
   adapter: ['kv-adapter.c'],
   log: ['-DSKIPS=8', 'kv.c'],
-  edited: ['-DSKIPS=8', '-DLOG', '-DNAME="27.log"', 'kv.c'],
+  edited: ['-DSKIPS=8', '-DLOG', '-DWRAPPED', '-DNAME="27.log"', 'kv.c'],
+  batch: ['-DSKIPS=8', '-DWRITER=append_batch', 'kv.c'],
   table: ['-DSKIPS=8', '-DNAME="1.table"', 'kv.c'],
 });
 
@@ -64,11 +65,14 @@ describe('a crash is known by its function', () => {
   });
 });
 
-it('an accepted loss covers the same kind of file in another build, and no other kind', async () => {
+it('an accepted loss covers the same writer in another build, and no other writer or kind of file', async () => {
   const known = await failureOf(defineSystem(kvStore(root, 'log')));
   const edited = await failureOf(defineSystem(kvStore(root, 'edited')), 2);
   const other = await failureOf(defineSystem(kvStore(root, 'table')));
   const { needs, ...earlier } = known.key;
-  expect(needs).toEqual(['the loss of a write to *.log']);
+  expect(needs).toEqual(['the loss of a write to *.log in append < main']);
+  const otherWriter = await failureOf(defineSystem(kvStore(root, 'batch')));
+  const ofFile = { ...earlier, needs: ['the loss of a write to *.log'] };
+  expect([waives(known.key, otherWriter), waives(ofFile, otherWriter)]).toEqual([false, true]);
   expect([waives(known.key, edited), waives(known.key, other), waives(earlier, other)]).toEqual([true, false, true]);
 });

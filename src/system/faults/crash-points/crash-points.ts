@@ -17,6 +17,7 @@ import { HitRecord } from './hit-record.ts';
 import { canRepeat, faultsAt, isRecordOf, momentOf, OLDER_CHANGES, ROWS } from './point-faults.ts';
 import { type Site, Sites } from './sites.ts';
 import { type Offer, type Stretch, Sweep } from './sweep.ts';
+import { UnsyncedWrites } from './unsynced-writes.ts';
 
 /** A program that never syncs has thousands of unsynced changes. After so many passes, one in so many looks at them. */
 const COSTLY_PASSES = 64;
@@ -112,16 +113,23 @@ export class CrashPoints {
     });
   }
 
-  visit(call: CallInProgress): CallVisit | undefined {
+  /** Undefined for a call that is not counted. */
+  private siteOf(call: CallInProgress): Site | undefined {
     const { plan, world, nemesis, subject } = this.engine;
     if (this.isClosed || call.host >= plan.cluster.replicaCount || subject.isBooting) return undefined;
     this.lastCallUs = world.nowUs - nemesis.originUs;
     const isCounted = this.arePlanned ? this.lastCallUs >= this.fromUs : this.armed.size > 0;
-    const site = isCounted ? this.sites.of(call, this.hosts.threadOf(call)) : undefined;
-    if (site === undefined) return undefined;
+    return isCounted ? this.sites.of(call, this.hosts.threadOf(call)) : undefined;
+  }
+
+  visit(call: CallInProgress): CallVisit | undefined {
+    const site = this.siteOf(call);
+    const noteWrite = UnsyncedWrites.of(this.engine.world)?.visit(call, this.hosts.threadOf(call), site);
+    if (site === undefined) return noteWrite;
     const nth = this.count('site', `${site.id} ${site.words}`);
     const isThorough = nth < COSTLY_PASSES || nth % COSTLY_PASSES === 0;
     return (moment) => {
+      noteWrite?.(moment);
       if (this.isClosed || !call.owner.isAlive) return;
       this.pass({ call, site, moment, offers: this.offersAt(call, site, moment, isThorough) });
     };
