@@ -21,6 +21,8 @@ export interface RunOptions {
   readonly recordOnly?: boolean;
   /** Ends the run at this finding even where findings are only recorded; without a site, at any of the property. */
   readonly stopAt?: { readonly property: string; readonly site?: string };
+  /** Ends the run as out of budget when a limit of real time has passed. Such a result cannot be replayed, so nobody may keep it. */
+  readonly mustStop?: (() => boolean) | undefined;
   /** Collects `RunOutcome.decisions` of a plan that has no list of its own (R26). */
   readonly recordDecisions?: boolean;
   /** Collects coverage (R25): costs a little, changes nothing. */
@@ -113,7 +115,7 @@ export function begin(system: System, plan: RunPlan, options: RunOptions, decisi
   const { recordOnly = plan.mutant !== null || only !== null, stopAt = only } = options;
   const { recording, coverage = false, observer = null } = options;
   const isBlind = plan.alerts?.blindIn?.includes(plan.profile) === true;
-  const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, { recordOnly, stopAt });
+  const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, { recordOnly, stopAt, mustStop: options.mustStop });
   const logging = recording || plan.operator !== null;
   const settings = { ...system.settings, ...plan.settings };
   engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }), system.faults);

@@ -10,8 +10,9 @@ import type { RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
+import { ignoreUserError } from '../plan/user-error.ts';
 import { explain, failedRun } from '../report/explain/explain.ts';
-import { checkKinds, runUntil } from '../report/explain/needed-kinds.ts';
+import { checkKinds, type Run, runUntil } from '../report/explain/needed-kinds.ts';
 import { notesOnExt4 } from '../report/explain/on-ext4.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanationLines } from '../report/explanation.ts';
@@ -93,10 +94,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
-  const run = runUntil(
-    (each, how) => runOn(system, each, how),
-    () => isOver(watcher, endsMs),
-  );
+  const run = runBefore(endsMs, system, watcher);
   const isChecked =
     system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
   const check = isChecked
@@ -127,9 +125,12 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   return { ...found, message: lines.join('\n'), bundle: saved.bundle };
 }
 
-async function isOver({ signal }: Watcher, endsMs: number): Promise<boolean> {
-  if (signal !== undefined) await setImmediate();
-  return signal?.aborted === true || performance.now() >= endsMs;
+function runBefore(endsMs: number, system: System, { signal }: Watcher): Run {
+  const run: Run = async (plan, how) => {
+    if (signal !== undefined) await setImmediate();
+    return runOn(system, plan, how);
+  };
+  return runUntil(run, () => signal?.aborted === true || performance.now() >= endsMs);
 }
 
 async function notRepeatable(system: System, { plan }: RunResult, who: string): Promise<NotRepeatable> {
@@ -154,7 +155,10 @@ async function shrunkOf(
   const onRun = async ({ plan, counts }: Attempt, runs: number): Promise<void> => {
     if (performance.now() - shownMs < PROGRESS_MS) return;
     // A process that is killed cannot save anything, so a long search saves its best plan on the way.
-    if (counts.faults < savedFaults) saved.write((await runOn(system, plan, { recording: false })).result);
+    if (counts.faults < savedFaults) {
+      const run = runBefore(beganMs + shrinkMs * SHRINK_SHARE, system, watcher);
+      await run(plan, { recording: false }).then((outcome) => saved.write(outcome.result), ignoreUserError);
+    }
     savedFaults = counts.faults;
     shownMs = performance.now();
     const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;

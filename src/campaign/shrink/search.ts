@@ -67,7 +67,7 @@ export class Search {
     this.best = first;
     this.runs = 1;
     this.failure = failure;
-    this.runPlan = runPlan;
+    this.runPlan = (plan, how) => runPlan(plan, { ...how, mustStop: () => this.isLate });
     this.budget = budget;
     this.startMs = startMs;
     this.rejected = new Set();
@@ -79,7 +79,11 @@ export class Search {
   get over(): Exclude<Ended, 'done'> | '' {
     if (this.budget.cancelled()) return 'cancelled';
     if (this.runs >= this.runsMax) return 'runs';
-    return this.budget.nowMs() - this.startMs >= this.wallMs ? 'time' : '';
+    return this.isLate ? 'time' : '';
+  }
+
+  private get isLate(): boolean {
+    return this.budget.nowMs() - this.startMs >= this.wallMs;
   }
 
   /** Leaves only a share (0 to 1) of the budget as a whole to what follows; 1 gives it all free. */
@@ -98,6 +102,11 @@ export class Search {
     return this.consider(plan, (counts) => compare(counts, this.best.counts) <= 0);
   }
 
+  /** For a candidate whose faults do less harm. That matters more to a reader than the length of its run. */
+  async weaken(plan: RunPlan): Promise<boolean> {
+    return this.consider(plan, () => true);
+  }
+
   /** As {@link improve}, for a plan with rates again: no more faults, and at most so many operations, within `untilUs`. */
   async leap(plan: RunPlan, operationsMax: number, untilUs: number): Promise<boolean> {
     const takes = ({ faults, steps, operations }: Counts): boolean =>
@@ -105,12 +114,13 @@ export class Search {
     return this.consider(plan, takes, untilUs);
   }
 
-  /** A run with nothing cut off, for looking at; counts against the budget. Null where the engine refuses the plan. */
+  /** A run with nothing cut off, for looking at; counts against the budget. Null if the plan is refused or the time ends. */
   async look(plan: RunPlan, recording: boolean): Promise<Awaited<ReturnType<RunPlanFunction>> | null> {
     this.runs++;
     await this.budget.breathe();
     try {
-      return await this.runPlan(plan, { recording, recordDecisions: true });
+      const outcome = await this.runPlan(plan, { recording, recordDecisions: true });
+      return this.isLate ? null : outcome;
     } catch {
       return null;
     }
@@ -129,7 +139,8 @@ export class Search {
       attempt === null ||
       !takes(attempt.counts) ||
       !this.runsKeptSteps(attempt) ||
-      !(await this.honestPasses(attempt))
+      !(await this.honestPasses(attempt)) ||
+      this.isLate
     ) {
       this.rejected.add(key);
       return false;
@@ -180,6 +191,15 @@ export async function attemptOf(
     // A candidate that contradicts itself (a host that is gone, a journal too small) is no smaller plan.
     return null;
   }
+  return attemptIn(outcome, candidate, failure);
+}
+
+/** The same for a run that has been made, has recorded its decisions, and has ended at its failure. */
+export function attemptIn(
+  outcome: Awaited<ReturnType<RunPlanFunction>>,
+  candidate: RunPlan,
+  failure: Failure,
+): Attempt | null {
   const { result, decisions: taken = [], invoked = 0 } = outcome;
   const finding = findingOf(result, failure);
   if (finding === null) return null;

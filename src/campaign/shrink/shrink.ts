@@ -2,6 +2,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
 import { moveToEarlierOperations } from './earlier.ts';
 import { type Failure, failureOf } from './failure.ts';
+import { reduceTargets } from './fewer-nodes.ts';
 import { guiltySteps } from './guilty-steps.ts';
 import { keepLastHits } from './hits.ts';
 import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
@@ -11,7 +12,16 @@ import { type Neighbour, nearestPassing } from './neighbours.ts';
 import { LONG, tryOtherSeeds } from './reseed.ts';
 import { shrinkScalars } from './scalars.ts';
 import { calmScheduling } from './scheduling.ts';
-import { type Attempt, attemptOf, type Counts, compare, type Ended, Search, type ShrinkBudget } from './search.ts';
+import {
+  type Attempt,
+  attemptIn,
+  attemptOf,
+  type Counts,
+  compare,
+  type Ended,
+  Search,
+  type ShrinkBudget,
+} from './search.ts';
 import { asTriggers, pullTogether } from './times.ts';
 
 export interface ShrinkOptions extends ShrinkBudget {
@@ -63,16 +73,21 @@ const SEEDS_MANY = 30;
  */
 export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
   const startMs = options.nowMs();
-  const whole = options.whole ?? (await runPlan(plan, { recording: false }));
+  const whole = options.whole ?? (await runPlan(plan, { recording: false, recordDecisions: true }));
+  // The caller runs the result once more, which takes about as long as this run.
+  const wallMs = options.wallMs - (options.nowMs() - startMs);
   const { failure, traceHash } = options.known ?? { ...whole.result, failure: failureOf(whole.result) };
   if (failure === null || traceHash !== whole.result.traceHash) return null;
-  const first = await attemptOf(whole.result.plan, plan.limits, failure, runPlan);
+  const first =
+    options.hasSlowRuns && whole.decisions !== undefined
+      ? attemptIn(whole, whole.result.plan, failure)
+      : await attemptOf(whole.result.plan, plan.limits, failure, runPlan);
   if (first === null) return null;
   const breathe = async (): Promise<void> => {
     await options.onRun?.(search.best, search.runs);
     await options.breathe();
   };
-  const search: Search = new Search(first, failure, runPlan, { ...options, breathe }, startMs);
+  const search: Search = new Search(first, failure, runPlan, { ...options, breathe, wallMs }, startMs);
   search.allow(SEARCH);
   search.keptSteps = await guiltySteps(search);
   const materialised = await passes(whole.result.plan, search, options);
@@ -105,6 +120,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   });
   if (options.hasSlowRuns) await pass('faults', () => reduceFaults(search));
   if (options.hasSlowRuns) await pass('milder faults', () => softenFaults(search));
+  if (options.hasSlowRuns) await pass('nodes', () => reduceTargets(search));
   for (let round = 0; round < ROUNDS_MAX && search.over === ''; round++) {
     const before = search.best;
     const partsMax = LIST_PARTS[round] ?? Number.MAX_SAFE_INTEGER;
@@ -112,6 +128,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     await pass('decisions', () => reduceDecisions(search, partsMax));
     await pass('faults', () => reduceFaults(search));
     await softenFaults(search);
+    await reduceTargets(search);
     await pass('steps', () => reduceSteps(search));
     await pass('sizes', () => tighten(search));
     await pass('operations', () => reduceOperations(search));

@@ -30,7 +30,7 @@ export const checksEndMs = (searchedMs: number): number =>
 const UNCHECKED =
   'There was no time for all the runs that show what this failure needs. `firedrill replay` makes them.';
 
-/** The explanation, with the checks that can begin before `untilMs`. It says so if others were left out. */
+/** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */
 export async function explainWithin(
   recorded: Recorded,
   run: Run,

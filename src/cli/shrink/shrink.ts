@@ -64,7 +64,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   }
   const runPlan = await engine.runPlan();
   const beganMs = performance.now();
-  const whole = await runPlan(bundle.plan, { recording: false });
+  const whole = await runPlan(bundle.plan, { recording: false, recordDecisions: true });
   const parted = differences(bundle.expected, fingerprint(whole.result));
   if (parted.length > 0) {
     const changed = isOtherBuild(bundle, engine.versions);
@@ -77,8 +77,8 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     }
     out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);
   }
-  // The first run counts, and so do the one that is under way when the time ends and the one that records the result.
-  const seconds = options.seconds - (3 * (performance.now() - beganMs)) / 1_000;
+  // The first run counts, and so does the one that records the result.
+  const seconds = options.seconds - (2 * (performance.now() - beganMs)) / 1_000;
   const shrunk = await search(whole, { ...options, seconds }, out, engine);
   if (shrunk === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');

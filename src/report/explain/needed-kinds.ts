@@ -10,11 +10,12 @@ import { type FaultMoment, faultMoments } from './fault-moments.ts';
 
 export type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result' | 'records'>>;
 
-/** Refuses every run once the time is over. The checks of an explanation take a refused run as one that shows nothing. */
-export function runUntil(run: Run, isOver: () => boolean | Promise<boolean>): Run {
+/** Refuses every run that has not ended when the time is over. The checks of an explanation take it as one that shows nothing. */
+export function runUntil(run: Run, isOver: () => boolean): Run {
   return async (plan, options) => {
-    if (await isOver()) throw new UserError('no time is left for further runs', 'allow more time');
-    return run(plan, options);
+    const outcome = isOver() ? undefined : await run(plan, { ...options, mustStop: isOver });
+    if (outcome === undefined || isOver()) throw new UserError('no time is left for further runs', 'allow more time');
+    return outcome;
   };
 }
 
