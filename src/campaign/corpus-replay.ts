@@ -1,8 +1,8 @@
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
 import { entrySignature, type KeptEntry, storedFailure } from './corpus.ts';
-import type { Execute, Runner } from './retest/measure.ts';
 import { isRetested, retest, retestDocument } from './retest/retest.ts';
+import type { Execute, Runner } from './retest/runner.ts';
 import { covers, signatureOf } from './signature.ts';
 
 /** What became of an entry. `kept`: as it says. `broken`: not so. `lost`: the run crashed or hung and says nothing. */
@@ -29,17 +29,18 @@ export async function runCorpus(
     kept.filter((each) => !retested.includes(each)),
     runner.execute,
   );
-  const results = await runner.execute(retested.map(({ entry }) => entry.plan));
-  for (const [at, { name, entry }] of retested.entries()) {
-    const own = results[at]!;
-    const tested = await retest(storedFailure(entry), runner, own);
+  for (const { name, entry } of retested) {
+    const tested = await retest(storedFailure(entry), runner);
+    const other = tested.others.find(({ verdict }) => verdict === 'failed');
     const document = retestDocument(tested);
     // The entry's own plan must not fail in any way.
-    const failed = tested.failure?.result ?? (own.verdict === 'failed' ? own : undefined);
+    const own = [other, tested.failure?.result].find((run) => run?.plan.seed === entry.plan.seed);
+    const failed = tested.failure?.result ?? own;
     let outcome: CorpusVerdict['outcome'] = tested.answer === 'passes' ? 'kept' : 'inconclusive';
     if (failed !== undefined) outcome = 'broken';
     if (tested.others.some(isLost)) outcome = 'lost';
-    const instead = failed === own ? insteadOfPassing(own) : document.text;
+    const instead = own !== undefined && failed === own ? insteadOfPassing(own) : document.text;
+    const shown = failed ?? other;
     verdicts.push({
       name,
       expect: entry.expect,
@@ -47,7 +48,7 @@ export async function runCorpus(
       outcome,
       instead: outcome === 'kept' ? '' : instead,
       retest: document,
-      bundle: failed && save(failed),
+      bundle: shown && save(shown),
     });
   }
   return verdicts.sort((one, other) => (one.name < other.name ? -1 : 1));

@@ -145,11 +145,11 @@ export function readCorpus(folder: string, mayMiss = false): KeptEntry[] {
   return files.map((name) => ({ name, entry: readEntry(join(folder, name)) }));
 }
 
-/** Keeps an entry; returns its file name, and whether the same plan was there already (then the file stays as it is). */
+/** Keeps an entry, and returns its file name. A file with the same plan is replaced only by an entry with a measurement. */
 export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: string; readonly isNew: boolean } {
   const name = entryName(entry);
   const path = join(folder, name);
-  if (existsSync(path)) return { name, isNew: false };
+  if (existsSync(path) && entry.measured === undefined) return { name, isNew: false };
   try {
     mkdirSync(folder, { recursive: true });
     writeWhole(path, entryText(entry));

@@ -58,7 +58,7 @@ export class Pool {
   }
 
   /** Returns the runs in the order of their plans, whatever `jobs` is. From now on, Ctrl-C ends this process and its workers. */
-  async run(plans: readonly RunPlan[]): Promise<PoolRun[]> {
+  async run(plans: readonly RunPlan[], endsAtMs?: number): Promise<PoolRun[]> {
     const { coverage = false, filesOf, stopAt, onRun } = this.options;
     this.release ??= killOnSignals(this.workers);
     const order = orderOf(plans);
@@ -66,7 +66,7 @@ export class Pool {
     const running = [...plans.entries()]
       .sort(([, one], [, other]) => order(one, other))
       .map(async ([index, plan]) => {
-        runs[index] = await this.runOne(plan, { coverage, filesOf: filesOf?.(plan), stopAt: stopAt?.(plan) });
+        runs[index] = await this.runOne(plan, { coverage, filesOf: filesOf?.(plan), stopAt: stopAt?.(plan), endsAtMs });
         onRun?.(runs[index]);
       });
     await Promise.all(running);

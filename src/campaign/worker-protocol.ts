@@ -17,6 +17,8 @@ export interface RunRequest {
   readonly coverage?: boolean;
   /** A property whose failure ends the run in any case. */
   readonly stopAt?: string | undefined;
+  /** A time of `Date.now()` at which the run is given up. */
+  readonly endsAtMs?: number | undefined;
   /** Leaves out what a campaign does not store: commands, and the checkpoints of a run that passed. */
   readonly slim?: boolean;
   /** Asks for the files of this release that the worker's runs have read so far. */
@@ -56,13 +58,14 @@ export function serveRuns(load: () => Promise<RunPlanFunction>): void {
 }
 
 async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
-  const { planJson, coverage, slim, stopAt, filesOf } = request;
+  const { planJson, coverage, slim, stopAt, filesOf, endsAtMs } = request;
+  const mustStop = endsAtMs === undefined ? undefined : () => Date.now() >= endsAtMs;
   const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };
   try {
     const runPlan = await loaded;
     const plan = JSON.parse(planJson) as RunPlan;
     const startedMs = performance.now();
-    const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false, ...until });
+    const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false, mustStop, ...until });
     const wallMs = Math.round(performance.now() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
     const rewritten = result.plan !== plan && { plan: result.plan };

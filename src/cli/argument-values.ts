@@ -87,6 +87,14 @@ export function readSeconds(option: string, text: string): number {
   );
 }
 
+/** Returns milliseconds. */
+export function readFor(given: string | undefined): number | undefined {
+  if (given === undefined) return undefined;
+  const ms = Math.floor(readTimeUs('--for', given)! / 1_000);
+  if (ms >= 1_000) return ms;
+  throw new UserError(`--for ${given} is too short`, 'give at least a second, such as --for 30m');
+}
+
 export function readRuns(runs: string | undefined): number | undefined {
   if (runs === undefined) return undefined;
   if (/^[1-9]\d{0,4}$/.test(runs)) return Number(runs);

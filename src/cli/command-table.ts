@@ -7,7 +7,7 @@ import type { InitOptions } from '../setup/init/answers.ts';
 import type { RecordOptions } from '../setup/record/record.ts';
 import type { AcceptOptions } from './accept/accept.ts';
 import { ACCEPT } from './accept/row.ts';
-import { readInteger, readJobs, readNode, readRuns, readSeeds, readTimeUs } from './argument-values.ts';
+import { readFor, readInteger, readJobs, readNode, readRuns, readSeeds, readTimeUs } from './argument-values.ts';
 import type { BenchOptions } from './bench/bench.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
 import { BISECT } from './bisect/row.ts';
@@ -214,6 +214,7 @@ const REPLAY: CommandRow = {
     value('until', 'show it up to this simulated time'),
     value('node', 'only this host, by name or number'),
     value('runs', 'on another build, the most runs that look for the failure; 1 runs only the plan itself'),
+    value('for', 'the limit of real time for those runs (default: 15m)'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
     value('history', 'write the client operations to this file, for check-history; as EDN if it ends in .edn'),
     JSON_FLAG,
@@ -241,6 +242,7 @@ const REPLAY: CommandRow = {
       ...(text(values, 'export') === undefined ? {} : { exportTo: text(values, 'export')! }),
       ...(text(values, 'core') === undefined ? {} : { core: text(values, 'core')! }),
       runs: readRuns(text(values, 'runs')),
+      forMs: readFor(text(values, 'for')),
       node: readNode(text(values, 'node')),
       kinds: (text(values, 'kind') ?? '').split(',').filter((kind) => kind !== ''),
       json: isSet(values, 'json'),

@@ -96,6 +96,16 @@ describe('firedrill gate', () => {
     expect(readFileSync(join(folder, 'out', 'summary.md'), 'utf8')).toContain('## Gate: failed');
   });
 
+  it('says which failures the last gate did not have', async () => {
+    const first = await tryGate(`${HEAD}[fake-broken]\n`);
+    const out = join(first.folder, 'out');
+    expect(first.out).toContain('    new (there is no earlier gate to compare with)\n');
+    expect((await tryGate(`${HEAD}[fake-broken]\n`, { out })).out).toContain('    known: the last gate failed');
+    expect((await tryGate(`${HEAD}[fake-loses]\n`, { out })).code).toBe(0);
+    expect((await tryGate(`${HEAD}[fake-broken]\n`, { out })).out).toContain('    new\n');
+    expect(readFileSync(join(out, 'summary.md'), 'utf8')).toContain('**unexpected** new');
+  });
+
   it('tells unused waivers, and what is new beside the accepted run', async () => {
     const unused = await tryGate(
       `${HEAD}[fake-broken]\nwaivers:\n  - {scenario: fake-broken, signature: INV-DURABLE-ACK @ x, owner: o, reason: r, expires: 2027-01-01}\n`,

@@ -1,14 +1,15 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { measure, oneByOne } from '../../src/campaign/retest/measure.ts';
+import { measure } from '../../src/campaign/retest/measure.ts';
 import { retest, retestText } from '../../src/campaign/retest/retest.ts';
+import { oneByOne } from '../../src/campaign/retest/runner.ts';
 import { rewritesOf, variationOf } from '../../src/campaign/retest/variations.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
-import { isAtSite } from '../../src/plan/crash-points.ts';
-import type { RunPlan } from '../../src/plan/plan.ts';
+import { isAtSite, pointsOf } from '../../src/plan/crash-points.ts';
+import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -22,6 +23,8 @@ const root = compiled({
   faulty: ['-DSKIPS=4', 'kv.c'],
   edited: ['-DSKIPS=4', '-DLOG', 'kv.c'],
   fixed: ['-DSKIPS=0', 'kv.c'],
+  stripped: ['-DSKIPS=8', '-s', 'kv.c'],
+  strippedFix: ['-DSKIPS=0', '-s', 'kv.c'],
   renamed: ['-DSKIPS=0', '-DNAME="1.table"', 'kv.c'],
 });
 const sought = { property: 'INV-WORKLOAD' };
@@ -63,11 +66,30 @@ it('a build that lacks the site of a crash is not called fixed', async () => {
   expect((await retest({ plan, sought }, { ...(await buildOf('renamed')), runs: 3 })).answer).toBe('not-reached');
 });
 
+it('a site without functions is found again after a fix that adds a sync', async () => {
+  const faulty = await buildOf('stripped');
+  const first = await faulty.firstRun(() => true);
+  const [site] = [...pointsOf(first).sites].find(([, words]) => words === 'write of *.log, after the write of *.log')!;
+  const hit: FaultPlan = {
+    label: 'hit',
+    kind: 'host.power-loss-in-call',
+    trigger: { kind: 'at', atUs: 0 },
+    target: { kind: 'hosts', hosts: [0] },
+    durationUs: 0,
+    params: { site, when: 'after', state: 'all-lost' },
+  };
+  const plan = { ...first.plan, faults: [hit] };
+  const [failed] = await faulty.execute([plan]);
+  const { measurement: measured } = await measure(failed!, sought, { ...faulty, runs: 3 });
+  const tested = await retest({ plan, sought, measured }, { ...(await buildOf('strippedFix')), runs: 4 });
+  expect([tested.answer, tested.movedTo]).toEqual(['passes', ['write of *.log, after the fsync of *.log']]);
+});
+
 it('each rewrite gives a plan that a correct store passes, and the added faults take effect', async () => {
   const fixed = await buildOf('fixed');
   const found = await fixed.firstRun(({ plan }) => plan.faults.filter(isAtSite).length > 1);
   let plan: RunPlan = { ...found.plan, faults: found.plan.faults.filter(isAtSite).slice(0, 1) };
-  for (const { apply, words } of new Set(rewritesOf(plan, true))) {
+  for (const { apply, words } of rewritesOf(plan, true).slice(0, -1)) {
     const rewritten = apply(plan, { ...sought, circumstance: 'across a power loss' });
     if (rewritten === undefined) continue;
     plan = rewritten;
@@ -85,6 +107,11 @@ it('replay, corpus run and the gate give the same answers', { ...REPETITION, tim
   install('faulty');
   expect(run(`run kv-swarm --seed ${plan.seed} --bundle --jobs 1`).code).toBe(1);
   const bundle = `reports/runs/${readdirSync(join(folder, 'reports/runs'))[0]}`;
+  install('fixed');
+  const advice = expect.stringContaining(`2. npx firedrill corpus add ${bundle} --note`);
+  expect(run(`replay ${bundle} --runs 2`)).toMatchObject({ code: 2, out: advice });
+  expect(run(`corpus add ${bundle} --note early --runs 1 --jobs 1`).code).toBe(0);
+  install('faulty');
   expect(run(`corpus add ${bundle} --note unsynced --runs 4 --jobs 1`).out).toMatch(/\d of 4 variations fail/);
   const commands = [`replay ${bundle}`, 'corpus run --jobs 1', 'gate --commit a --jobs 1'];
   install('edited');

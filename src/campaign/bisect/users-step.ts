@@ -6,8 +6,9 @@ import { isUserError } from '../../plan/user-error.ts';
 import { runPlan } from '../../scenarios/run.ts';
 import { readBundle } from '../bundles/bundle.ts';
 import { addSystems, readConfig } from '../config.ts';
-import { type Measurement, measure, oneByOne } from '../retest/measure.ts';
+import { type Measurement, measure } from '../retest/measure.ts';
 import { retest } from '../retest/retest.ts';
+import { endOf, oneByOne } from '../retest/runner.ts';
 import { soughtIn } from '../retest/sought.ts';
 import { git, STEP } from './bisect.ts';
 import { buildProject, cleanProject, type UsersProject } from './project.ts';
@@ -17,6 +18,7 @@ export interface UsersStep {
   readonly bundle: string;
   readonly system: string;
   readonly runsMax: number;
+  readonly forMs?: number | undefined;
   /** Each step adds its commit to this file. The first is the bad revision. */
   readonly testedFile: string;
 }
@@ -41,7 +43,8 @@ export function readTested(file: string): TestedCommit[] {
 async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<Omit<TestedCommit, 'commit'>> {
   const bundle = readBundle(step.bundle);
   const sought = bad?.measured?.sought ?? soughtIn(bundle);
-  const runner = { ...oneByOne(runPlan), runs: step.runsMax };
+  const runner = { ...oneByOne(runPlan), runs: step.runsMax, forMs: step.forMs };
+  const endsAtMs = endOf(runner);
   const { runs, passed, others, failure } = await retest(
     { plan: bundle.plan, sought, measured: bad?.measured },
     runner,
@@ -51,7 +54,7 @@ async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<O
   if (failure === undefined)
     return { outcome: passed >= Math.max(1, others.length) ? 'passes' : 'skip', ...counts, failing: [] };
   if (bad !== undefined) return { outcome: 'fails', ...counts, failing: [failure.number] };
-  const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner);
+  const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner, endsAtMs);
   const { signature } = measured.sought;
   return { outcome: 'fails', runs: measured.runs, passed: passes, failing: measured.failing, signature, measured };
 }

@@ -148,6 +148,10 @@ export const policySchema = z.strictObject({
     .union([WORDS, z.literal(false)], { error: 'is neither a folder nor false' })
     .optional()
     .describe('the folder of the stored failures to retest, or false; default: corpus, if it exists'),
+  corpus_time: duration
+    .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
+    .optional()
+    .describe('the limit of real time for the retest of each stored failure; default: 15m'),
   waivers: z.array(waiver).default([]),
   waived_max: fraction.default(0.75).describe('the share of runs that may end in a waived or accepted failure'),
   accepted: z

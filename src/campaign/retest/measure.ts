@@ -5,38 +5,22 @@ import { systemOf } from '../../engine/systems/known.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import type { RunPlanFunction } from '../worker-protocol.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { sitesIn } from './moved-sites.ts';
 import { follows, isRepeatable } from './repetition.ts';
+import { endOf, type Runner, resultsOf } from './runner.ts';
 import { SOUGHT, type Sought, soughtFinding, soughtOf } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
 const MEASURED_RUNS = 20;
-/** Each rewrite gets so many runs. */
+/** More would hardly shorten a retest. */
+const FAILURES_ENOUGH = 7;
+/** Each rewrite gets at most so many runs. */
 const TRIAL_RUNS = 8;
+/** The rest of the time is for the measurement. */
+const TRIALS_SHARE = 0.6;
 /** Trials have variations of their own, because the best of several trials overstates its rate. */
 const FIRST_OF_TRIALS = 100_000;
-
-/** Runs plans, in any order, and gives the results in the order of the plans. */
-export type Execute = (plans: readonly RunPlan[]) => Promise<readonly RunResult[]>;
-
-export interface Runner {
-  readonly execute: Execute;
-  /** How many plans can run at once. The answers do not depend on it. */
-  readonly width: number;
-  /** What the user has given as `--runs`. */
-  readonly runs?: number | undefined;
-  say?(progress: string): void;
-}
-
-/** Runs the plans in this process. */
-export function oneByOne(runPlan: RunPlanFunction): Runner {
-  const execute: Execute = async (plans) => {
-    const results: RunResult[] = [];
-    for (const plan of plans) results.push((await runPlan(plan, { recording: false })).result);
-    return results;
-  };
-  return { execute, width: 1 };
-}
 
 export const MEASUREMENT = z
   .strictObject({
@@ -46,6 +30,8 @@ export const MEASUREMENT = z
     runs: z.int().min(1),
     /** The numbers of the variations that failed. */
     failing: z.array(z.int().min(1)),
+    /** For a plan with crash points: all sites that its runs have passed. */
+    sites: z.record(z.string(), z.string()).optional(),
     plan: z.unknown(),
   })
   .refine(({ runs, failing }) => failing.length <= runs, 'has more failing variations than runs');
@@ -62,28 +48,53 @@ export function firedIn({ plan, faultsFired }: RunResult): Set<string> {
   return new Set(plan.faults.filter(({ label }) => faultsFired.includes(label)).map(triggerName));
 }
 
-const variations = (plan: RunPlan, first: number, count: number): RunPlan[] =>
-  Array.from({ length: count }, (_, at) => variationOf(plan, first + at));
+interface Sampling {
+  readonly sought: Sought;
+  readonly runner: Runner;
+  readonly endsAtMs: number;
+}
 
-async function improve(given: RunPlan, sought: Sought, runner: Runner): Promise<RunPlan> {
+/** Runs variations until `isEnough` holds, or the time ends. */
+async function sample(
+  plan: RunPlan,
+  numbers: readonly number[],
+  { sought, runner, endsAtMs }: Sampling,
+  isEnough: (failed: number, runs: number) => boolean,
+) {
+  const results: RunResult[] = [];
+  const failing: number[] = [];
+  for await (const [number, result] of resultsOf(numbers, (each) => variationOf(plan, each), runner, endsAtMs)) {
+    results.push(result);
+    if (soughtFinding(result, sought)) failing.push(number);
+    if (isEnough(failing.length, results.length)) break;
+  }
+  return { results, failing, passed: results.filter(({ verdict }) => verdict === 'passed').length };
+}
+
+const numbersFrom = (first: number, count: number): number[] => Array.from({ length: count }, (_, at) => first + at);
+
+/** A trial ends halfway if none of its runs has failed, or all have. */
+const isClear = (failed: number, runs: number): boolean =>
+  2 * failed > TRIAL_RUNS || (2 * runs === TRIAL_RUNS && (failed === 0 || failed === runs));
+
+async function improve(given: RunPlan, sampling: Sampling): Promise<RunPlan> {
+  const { sought, runner, endsAtMs } = sampling;
   const rewrites = rewritesOf(given, hasWorkload(given));
   if (rewrites.every(({ apply }) => apply(given, sought) === undefined)) return given;
-  const runs = Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS);
+  const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
   const trial = async (plan: RunPlan, words: string) => {
-    const results = await runner.execute(variations(plan, FIRST_OF_TRIALS, runs));
-    const failed = results.filter((result) => soughtFinding(result, sought)).length;
-    const passed = results.filter(({ verdict }) => verdict === 'passed').length;
-    runner.say?.(`the plan ${words}: ${failed} of ${runs} variations fail`);
-    return { plan, failed, spoiled: runs - failed - passed };
+    const { results, failing, passed } = await sample(plan, numbers, sampling, isClear);
+    runner.say?.(`the plan ${words}: ${failing.length} of ${results.length} variations fail`);
+    const isMostlyValid = 2 * (failing.length + passed) > results.length;
+    return { plan, rate: failing.length / Math.max(1, results.length), isMostlyValid };
   };
   let best = await trial(given, 'as it is');
   for (const { apply, words, onlyAdds } of rewrites) {
-    if (2 * best.failed > runs) break;
+    if (best.rate > 0.5 || Date.now() >= endsAtMs) break;
     const plan = apply(best.plan, sought);
     if (plan === undefined) continue;
     const tried = await trial(plan, words);
-    const isNoWorse = onlyAdds && tried.failed === best.failed && tried.spoiled <= best.spoiled;
-    if (tried.failed > best.failed || isNoWorse) best = tried;
+    if (tried.rate > best.rate || (onlyAdds && tried.rate === best.rate && tried.isMostlyValid)) best = tried;
   }
   return best.plan;
 }
@@ -103,14 +114,18 @@ function withoutIdleFaults({ plan, faultsFired }: RunResult): RunPlan {
 }
 
 /** `failed` is a run that has the failure. */
-export async function measure(failed: RunResult, given: Sought, runner: Runner) {
+export async function measure(failed: RunResult, given: Sought, runner: Runner, endsAtMs = endOf(runner)) {
   const sought = soughtOf(soughtFinding(failed, given)!);
-  const plan = await improve(withoutIdleFaults(failed), sought, runner);
-  const runs = runner.runs ?? MEASURED_RUNS;
-  const results = await runner.execute(variations(plan, 1, runs));
-  const failing = results.flatMap((result, at) => (soughtFinding(result, sought) ? [at + 1] : []));
+  const trialsEndAtMs = Date.now() + TRIALS_SHARE * (endsAtMs - Date.now());
+  const plan = await improve(withoutIdleFaults(failed), { sought, runner, endsAtMs: trialsEndAtMs });
+  const numbers = numbersFrom(1, runner.runs ?? MEASURED_RUNS);
+  const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
+  const { results, failing, passed } = await sample(plan, numbers, { sought, runner, endsAtMs }, isEnough);
+  const runs = results.length;
+  if (runs === 0) throw new UserError('the time ended before a variation of the plan was measured', 'raise --for');
   const fired = (failing.length === 0 ? [failed] : failing.map((number) => results[number - 1]!)).map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
-  const measurement: Measurement = { sought, trigger, runs, failing, plan };
-  return { measurement, passed: results.filter(({ verdict }) => verdict === 'passed').length };
+  const sites = plan.faults.some(isAtSite) ? sitesIn([failed, ...results]) : undefined;
+  const measurement: Measurement = { sought, trigger, runs, failing, sites, plan };
+  return { measurement, passed };
 }

@@ -1,10 +1,13 @@
 /** Answers whether a stored failure is fixed in the present build. `replay`, `corpus run`, the gate and `bisect` all ask here. */
+import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../engine/systems/known.ts';
 import { isAtSite, timeOfHit } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
 import { signatureOf } from '../signature.ts';
-import { firedIn, hasWorkload, type Measurement, type Runner, triggerName } from './measure.ts';
+import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
+import { atMovedSites, movedSites, type Sites, sitesIn } from './moved-sites.ts';
+import { endOf, type Runner, resultsOf } from './runner.ts';
 import { type Sought, soughtFinding } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
@@ -40,6 +43,9 @@ export interface Retest {
   readonly failure?: { readonly number: number; readonly result: RunResult };
   /** The runs that failed in another way, or were lost. */
   readonly others: readonly RunResult[];
+  readonly isOutOfTime?: boolean;
+  /** The words of the sites that have taken the place of stored ones. */
+  readonly movedTo: readonly string[];
 }
 
 /** The built-in models and Node web services run a stored plan once. */
@@ -64,47 +70,83 @@ function stemsOf({ plan, sought, measured }: StoredFailure): RunPlan[] {
 
 /** A run in which no fault took effect is inconclusive anyway. */
 function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
-  // A site of a Node program is named after the call before it, so a fix that adds a sync renames it.
-  if (systemOf(plan.system).environment === undefined) {
-    const atSites = measured?.plan.faults.filter(isAtSite).map(triggerName) ?? [];
-    return measured?.trigger.filter((name) => !atSites.includes(name)) ?? [];
-  }
+  if (measured !== undefined) return measured.trigger;
+  // A fix that adds a sync renames the sites of a Node program, and only a measurement can find them again.
+  if (systemOf(plan.system).environment === undefined) return [];
   const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
-  return measured?.trigger ?? hits.slice(-1).map(triggerName);
+  return hits.slice(-1).map(triggerName);
+}
+
+/** The runs of a retest so far. */
+class Tally {
+  moved: ReadonlyMap<string, string> = new Map();
+  private sites: Sites = {};
+  private runs = 0;
+  private readonly firedInPasses: Set<string>[] = [];
+  private readonly others: RunResult[] = [];
+  private readonly stored: StoredFailure;
+
+  constructor(stored: StoredFailure) {
+    this.stored = stored;
+  }
+
+  add(result: RunResult, isSought: boolean): void {
+    const { measured } = this.stored;
+    this.runs++;
+    if (result.verdict === 'passed') this.firedInPasses.push(firedIn(result));
+    if (!isSought && (result.verdict === 'failed' || isLost(result))) this.others.push(result);
+    if (measured?.sites === undefined) return;
+    this.sites = { ...this.sites, ...sitesIn([result]) };
+    this.moved = movedSites(measured.plan, measured.sites, this.sites);
+  }
+
+  /** If a stored site turns up after all, the passes at the one that took its place no longer count. */
+  get counts(): Omit<Retest, 'answer'> {
+    const { runs, others, moved, stored } = this;
+    const trigger = triggerOf(stored).map((name) => name.replace(/(?<= at ).+/, (site) => moved.get(site) ?? site));
+    const passed = this.firedInPasses.filter((fired) => trigger.every((name) => fired.has(name))).length;
+    return { runs, passed, others, before: stored.measured, movedTo: [...moved.values()].map((id) => this.sites[id]!) };
+  }
 }
 
 /** The stored plan comes first, and then the variations that failed before. */
-async function* runsOf(stored: StoredFailure, runner: Runner, own: RunResult | undefined) {
+async function* runsOf(stored: StoredFailure, tally: Tally, runner: Runner, endsAtMs: number, own?: RunResult) {
   const { plan, measured } = stored;
-  yield { number: 0, result: own ?? (await runner.execute([plan]))[0]! };
+  yield* own === undefined ? resultsOf([0], () => plan, runner, endsAtMs) : [[0, own] as const];
   const runsMax = runner.runs ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
   const numbers = [...new Set([0, ...(measured?.failing ?? []), ...Array(runsMax).keys()])].slice(1, runsMax);
   const stems = stemsOf(stored);
-  if (numbers.length > 0)
+  const planOf = (number: number): RunPlan =>
+    variationOf(atMovedSites(stems[number % stems.length]!, tally.moved), number);
+  if (numbers.length > 0 && Date.now() < endsAtMs)
     runner.say?.(`the plan itself does not have the failure; trying up to ${numbers.length} variations`);
-  while (numbers.length > 0) {
-    const batch = numbers.splice(0, runner.width);
-    const results = await runner.execute(batch.map((number) => variationOf(stems[number % stems.length]!, number)));
-    yield* batch.map((number, at) => ({ number, result: results[at]! }));
+  while (numbers.length > 0 && Date.now() < endsAtMs) {
+    const { moved } = tally;
+    for await (const run of resultsOf([...numbers], planOf, runner, endsAtMs)) {
+      numbers.shift();
+      yield run;
+      // The rest of the batch has the former sites. It runs again, so that the answer does not depend on the jobs.
+      if (!isDeepStrictEqual(moved, tally.moved)) break;
+    }
   }
 }
 
 /** `own` is the result of the stored plan in this build, if it has run already. */
 export async function retest(stored: StoredFailure, runner: Runner, own?: RunResult): Promise<Retest> {
-  const before = stored.measured;
-  const trigger = triggerOf(stored);
-  const tally = { runs: 0, passed: 0, others: [] as RunResult[], before };
-  for await (const run of runsOf(stored, runner, own)) {
-    const { result } = run;
-    tally.runs++;
-    if (soughtFinding(result, before?.sought ?? stored.sought)) return { ...tally, answer: 'fails', failure: run };
-    const fired = firedIn(result);
-    if (result.verdict === 'passed' && trigger.every((name) => fired.has(name))) tally.passed++;
-    if (result.verdict === 'failed' || isLost(result)) tally.others.push(result);
-    if (before && tally.passed >= PASSES_MIN && missChance(before, tally.passed) <= MISS_CHANCE_WANTED) break;
-    if (isLost(result) || (tally.passed === 0 && tally.runs >= (runner.runs ?? RUNS_USUAL))) break;
+  const endsAtMs = endOf(runner);
+  const tally = new Tally(stored);
+  for await (const [number, result] of runsOf(stored, tally, runner, endsAtMs, own)) {
+    const isSought = soughtFinding(result, stored.measured?.sought ?? stored.sought) !== undefined;
+    tally.add(result, isSought);
+    const { counts } = tally;
+    if (isSought) return { ...counts, answer: 'fails', failure: { number, result } };
+    const { before, passed, runs } = counts;
+    const isSure = before && passed >= PASSES_MIN && missChance(before, passed) <= MISS_CHANCE_WANTED;
+    if (isSure || isLost(result) || (passed === 0 && runs >= (runner.runs ?? RUNS_USUAL))) break;
   }
-  return { ...tally, answer: answerOf(tally) };
+  // A slow machine must not make a pass of fewer runs.
+  if (Date.now() >= endsAtMs) return { ...tally.counts, answer: 'unsure', isOutOfTime: true };
+  return { ...tally.counts, answer: answerOf(tally.counts) };
 }
 
 function answerOf({ passed, others, before }: Omit<Retest, 'answer'>): Retest['answer'] {
@@ -117,9 +159,10 @@ function answerOf({ passed, others, before }: Omit<Retest, 'answer'>): Retest['a
 
 const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
 
-export function retestText({ answer, runs, passed, before, failure, others }: Retest): string {
+export function retestText({ answer, runs, passed, before, failure, others, isOutOfTime, movedTo }: Retest): string {
   if (failure !== undefined)
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
+  if (isOutOfTime) return `inconclusive: its time limit ended the retest after ${runsText(runs)} without the failure`;
   if (answer === 'not-reached')
     return `inconclusive: the trigger is no longer reached, since none of ${runsText(runs)} passed with the faults that the failure needs`;
   const rate =
@@ -128,7 +171,8 @@ export function retestText({ answer, runs, passed, before, failure, others }: Re
       : `, where ${before.failing.length} of ${before.runs} failed before`;
   const apart =
     others.length === 0 ? '' : `; ${others.length} more ended otherwise, the first with ${signatureOf(others[0]!)}`;
-  const counts = `it reached the trigger in ${runsText(passed)} and failed in none${rate}${apart}`;
+  const moved = movedTo.map((words) => `; a crash point that is gone was tried at the ${words}`).join('');
+  const counts = `it reached the trigger in ${runsText(passed)} and failed in none${rate}${apart}${moved}`;
   return answer === 'unsure' ? `inconclusive: ${counts}; that does not rule the bug out` : counts;
 }
 

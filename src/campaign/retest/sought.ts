@@ -30,15 +30,16 @@ export function soughtIn({ expected, failure }: BundleContent): Sought {
 }
 
 /** Lines move, and the sources may be in another folder. */
-const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
+export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
 
-const isOfWatch = ({ signature = '' }: Sought): boolean => signature.includes(' @ watch ');
+/** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
+const mayBeLoss = ({ property, signature = '', circumstance = 'across' }: Sought): boolean =>
+  property === 'INV-WORKLOAD' && circumstance.startsWith('across') && !/ @ (watch |rejected write)/.test(signature);
 
 function isAlike(found: Sought, sought: Sought): boolean {
   if (found.property !== sought.property) return false;
   if (sought.signature === undefined) return true;
-  // One lost write can show as several of a workload's anomalies.
-  if (found.property === 'INV-WORKLOAD') return isOfWatch(found) === isOfWatch(sought);
+  if (mayBeLoss(found) && mayBeLoss(sought)) return true;
   if (found.function !== undefined && sought.function !== undefined) return found.function === sought.function;
   return withoutLines(found.signature) === withoutLines(sought.signature);
 }

@@ -1,12 +1,13 @@
 /** On another build a plan is another run. Variations imitate that, and rewrites make a plan depend less on one run. */
 
-import { EVERYBODY } from '../../faults/script.ts';
+import { EVERYBODY, following, REACHER } from '../../faults/script.ts';
+import { STRUCK_MARK } from '../../faults/triggers.ts';
 import { isAtSite, timeOfHit } from '../../plan/crash-points.ts';
-import type { FaultPlan, RunPlan, Target, Trigger } from '../../plan/plan.ts';
+import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
-import { MS } from '../../sim/time.ts';
+import { MS, type Us } from '../../sim/time.ts';
 import { atItsTime } from '../shrink/hits.ts';
-import { follows, isRepeatable, repeated, withPowerLoss } from './repetition.ts';
+import { follows, inBursts, isRepeatable, nodesOf, repeated, withPowerLoss } from './repetition.ts';
 import type { Sought } from './sought.ts';
 
 const SHIFTS_US = [MS, 10 * MS, 100 * MS];
@@ -27,6 +28,15 @@ export function variationOf(plan: RunPlan, number: number): RunPlan {
     faults: plan.faults.map((fault) => ({ ...fault, trigger: moved(fault.trigger) })),
     faultPhaseUs: plan.faultPhaseUs + shiftUs,
   };
+}
+
+/** Whether a retest has made this plan from `stem`. */
+export function isVariationOf(plan: RunPlan, stem: RunPlan): boolean {
+  const number = /^variation-(\d+)$/.exec(plan.derived ?? '')?.[1];
+  const labelsOf = ({ system, faults }: RunPlan): string => [system, ...faults.map(({ label }) => label)].join();
+  return (
+    number !== undefined && variationOf(stem, Number(number)).seed === plan.seed && labelsOf(plan) === labelsOf(stem)
+  );
 }
 
 export interface Rewrite {
@@ -52,21 +62,29 @@ function withLastHits(plan: RunPlan, count: number): RunPlan | undefined {
   return isAwaited ? undefined : { ...plan, faults: [...others, ...kept] };
 }
 
-/** The faults of the node that is hit first go to the node with this role. */
+/** The faults of the node that is hit first go to the node with this role. Later ones stay with it when it loses the role. */
 function onRole(plan: RunPlan, role: 'primary' | 'backup'): RunPlan | undefined {
-  const { replicaCount } = plan.cluster;
+  const nodes = nodesOf(plan);
   const hostOf = (fault: FaultPlan): number | undefined => {
     const hosts = fault.target.kind === 'hosts' && isRepeatable(fault) ? fault.target.hosts : [];
-    return hosts.length === 1 && hosts[0]! < replicaCount ? hosts[0] : undefined;
+    return hosts.length === 1 ? nodes.find((node) => node === hosts[0]) : undefined;
   };
-  const first = plan.faults.map(hostOf).find((host) => host !== undefined);
-  if (first === undefined || replicaCount === 1) return undefined;
-  const target: Target = { kind: 'role', role, index: 0 };
-  return { ...plan, faults: plan.faults.map((fault) => (hostOf(fault) === first ? { ...fault, target } : fault)) };
+  const startOf = ({ trigger }: FaultPlan): Us => (trigger.kind === 'at' ? trigger.atUs : Number.MAX_SAFE_INTEGER);
+  const onOneNode = plan.faults.filter((fault) => hostOf(fault) !== undefined);
+  const [first] = onOneNode.sort((one, other) => startOf(one) - startOf(other));
+  if (first === undefined || nodes.length === 1) return undefined;
+  const aimed = (fault: FaultPlan): FaultPlan => {
+    const { trigger } = fault;
+    if (fault !== first && trigger.kind === 'at')
+      return { ...fault, trigger: following(first.label, trigger.atUs - startOf(first)), target: REACHER };
+    if (trigger.kind === 'on' && trigger.mark === STRUCK_MARK + first.label) return { ...fault, target: REACHER };
+    const onAnyNode = trigger.kind === 'on' && trigger.host === hostOf(first) ? { ...trigger, host: -1 } : trigger;
+    return { ...fault, trigger: onAnyNode, target: { kind: 'role', role, index: 0 } };
+  };
+  return { ...plan, faults: plan.faults.map((fault) => (hostOf(fault) === hostOf(first) ? aimed(fault) : fault)) };
 }
 
 const RANDOM_FATES: Rewrite = { words: 'with random fates of unsynced writes', apply: withoutDecisions };
-const REPETITION: Rewrite = { words: 'with its faults repeated', onlyAdds: true, apply: repeated };
 
 const REWRITES: readonly Rewrite[] = [
   RANDOM_FATES,
@@ -75,8 +93,9 @@ const REWRITES: readonly Rewrite[] = [
   { words: 'aimed at the leader', apply: (plan) => onRole(plan, 'primary') },
   { words: 'aimed at a follower', apply: (plan) => onRole(plan, 'backup') },
   { words: 'with a further power loss', onlyAdds: true, apply: withPowerLoss },
-  REPETITION,
-  REPETITION,
+  { words: 'with its faults inside bursts of writes', apply: inBursts },
+  { words: 'with its faults repeated on each node', onlyAdds: true, apply: (plan) => repeated(plan, 4, true) },
+  { words: 'with its faults repeated once more', apply: (plan) => repeated(plan, 2, false) },
 ];
 
 /** A scenario's operator and a user's own clients expect certain faults. Only a workload goes on through any. */

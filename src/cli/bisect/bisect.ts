@@ -17,6 +17,7 @@ const RUNS_DEFAULT = 30;
 
 export interface BisectCommandOptions extends ProjectOptions {
   readonly runs?: number | undefined;
+  readonly forMs?: number | undefined;
   readonly bundle: string;
   readonly good: string;
   readonly bad: string;
@@ -74,13 +75,14 @@ function stepOf(
       bundle: resolve(options.bundle),
       system: plan.system,
       runsMax: options.runs ?? RUNS_DEFAULT,
+      forMs: options.forMs,
       testedFile: join(folder, 'tested.json'),
     };
   }
-  if ((options.build ?? options.runs ?? options.copy) !== undefined)
+  if ((options.build ?? options.runs ?? options.forMs ?? options.copy) !== undefined)
     throw new UserError(
       `${options.bundle} is of the built-in model ${plan.system}, whose commits are those of firedrill`,
-      'leave out --build, --copy and --runs, or name a bundle of your own system',
+      'leave out --build, --copy, --for and --runs, or name a bundle of your own system',
     );
   const planFile = join(folder, 'plan.json');
   writeFileSync(planFile, planText(readBundle(options.bundle).plan));

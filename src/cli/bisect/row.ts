@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import { readRuns } from '../argument-values.ts';
+import { readFor, readRuns } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { BisectCommandOptions } from './bisect.ts';
 
@@ -18,6 +18,7 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
     value('config', 'module that exports your own systems (default: firedrill.config.* of the project)'),
     value('copy', 'files and folders of your checkout that each commit gets before its build, with commas between'),
     value('runs', 'the most runs of your own system at each commit (default: 30)'),
+    value('for', 'the limit of real time for the runs of your own system at each commit (default: 15m)'),
     JSON_FLAG,
   ],
   examples: [['$0 bisect reports/runs/b.json --good v0.1.0 --build make', 'prints the first bad commit']],
@@ -41,6 +42,7 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
       config: text(values, 'config'),
       copy: text(values, 'copy')?.split(','),
       runs: readRuns(text(values, 'runs')),
+      forMs: readFor(text(values, 'for')),
       json: isSet(values, 'json'),
     };
     return { name: 'bisect', options };

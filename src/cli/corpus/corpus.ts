@@ -11,12 +11,14 @@ import {
   keepEntry,
   needsOf,
   readCorpus,
+  readEntry,
 } from '../../campaign/corpus.ts';
 import { type CorpusVerdict, runCorpus } from '../../campaign/corpus-replay.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { measure, type Runner } from '../../campaign/retest/measure.ts';
+import { measure } from '../../campaign/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/retest/retest.ts';
+import { endOf, type Limits, type Runner } from '../../campaign/retest/runner.ts';
 import { soughtIn } from '../../campaign/retest/sought.ts';
 import { siteOf } from '../../campaign/signature.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
@@ -30,7 +32,7 @@ import { EXIT, worstExit } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 
-export interface CorpusOptions {
+export interface CorpusOptions extends Limits {
   readonly action: 'add' | 'list' | 'run';
   /** Only for `add`. */
   readonly bundle: string | null;
@@ -39,7 +41,6 @@ export interface CorpusOptions {
   readonly folder: string;
   /** null: as many as there are cores. */
   readonly jobs: number | null;
-  readonly runs?: number | undefined;
   readonly json: boolean;
 }
 
@@ -55,9 +56,10 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
   const width = options.jobs ?? availableParallelism();
   const pool = new Pool({ jobs: width, worker: engine.worker, watchdogMs: engine.watchdogMs });
   const runner: Runner = {
-    execute: async (plans) => (await pool.run(plans)).map(({ result }) => result),
+    execute: async (plans, endsAtMs) => (await pool.run(plans, endsAtMs)).map(({ result }) => result),
     width,
     runs: options.runs,
+    forMs: options.forMs,
     say: (text) => out.stderr(`corpus: ${text}\n`),
   };
   try {
@@ -71,11 +73,14 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
 async function measuredEntry(bundle: BundleContent, result: RunResult, options: CorpusOptions, runner: Runner) {
   const entry = entryOf(bundle, result, options);
   const { plan, property } = entry;
-  if (entry.expect === 'fails' || !isRetested(plan) || existsSync(join(options.folder, entryName(entry)))) return entry;
+  const path = join(options.folder, entryName(entry));
+  if (entry.expect === 'fails' || !isRetested(plan) || (existsSync(path) && readEntry(path).measured)) return entry;
   const sought = result.verdict === 'failed' ? { property } : soughtIn(bundle);
-  const { failure } = await retest({ plan, sought }, runner, result);
+  const endsAtMs = endOf(runner);
+  const { failure, isOutOfTime } = await retest({ plan, sought }, runner, result);
+  if (isOutOfTime) throw new UserError('the time ended before a variation of the plan failed', 'raise --for');
   if (failure === undefined) return entry;
-  return { ...entry, measured: (await measure(failure.result, sought, runner)).measurement };
+  return { ...entry, measured: (await measure(failure.result, sought, runner, endsAtMs)).measurement };
 }
 
 function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunResult): string[] {
@@ -218,16 +223,19 @@ async function replayAll(options: CorpusOptions, out: CommandOutput, runner: Run
 const NO_LONGER_APPLIES =
   'Its faults no longer find what they waited for, so it tests nothing. If your fix has removed that step, delete the file.';
 
+const replayLines = (bundle: string | undefined): string[] =>
+  bundle === undefined ? [] : [`  ${firedrill()} replay ${targetWords(bundle)}`];
+
 function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): string[] {
   const off = verdicts.filter(({ outcome }) => outcome !== 'kept');
   const lines = off.flatMap(({ name, expect, signature, outcome, instead, retest: tested, bundle }) => [
     `${name}: ${outcome === 'lost' ? 'lost' : `must ${expect === 'passes' ? 'pass' : 'fail'}`} (${signature}), ${instead}`,
     `  ${kept.find((each) => each.name === name)?.entry.note ?? ''}`,
-    ...(bundle === undefined ? [] : [`  ${firedrill()} replay ${targetWords(bundle)}`]),
+    ...replayLines(bundle),
     ...(instead.endsWith('vacuous') || tested?.answer === 'not-reached' ? [`  ${NO_LONGER_APPLIES}`] : []),
   ]);
-  const passes = verdicts.flatMap((each) =>
-    each.outcome === 'kept' && each.retest ? [`${each.name}: ${each.retest.text}`] : [],
+  const passes = verdicts.flatMap(({ name, outcome, retest: tested, bundle }) =>
+    outcome === 'kept' && tested ? [`${name}: ${tested.text}`, ...replayLines(bundle)] : [],
   );
   return [...passes, ...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as expected`];
 }

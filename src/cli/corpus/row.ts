@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import { readJobs, readRuns } from '../argument-values.ts';
+import { readFor, readJobs, readRuns } from '../argument-values.ts';
 import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { CorpusOptions } from './corpus.ts';
 
@@ -17,7 +17,8 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     value('note', 'for add: one line on what went wrong (not needed for a mutant)'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
     value('corpus', 'folder of the entries (default: corpus)'),
-    value('runs', 'for add: the variations to measure (default: 20); for run: the most runs of an entry'),
+    value('runs', 'for add: the variations to measure (default: up to 20); for run: the most runs of an entry'),
+    value('for', 'the limit of real time for the variations of each entry (default: 15m)'),
     value('jobs', 'worker processes (default: one for each core)'),
     JSON_FLAG,
   ],
@@ -62,6 +63,7 @@ function readCorpusOptions(values: Record<string, unknown>): CorpusOptions {
     folder: text(values, 'corpus') ?? 'corpus',
     jobs: readJobs(text(values, 'jobs')),
     runs: readRuns(text(values, 'runs')),
+    forMs: readFor(text(values, 'for')),
     json: isSet(values, 'json'),
   };
 }

@@ -1,6 +1,6 @@
 import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { readJobs, readSeeds, readTimeUs } from '../argument-values.ts';
+import { readFor, readJobs, readSeeds } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { FuzzOptions } from './options.ts';
 
@@ -23,7 +23,6 @@ export const STRATEGY_NAMES = [
 
 /** What a long night on many machines may ask for. */
 const SEED_COUNT_MAX = 1_000_000_000;
-const FOR_MS_MIN = 1_000;
 
 /** `firedrill fuzz`: its help, its options, and how they are read. */
 export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }> = {
@@ -100,7 +99,7 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
     profile: text(values, 'profile'),
     seeds,
     ...(text(values, 'only') !== undefined && { only: text(values, 'only') as FuzzOptions['only'] }),
-    forMs: forText === undefined ? null : readFor(forText),
+    forMs: readFor(forText) ?? null,
     jobs: readJobs(text(values, 'jobs')),
     db: text(values, 'db') ?? `${reports}/campaigns.db`,
     resume: isSet(values, 'resume'),
@@ -115,12 +114,6 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
     corpus: text(values, 'corpus') ?? null,
     keep: readKeep(text(values, 'keep')),
   };
-}
-
-function readFor(given: string): number {
-  const ms = Math.floor(readTimeUs('--for', given)! / 1_000);
-  if (ms >= FOR_MS_MIN) return ms;
-  throw new UserError(`--for ${given} is too short`, 'give at least a second, such as --for 30m');
 }
 
 function readKeep(name: string | undefined): string | null {

@@ -16,7 +16,7 @@ export interface GatedCorpus {
 }
 
 export async function retestCorpus(
-  { corpus, upgrade }: GateInputs,
+  { corpus, upgrade, policy }: GateInputs,
   systems: ReadonlySet<string>,
   pool: Pool,
   width: number,
@@ -25,13 +25,14 @@ export async function retestCorpus(
     plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
       ? onRelease(plan, upgrade.to)
       : plan;
-  const execute = async (plans: readonly RunPlan[]) =>
-    (await pool.run(plans.map(onCandidate))).map(({ result }) => result);
+  const execute = async (plans: readonly RunPlan[], endsAtMs?: number) =>
+    (await pool.run(plans.map(onCandidate), endsAtMs)).map(({ result }) => result);
+  const forMs = policy.corpus_time && policy.corpus_time / 1_000;
   const gated: GatedCorpus = { lines: [], reasons: [], failing: [] };
   for (const { name, entry } of corpus) {
     if (entry.expect !== 'passes' || !systems.has(entry.plan.system) || !isRetested(entry.plan)) continue;
     checkPlanNames(entry.plan, `${name}: plan`);
-    const tested = await retest(storedFailure(entry), { execute, width });
+    const tested = await retest(storedFailure(entry), { execute, width, forMs });
     const text = `corpus entry ${name}: ${retestText(tested)}`;
     if (tested.answer === 'passes' || tested.answer === 'fails') gated.lines.push(text);
     else gated.reasons.push({ rule: 'verdict-not-allowed', text, replay: null });

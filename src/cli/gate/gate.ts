@@ -29,6 +29,7 @@ import { canaryLines, foundText, withPlace } from './canaries.ts';
 import { type GateCoverage, withCoverage } from './code-coverage.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
+import { failsFor, lastGateIn } from './news.ts';
 import type { CanaryRow } from './own-canaries.ts';
 import { type OwnCode, ownCode } from './own-code.ts';
 import { gateModel, writeGateReports } from './report.ts';
@@ -104,7 +105,7 @@ function findPolicy({ out, accepted }: GateOptions): string {
 async function judge(
   options: GateOptions,
   out: CommandOutput,
-  { context, inputs, accepted, builds }: Awaited<ReturnType<typeof prepare>>,
+  { context, inputs, accepted, builds, last }: Awaited<ReturnType<typeof prepare>>,
   surroundings: GateContext,
 ): Promise<number> {
   const { engine } = context;
@@ -154,7 +155,7 @@ async function judge(
     startedAt: surroundings.startedAt,
     wallSeconds: Math.round((performance.now() - startedMs) / 100) / 10,
   };
-  const model = await gateModel({ inputs, ledger, canaries: ran.canaries.map(withPlace), verdict, reasons }, context);
+  const model = await gateModel({ inputs, ledger, canaries: ran.canaries.map(withPlace), verdict, reasons, last });
   const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
   const searches = races.length > 0 && { races: races.flatMap(reportLines) };
   const compared = ran.upgrade && { upgrade: ran.upgrade.lines };
@@ -169,7 +170,8 @@ async function prepare(options: GateOptions, engine: Engine, pages: ScenarioPage
     const accepted = acceptedOf(options, inputs);
     // What cannot be written must be known before hours of runs.
     checkFolder(options.out);
-    return { context, inputs, accepted, builds: await buildsOf(inputs.upgrade, engine) };
+    const last = lastGateIn(options.out) ?? accepted;
+    return { context, inputs, accepted, last, builds: await buildsOf(inputs.upgrade, engine) };
   } finally {
     withdrawAttestation(options.out, options.accepted);
   }
@@ -253,7 +255,8 @@ function exitOf(reasons: readonly GateReason[]): number {
 
 function reasonLines({ rule, text, replay }: GateReason, { signatures }: ReportModel): string[] {
   const detail = signatures.find((each) => each.detail?.run.replay === replay)?.detail;
-  const below = [detail && headlineWithNode(detail), replay].filter(Boolean);
+  const row = signatures.find((each) => failsFor([{ rule, text }], each));
+  const below = [detail && headlineWithNode(detail), replay, row?.note].filter(Boolean);
   return [`  ${rule}: ${text}`, ...below.map((line) => `    ${line}`)];
 }
 

@@ -9,10 +9,11 @@ import { junitReport } from '../../report/export/junit.ts';
 import { markdownReport } from '../../report/export/markdown.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
-import type { ReportContext } from '../report/context.ts';
 import { htmlReport } from '../report/html.ts';
+import type { Attestation } from './attestation.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
+import { failsFor, withNews } from './news.ts';
 
 export interface GateParts {
   readonly inputs: GateInputs;
@@ -20,10 +21,11 @@ export interface GateParts {
   readonly canaries: readonly MutantFate[];
   readonly verdict: 'passed' | 'failed';
   readonly reasons: readonly GateReason[];
+  readonly last: Attestation | null;
 }
 
 /** The report of a gate. */
-export async function gateModel(parts: GateParts, _context: ReportContext): Promise<ReportModel> {
+export async function gateModel(parts: GateParts): Promise<ReportModel> {
   const { inputs, ledger, canaries, verdict, reasons } = parts;
   const { cited, policy, config } = inputs;
   const features = ledger.featureCount();
@@ -50,6 +52,7 @@ export async function gateModel(parts: GateParts, _context: ReportContext): Prom
       .map((waiver) => waiverNote(waiver, 'waived'))
       .join('; ');
   const signatures = model.signatures.map((row) => {
+    if (failsFor(reasons, row)) return withNews(row, inputs.corpus, parts.last);
     const note = noteOf(row.signature) || (row.unexpected ? '' : (ledger.notes.get(row.signature) ?? ''));
     return note === '' ? row : { ...row, known: true, note };
   });

@@ -140,7 +140,7 @@ function searchesOf({ drawn, systems, from, planOf }: DrawnOptions): Search[] {
   );
 }
 
-/** Runs the searches in turns, and returns how many seeds of each have run. */
+/** Runs the searches in turns, and returns how many seeds each has run at least. */
 export async function runDrawn(
   options: DrawnOptions,
   execute: (plans: readonly RunPlan[]) => Promise<readonly (Outcome | undefined)[]>,
@@ -149,27 +149,29 @@ export async function runDrawn(
   const searches = searchesOf(options);
   const beganMs = performance.now();
   const endsMs = beganMs + (time ?? 0) / 1_000;
+  const counts = searches.map(() => 0);
   let done = 0;
   while (seeds === undefined ? performance.now() < endsMs : done < seeds) {
-    // A turn cannot be cut short, so it gets only the seeds that fit into half of the time that is left.
+    // A batch cannot be cut short, so a turn gets only the seeds that fit into half of the time that is left.
     const fitting = Math.floor((done * (endsMs - performance.now())) / (2 * (performance.now() - beganMs + 1)));
     done =
       seeds === undefined
         ? done + Math.max(options.jobs, Math.min(done, fitting, GENERATION))
         : Math.min(seeds, done + GENERATION);
-    for (const search of searches)
+    for (const [place, search] of searches.entries())
       await runSearch(search, {
         width: () => 1,
         batch: () => GENERATION,
         seedsMax: done,
-        isOver: () => false,
+        isOver: () => seeds === undefined && counts[place]! > 0 && performance.now() >= endsMs,
         async run(slots) {
+          counts[place]! += slots.filter(({ derived }) => derived === undefined).length;
           const outcomes = await execute(slots.map((slot) => search.planOf(slot)));
           for (const [at, outcome] of outcomes.entries()) if (outcome) search.report(slots[at]!, outcome);
         },
       });
   }
-  return done;
+  return Math.min(done, ...counts);
 }
 
 /** Runs plans; failures and one in fifty a second time from their serialised form, where a difference is told (R28). */

@@ -1,27 +1,31 @@
 /** A failure that another build does not show in one run may still be there. */
 import { basename, dirname, join } from 'node:path';
 import { type BundleContent, bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { readCorpus, usualCorpus } from '../../campaign/corpus.ts';
-import { oneByOne } from '../../campaign/retest/measure.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { isRetested, type Retest, retest, retestText } from '../../campaign/retest/retest.ts';
+import { type Limits, oneByOne } from '../../campaign/retest/runner.ts';
 import { soughtIn } from '../../campaign/retest/sought.ts';
+import { isVariationOf } from '../../campaign/retest/variations.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 
 export interface Retested extends Retest {
   /** The bundle of the variation that has failed. */
   readonly bundle?: string | undefined;
+  readonly advice?: readonly string[];
 }
 
-interface Replayed {
+interface Replayed extends Limits {
   readonly file: string;
   readonly bundle: BundleContent;
   readonly result: RunResult;
-  readonly runs: number | undefined;
 }
 
 /** A replay works without the corpus, and in a folder that cannot be written. */
@@ -35,19 +39,38 @@ function orWarn<Value>(out: CommandOutput, action: () => Value): Value | undefin
   }
 }
 
+function howToMeasure(file: string, { project }: BundleContent): string[] {
+  const isKnown = project !== undefined && project.commit !== UNKNOWN_COMMIT;
+  const origin = isKnown ? ` (commit ${project.commit}${project.dirty ? ', with uncommitted changes' : ''})` : '';
+  return [
+    'That does not show a fix, because the failure may be rare. To find out:',
+    `  1. Put back the build that has the bug${origin}.`,
+    `  2. ${firedrill()} corpus add ${targetWords(file)} --note "what went wrong"`,
+    `  3. Return to this build, and run: ${firedrill()} replay ${targetWords(file)}`,
+  ];
+}
+
 /** For a bundle of another build. Returns undefined where its replay is the whole answer. */
 export async function retestBundle(
-  { file, bundle, result, runs }: Replayed,
+  { file, bundle, result, runs, forMs }: Replayed,
   out: CommandOutput,
   engine: Engine,
 ): Promise<Retested | undefined> {
   const { plan, expected } = bundle;
   if (expected.verdict !== 'failed' || result.verdict === 'failed' || runs === 1 || !isRetested(plan)) return undefined;
   const kept = orWarn(out, () => readCorpus(usualCorpus(), true));
-  const measured = kept?.find(({ entry }) => planText(entry.plan) === planText(plan))?.entry.measured;
-  const runner = { ...oneByOne(await engine.runPlan()), runs, say: (text: string) => out.stderr(`replay: ${text}\n`) };
+  const measured = kept?.find(
+    ({ entry }) =>
+      entry.measured && (planText(entry.plan) === planText(plan) || isVariationOf(plan, entry.measured.plan)),
+  )?.entry.measured;
+  const runner = {
+    ...oneByOne(await engine.runPlan()),
+    runs,
+    forMs,
+    say: (text: string) => out.stderr(`replay: ${text}\n`),
+  };
   const tested = await retest({ plan, sought: soughtIn(bundle), measured }, runner, result);
-  if (tested.failure === undefined) return tested;
+  if (tested.failure === undefined) return measured ? tested : { ...tested, advice: howToMeasure(file, bundle) };
   const failed = tested.failure.result;
   const saved = orWarn(out, () => {
     const path = join(dirname(file), basename(bundlePath('', failed)));
@@ -60,9 +83,7 @@ export async function retestBundle(
 export function retestLines(tested: Retested): string[] {
   const lines = [`In this build: ${retestText(tested)}.`];
   if (tested.bundle !== undefined) lines.push(`That run is shown above, and saved as ${tested.bundle}`);
-  if (tested.answer === 'passes' && tested.before === undefined)
-    lines.push('`firedrill corpus add` measures that, if you run it on a build that has the bug.');
-  return lines;
+  return [...lines, ...(tested.advice ?? [])];
 }
 
 /** Undefined where passing runs cannot be compared with a measurement. */

@@ -1,0 +1,183 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { measure } from '../../src/campaign/retest/measure.ts';
+import { movedSites } from '../../src/campaign/retest/moved-sites.ts';
+import { retest, retestText } from '../../src/campaign/retest/retest.ts';
+import { oneByOne } from '../../src/campaign/retest/runner.ts';
+import { isVariationOf, rewritesOf, variationOf } from '../../src/campaign/retest/variations.ts';
+import { shrink } from '../../src/campaign/shrink/shrink.ts';
+import type { RunPlanFunction } from '../../src/campaign/worker-protocol.ts';
+import { runDrawn } from '../../src/cli/gate/runs.ts';
+import { register } from '../../src/engine/systems/known.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import { EVERYBODY } from '../../src/faults/script.ts';
+import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
+import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import type { RunResult } from '../../src/plan/result.ts';
+import { runUntil } from '../../src/report/explain/needed-kinds.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { adapter, keyValue, serverOf } from './stores.ts';
+
+/** Whether the store forgets its data after these restarts. */
+type Bug = (restarted: readonly number[], firstLeader: number) => boolean;
+
+const sought = { property: 'INV-WORKLOAD' };
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  register();
+});
+
+/** Three nodes in front of one store. The seed chooses the first leader, and the next node takes over when that restarts. */
+async function clusterWith(bug: Bug) {
+  let store = keyValue();
+  let restarted: number[] = [];
+  let firstLeader = 0;
+  const node = (host: Host) => {
+    if (host.incarnation > 1) restarted.push(host.id);
+    else if (host.id === 0) {
+      restarted = [];
+      firstLeader = Math.floor(Math.random() * 3);
+    }
+    if (restarted.length === 0 || bug(restarted, firstLeader)) store = keyValue();
+    const leads = () => host.id === (firstLeader + Number(restarted.includes(firstLeader))) % 3;
+    // A node's state is read only after one of its events.
+    const onTimer = () => host.setTimer(0, 200_000, 200_000, 0);
+    onTimer();
+    return { ...serverOf(host, (input) => store(input)), onTimer, leads };
+  };
+  const system = await systemOf(
+    defineProtocol({
+      services: { n1: node, n2: node, n3: node },
+      workload: { kind: 'key-value', cas: false, adapter, timeoutMs: 300 },
+      state: (machine) => ({ role: (machine as ReturnType<typeof node>).leads() ? 'leader' : 'follower' }),
+      faults: ['host.power-loss'],
+      durationMs: 3_000,
+      finalRestart: false,
+    }),
+  );
+  register();
+  register(system);
+  const runPlan: RunPlanFunction = (plan, how) => runOn(system, plan, how);
+  const planWith = (...faults: FaultPlan[]): RunPlan => ({ ...system.draw(1), settings: {}, faults });
+  return { system, runPlan, planWith, ...oneByOne(runPlan) };
+}
+
+const restart = (atUs: number, target: FaultPlan['target'] = { kind: 'hosts', hosts: [1] }): FaultPlan => ({
+  label: `restart-${atUs}`,
+  kind: 'host.power-loss',
+  trigger: { kind: 'at', atUs },
+  target,
+  durationUs: 0,
+  params: { outageUs: 1_000, bootUs: 1_000 },
+});
+
+const variations = (plan: RunPlan): RunPlan[] => [1, 2, 3, 4, 5, 6].map((number) => variationOf(plan, number));
+const failedOf = (results: readonly RunResult[]) => results.filter(({ verdict }) => verdict === 'failed');
+const LEADER_TWICE: Bug = ([first, second], leader) => first === leader && second === leader;
+const BUDGET = { runsMax: 20, wallMs: 1, nowMs: () => 0, cancelled: () => false, async breathe() {}, onPass() {} };
+
+describe('a plan is tied to roles', () => {
+  it.each<[string, Bug]>([
+    ['aimed at the leader', LEADER_TWICE],
+    ['aimed at a follower', ([first, second], leader) => first !== leader && second === first],
+    ['with its faults repeated on each node', (restarted) => new Set(restarted).size === 3],
+  ])('so that all variations fail %s', async (words, bug) => {
+    const { execute, planWith } = await clusterWith(bug);
+    const plan = planWith(restart(1_100_000), restart(2_100_000));
+    const rewrite = rewritesOf(plan, true).find((each) => each.words === words)!;
+    expect(failedOf(await execute(variations(plan))).length).toBeLessThan(6);
+    expect(failedOf(await execute(variations(rewrite.apply(plan, sought)!)))).toHaveLength(6);
+  });
+
+  it('by its measurement, which then shows a fix', async () => {
+    const faulty = await clusterWith(LEADER_TWICE);
+    const [failed] = failedOf(
+      await faulty.execute(variations(faulty.planWith(restart(1_100_000), restart(2_100_000)))),
+    );
+    const { measurement: measured } = await measure(failed!, sought, faulty);
+    expect(measured.plan.faults[0]!.target).toMatchObject({ role: 'primary' });
+    const plans = [variationOf(measured.plan, 3), failed!.plan];
+    expect(plans.map((plan) => isVariationOf(plan, measured.plan))).toEqual([true, false]);
+    const tested = await retest({ plan: failed!.plan, sought, measured }, await clusterWith(() => false));
+    expect(retestText(tested)).toBe('it reached the trigger in 10 runs and failed in none, where 7 of 8 failed before');
+  });
+});
+
+it('a correct cluster passes after all rewrites, and each added fault takes effect', async () => {
+  const { execute, planWith } = await clusterWith(() => false);
+  const given = planWith(restart(1_100_000));
+  const plan = rewritesOf(given, true).reduce((last, { apply }) => apply(last, sought) ?? last, given);
+  const [result] = await execute([plan]);
+  expect([result!.verdict, plan.faults.length, result!.faultsFired.length]).toEqual(['passed', 16, 16]);
+});
+
+it.each([[[1]], [[0, 2]], [[0, 1, 2]]])('shrinking leaves the nodes %j, if the failure needs them', async (hosts) => {
+  const { runPlan, planWith } = await clusterWith((restarted) => hosts.every((host) => restarted.includes(host)));
+  const shrunk = await shrink(planWith(restart(2_100_000, EVERYBODY)), runPlan, { ...BUDGET, hasSlowRuns: true });
+  expect(shrunk!.minimal.plan.faults[0]!.target).toEqual(hosts.length === 3 ? EVERYBODY : { kind: 'hosts', hosts });
+});
+
+describe('a time limit', () => {
+  /** Here each run takes a second, which passes in its middle. */
+  async function timed(bug: Bug) {
+    const cluster = await clusterWith(bug);
+    const endings: string[] = [];
+    let nowMs = 0;
+    vi.spyOn(Date, 'now').mockImplementation(() => nowMs);
+    const runPlan: RunPlanFunction = async (plan, how) => {
+      const outcome = await cluster.runPlan(plan, { ...how, pauses: { atUs: [500_000], act: () => (nowMs += 1_000) } });
+      endings.push(outcome.result.reason || outcome.result.verdict);
+      return outcome;
+    };
+    return { runPlan, endings, nowMs: () => nowMs, plan: cluster.planWith(restart(2_100_000)) };
+  }
+
+  it('ends a retest in the middle of a run, which is then no pass', async () => {
+    const { runPlan, endings, plan } = await timed(() => false);
+    const tested = await retest({ plan, sought }, { ...oneByOne(runPlan), forMs: 2_500 });
+    expect(endings).toEqual(['passed', 'passed', 'out-of-budget']);
+    expect([tested.answer, retestText(tested)]).toEqual(['unsure', expect.stringMatching(/time limit .* 2 runs/)]);
+  });
+
+  it('leaves a measurement the runs that have ended', async () => {
+    const { runPlan, endings, plan } = await timed(() => true);
+    const { result } = await runPlan(plan, { recording: false });
+    const { measurement } = await measure(result, sought, { ...oneByOne(runPlan), forMs: 6_500 });
+    expect([measurement.runs, measurement.failing, endings.length]).toEqual([2, [1, 2], 8]);
+    await expect(measure(result, sought, { ...oneByOne(runPlan), forMs: 500 })).rejects.toThrow('raise --for');
+  });
+
+  it('ends shrinking and the checks of an explanation in the middle of a run', async () => {
+    const { runPlan, endings, nowMs, plan } = await timed(() => true);
+    const shrunk = await shrink(plan, runPlan, { ...BUDGET, wallMs: 3_000, nowMs, hasSlowRuns: true });
+    expect([shrunk!.ended, shrunk!.minimal.plan]).toEqual(['time', plan]);
+    await expect(runUntil(runPlan, () => nowMs() > 2_500)(plan, { recording: false })).rejects.toThrow('no time');
+    expect(endings).toEqual(['failed', 'out-of-budget', 'out-of-budget']);
+  });
+
+  it("ends a gate's search between two strategies", async () => {
+    const { system } = await clusterWith(() => false);
+    let runs = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => runs * 1_000);
+    const drawn = { time: 2_500_000, strategies: ['swarm' as const, 'storm' as const] };
+    const seeds = await runDrawn({ drawn, systems: [system], from: 1, jobs: 1, planOf: null }, async (plans) => {
+      runs += plans.length;
+      return [];
+    });
+    expect([seeds, runs]).toEqual([1, 3]);
+  });
+});
+
+it.each([
+  ['write of log in db.append < put', 'write of log in db.append < trace.Timed < db.put', 'new', true],
+  ['write of log in db.append < put', 'write of log.tmp in db.append < put', 'new', true],
+  ['write of log in db.append < put', 'write of log in db.append < compact', 'known', false],
+  ['write of log in db.append < put', 'write of log in db.rewrite < compact', 'new', false],
+  ['write of log in db.append < put', 'fsync of log in db.append < put', 'new', false],
+  ['rename of tmp, after the write of tmp', 'rename of tmp, after the fsync of tmp', 'known', true],
+  ['rename of tmp, after the write of tmp', 'rename of log, after the write of tmp', 'new', false],
+])('whether the %s has become the %s, which is %s: %s', (stored, present, id, hasMoved) => {
+  const plan = { faults: [{ ...restart(0), params: { site: 'stored' } }] };
+  expect(movedSites(plan, { stored, known: present }, { [id]: present }).has('stored')).toBe(hasMoved);
+  expect(movedSites(plan, { stored }, { stored, [id]: present }).size).toBe(0);
+});
