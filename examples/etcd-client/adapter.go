@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log"
 	"sync"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	etcd "go.etcd.io/etcd/client/v3"
@@ -23,7 +24,8 @@ type request struct {
 var clients = map[string]*etcd.Client{"n1": connect("n1"), "n2": connect("n2"), "n3": connect("n3")}
 
 func connect(node string) *etcd.Client {
-	client, err := etcd.NewFromURL("http://" + node + ":2379")
+	// Without keep-alives, all watches wait for ever if their node loses power just as one is being created.
+	client, err := etcd.New(etcd.Config{Endpoints: []string{"http://" + node + ":2379"}, DialKeepAliveTime: 10 * time.Second})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
+	"io"
 	"log"
 	"net"
 	"os"
@@ -107,6 +108,19 @@ func check(err error) {
 	}
 }
 
+// storeMetaPages writes the first pages of a bbolt file again. After a kill or a failed sync only the page cache may have
+// the last commit, and bbolt would overwrite the pages that the commit on the disk still needs.
+func storeMetaPages(path string) {
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if errors.Is(err, os.ErrNotExist) {
+		return
+	}
+	check(err)
+	defer file.Close()
+	must(file.WriteAt(must(io.ReadAll(io.LimitReader(file, int64(2*os.Getpagesize())))), 0))
+	check(file.Sync())
+}
+
 func main() {
 	flag.Parse()
 	config := raft.DefaultConfig()
@@ -119,7 +133,9 @@ func main() {
 	config.ShutdownOnRemove = false
 	check(json.Unmarshal([]byte(*tuning), config))
 
-	logs := must(boltdb.NewBoltStore(filepath.Join(*folder, "raft.db")))
+	path := filepath.Join(*folder, "raft.db")
+	storeMetaPages(path)
+	logs := must(boltdb.NewBoltStore(path))
 	snapshots := must(raft.NewFileSnapshotStore(*folder, 2, os.Stderr))
 	// Neither library syncs the folder in which it has created its files.
 	check(must(os.Open(*folder)).Sync())
