@@ -5,20 +5,24 @@
 //                        micromamba create -p DIR/etcd-3.4.3 -c conda-forge etcd=3.4.3
 //     --set A,B          tuned (the default), hard and kept-back: see reported-bugs/table.mjs
 //     --first-seeds A,B  one search from each (default: 1,1001)
-//     --minutes N        CPU minutes for each bug (default: 5, 20 or 10, by the set)
+//     --minutes N        CPU minutes for each bug (default: as the table says)
 //     --fixed            search the fixed releases instead
 //     --strategy NAME    only this strategy, and no variations
-//     --whole            use all the time, to count how often each strategy finds each bug
+//     --whole            use all the time, to count how often each strategy finds each bug, and the crash points tried
 //     --system NAME      another system of reported-bugs/systems.mjs than the table names
 //     --plans DIR        keep the plan and the logs of each failed run there
-//     --verbose          a line for each run
+//     --verbose          a line for each run, with the CPU seconds and the crash points so far
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { built } from './reported-bugs/built.mjs';
 import { BUGS, MINUTES, VERSION_COMMANDS } from './reported-bugs/table.mjs';
 
-const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
+const { workerFlags } = await built('campaign/worker-flags');
+
+const text = { type: 'string' };
+const flag = { type: 'boolean' };
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -60,7 +64,7 @@ const releaseOf = (bug) => (values.fixed ? bug.fixed : bug.release);
 for (const bugs of Map.groupBy(chosen, (bug) => `${values.system ?? bug.system} ${releaseOf(bug)}`).values()) {
   const system = values.system ?? bugs[0].system;
   const [release, reports] = [releaseOf(bugs[0]), bugs.map(({ report }) => report)];
-  const env = release && environmentOf(release);
+  const env = release === undefined && !values.fixed ? process.env : release && environmentOf(release);
   if (env === undefined) {
     console.log(
       `\n${reports.join(', ')}: not run, because ${release ? `${release} is not installed` : 'the table has no fixed package'}`,
@@ -69,9 +73,9 @@ for (const bugs of Map.groupBy(chosen, (bug) => `${values.system ?? bug.system} 
     continue;
   }
   for (const firstSeed of values['first-seeds'].split(',').map(Number)) {
-    console.log(`\n${system} on ${release}, from seed ${firstSeed}`);
-    const task = { ...values, system, release, reports, firstSeed };
-    const args = [join(import.meta.dirname, 'reported-bugs/search.mjs'), JSON.stringify(task)];
+    console.log(`\n${system} on ${release ?? 'its own release'}, from seed ${firstSeed}`);
+    const task = { ...values, plans: values.plans && resolve(values.plans), system, release, reports, firstSeed };
+    const args = [...workerFlags(), join(import.meta.dirname, 'reported-bugs/search.mjs'), JSON.stringify(task)];
     if (spawnSync(process.execPath, args, { env, stdio: 'inherit' }).status !== 0) process.exitCode = 1;
   }
 }

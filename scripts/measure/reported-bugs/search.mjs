@@ -11,6 +11,8 @@ const { headline, runHere, systemOf } = await built('explore/seeds');
 const { CampaignOrder } = await built('campaign/order');
 const { deriversOf } = await built('campaign/search/derivers');
 const { Search } = await built('campaign/search/search');
+const { triedText } = await built('report/crash-points');
+const { ExerciseSum } = await built('report/exercised');
 
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
@@ -52,8 +54,14 @@ function keep(plan, { logs }, name) {
   writeFileSync(`${path}.log`, logs.join('\n\nThe next node:\n'));
 }
 
+function shareText({ crashPoints }) {
+  if (crashPoints === undefined) return 'no crash points';
+  return `${triedText(crashPoints)}, ${crashPoints.pairs.tried} of ${crashPoints.pairs.reached} pairs`;
+}
+
 const runs = [];
-const limitOf = ({ set }) => 60 * Number(task.minutes ?? MINUTES[set]);
+const exercised = new ExerciseSum();
+const limitOf = ({ set, minutes }) => 60 * Number(task.minutes ?? minutes ?? MINUTES[set]);
 const firstWith = ({ report }) => runs.find(({ reports }) => reports.includes(report));
 const isFound = (bug) => firstWith(bug)?.at <= limitOf(bug);
 const isSought = (bug) => cpuSeconds() < limitOf(bug) && (task.whole || !isFound(bug));
@@ -68,11 +76,10 @@ for (let before = cpuSeconds(); bugs.some(isSought); before = runs.at(-1).at) {
   const at = cpuSeconds();
   runs.push({ origin: run.origin, seed: plan.seed, reports, outcome, at, cost: at - before });
   if (task.plans !== undefined && verdict === 'failed')
-    keep(plan, facts, `${task.system} ${task.release} ${outcome} ${plan.seed} run ${runs.length}`);
-  if (task.verbose)
-    console.log(
-      `    seed ${plan.seed}, ${run.origin}, ${(at - before).toFixed(1)} s, ${outcome} [${facts.faults}] ${facts.failure}`,
-    );
+    keep(plan, facts, `${task.system} ${task.release ?? ''} ${outcome} ${plan.seed} run ${runs.length}`);
+  exercised.add(run.result);
+  const progress = `${Math.round(at)} CPU s, ${shareText(exercised.result())}`;
+  if (task.verbose) console.log(`    ${progress}; seed ${plan.seed}, ${run.origin}: ${outcome} ${facts.failure}`);
 }
 
 for (const bug of bugs) {
@@ -87,4 +94,5 @@ for (const [origin, own] of Map.groupBy(runs, (run) => run.origin)) {
     `    ${origin}, ${Math.round(own.reduce((sum, { cost }) => sum + cost, 0))} CPU s: ${outcomes.join(', ')}`,
   );
 }
+for (const line of exercised.result().lines) if (/^(Overlaps|Files|Pairs):/.test(line)) console.log(`  ${line}`);
 process.exit((task.fixed ? bugs.some(firstWith) : !bugs.every(isFound)) ? 1 : 0);

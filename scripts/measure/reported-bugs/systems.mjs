@@ -1,4 +1,6 @@
 // The systems of the table. They have ready workloads only, and no scheduled fault.
+import { globSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import nats from '../../../test/fixtures/linux/nats/system.mjs';
 import zookeeper from '../../../test/fixtures/linux/zookeeper/system.mjs';
 import { built } from './built.mjs';
@@ -45,7 +47,16 @@ function natsCluster() {
   });
 }
 
+async function example(folder, env = {}) {
+  Object.assign(process.env, env);
+  process.chdir(join(import.meta.dirname, '../../../examples', folder));
+  return (await import(resolve(globSync('firedrill.config.*')[0]))).default;
+}
+
 export const SYSTEMS = {
+  'etcd-client': () => example('etcd-client'),
+  'go-store': () => example('go-store'),
+  'go-store with verified reads': () => example('go-store', { READS: 'verified' }),
   etcd: (release) => etcd(3, release),
   'etcd with one node': (release) => etcd(1, release),
   'etcd as a lock': etcdLock,

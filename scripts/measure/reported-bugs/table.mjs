@@ -1,6 +1,7 @@
 // Publicly reported bugs. A failed run counts as one of them if it shows the `cause`: the failed check, the kinds of the
 // faults that took effect, and the log of some node must all match. `fixed` names a release with the fix.
 // examples/etcd-client builds etcd 3.7.4 as `server`. Copy that to DIR/etcd-3.7.4/bin/etcd.
+// A row without a release searches an example as it is built in its folder.
 //
 // tuned      The planner and the workloads were written with these in mind.
 // hard       These were known too, and need much more luck.
@@ -91,10 +92,46 @@ export const BUGS = [
   {
     report: 'etcd#10219',
     set: 'hard',
+    minutes: 3,
     system: 'etcd',
     release: 'etcd-3.4.3',
     fixed: 'etcd-3.4.23',
     cause: { log: /state\.commit \d+ is out of range/ },
+  },
+  // A power loss undoes the rename of a snapshot: the scenario power-loss-after-snapshot of examples/etcd-client.
+  {
+    report: 'etcd-lost-snapshot',
+    set: 'hard',
+    minutes: 5,
+    system: 'etcd-client',
+    cause: {
+      failure: /^(not linearizable|replicas differ|revision|watch (diverges|skips)|deleted key is back)/,
+      log: /incoming-leader-snapshot-index":(\d+),.*Skipping snapshot backend[^\n]*"snapshot-index":\1\b/s,
+    },
+  },
+  // A follower acknowledges entries that it has recovered from the page cache, and then loses power.
+  {
+    report: 'etcd-recovered-log',
+    set: 'hard',
+    minutes: 10,
+    system: 'etcd-client',
+    cause: { faults: /process\.crash.*host\./, log: /tocommit\(\d+\) is out of range/ },
+  },
+  // A follower keeps entries that conflict with a snapshot, and gets that snapshot again and again.
+  {
+    report: 'raft#697',
+    set: 'hard',
+    minutes: 10,
+    system: 'go-store',
+    cause: { log: /(Installed remote snapshot\n.*previous log term mis-match(.*\n){1,16}?.*){8}/ },
+  },
+  // Late answers confirm a former leader: the scenario late-answers of examples/go-store.
+  {
+    report: 'raft-verify-leader',
+    set: 'hard',
+    minutes: 10,
+    system: 'go-store with verified reads',
+    cause: { failure: /^not linearizable.*get / },
   },
   // A read is stale after a process was paused.
   {
@@ -124,22 +161,6 @@ export const BUGS = [
     system: 'etcd',
     release: 'etcd-3.4.23',
     cause: { failure: /^lease ends early/, faults: /disk\.(stall|slow)|thread\./ },
-  },
-  // A partly written last record of the log is not repaired.
-  {
-    report: 'etcd#15090',
-    set: 'kept-back',
-    system: 'etcd',
-    release: 'etcd-3.4.23',
-    cause: { log: /wal: max entry size limit exceeded/ },
-  },
-  // Streams are deleted as orphans after a restart with a short snapshot.
-  {
-    report: 'nats-server#4410',
-    set: 'kept-back',
-    system: 'nats',
-    release: 'nats-2.9.10',
-    cause: { log: /Snapshot corrupt, too short.*Detected orphaned stream/s },
   },
   // A stream is not recovered if its meta file was not written out before a restart.
   {
