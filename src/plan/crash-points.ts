@@ -17,6 +17,7 @@ export const POINT_FAULTS = {
   'power-lost-3': 'the loss of the 3rd last change alone',
   'power-lost-4': 'the loss of the 4th last change alone',
   'power-lost-older': 'the loss of an older change alone',
+  'power-undoes-rename': 'the loss of an earlier rename after it',
   'torn-append': 'an append without its end',
   'torn-hole': 'an append without its start',
   'torn-gap': 'an append with a gap',
@@ -48,6 +49,15 @@ export function partsOfKey(point: string): { site: string; fault: PointFault } {
   const [site = '', fault] = point.split(' ');
   return { site, fault: fault as PointFault };
 }
+
+/** A program has synced one file, and may rely on the rename of another that it has not synced. */
+export const UNDOES_RENAME: PointFault = 'power-undoes-rename';
+
+/** The site of a point with the kind of its fault: a kill, a power loss, a torn write, a full disk or an I/O error. */
+export const pairOf = (point: string): string => point.split('-', 1)[0]!;
+
+/** Whether a key is that of a point which was hit after another hit on the same host. */
+export const isSecondFault = (key: string): boolean => Object.hasOwn(POINT_FAULTS, key.split(' ')[2] ?? '');
 
 /** What the marks of one run say. */
 export interface PointsOfRun {

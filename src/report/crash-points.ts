@@ -9,10 +9,15 @@ function faultsText(faults: readonly string[], most: number): string {
 /** The count, and at most `most` of the sites that are left. */
 export function crashPointLines(count: CrashPointCount | undefined, most: number): string[] {
   if (count === undefined) return [];
-  const { sites, open } = count;
+  const { sites, open, pairs, secondFaults } = count;
   const more = open.length - most;
+  const seconds =
+    secondFaults === 0
+      ? ''
+      : `, and ${secondFaults === 1 ? 'one second fault' : `${secondFaults} different second faults`}`;
   return [
     `Files: ${triedText(count)}, counting only the ${sites === 1 ? 'one site' : `${sites} sites`} that some run reached`,
+    `Pairs: ${pairs.tried} of ${pairs.reached} pairs of a site and a kind of fault tried${seconds}`,
     ...open.slice(0, most).map(({ site, faults }) => `Not tried: ${site}: ${faultsText(faults, most)}`),
     ...(more > 0
       ? [`Not tried: faults at ${more} more site${more === 1 ? '' : 's'} (--json and the HTML report list all)`]

@@ -50,6 +50,16 @@ it('rounds have delays between peers and several bursts, and some restart nothin
   expect(new ExerciseSum().add(result).result().overlaps!.pairs).toBeGreaterThan(3);
 });
 
+it('rounds add a spare while a fault lasts', async () => {
+  const system = await systemOf(
+    sketched({ size: 4, more: { faults: ['process.pause', 'action.add'], spares: ['n4'] } }),
+  );
+  const { result, subject } = await run(system, strategyOf('rounds', { system })(1));
+  const actions = subject.evidence.attempts.filter(({ input }) => input.op === 'action');
+  expect(actions.map(({ node }) => node)).toContain('n4');
+  expect(result.reached.map(([mark]) => mark)).toContain('work:overlap action.add process.pause follower');
+});
+
 it('the search goes for the pair that has met least, also in the next campaign', () => {
   const pairs = ['process.pause', 'disk.slow'].map((kind): Overlap => ({ activity: 'election', kind, role: 'leader' }));
   const chosen: string[] = [];

@@ -6,6 +6,8 @@ import { systemOf } from '../../src/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
 import { withReasonToRead } from '../../src/replicated/search/read-errors.ts';
+import { ExerciseSum } from '../../src/report/exercised.ts';
+import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -118,6 +120,31 @@ it('a node that was hit at a crash point is left with the node that was away', a
   ]);
 });
 
+it('the search repeats an action, and hits it at one crash point after another', async () => {
+  const system = await store('none');
+  const [table] = system.derivers!();
+  const { result: first } = await runOn(system, system.draw(1), { recording: false });
+  const reached = seeds(200).map((site) => [`work:point ${site} kill`, 1] as const);
+  table!.learn({ ...first, reached, derived: undefined, plan: () => first.plan });
+  const plans = ['crash-1', 'crash-2'].map((name) => table!.derive(name, (label) => stream(1, label))!);
+  const { result } = await runOn(system, plans[1]!, { recording: false });
+  expect(result.verdict).toBe('passed');
+  expect(new ExerciseSum().add(result).result().overlaps!.disturbedActions).toBeGreaterThan(1);
+  expect((await runOn(system, result.plan, { recording: false })).result.traceHash).toBe(result.traceHash);
+});
+
+it('hits at crash points go on after the check of a healed quorum', async () => {
+  const services = { a: { entry, args: ['none'] }, b: entry, c: entry };
+  const system = await store('none', { services, faults: ['process.crash'], healQuorum: true, durationMs: 300 });
+  const trigger = { kind: 'on', mark: 'write-acknowledged', nth: 1, host: -1, delayUs: 0 } as const;
+  const place = { trigger, target: { kind: 'hosts', hosts: [0] }, durationUs: 0 } as const;
+  const sweep = { ...place, label: 'points', kind: 'host.crash-points', params: { hits: 8, within: 1 } };
+  const plan = { ...strategyOf('swarm', { system })(1), faults: [sweep] };
+  const { result } = await runOn(system, plan, { recording: false });
+  // Each restart takes 100 ms, so at most four hits fit into the work.
+  expect([result.verdict, result.faultsFired.length]).toEqual(['passed', 8]);
+});
+
 it('a partition of a lone node cuts off its clients, so that it takes effect', async () => {
   const system = await store('none', { faults: ['net.partition'] });
   const { result } = await runOn(system, strategyOf('ordeal', { system })(1), { recording: false });
@@ -173,7 +200,7 @@ describe('the search learns', { timeout: 300_000 }, () => {
       folder,
       'explore',
       '--seeds',
-      '200',
+      '21..220',
       '--jobs',
       '1',
       '--shrink-for',

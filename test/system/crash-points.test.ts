@@ -10,9 +10,10 @@ import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
 import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { crashPointLines } from '../../src/report/crash-points.ts';
+import { mixString } from '../../src/sim/mix.ts';
 import { stream } from '../../src/sim/random.ts';
 import { plainName } from '../../src/system/code/callers.ts';
-import { kindOfFile } from '../../src/system/faults/crash-points/sites.ts';
+import { kindOfFile, withoutDispatch } from '../../src/system/faults/crash-points/sites.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { logWith } from '../fixtures/linux/storage/system.mjs';
 import { compiled } from '../linux/kit.ts';
@@ -59,6 +60,16 @@ it.each([
   expect(plainName(symbol)).toBe(name);
 });
 
+it('a handler is one site, whichever loop of its type has called it', () => {
+  const stackIn = (loop: string) => [
+    'db.(*Tx).Commit',
+    ...['saveVote', 'onVote', loop, 'run'].map((name) => `raft.(*Node).${name}`),
+  ];
+  expect(withoutDispatch(stackIn('follow'))).toEqual(stackIn('lead').toSpliced(3, 1));
+  const functions = ['sync_path', 'replace', 'compact', 'main'];
+  expect(withoutDispatch(functions)).toEqual(functions);
+});
+
 describe('the crash points of a small log', { timeout }, () => {
   const root = compiled({ log: ['-O1', '../storage/log.c'] });
   const rebuilt = compiled({ log: ['-O1', '-falign-functions=256', '-no-pie', '../storage/log.c'] });
@@ -77,7 +88,9 @@ describe('the crash points of a small log', { timeout }, () => {
 
   it('shrink to the one that matters, and the failure names its function', async () => {
     const system = defineSystem(logWith('overwrite-in-place', { root }));
-    const { message } = await explore(system, { shrinkRuns: 30, reports: false }).catch((error) => error);
+    const { message } = await explore(system, { shrinkRuns: 30, shrinkMs: timeout, reports: false }).catch(
+      (error) => error,
+    );
     expect(message).toMatch(/Shrunk from \d+ faults to 1\b/);
     expect(message).toMatch(/is lost [\w ]+ the \w+ of snap\/\w+ in .*compact/);
   });
@@ -109,6 +122,54 @@ describe('the crash points of a Node program', { timeout }, () => {
     expect([result.verdict, result.faultsFired.length]).toEqual(['passed', 25]);
   });
 
+  it('follow a kill before a sync with a power loss before the next sync of that file', async () => {
+    const system = await saver({ faults: ['process.crash', 'host.power-loss'] });
+    const { plan } = await resultOf(system, planWith(system, { hits: 2, within: 1, only: 'unfinished-sync' }));
+    expect(plan.faults.filter(isAtSite)).toMatchObject([
+      { kind: 'process.crash-in-call', params: { call: 'fsync', when: 'before' } },
+      { kind: 'host.power-loss-in-call', params: { call: 'fsync', when: 'before', state: 'all-lost', nth: 1 } },
+    ]);
+  });
+
+  it('undo a rename that a later sync of another file has left unsynced', async () => {
+    const source = `import fs from 'node:fs';
+      if (fs.existsSync('done')) console.log(fs.readFileSync('done', 'utf8'), fs.existsSync('data'));
+      else {
+        await new Promise((done) => setTimeout(done, 200));
+        for (const name of ['new', 'done']) fs.writeFileSync(name, 'no', { flush: true });
+        fs.fsyncSync(fs.openSync('.'));
+        fs.renameSync('new', 'data');
+        fs.writeFileSync('done', 'ok', { flag: 'r+', flush: true });
+      }
+      setInterval(() => {}, 1000);`;
+    const system = await saver({ services: { s: program(source) }, fileSystem: 'posix' });
+    const crashTable = {
+      label: 'points',
+      from: '',
+      open: {},
+      tries: {},
+      usualTries: 0,
+      takesUnseen: false,
+      revisits: 0,
+    };
+    const { plan } = await resultOf(system, { ...planWith(system, { hits: 2 }), crashTable });
+    const { subject } = await runOn(system, serialisedPlan(plan), { recording: false });
+    expect([plan.faults.filter(isAtSite).length, subject.evidence.logs(0)[0]]).toEqual([1, 'ok false']);
+  });
+
+  it.each([
+    ['host.power-loss-at-sync', 'is lost before a sync of /app/new'],
+    ['process.crash-in-write', 'is lost in the middle of a write to /app/new'],
+  ])('leave the stored plans with %s working', async (kind, line) => {
+    const source = `import fs from 'node:fs';
+      setInterval(() => fs.writeFileSync('new', 'x'.repeat(10000), { flush: true }), 200);`;
+    const system = await saver({ services: { s: program(source) } });
+    const plan = serialisedPlan(planWith(system, { file: mixString(0, '/app/new') >>> 1, nth: 2 }, kind));
+    const { result, records } = await runOn(system, plan, { recording: true });
+    expect(result.faultsFired).toEqual(['points']);
+    expect(records.map(({ text }) => text).join('\n')).toContain(line);
+  });
+
   it('leave the first boot alone if the definition says so', async () => {
     const firstOpen = async (more: object) => {
       const system = await saver({ faults: ['process.crash'], ...more });
@@ -133,6 +194,7 @@ describe('the table', () => {
     ['work:point a kill', 9],
     ['work:point a power-after', 9],
     ['work:tried a kill', 1],
+    ['work:tried a kill power-after', 1],
   ] as const;
   const aimOf = (table: Deriver, name: string) => table.derive(name, (label) => stream(1, label))?.crashTable?.from;
 
@@ -159,6 +221,7 @@ describe('the table', () => {
     sum.add({ reached: [...reached, ['work:tried a power-after', 1]], verdict: 'inconclusive' });
     expect(crashPointLines(sum.result(), 3)).toEqual([
       'Files: 1 of 2 crash points tried, counting only the one site that some run reached',
+      'Pairs: 1 of 2 pairs of a site and a kind of fault tried, and one second fault',
       'Not tried: fsync of log in save: a power loss after it',
     ]);
     const system = { id: 'log', runs: 2, faultsFired: 2, isDrawn: true, noWork: '', crashPoints: sum.result() };

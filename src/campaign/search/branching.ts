@@ -1,6 +1,7 @@
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import { FAULT_EPISODE, isCoveragePoint, isPointOfNode } from '../../faults/rare-points.ts';
+import { pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 
@@ -23,6 +24,8 @@ const DEPTH_MAX = 3;
 const CANDIDATES = 12;
 /** A place may have no stem, or one that bears no more faults. */
 const TRIES = 8;
+/** A branch repeats its stem, which is dear if that has tried dozens of crash points. */
+const TRIED_MAX = 32;
 /** The limits of a memory. */
 const STEMS_KEPT = 128;
 const POINTS_KEPT = 20_000;
@@ -109,7 +112,8 @@ export class Branching implements Deriver {
     this.depths.delete(derived);
     // A history is judged late, and one known bug may fail every run that gets to a rare place.
     const isWhole = verdict === 'passed' || property === 'INV-WORKLOAD';
-    const stem = isWhole && run.depth < DEPTH_MAX ? run : null;
+    const isCheap = pointsOf({ reached }).tried.size <= TRIED_MAX;
+    const stem = isWhole && isCheap && run.depth < DEPTH_MAX ? run : null;
     const met = reached
       // The end of an episode is no step of the system, and no fault starts after the last one.
       .filter(([mark]) => mark !== FAULT_EPISODE)

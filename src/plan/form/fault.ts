@@ -59,8 +59,12 @@ export const crashTable = z.strictObject({
   label: z.string().min(1),
   /** The first point that it hits. With '' it may begin anywhere. */
   from: z.string(),
-  /** The points that are to be tried, each with how often a run usually passes it. */
+  /** The points that are to be tried, each at one in so many of its passes. */
   open: z.record(z.string(), z.int().min(1)),
+  /** Whether it also hits points that the table does not have, one for each new pair of a site and a kind of fault. */
+  takesUnseen: z.boolean(),
+  /** How many hits may go to other points. */
+  revisits: count,
   tries: z.record(z.string(), count),
   /** The median of the points' tries. */
   usualTries: count,

@@ -2,14 +2,14 @@
 
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { RARE_MARK } from '../../faults/rare-points.ts';
-import { following, type Moment, next, REACHER } from '../../faults/script.ts';
+import { following, inLine, type Moment, next, REACHER } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
 import type { Move } from '../../faults/search/moves.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
-import { ACTION, clientNames, REMOVE } from '../../system/definition/hosts.ts';
+import { ACTION, ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
@@ -27,6 +27,7 @@ const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
   'thread.delay': { calls: 'disk', oneIn: 1, delayUsMax: 200 * MS },
   // Time in which nothing runs shows nothing.
   'host.power-loss': { outageUs: 100 * MS, bootUs: 50 * MS },
+  'host.down': { bootUs: 50 * MS },
 };
 
 /** The names of the actions that may run at any time. */
@@ -114,6 +115,29 @@ export class Repertoire {
 
   act(script: Script, name: string, trigger: Trigger, host: number): string {
     return script.setting(ACTION + name, trigger, onHost(host), {});
+  }
+
+  /** A spare or a learner of the definition, if this action is meant for one. No role names them. */
+  newcomerFor({ draw }: Script, action: string): Target | undefined {
+    const { services, spares = [], learners = [] } = this.ground.definition;
+    const names = action === ADD ? spares : action === PROMOTE ? learners : [];
+    return names.length === 0 ? undefined : onHost(Object.keys(services).indexOf(draw.pick(names)));
+  }
+
+  /** Delays only the messages between a node and its peers, so that clients reach it before their news does. */
+  delayPeers(script: Script, trigger: Trigger, target: Target, lastsUs: Us): string {
+    const latencyUsMin = Math.ceil(lastsUs / script.draw.pick([3, 3, 4, 4, 16]));
+    const direction = script.draw.pick(['in', 'in', 'in', 'in', 'out', 'both']);
+    const delay = { links: 'peers', direction, latencyUsMin, latencyUsMean: Math.ceil(1.1 * latencyUsMin) };
+    return this.moves.of('net.degrade', delay)(script, { trigger, target, lastsUs });
+  }
+
+  anyVoter({ draw }: Script): Target {
+    return inLine(draw.int(0, this.moves.nodes.length - 1));
+  }
+
+  actAnywhere(script: Script, name: string, trigger: Trigger): string {
+    return script.setting(ACTION + name, trigger, this.newcomerFor(script, name) ?? this.anyVoter(script), {});
   }
 
   /** No client writes for a while. A busy log hides what has happened to its end behind newer entries. */

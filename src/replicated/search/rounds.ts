@@ -66,12 +66,26 @@ export function rounds(script: Script, repertoire: Repertoire, choose: Chooser):
   const absences = isMild ? mildAbsences : repertoire.absences;
   let atUs = draw.int(100, 500) * MS;
   for (let left = ROUNDS; left > 0; left--) {
+    if (draw.chance(1, 2)) atUs = stretchActions(script, repertoire, atUs);
     const lastsUs = Math.min(repertoire.moves.longestUs, draw.int(ROUND_US / 3, ROUND_US));
     const overlap = choose(isMild ? mild : all, draw);
     new Round({ script, repertoire, absences, overlap, start: repertoire.moves.after(atUs), lastsUs }).write();
     // A round may begin before the last one has ended, so that absences overlap.
     atUs += draw.int(lastsUs >> 1, lastsUs + SECOND / 2);
   }
+}
+
+/** Actions run while the leader's messages are late, so that clients get between their steps. Returns when that is over. */
+function stretchActions(script: Script, repertoire: Repertoire, fromUs: Us): Us {
+  const { draw } = script;
+  const { moves, actions } = repertoire;
+  if (moves.nodes.length === 1 || !moves.kinds.includes('net.degrade')) return fromUs;
+  const chosen = draw.shuffle(actions).slice(0, 3);
+  for (const [place, name] of chosen.entries()) {
+    const delay = repertoire.delayPeers(script, moves.after(fromUs + place * SECOND), inLine(0), SECOND);
+    repertoire.actAnywhere(script, name, following(delay, draw.int(0, 200) * MS));
+  }
+  return fromUs + chosen.length * SECOND;
 }
 
 interface Setting {
@@ -104,14 +118,14 @@ class Round {
   private action(name: string): void {
     const { script, repertoire, overlap, start, lastsUs } = this.setting;
     const isLasting = recipesOf([overlap.kind]).every(({ durationUs }) => durationUs !== 0);
-    // The nodes include the spares, which no role names.
     const nodes = [inLine(0), onHost(this.draw.pick(repertoire.moves.nodes))];
+    const newcomer = repertoire.newcomerFor(script, name);
     let action: string;
     if (isLasting) {
       const delayUs = this.draw.pick([script.soon(), this.draw.int(0, lastsUs)]);
-      action = this.act(name, following(this.fault(start), delayUs), this.draw.pick([REACHER, ...nodes]));
+      action = this.act(name, following(this.fault(start), delayUs), newcomer ?? this.draw.pick([REACHER, ...nodes]));
     } else {
-      action = this.act(name, start, this.draw.pick(nodes));
+      action = this.act(name, start, newcomer ?? this.draw.pick(nodes));
       this.fault(next(actionMarks(name).begins, action, script.soon() >> 3));
     }
     // The other actions get their chance to bring a removed member back.
@@ -146,11 +160,7 @@ class Round {
     const target = overlap.role === 'lagging' ? REACHER : inLine(place);
     if (overlap.kind !== 'net.degrade' || moves.nodes.length === 1)
       return repertoire.hit(script, [overlap.kind], trigger, target, lastsUs);
-    // Clients then reach a node before the news from its peers does.
-    const latencyUsMin = Math.ceil(lastsUs / draw.pick([2, 8, 32]));
-    const direction = draw.pick(['in', 'out', 'both']);
-    const delay = { links: 'peers', direction, latencyUsMin, latencyUsMean: 2 * latencyUsMin };
-    return moves.of(overlap.kind, delay)(script, { trigger, target, lastsUs });
+    return repertoire.delayPeers(script, trigger, target, lastsUs);
   }
 
   private act(name: string, trigger: Trigger, target: Target): string {

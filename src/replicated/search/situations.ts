@@ -2,11 +2,14 @@
  * Situations in which replicated logs have often failed, and which random faults seldom bring about. The nodes, the times
  * and the kinds of faults are random. docs/internals/strategies.md lists them.
  */
+
 import { EVERYBODY, following, inLine, next, REACHER } from '../../faults/script.ts';
+import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target } from '../../plan/plan.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { MOMENTS, ROLES } from '../../system/definition/roles.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
+import { CRASH, UNFINISHED_SYNC } from '../../system/faults/call-kinds.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
 import { recipesOf } from '../../system/planner/draw.ts';
 import { onHost, type Script } from '../../system/planner/moves.ts';
@@ -120,6 +123,21 @@ const UNREPAIRED: Situation = {
   },
 };
 
+/** A node is kept from finishing a sync, carries on with what its page cache has, and then loses power. */
+const UNFINISHED_SYNCS: Situation = {
+  isPossible: ({ hasCrashPoints, endings }) => hasCrashPoints && endings.length > 1,
+  write(script, repertoire) {
+    const { draw } = script;
+    const rounds = 6;
+    const params = { hits: 2 * rounds, within: 2, only: UNFINISHED_SYNC };
+    script.add(SWEEP, repertoire.early(script), onHost(draw.pick(repertoire.moves.nodes)), params);
+    for (let nth = 1; nth <= rounds; nth++) {
+      const killed = { kind: 'on', mark: `fault:${CRASH}`, nth, host: -1, delayUs: 0 } as const;
+      if (draw.chance(3, 4)) repertoire.idle(script, killed, SECOND);
+    }
+  },
+};
+
 /** Leader after leader is lost before it has finished taking over, which leaves logs that differ in several terms. */
 const SHORT_TERMS: Situation = {
   isPossible: canLoseNode,
@@ -191,13 +209,13 @@ const TABLE: readonly Situation[] = [
   IGNORANT_QUORUM,
   UNREPAIRED,
   LONG_FAULT,
-  FAR_BEHIND,
+  UNFINISHED_SYNCS,
   SHORT_TERMS,
   SUDDEN_END,
   FAR_BEHIND,
   HALF_CONNECTED,
   LONG_FAULT,
-  FAR_BEHIND,
+  UNFINISHED_SYNCS,
   HASTY_RESTARTS,
   FAR_BEHIND,
   UNREPAIRED,

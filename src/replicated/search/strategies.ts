@@ -14,6 +14,7 @@ import { OverlapTable } from './overlap-table.ts';
 import { withReasonToRead } from './read-errors.ts';
 import { Repertoire } from './repertoire.ts';
 import { anyOverlap, type Chooser, overlapsOf, rounds } from './rounds.ts';
+import { seriesOf } from './series.ts';
 import { stormOf } from './situations.ts';
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
@@ -35,6 +36,7 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
     ...(overlaps.length > 0 && {
       deriver: (planOf) => new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed)),
     }),
+    series: seriesOf(repertoire),
     strategies: [
       moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire), settings),
       ...(storm ? [storm] : []),

@@ -32,6 +32,9 @@ const placeParams = (...moments: string[]): ParamSpec[] => [
   { kind: 'text', name: 'time', default: '' },
 ];
 
+/** The `only` of a sweep that keeps syncs from finishing, and lets a power loss follow each. */
+export const UNFINISHED_SYNC = 'unfinished-sync';
+
 const PAUSE = number('pauseUs', 0, HOUR_US, 0);
 const COPY_SITE = 'copy the fault from the plan of a run that has hit a crash point';
 
@@ -99,7 +102,7 @@ export const CALL_FAULTS: readonly FaultKind[] = [
     params: [
       number('hits', 0, 1_000, 1),
       number('within', 1, 1e6, 16),
-      choice('only', ['any', 'kill', 'power', 'torn', 'torn-overwrite', 'full', 'error'], 'any'),
+      choice('only', ['any', 'kill', 'power', 'torn', 'torn-overwrite', 'full', 'error', UNFINISHED_SYNC], 'any'),
     ],
   }),
 ];

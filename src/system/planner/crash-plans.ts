@@ -6,7 +6,7 @@ import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
 import { hasStartup, type Startup } from '../definition/startup.ts';
-import { POINTS_FROM } from '../faults/call-kinds.ts';
+import { POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
 import type { Ground, Step } from './strategy.ts';
 
 /** For each kind of fault in a definition, the faults of crash points that it allows. */
@@ -22,7 +22,7 @@ const FAMILIES: Readonly<Record<string, readonly string[]>> = {
 const HITS_WITH_CLIENTS = 4;
 const HITS_MAX = 48;
 /** The boot and the checks of a cluster cost as much as dozens of hits. */
-const HITS_IN_CLUSTER = 96;
+const HITS_IN_CLUSTER = 128;
 const HITS_OF_SEED = 8;
 
 export function hasOwnClients({ workload, clients = {} }: Definition<unknown>): boolean {
@@ -48,16 +48,25 @@ export class CrashPlans {
     this.areWanted = this.families.length > 0 && (baseline.lastFileCallUs ?? -1) >= this.earliestUs;
   }
 
+  /** Whether a run may keep syncs from finishing, and follow each with a power loss. */
+  get mayLeaveSyncs(): boolean {
+    const { families } = this;
+    return (
+      !this.hasOwnClients && families.includes('power') && (families.includes('kill') || families.includes('error'))
+    );
+  }
+
   /** Lets a run count the crash points that it passes. */
   readonly counting: Step = (plan) => {
     if (!this.areWanted || plan.faults.length === 0) return plan;
     return { ...plan, settings: { ...plan.settings, [POINTS_FROM]: this.fromUs(plan) } };
   };
 
-  /** Half of the seeds hit a few crash points, often with one sort of fault. */
+  /** Half of the seeds hit a few crash points, often with one sort of fault. A quarter keep syncs from finishing. */
   readonly hitting: Step = (plan) => {
     const draw = stream(plan.seed, 'crash-points');
-    if (!this.areWanted || plan.faults.length === 0 || draw.chance(1, 2)) return plan;
+    if (!this.areWanted || plan.faults.length === 0) return plan;
+    if (draw.chance(1, 2)) return draw.chance(1, 2) ? this.withUnfinishedSyncs(plan, draw) : plan;
     const hits = draw.int(2, Math.min(HITS_OF_SEED, this.hitsMax));
     const only = draw.chance(1, 3) ? 'any' : draw.pick(this.families);
     const within = only === 'any' ? anyGap(draw) : draw.pick([1, 4, 16]);
@@ -85,6 +94,12 @@ export class CrashPlans {
       hits: this.hitsMax,
       within: anyGap(draw),
     });
+  }
+
+  private withUnfinishedSyncs(plan: RunPlan, draw: Stream): RunPlan {
+    if (!this.mayLeaveSyncs) return plan;
+    const params = { hits: HITS_OF_SEED, within: draw.pick([2, 8]), only: UNFINISHED_SYNC };
+    return { ...plan, faults: [...plan.faults, this.sweep('points', this.workFromUs(plan), params)] };
   }
 
   private sweep(label: string, atUs: Us, params: FaultPlan['params']): FaultPlan {

@@ -1,9 +1,12 @@
 /** The table of the crash points that a search has seen and tried. It derives the runs that go for the open ones. */
+
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
-import { partsOfKey, pointsOf } from '../../plan/crash-points.ts';
-import type { RunPlan } from '../../plan/plan.ts';
+import { pairOf, partsOfKey, pointsOf, UNDOES_RENAME } from '../../plan/crash-points.ts';
+import type { CrashTablePlan, FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
+import { UNFINISHED_SYNC } from '../faults/call-kinds.ts';
 import type { CrashPlans } from './crash-plans.ts';
+import type { CrashSeries } from './crash-series.ts';
 
 /** A point is given up when so many runs that were made for it have not tried it. */
 const MISSES_MAX = 2;
@@ -19,6 +22,16 @@ const RECENT_SEEDS = 16;
 const SEEDS_BETWEEN_MAX = 8;
 /** Files are seldom where the bugs of a web service are. */
 const FIRST_WITH_OWN_CLIENTS = 64;
+/** An open point is hit within this share of its usual passes, because the hits before it shorten the work. */
+const EARLY_SHARE = 1 / 8;
+/** Most hits of a run are kept for the open points. */
+const REVISITS = 8;
+/** A series is not worth its run for fewer points. */
+const YIELD_MIN = 3;
+/** A series that has not run yet is taken to lead to so many. */
+const YIELD_UNKNOWN = 24;
+/** A derived run of a cluster costs as much as several seeds. With only other states of the disk left, it follows so many. */
+const SEEDS_BETWEEN_STATES = 2;
 
 /** A run that can be repeated to get to its points. */
 interface Stem {
@@ -47,6 +60,18 @@ interface Memory {
 
 type Entry = readonly [key: string, point: Point];
 
+/** What a derived run is made for. */
+interface Errand extends Pick<CrashTablePlan, 'from' | 'takesUnseen' | 'revisits'> {
+  readonly plan: RunPlan;
+  readonly series?: CrashSeries;
+  /** What differs from the usual fault of a run with a table. */
+  readonly sweep?: Partial<FaultPlan>;
+  /** The points that it is expected to pass. Other runs leave them alone while it is under way. */
+  readonly own: readonly Entry[];
+  /** Those that it hits too if it comes by. */
+  readonly others: readonly Entry[];
+}
+
 export class CrashTable implements Deriver {
   readonly kind = 'crash';
   private readonly plans: CrashPlans;
@@ -54,12 +79,16 @@ export class CrashTable implements Deriver {
   private readonly points = new Map<string, Point>();
   /** Over all campaigns: the hits of each point, in all and in each circumstance. */
   private readonly tries = new Map<string, number>();
-  /** By the name of a run that is under way: the point that it was made for, and all that are left to it. */
-  private readonly pending = new Map<string, { readonly aim: string; readonly granted: readonly string[] }>();
+  private readonly series: readonly CrashSeries[];
+  /** By the names of the runs that are under way. */
+  private readonly pending = new Map<string, Errand>();
+  private turn = 0;
+  private learned = 0;
   private recent: readonly Stem[] = [];
 
   /** An exhaustive table goes on after the last seed, until no point is open. */
-  constructor(plans: CrashPlans, isExhaustive: boolean) {
+  constructor(plans: CrashPlans, series: readonly CrashSeries[], isExhaustive: boolean) {
+    this.series = series;
     this.plans = plans;
     this.isExhaustive = isExhaustive;
   }
@@ -67,13 +96,13 @@ export class CrashTable implements Deriver {
   due(seeds: number, isLast: boolean): number {
     if (this.isExhaustive) return isLast ? Infinity : 0;
     if (this.plans.hasOwnClients) return Number(seeds >= FIRST_WITH_OWN_CLIENTS && seeds % SEEDS_BETWEEN_MAX === 0);
-    const between = this.open().length > 0 ? 1 : Math.min(SEEDS_BETWEEN_MAX, 1 + (this.usualTries >> 2));
-    return Number(seeds > 2 && seeds % between === 0);
+    return Number(seeds > 2 && seeds % this.seedsBetween === 0);
   }
 
   learn(lesson: Lesson): void {
     const { passed, tried } = pointsOf(lesson);
     const hits = [...passed.keys()].reduce((sum, key) => sum + (tried.get(key) ?? 0), 0);
+    this.learned++;
     const stem = { plan: lesson.plan, passed, hits };
     for (const [key, passes] of passed) this.notePasses(key, passes, stem);
     for (const [key, count] of tried) {
@@ -83,7 +112,10 @@ export class CrashTable implements Deriver {
       this.tries.set(key, (this.tries.get(key) ?? 0) + count);
     }
     const name = lesson.derived ?? '';
-    const aim = this.points.get(this.pending.get(name)?.aim ?? '');
+    const errand = this.pending.get(name);
+    const aim = this.points.get(errand?.from ?? '');
+    const hasAdvanced = errand?.own.some(([key]) => tried.has(key));
+    errand?.series?.learn(hasAdvanced || !errand.series.hasRun ? passed : new Map());
     if (aim?.isTriedNow === false) aim.misses++;
     this.pending.delete(name);
     if (name === '' && passed.size > 0 && lesson.verdict !== 'failed')
@@ -93,24 +125,15 @@ export class CrashTable implements Deriver {
   derive(name: string, drawOf: (label: string) => Stream): RunPlan | null {
     const draw = drawOf('crash-table');
     const open = this.open();
-    const [aim = '', point] = this.aimAmong(open, draw) ?? [];
-    const isWaiting = [...this.pending.values()].some((run) => run.aim !== '');
-    const mayRevisit = !isWaiting && !this.isExhaustive && !this.plans.hasOwnClients && this.recent.length > 0;
-    const stem = point?.stem ?? (mayRevisit ? draw.pick(this.recent) : undefined);
-    if (stem === undefined) return null;
-    // What a fault does at a site may depend on the data, so the least tried points come round again.
-    const wanted = point === undefined ? this.leastTried(draw) : open;
-    const near = wanted.map(([key]) => key).filter((key) => stem.passed.has(key));
-    // Where a run has more open points than hits, repeating its beginning would only lose time.
-    const from = near.length > this.plans.hitsMax && !this.isExhaustive && draw.chance(1, 2) ? '' : aim;
-    // Runs that are under way at the same time would all hit the same points, so each gets a part of them.
-    const own = new Set([aim, ...draw.shuffle(near).slice(0, this.plans.hitsMax)]);
-    const granted = wanted.filter(([key]) => own.has(key) || (!stem.passed.has(key) && draw.chance(1, 3)));
-    this.pending.set(name, { aim: from, granted: granted.map(([key]) => key) });
-    const plan = stem.plan();
+    const errand = this.atSyncs(draw) ?? (open.length > 0 ? this.errandAmong(open, draw) : this.revisit(draw));
+    if (errand === undefined) return null;
+    this.turn++;
+    this.pending.set(name, errand);
+    const { plan } = errand;
     const label = `points-${draw.int(0, 0x7fff_ffff).toString(36)}`;
-    const crashTable = { label, from, ...this.countsFor(granted) };
-    return { ...plan, faults: [...plan.faults, this.plans.sweepOfTable(plan, label, draw)], crashTable };
+    const crashTable = this.tableFor(errand, label);
+    const sweep = { ...this.plans.sweepOfTable(plan, label, draw), ...errand.sweep };
+    return { ...plan, faults: [...plan.faults, sweep], crashTable };
   }
 
   memory(): Memory {
@@ -135,6 +158,93 @@ export class CrashTable implements Deriver {
     }
   }
 
+  /** An unfinished sync does harm only with certain data, so it needs many tries. Clusters get theirs from `storm`. */
+  private atSyncs(draw: Stream): Errand | undefined {
+    const { plans, recent } = this;
+    if (this.turn % 3 !== 2 || !plans.mayLeaveSyncs || this.series.length > 0 || recent.length === 0) return undefined;
+    const params = { hits: plans.hitsMax, within: 2, only: UNFINISHED_SYNC };
+    return { ...this.onStem(draw.pick(recent), [], draw), sweep: { params } };
+  }
+
+  private errandAmong(open: readonly Entry[], draw: Stream): Errand {
+    const { turn } = this;
+    const pairs = this.oneOfEachOpenPair(draw.shuffle(open));
+    const renames = open.filter(undoesRename);
+    const newRenames = renames.filter(([key]) => !this.tries.has(key));
+    // In a cluster, further hits would often bring the node a snapshot that hides its damage.
+    if (newRenames.length > 0 && turn % 4 === 3 && this.series.length > 0)
+      return { ...this.repetition(newRenames[0]!, newRenames, draw), takesUnseen: false, revisits: 0 };
+    // The first run takes the points that all runs pass, so that they disturb no series.
+    const series = turn % 4 === 0 ? undefined : this.inSeries([...pairs, ...renames], draw);
+    if (series !== undefined) return series;
+    if (pairs.length === 0) return this.inSeries(open, draw) ?? this.repetition(this.aimAmong(open, draw), open, draw);
+    const wanted = this.series.length > 0 && pairs.length > this.plans.hitsMax / 2 ? pairs : open;
+    return this.repetition(this.aimAmong(pairs, draw), wanted, draw);
+  }
+
+  /** The series that promises most of these points. */
+  private inSeries(wanted: readonly Entry[], draw: Stream): Errand | undefined {
+    const isCommon = ([, { runs }]: Entry): boolean => runs > this.learned / 2;
+    // Any run can try the common points, and their hits would hold a long activity up.
+    const rare = wanted.filter((entry) => !isCommon(entry));
+    const wantedIn = ({ series }: CrashSeries): readonly Entry[] => (series.isLong ? rare : wanted);
+    const worthOf = (each: CrashSeries): number =>
+      each.hasRun ? each.yieldAmong(keysOf(wantedIn(each))) : YIELD_UNKNOWN;
+    const free = this.series.filter((each) => !each.isUnderWay && worthOf(each) >= YIELD_MIN);
+    const [series] = free.toSorted((one, other) => worthOf(other) - worthOf(one));
+    if (series === undefined) return undefined;
+    const { plan, isSurvey } = series.begin(keysOf(wantedIn(series)), draw);
+    const others = isSurvey ? wanted.filter(undoesRename) : wantedIn(series);
+    const own = others.filter((entry) => (series.hasRun ? series.leadsTo(entry[0]) : isCommon(entry)));
+    const { hitsFrom } = series.series;
+    const sweep = hitsFrom ? { trigger: hitsFrom } : {};
+    return { plan, series, sweep, from: '', own, others, takesUnseen: !isSurvey, revisits: 0 };
+  }
+
+  /** Repeats an earlier run up to a point. */
+  private repetition(aim: Entry, wanted: readonly Entry[], draw: Stream): Errand {
+    const [from, { stem }] = aim;
+    const errand = this.onStem(stem!, wanted, draw);
+    // Where a run has more open points than hits, repeating its beginning would only lose time.
+    const beginsAnywhere = errand.own.length === this.plans.hitsMax && !this.isExhaustive && draw.chance(1, 2);
+    return { ...errand, from: beginsAnywhere ? '' : from, own: [aim, ...errand.own] };
+  }
+
+  /** What a fault does at a site may depend on the data, so the least tried points come round again. */
+  private revisit(draw: Stream): Errand | undefined {
+    const isWaiting = [...this.pending.values()].some(({ from }) => from !== '');
+    if (isWaiting || this.isExhaustive || this.plans.hasOwnClients || this.recent.length === 0) return undefined;
+    return this.onStem(draw.pick(this.recent), this.leastTried(draw), draw);
+  }
+
+  private onStem(stem: Stem, wanted: readonly Entry[], draw: Stream): Errand {
+    const own = draw.shuffle(wanted.filter(([key]) => stem.passed.has(key))).slice(0, this.plans.hitsMax);
+    const others = wanted.filter(([key]) => !stem.passed.has(key));
+    return { plan: stem.plan(), from: '', own, others, takesUnseen: true, revisits: REVISITS };
+  }
+
+  /** For each site and kind of fault that this search has not tried, the point that runs pass most often. */
+  private oneOfEachOpenPair(open: readonly Entry[]): Entry[] {
+    const tried = [...this.points].filter(([, { isTriedNow }]) => isTriedNow);
+    const closed = new Set([...tried, ...this.taken].map(([key]) => pairOf(key)));
+    const ascending = open.toSorted((one, other) => one[1].runs - other[1].runs);
+    const byPair = new Map(ascending.map((entry) => [pairOf(entry[0]), entry]));
+    return this.inOrder([...byPair.values()].filter(([key]) => !closed.has(pairOf(key))));
+  }
+
+  private get seedsBetween(): number {
+    const open = this.open();
+    if (open.length === 0) return Math.min(SEEDS_BETWEEN_MAX, 1 + (this.usualTries >> 2));
+    const hasFewPairs = this.oneOfEachOpenPair(open).length < this.points.size / 32;
+    return hasFewPairs && this.series.length > 0 && this.series.every(({ hasRun }) => hasRun)
+      ? SEEDS_BETWEEN_STATES
+      : 1;
+  }
+
+  private get taken(): Entry[] {
+    return [...this.pending.values()].flatMap(({ own }) => own);
+  }
+
   private notePasses(key: string, passes: number, stem: Stem): void {
     if (!this.points.has(key) && this.points.size < POINTS_MAX) this.points.set(key, newPoint());
     const point = this.points.get(key);
@@ -149,7 +259,7 @@ export class CrashTable implements Deriver {
 
   /** The points that this search can still try, without those of the runs that are under way. */
   private open(): Entry[] {
-    const taken = new Set([...this.pending.values()].flatMap(({ granted }) => granted));
+    const taken = new Set(this.taken.map(([key]) => key));
     const isOpen = ([key, { isTriedNow, misses, stem }]: Entry): boolean =>
       !isTriedNow && misses < MISSES_MAX && stem !== undefined && !taken.has(key);
     return this.inOrder([...this.points].filter(isOpen));
@@ -174,21 +284,31 @@ export class CrashTable implements Deriver {
   }
 
   /** Mostly one of the first. Always taking the rarest would spend a whole run on each of them. */
-  private aimAmong(open: readonly Entry[], draw: Stream): Entry | undefined {
+  private aimAmong(open: readonly Entry[], draw: Stream): Entry {
     const neverTried = open.filter(([key]) => !this.tries.has(key));
     const entries = neverTried.length > 0 ? neverTried : open;
-    return entries.length === 0 ? undefined : entries[draw.int(0, draw.int(0, entries.length - 1))];
+    return entries[draw.int(0, draw.int(0, entries.length - 1))]!;
   }
 
-  private countsFor(open: readonly Entry[]): Omit<NonNullable<RunPlan['crashTable']>, 'label' | 'from'> {
+  private tableFor({ from, own, others, takesUnseen, revisits }: Errand, label: string): CrashTablePlan {
+    // A common point waits, so that the system gets to its rare work.
+    const oneInOf = ({ passes, runs }: Point): number => Math.max(1, Math.ceil((EARLY_SHARE * passes) / (runs || 1)));
     const ofPoints = [...this.points.keys()].map((key) => [key, this.tries.get(key) ?? 0] as const);
     return {
-      open: Object.fromEntries(open.map(([key, { passes, runs }]) => [key, runs === 0 ? 1 : Math.ceil(passes / runs)])),
+      label,
+      from,
+      takesUnseen,
+      revisits,
+      open: Object.fromEntries([...own, ...others].map(([key, point]) => [key, oneInOf(point)])),
       tries: Object.fromEntries([...ofPoints, ...this.tries]),
       usualTries: this.usualTries,
     };
   }
 }
+
+const keysOf = (entries: readonly Entry[]): string[] => entries.map(([key]) => key);
+
+const undoesRename = ([key]: Entry): boolean => partsOfKey(key).fault === UNDOES_RENAME;
 
 const newPoint = (): Point => ({ runs: 0, passes: 0, isTriedNow: false, misses: 0, age: 0, stem: undefined });
 

@@ -13,6 +13,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { Aimed } from './aimed.ts';
 import { CrashPlans } from './crash-plans.ts';
+import { CrashSeries } from './crash-series.ts';
 import { CrashTable } from './crash-table.ts';
 import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
@@ -69,7 +70,7 @@ type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learn
 
 export function plannerOf(planning: Planning): Planner {
   const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
-  const { strategies, branch, deriver } = searchOf(planning);
+  const { strategies, branch, deriver, series } = searchOf(planning);
   const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
   const crashPlans = new CrashPlans(planning);
   const finished: Step = (plan) => crashPlans.counting(steps.reduce((each, step) => step(each), plan));
@@ -86,16 +87,21 @@ export function plannerOf(planning: Planning): Planner {
     return planOf(name, seed, turn);
   };
   const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
+  const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
+  const tableOf = (isExhaustive: boolean): Deriver => {
+    const learning = series.map((each) => new CrashSeries(each, derivedPlan));
+    return new CrashTable(crashPlans, learning, isExhaustive);
+  };
   const exhaustive: Generator = {
     name: CRASH_POINTS,
     share: 0,
     draw: (seed) => crashPlans.surelyHitting(draw(seed)),
-    derivers: () => [new CrashTable(crashPlans, true)],
+    derivers: () => [tableOf(true)],
   };
   const generators = [{ name: 'portfolio', share: 1, draw }, ...named, ...(crashPlans.areWanted ? [exhaustive] : [])];
   const derivers = (): Deriver[] => [
-    ...(crashPlans.areWanted ? [new CrashTable(crashPlans, false)] : []),
-    ...(deriver ? [deriver((strategy, seed) => finished(strategy.plan(blank(seed), 0)))] : []),
+    ...(crashPlans.areWanted ? [tableOf(false)] : []),
+    ...(deriver ? [deriver(derivedPlan)] : []),
   ];
   const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
@@ -131,14 +137,14 @@ function turnOf(strategies: readonly Strategy[], seed: number): { name: string; 
   return { name, turn: round * share + order.slice(0, place).filter((each) => each.name === name).length };
 }
 
-type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'branch'>> & Pick<ClusterSearch, 'deriver'>;
+type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'branch' | 'series'>> & Pick<ClusterSearch, 'deriver'>;
 
 function searchOf(stage: Stage): StageSearch {
   const { definition, baseline, traffic, replication, withServerFaults = (plan) => plan } = stage;
   const aimed = new Aimed(definition, baseline, traffic);
   const moves = new Moves(stage);
   const ofCluster = replication?.search(stage, moves) ?? NO_CLUSTER;
-  const { aim, complete, deriver } = ofCluster;
+  const { aim, complete, deriver, series = [] } = ofCluster;
   const swarm: Step = (blank) => aim(aimed.draw(blank));
   const uniform: Step = (blank) =>
     aim({ plan: drawPlan(blank, definition, { ...baseline, marks: [] }), unaimed: new Set() });
@@ -154,6 +160,10 @@ function searchOf(stage: Stage): StageSearch {
   });
   return {
     strategies: strategies.map(completed),
+    series: series.map((each) => ({
+      ...each,
+      strategy: (rounds, isFirst) => completed(each.strategy(rounds, isFirst)),
+    })),
     ...(deriver && { deriver: (planOf) => deriver((strategy, seed) => planOf(completed(strategy), seed)) }),
     branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
   };

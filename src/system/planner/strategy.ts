@@ -1,6 +1,6 @@
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
-import type { RunPlan } from '../../plan/plan.ts';
+import type { RunPlan, Trigger } from '../../plan/plan.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { Traffic } from './aimed.ts';
 import type { Baseline, Generated } from './draw.ts';
@@ -23,12 +23,23 @@ export interface Strategy {
   plan(blank: RunPlan, turn: number): RunPlan;
 }
 
+/** Repeats one activity of a cluster, so that a run can hit it at many crash points. */
+export interface Series {
+  readonly roundsMax: number;
+  /** It has so many steps that hits would keep a first run from ever showing the last ones. */
+  readonly isLong?: boolean;
+  /** The work before this moment only prepares the activity. */
+  readonly hitsFrom?: Trigger;
+  strategy(rounds: number, isFirst: boolean): Strategy;
+}
+
 /** What a replicated system adds to the planner. */
 export interface ClusterSearch {
   /** Aims randomly generated faults at roles and elections. */
   aim(generated: Generated): RunPlan;
   readonly complete: Step;
-  /** Only a system with a workload has these three. */
+  /** Only a system with a workload has these four. */
+  readonly series?: readonly Series[];
   deriver?(planOf: (strategy: Strategy, seed: number) => RunPlan): Deriver;
   readonly strategies?: readonly Strategy[];
   readonly branch?: NonNullable<System['branch']>;

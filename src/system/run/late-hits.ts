@@ -13,6 +13,13 @@ const RECOVERY_US: Us = SECOND;
 /** Gives the system its whole time to recover, and returns without a verdict as soon as `isHit` holds. */
 type Demand = (isHit: () => boolean) => void;
 
+/** A quorum that must serve alone cannot spare a node. The hits that were waiting go on afterwards. */
+export function withoutHits(points: CrashPoints | undefined, check: () => void): void {
+  if (points !== undefined) points.isPaused = true;
+  check();
+  if (points !== undefined) points.isPaused = false;
+}
+
 export function endFaults(
   engine: Engine,
   definition: Definition<unknown>,

@@ -32,7 +32,7 @@ import { noWorkIn } from '../work/no-work.ts';
 import { bringUp } from './come-up.ts';
 import { Evidence } from './evidence.ts';
 import { feedHistory } from './history.ts';
-import { endFaults } from './late-hits.ts';
+import { endFaults, withoutHits } from './late-hits.ts';
 import { ReachedMarks } from './reached-marks.ts';
 import type { ClusterPhases, Replication } from './replication.ts';
 
@@ -306,7 +306,7 @@ export abstract class UserSubject implements Subject, Judging {
         (trigger.kind === 'at' ? nemesis.originUs + trigger.atUs : beganUs + faultPhaseUs) + durationUs,
     );
     this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
-    if (engine.running) this.cluster?.checkQuorum();
+    if (engine.running) withoutHits(this.points, () => this.cluster?.checkQuorum());
     if (engine.running && isLast) this.beforeHealing();
     if (engine.running && isLast) this.endFaults();
     else if (engine.running) for (const { fault } of [...nemesis.inForce]) engine.mend(fault.label);

@@ -18,8 +18,6 @@ const FIXTURES = join(import.meta.dirname, '../../fixtures/linux/storage');
 const BROKEN = /fails: (BAD|an acknowledged \w+ is lost)/;
 /** With the runs that the search derives from them, these are fewer than 40 runs. */
 const SEEDS = 20;
-/** That bug needs a failed sync, and a power loss soon after the recovery. */
-const SEEDS_FOR_PAIR = 60;
 const timeout = 1_800_000;
 
 const search = (definition: Parameters<typeof defineSystem>[0], seeds: number) =>
@@ -52,9 +50,7 @@ describe('a small log', { timeout }, () => {
   it.each(sweep(['short-tail', 'overwrite-in-place', 'commit-before-data', 'retry-fsync'], others))(
     'fails with the bug %s',
     async (bug) => {
-      await expect(search(logWith(bug, { root }), bug === 'trust-cache' ? SEEDS_FOR_PAIR : SEEDS)).rejects.toThrow(
-        BROKEN,
-      );
+      await expect(search(logWith(bug, { root }), SEEDS)).rejects.toThrow(BROKEN);
     },
   );
 

@@ -1,6 +1,8 @@
 /** States after a power loss that a search asks for by name. Each is one that a random power loss could leave too. */
+
 import { TEAR_UNIT_BYTES } from '../context.ts';
 import { differs } from '../device.ts';
+import type { DiskFile } from '../file.ts';
 import type { Change } from './changes.ts';
 import type { Write } from './file-state.ts';
 import { isOrphan, type Journal } from './journal.ts';
@@ -27,6 +29,12 @@ export interface Loss {
 /** The highest `nth` of `one-lost`. Consecutive writes to the same pages count as one change. */
 export function countUnsynced(journal: Journal): number {
   return unsyncedChanges(journal).length;
+}
+
+/** The `nth` of `one-lost` that undoes the newest unsynced rename of another file than this one, or 0 without any. */
+export function placeOfRename(journal: Journal, except: DiskFile | undefined): number {
+  const rename = journal.pending.findLast(({ names, file }) => names.length === 2 && file !== except);
+  return rename === undefined ? 0 : unsyncedChanges(journal).indexOf(rename) + 1;
 }
 
 /** Whether `torn` would now tear a write over bytes that are on the device, or one that fills new space. */

@@ -6,7 +6,6 @@ import type { Thread } from '../../../linux/tasks/tasks.ts';
 import { isAtSite, keyDuring, pointKey, SWEEP } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { type Counted, workMark } from '../../../plan/work-marks.ts';
-import { countUnsynced } from '../../../sim/disk/journal/chosen-state.ts';
 import { stream } from '../../../sim/random.ts';
 import { MS, type Us } from '../../../sim/time.ts';
 import type { Kernel } from '../../../supervisor/kernel.ts';
@@ -14,7 +13,7 @@ import { type Definition, USUAL_FAULTS } from '../../definition/definition.ts';
 import { POINTS_FROM } from '../call-kinds.ts';
 import { Effects } from './effects.ts';
 import { HitRecord } from './hit-record.ts';
-import { canRepeat, faultsAt, isRecordOf, momentOf, OLDER_CHANGES, ROWS } from './point-faults.ts';
+import { canRepeat, faultsAt, isRecordOf, momentOf, recordOf } from './point-faults.ts';
 import { type Site, Sites } from './sites.ts';
 import { type Offer, type Stretch, Sweep } from './sweep.ts';
 import { UnsyncedWrites } from './unsynced-writes.ts';
@@ -58,6 +57,8 @@ export class CrashPoints {
   lastHitUs: Us = -Infinity;
   /** When a service last changed a file before the faults ended, in the time of the plan. */
   lastCallUs: Us = -1;
+  /** Nothing is counted, hit or disarmed meanwhile. */
+  isPaused = false;
   private readonly engine: Engine;
   private readonly hosts: Hosts;
   private readonly allowed: ReadonlySet<string>;
@@ -92,7 +93,7 @@ export class CrashPoints {
     if (isSingleSweep(armed)) for (const host of strike.hosts) this.beginStretch(host);
     const end = (): void => {
       // A node catches up after the other faults have ended.
-      if (!nemesis.hasStopped) this.armed.delete(armed);
+      if (!nemesis.hasStopped && !this.isPaused) this.armed.delete(armed);
     };
     return { kind: 'armed', end };
   }
@@ -130,7 +131,7 @@ export class CrashPoints {
     const isThorough = nth < COSTLY_PASSES || nth % COSTLY_PASSES === 0;
     return (moment) => {
       noteWrite?.(moment);
-      if (this.isClosed || !call.owner.isAlive) return;
+      if (this.isClosed || this.isPaused || !call.owner.isAlive) return;
       this.pass({ call, site, moment, offers: this.offersAt(call, site, moment, isThorough) });
     };
   }
@@ -194,13 +195,10 @@ export class CrashPoints {
 
   private sweeps(armed: Armed, pass: Pass, nth: number): boolean {
     const { call, site, offers } = pass;
-    const offer = armed.sweep!.choose(call.host, offers);
+    const offer = armed.sweep!.choose(call, offers);
     if (offer === undefined) return false;
-    const { kind, params } = ROWS[offer.fault];
-    const lost = params.change === OLDER_CHANGES && {
-      change: armed.sweep!.draw.int(OLDER_CHANGES, countUnsynced(call.journal)),
-    };
-    this.hit(armed, pass, offer, { kind, params: { call: call.name, site: site.id, nth, ...params, ...lost } });
+    const { kind, params } = recordOf(offer.fault, call, armed.sweep!.draw);
+    this.hit(armed, pass, offer, { kind, params: { call: call.name, site: site.id, nth, ...params } });
     return true;
   }
 

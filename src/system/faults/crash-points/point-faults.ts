@@ -1,8 +1,10 @@
 /** Which faults can hit a file call, and how a plan records each of them. */
+
 import type { CallInProgress, CallMoment } from '../../../kernel/call-watcher.ts';
-import { POINT_FAULTS, type PointFault } from '../../../plan/crash-points.ts';
+import { POINT_FAULTS, type PointFault, UNDOES_RENAME } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
-import { countUnsynced, possibleTear } from '../../../sim/disk/journal/chosen-state.ts';
+import { countUnsynced, placeOfRename, possibleTear } from '../../../sim/disk/journal/chosen-state.ts';
+import type { Stream } from '../../../sim/random.ts';
 import { CRASH, DISK_ERROR, DISK_FULL, POWER_LOSS } from '../call-kinds.ts';
 
 /** What a power loss could take from the disk at a moment of a call. */
@@ -12,7 +14,7 @@ interface Unsynced {
 }
 
 /** Each of the newer changes is a crash point of its own. From this one on they share a point. */
-export const OLDER_CHANGES = 5;
+const OLDER_CHANGES = 5;
 
 interface Row {
   readonly kind: string;
@@ -33,7 +35,9 @@ const lossOf = (change: number): Row => ({
   isPossible: (_call, allowed, { changes }) => allowed.has('host.power-loss') && changes >= Math.max(2, change),
 });
 
-export const ROWS: Readonly<Record<PointFault, Row>> = {
+const renameBefore = ({ journal, path }: CallInProgress): number => placeOfRename(journal, journal.cached.get(path));
+
+const ROWS: Readonly<Record<PointFault, Row>> = {
   kill: {
     kind: CRASH,
     params: { when: 'before' },
@@ -65,6 +69,11 @@ export const ROWS: Readonly<Record<PointFault, Row>> = {
   'power-lost-3': lossOf(3),
   'power-lost-4': lossOf(4),
   'power-lost-older': lossOf(OLDER_CHANGES),
+  'power-undoes-rename': {
+    kind: POWER_LOSS,
+    params: { when: 'after', state: 'one-lost' },
+    isPossible: (call, allowed) => allowed.has('host.power-loss') && call.name === 'fsync' && renameBefore(call) > 0,
+  },
   'torn-append': tear('append', 'end-lost'),
   'torn-hole': tear('append', 'start-lost'),
   'torn-gap': tear('append', 'middle-lost', 3),
@@ -105,11 +114,19 @@ export function faultsAt(
   return FAULTS_AT.get(moment)!.filter((fault) => ROWS[fault].isPossible(call, allowed, unsynced));
 }
 
+/** How a plan records this fault at this call. */
+export function recordOf(fault: PointFault, call: CallInProgress, draw: Stream): Pick<FaultPlan, 'kind' | 'params'> {
+  const { kind, params } = ROWS[fault];
+  if (fault === UNDOES_RENAME) return { kind, params: { ...params, change: renameBefore(call) } };
+  if (params.change !== OLDER_CHANGES) return { kind, params };
+  return { kind, params: { ...params, change: draw.int(OLDER_CHANGES, countUnsynced(call.journal)) } };
+}
+
 /** Whether a recorded hit is one of this fault. */
 export function isRecordOf(fault: PointFault, { kind, params }: FaultPlan): boolean {
-  const { when, state, change = 1 } = ROWS[fault].params;
-  const isSameState = state === params['state'] && change === Math.min(OLDER_CHANGES, Number(params['change'] ?? 1));
-  return ROWS[fault].kind === kind && when === params['when'] && isSameState;
+  const { when, state, change } = ROWS[fault].params;
+  const isSameChange = change === undefined || change === Math.min(OLDER_CHANGES, Number(params['change'] ?? 1));
+  return ROWS[fault].kind === kind && when === params['when'] && state === params['state'] && isSameChange;
 }
 
 /** Whether a recorded hit can do at this call what its plan says, whatever the definition allows by now. */

@@ -4,6 +4,7 @@ import type { CallInProgress } from '../../../kernel/call-watcher.ts';
 import { HOME } from '../../../kernel/calls.ts';
 import type { Thread } from '../../../linux/tasks/tasks.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
+import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { CallerNames, UNKNOWN_CALLERS } from '../../code/callers.ts';
 
@@ -24,6 +25,7 @@ function isGenerated(word: string): boolean {
 
 /** Paths that differ only in numbers, ids, names of hosts and the suffixes of temporary files are of one kind. */
 export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string {
+  if (isOrphan(path)) return 'a deleted file';
   return (path.startsWith(`${HOME}/`) ? path.slice(HOME.length + 1) || '.' : path)
     .replace(/(?<=.)\/$/, '')
     .replace(/(?<=te?mp[.-]?)\w{6,}(?=$|\/)/gi, '*')
@@ -35,6 +37,26 @@ export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string
 function stackText(names: readonly string[]): string {
   const paths = names.slice(0, SHOWN_CALLERS).map((name) => name.split(/\.(?=[\w(])|::/));
   return paths.map((path, at) => (path[0] === paths[at - 1]?.[0] ? path.at(-1) : names[at])).join(' < ');
+}
+
+/** The type of a method of Go, C++ or Rust. Any other function stands for itself. */
+const typeOf = (name: string): string => /^.*(\)\.|::)/.exec(name)?.[0] ?? name;
+
+/**
+ * Of several methods of one type in a row, the inner two say what is done, and the outermost how the type was called. Those
+ * between them mostly dispatch, as the loops of a follower and a candidate do that call the same handler.
+ */
+export function withoutDispatch(names: readonly string[]): string[] {
+  const types = names.map(typeOf);
+  return names.filter((_, at) => [at - 2, at - 1, at + 1].some((other) => types[other] !== types[at]));
+}
+
+function siteOf(call: string, before: string | undefined, names: readonly string[]): Site {
+  const inside = names.length === 0 ? '' : ` in ${stackText(names)}`;
+  return {
+    id: (mixString(0, [call, before, ...names].join('\n')) >>> 0).toString(36),
+    words: `${call}${inside}${before === undefined ? '' : `, after the ${before}`}`,
+  };
 }
 
 export class Sites {
@@ -54,11 +76,8 @@ export class Sites {
     const before = areKnown ? undefined : this.latest.get(thread ?? owner);
     this.latest.set(thread ?? owner, call);
     const key = [call, before, ...names].join('\n');
-    if (!this.known.has(key) && this.known.size < SITES_MAX) {
-      const inside = names.length === 0 ? '' : ` in ${stackText(names)}`;
-      const words = `${call}${inside}${before === undefined ? '' : `, after the ${before}`}`;
-      this.known.set(key, { id: (mixString(0, key) >>> 0).toString(36), words });
-    }
+    if (!this.known.has(key) && this.known.size < SITES_MAX)
+      this.known.set(key, siteOf(call, before, withoutDispatch(names)));
     return this.known.get(key);
   }
 }

@@ -1,9 +1,10 @@
 /** Chooses the crash points of one `host.crash-points` fault while its plan runs. */
 
-import { keyDuring, type PointFault } from '../../../plan/crash-points.ts';
+import type { CallInProgress } from '../../../kernel/call-watcher.ts';
+import { keyDuring, type PointFault, pairOf, UNDOES_RENAME } from '../../../plan/crash-points.ts';
 import type { CrashTablePlan } from '../../../plan/plan.ts';
-import { mixString } from '../../../sim/mix.ts';
 import type { Stream } from '../../../sim/random.ts';
+import { UNFINISHED_SYNC } from '../call-kinds.ts';
 
 /** A crash point that a host is passing. */
 export interface Offer {
@@ -24,20 +25,23 @@ export interface SweepOptions {
   readonly hits: number;
   /** A hit comes before the host has passed about so many different crash points. */
   readonly within: number;
-  /** The names of its faults begin so. */
+  /** The names of its faults begin so, unless it is `unfinished-sync`. */
   readonly only: string;
 }
 
 /** After these faults the page cache may hold what the disk lacks, which only a power loss shows. */
 const LEAVES_CACHE = /^(kill|error|full)/;
 const POWER_LOSS_WEIGHT = 3;
-/** With a table, most hits are kept for the open points. */
-const REVISITS_MAX = 8;
-/** An open point is hit within this share of its usual passes, because the hits before it shorten the work. */
-const EARLY_SHARE = 1 / 8;
 const WEIGHT_MAX = 4;
 /** Enough for a recovery and the first writes after it. */
 const SYNCS_BETWEEN_MAX = 16;
+
+/** The power loss that follows an unfinished sync. */
+interface Second {
+  syncsLeft: number;
+  /** It comes earlier if this file is about to be synced, which is the last moment at which its data can be lost. */
+  readonly path: string | undefined;
+}
 
 const isBeforeSync = ({ fault }: Offer): boolean => fault === 'power-before';
 
@@ -47,12 +51,14 @@ export class Sweep {
   private readonly table: CrashTablePlan | undefined;
   /** The hits of this run, by the keys of the table. */
   private readonly tried = new Map<string, number>();
+  /** The pairs of a site and a kind of fault that this run or its table has tried. */
+  private readonly triedPairs: Set<string>;
   /** In how many stretches each point was passed. */
   private readonly stretches = new Map<string, number>();
   /** How much weight each stretch lets pass before its hit. */
   private readonly gaps = new WeakMap<Stretch, number>();
-  /** By host: the syncs until the power loss that follows an unfinished sync. */
-  private readonly syncsLeft = new Map<number, number>();
+  /** By host. */
+  private readonly seconds = new Map<number, Second>();
   private hits = 0;
   private revisits = 0;
 
@@ -60,59 +66,78 @@ export class Sweep {
     this.options = options;
     this.draw = draw;
     this.table = table;
+    const tries = Object.entries(table?.tries ?? {});
+    this.triedPairs = new Set(tries.flatMap(([key, count]) => (count > 0 ? pairOf(key) : [])));
   }
 
   /** Returns the offer that is to be hit now, if any. */
-  choose(host: number, offers: readonly Offer[]): Offer | undefined {
+  choose(call: CallInProgress, offers: readonly Offer[]): Offer | undefined {
     if (this.hits >= this.options.hits) return undefined;
-    const chosen = this.syncsLeft.has(host) ? this.secondFault(host, offers) : this.firstFault(host, offers);
+    const chosen = this.seconds.has(call.host) ? this.secondFault(call, offers) : this.firstFault(call, offers);
     if (chosen === undefined) return undefined;
     this.hits++;
+    this.triedPairs.add(pairOf(chosen.point));
     for (const key of [chosen.point, keyDuring(chosen.point, chosen.stretch.circumstance)])
       this.tried.set(key, (this.tried.get(key) ?? 0) + 1);
     return chosen;
   }
 
-  private firstFault(host: number, offers: readonly Offer[]): Offer | undefined {
+  private firstFault({ host, path }: CallInProgress, offers: readonly Offer[]): Offer | undefined {
     const { table, draw } = this;
-    const chosen =
-      offers.find(({ point }) => point === table?.from && this.hits === 0) ??
-      offers.find((offer) => this.takesOpen(offer)) ??
-      offers.find((offer) => this.takesAny(offer));
-    if (chosen === undefined || table === undefined || !offers.some(isBeforeSync)) return chosen;
-    if (chosen.fault === 'error' || (chosen.fault === 'kill' && draw.chance(1, 2)))
-      this.syncsLeft.set(host, draw.int(1, SYNCS_BETWEEN_MAX));
+    const isForSyncs = this.options.only === UNFINISHED_SYNC;
+    const chosen = isForSyncs ? this.routineSync(offers) : this.anyPoint(offers);
+    if (chosen === undefined || (table === undefined && !isForSyncs) || !offers.some(isBeforeSync)) return chosen;
+    // After an error a further sync of the file succeeds, and need not store anything.
+    if (chosen.fault === 'error')
+      this.seconds.set(host, { syncsLeft: draw.int(1, SYNCS_BETWEEN_MAX), path: undefined });
+    else if (chosen.fault === 'kill' && (isForSyncs || draw.chance(1, 2)))
+      this.seconds.set(host, { syncsLeft: 2 * SYNCS_BETWEEN_MAX, path });
     return chosen;
   }
 
+  private anyPoint(offers: readonly Offer[]): Offer | undefined {
+    return (
+      offers.find(({ point }) => point === this.table?.from && this.hits === 0) ??
+      offers.find((offer) => offer.fault === UNDOES_RENAME && this.takesOpen(offer)) ??
+      offers.find((offer) => this.takesOpen(offer)) ??
+      offers.find((offer) => this.takesAny(offer))
+    );
+  }
+
+  /** The syncs that a host makes again and again are those on which its answers rest. */
+  private routineSync(offers: readonly Offer[]): Offer | undefined {
+    const sync = offers.find(isBeforeSync);
+    if (sync === undefined || sync.stretch.passes.get(sync.point) === 1) return undefined;
+    const faults = offers.filter(({ fault }) => fault === 'kill' || fault === 'error');
+    return faults.length > 0 && this.draw.chance(1, this.options.within) ? this.draw.pick(faults) : undefined;
+  }
+
   /** The host is left alone until then, so that it can make promises on the data that only its cache has. */
-  private secondFault(host: number, offers: readonly Offer[]): Offer | undefined {
+  private secondFault({ host, path }: CallInProgress, offers: readonly Offer[]): Offer | undefined {
     const powerLoss = offers.find(isBeforeSync);
-    if (powerLoss === undefined) return undefined;
-    const left = this.syncsLeft.get(host)! - 1;
-    if (left > 0) this.syncsLeft.set(host, left);
-    else this.syncsLeft.delete(host);
-    return left > 0 ? undefined : powerLoss;
+    const second = this.seconds.get(host)!;
+    if (powerLoss === undefined || (--second.syncsLeft > 0 && path !== second.path)) return undefined;
+    this.seconds.delete(host);
+    return powerLoss;
   }
 
   private triesOf(key: string): number {
     return (this.table?.tries[key] ?? 0) + (this.tried.get(key) ?? 0);
   }
 
-  /** A rare point is hit at once. A common one waits, so that the system gets to its rare work. */
-  private takesOpen({ point }: Offer): boolean {
-    const { table } = this;
+  private takesOpen({ point, fault }: Offer): boolean {
+    const { table, draw } = this;
     if (table === undefined || this.tried.has(point)) return false;
-    const usualPasses = table.open[point];
-    // A point that is new to the table is new to the other runs that are under way too, so each takes half.
-    if (usualPasses === undefined)
-      return table.tries[point] === undefined && mixString(0, point + table.label) >>> 31 === 0;
-    return this.draw.chance(1, Math.ceil(usualPasses * EARLY_SHARE));
+    const oneIn = table.open[point];
+    if (oneIn === undefined && table.tries[point] !== undefined) return false;
+    if (fault === UNDOES_RENAME) return true;
+    if (oneIn !== undefined) return draw.chance(1, oneIn);
+    return table.takesUnseen && !this.triedPairs.has(pairOf(point));
   }
 
   private takesAny(offer: Offer): boolean {
     const { draw, options } = this;
-    if (this.table !== undefined && this.revisits >= REVISITS_MAX) return false;
+    if (this.table !== undefined && this.revisits >= this.table.revisits) return false;
     const { stretch, fault } = offer;
     const isSecond = options.hits > 1 && LEAVES_CACHE.test(stretch.circumstance) && fault.startsWith('power');
     if (!fault.startsWith(options.only) && !isSecond) return false;

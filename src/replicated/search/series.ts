@@ -1,0 +1,111 @@
+/**
+ * Plans that repeat one activity many times. A hit at a crash point ends the work that it interrupts, so each point of a
+ * snapshot transfer needs a transfer of its own.
+ */
+import { following, inLine, next } from '../../faults/script.ts';
+import type { RunPlan, Trigger } from '../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { ACTION } from '../../system/definition/hosts.ts';
+import { firstSettings } from '../../system/definition/settings.ts';
+import type { Script } from '../../system/planner/moves.ts';
+import { ACTION_TIMEOUT, CALM, type Series } from '../../system/planner/strategy.ts';
+import { burstMaxOf } from '../load.ts';
+import { BURST_DONE } from '../workloads/pace.ts';
+import { actionTimeoutMs } from './maintenance.ts';
+import type { Repertoire } from './repertoire.ts';
+
+const SERIES_US_MAX: Us = 40 * SECOND;
+const CATCH_UPS_MAX = 12;
+/** The writes of all bursts of a run, unless a single one needs more. */
+const WRITES_MAX = 1_000;
+
+interface Activity extends Omit<Series, 'strategy'> {
+  write(script: Script, rounds: number): void;
+}
+
+/** No round waits for another, so that shrinking can drop each of them. */
+function regularly({ moves }: Repertoire, everyUs: Us, writeRound: (script: Script, start: Trigger) => void): Activity {
+  return {
+    roundsMax: Math.floor(SERIES_US_MAX / everyUs),
+    write(script, rounds) {
+      for (let round = 0; round < rounds; round++)
+        writeRound(script, moves.after(round * everyUs + script.draw.int(100, 500) * MS));
+    },
+  };
+}
+
+/** A node is away while the others write ahead and tidy up. If it was the leader, its log may also differ from theirs. */
+function catchUp(repertoire: Repertoire): Activity {
+  const { absences, actions, moves, ground } = repertoire;
+  const writes = Math.ceil(0.6 * burstMaxOf(ground.definition.workload!));
+  // A node that is only paused or cut off may find all that it has missed in its sockets.
+  const kinds = absences.includes('host.down') ? ['host.down'] : absences;
+  return {
+    roundsMax: Math.min(CATCH_UPS_MAX, Math.ceil(WRITES_MAX / writes)),
+    isLong: true,
+    hitsFrom: { kind: 'on', mark: BURST_DONE, nth: 1, host: -1, delayUs: 0 },
+    write(script, rounds) {
+      const { draw } = script;
+      let start = repertoire.early(script);
+      // Hits can hold a burst up for long, so each of these rounds waits for the last one.
+      for (let round = 0; round < rounds; round++) {
+        const target = inLine(round > 0 && draw.chance(3, 4) ? 0 : 1);
+        const away = repertoire.hit(script, kinds, start, target, moves.longestUs);
+        const burst = repertoire.burst(script, following(away), writes);
+        for (const name of draw.shuffle(actions).slice(0, draw.int(0, 3)))
+          script.setting(ACTION + name, next(BURST_DONE, burst), inLine(0), {});
+        script.end([away], next(BURST_DONE, burst, 500 * MS));
+        start = next(BURST_DONE, burst, 2 * SECOND);
+      }
+    },
+  };
+}
+
+const action = (repertoire: Repertoire, name: string): Activity =>
+  regularly(repertoire, SECOND, (script, start) => {
+    // A busy log hides what an action has done to its end.
+    if (script.draw.chance(1, 2)) {
+      repertoire.idle(script, start, SECOND / 2);
+      repertoire.remove(script, start);
+    }
+    repertoire.actAnywhere(script, name, start);
+  });
+
+const election = (repertoire: Repertoire): Activity =>
+  regularly(repertoire, 2 * SECOND, (script, start) => {
+    const away = repertoire.hit(script, repertoire.absences, start, inLine(0), 3 * SECOND);
+    script.end([away], repertoire.takeover(script, away));
+  });
+
+const shutdown = (repertoire: Repertoire): Activity =>
+  regularly(repertoire, SECOND, (script, start) =>
+    repertoire.hit(script, ['process.terminate'], start, repertoire.anyVoter(script)),
+  );
+
+/** A burst that is held up must not be taken for the end of the faults. */
+function withPatience(plan: RunPlan): RunPlan {
+  return { ...plan, faultPhaseUs: 2 * plan.faultPhaseUs, settings: { ...plan.settings, [CALM]: 4 * SECOND } };
+}
+
+export function seriesOf(repertoire: Repertoire): Series[] {
+  const { absences, actions, moves, ground } = repertoire;
+  const { definition, baseline } = ground;
+  const activities = [
+    ...(absences.length > 0 && burstMaxOf(definition.workload!) > 0 ? [catchUp(repertoire)] : []),
+    ...actions.map((name) => action(repertoire, name)),
+    ...(absences.length > 0 && baseline.hasLeader ? [election(repertoire)] : []),
+    ...(moves.kinds.includes('process.terminate') ? [shutdown(repertoire)] : []),
+  ];
+  const settings = { ...firstSettings(definition), [ACTION_TIMEOUT]: actionTimeoutMs(repertoire) };
+  // On ext4 a rename stays unsynced for longer than on XFS, so a first run shows more crash points.
+  const atFirst = 'fileSystem' in definition ? settings : { ...settings, fileSystem: 'ext4' };
+  return activities.map(({ write, ...traits }) => ({
+    ...traits,
+    strategy(rounds, isFirst) {
+      const strategy = moves.strategy('series', 0, (script) => write(script, rounds), isFirst ? atFirst : settings);
+      return traits.isLong
+        ? { ...strategy, plan: (blank, turn) => withPatience(strategy.plan(blank, turn)) }
+        : strategy;
+    },
+  }));
+}
