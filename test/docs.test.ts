@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { guides } from '../scripts/check/guides.mjs';
@@ -26,7 +26,6 @@ const POINTERS = [
   'docs/fidelity.md',
   'docs/policy.md',
   'docs/guides/races.md',
-  'docs/guides/your-project.md',
   'docs/reference/snapshots.md',
   ...filesUnder('docs/models'),
 ];
@@ -53,10 +52,11 @@ function anchors(text: string): string[] {
   );
 }
 
+const linksIn = (text: string): string[] => [...prose(text).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link]) => link ?? '');
+
 /** Links of a page that lead nowhere. */
 function brokenLinks(path: string, text: string): string[] {
-  const links = [...prose(text).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link]) => link ?? '');
-  return links.filter((link) => {
+  return linksIn(text).filter((link) => {
     if (/^https?:/.test(link)) return false;
     const [file = '', anchor] = link.split('#');
     const target = file === '' ? path : normalize(join(dirname(path), file));
@@ -103,6 +103,19 @@ describe('the pages', () => {
       links: [],
       paths: [],
     });
+  });
+
+  it('links also work in the installed package', () => {
+    const packaged: string[] = JSON.parse(pageText('package.json')).files;
+    const examples = globSync('examples/*/*.md', { cwd: ROOT });
+    const broken = [...PAGES, ...examples].flatMap((path) => {
+      const text = pageText(path);
+      const outside = linksIn(text).filter(
+        (link) => !/^(https?:|#)/.test(link) && !packaged.includes(join(dirname(path), link).split(/[/#]/)[0]!),
+      );
+      return [...outside, ...brokenLinks(path, text)].map((link) => `${path}: ${link}`);
+    });
+    expect(broken).toEqual([]);
   });
 
   it('every page is linked from the index, and the index from the README', () => {

@@ -39,8 +39,10 @@ const REPETITIONS = [
   'campaigns',
   'drill',
   'explaining-failures',
+  'fixing-a-failure',
   'gates',
   'inside-binaries',
+  'members-and-upgrades',
   'runbooks',
   'terminal-view',
 ].map((name) => `docs/guides/${name}.md`);

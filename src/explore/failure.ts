@@ -81,7 +81,8 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     signature: keyText(failure.key),
     runs: 1,
   };
-  const first = `${who} fails: ${headline(failure.finding)}`;
+  const when = (source.isFirstRun && system.firstRun?.when) || '';
+  const first = `${who} fails${when}: ${headline(failure.finding)}`;
   if (options.isStepped) return { ...found, message: first, bundle: null };
   const saved = new SavedFailure(system, origin, failure.key, result, taken);
   const next = options.shrinkRuns > 0 && options.shrinkMs > 0 ? 'It is being shrunk now.' : 'Its steps follow.';

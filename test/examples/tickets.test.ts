@@ -47,12 +47,9 @@ it('init, record and explore find the race of examples/tickets, as the guide say
   run(init!);
   expect(run(record!)).toContain('The journeys cover 3 writing routes');
   const finding = run(explore!, 1);
-  // The pages show the lines that name the bug.
-  for (const page of [guide, read('README.md')]) {
-    const shown = /```console\n(?:\$ .*\n)?([\s\S]*?)```/g;
-    const text = [...page.matchAll(shown)].map(([, each]) => each!).find((each) => each.includes('at once'))!;
-    expect(finding).toContain(text.split('\n').find((line) => line.includes('at once')));
-  }
+  // The guide shows the line that names the bug.
+  const shown = [...guide.matchAll(/```console\n([\s\S]*?)```/g)].flatMap(([, text]) => text!.split('\n'));
+  expect(finding).toContain(shown.find((line) => line.includes('at once')));
 
   const source = readFileSync(join(cwd, 'app.js'), 'utf8');
   writeFileSync(
