@@ -64,8 +64,8 @@ export class LinuxHost implements TcpTable, UnixTable {
   isInBackground = false;
   /** Whoever knows which code is the user's own replaces this. */
   runningStack: () => CodeStack = () => [];
-  /** A thread is about to get a signal that usually means a crash. With 0, it ends its process with an error code. */
-  onTrouble: ((thread: Thread, signal: number) => void) | undefined;
+  /** A thread is about to get a signal that usually means a crash. With `exitCode`, its process is about to end badly. */
+  onTrouble: ((thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly incarnation: number;
   private pids: number;
   private ids = 0;

@@ -90,6 +90,12 @@ it('--exec sees a node as it is at that moment, and says what keeps it from work
 describe('--core of a crash', () => {
   needs('gdb');
 
+  it('does not blame a signal that the program has survived', async () => {
+    const on = await failing({ services: { db: { command: ['./falls', 'exit'], restart: 'no' } } });
+    const { out, err } = await on('replay', '--node', 'db', '--core', join(root, 'exit'));
+    expect(out, err).toContain('in the call with which it exits');
+  });
+
   it.each([
     ['plain', 'SIGSEGV', '#0', 'fault'],
     ['handler', 'SIGSEGV', '#0', 'fault'],

@@ -3,6 +3,7 @@ import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { writeCore } from '../../linux/debugging/core-file.ts';
+import { CRASH_SIGNALS } from '../../linux/last-words.ts';
 import { isInFaultHandler } from '../../linux/tasks/delivery.ts';
 import { signalName } from '../../linux/tasks/signals.ts';
 import type { Thread } from '../../linux/tasks/tasks.ts';
@@ -24,11 +25,13 @@ export interface WrittenCore {
   readonly crash?: string;
 }
 
-/** A thread gets a signal that usually means a crash, or with the signal 0 exits with an error. */
+/** A thread gets a signal that usually means a crash, or its process ends with a signal or an error. */
 interface Trouble {
   readonly atUs: Us;
   readonly tid: number;
   readonly signal: number;
+  /** Only at the end of the process. */
+  readonly exitCode: number | undefined;
   /** Whether it is in the handler of an earlier segmentation fault. */
   readonly isInHandler: boolean;
   readonly isShell: boolean;
@@ -36,6 +39,10 @@ interface Trouble {
 
 /** A runtime prints its report between a fault and the end of the process. */
 const REPORT_US = SECOND;
+/** A run reports a crash at most so long after it. */
+const NOTICED_US = 10 * SECOND;
+/** Go turns a fault into a panic, and exits with this code. */
+const GO_PANIC = 2;
 const SHELL = /\/((ba|da)?sh|busybox|tini|dumb-init)$/;
 
 export function checkCoreFile(file: string, node: number | null): void {
@@ -77,12 +84,16 @@ function dumpRunning(engine: Engine, file: string, node: number): WrittenCore {
 
 /** The trouble that began the crash at `endUs`. A handler may exit, abort or fault again, and a script passes an exit on. */
 function originOf(troubles: readonly Trouble[], endUs: Us): Trouble | undefined {
-  const last = troubles.findLast(({ atUs }) => atUs <= endUs);
+  const recent = troubles.filter(({ atUs }) => atUs <= endUs && atUs >= endUs - NOTICED_US);
+  const ends = recent.filter(({ exitCode }) => exitCode !== undefined);
+  const last = ends.at(-1);
   if (last === undefined) return undefined;
-  const recent = troubles.filter(({ atUs }) => atUs >= last.atUs - REPORT_US && atUs <= last.atUs);
-  const fatal = recent.findLast(({ isShell }) => !isShell) ?? last;
-  if (fatal.signal !== 0 && !fatal.isInHandler) return fatal;
-  return recent.findLast(({ tid, signal, isInHandler }) => tid === fatal.tid && signal !== 0 && !isInHandler) ?? fatal;
+  const end = ends.findLast(({ isShell, atUs }) => !isShell && atUs >= last.atUs - REPORT_US) ?? last;
+  if (end.signal === 0 && !end.isInHandler && end.exitCode !== GO_PANIC) return end;
+  const signals = recent.filter(
+    ({ tid, exitCode, atUs }) => tid === end.tid && exitCode === undefined && atUs >= end.atUs - REPORT_US,
+  );
+  return signals.findLast(({ isInHandler }) => !isInHandler) ?? end;
 }
 
 /** Runtimes survive many such signals, so one run lists them all, and a second one stops at the fatal one. */
@@ -98,8 +109,8 @@ async function dumpCrash(
   const runUntil = (wanted: number): Promise<void> =>
     runWith(plan, runPlan, (engine) => {
       troubles = [];
-      programsOf(engine)!.code.onTrouble = (host, thread, signal) => {
-        if (host !== node) return;
+      programsOf(engine)!.code.onTrouble = (host, thread, signal, exitCode) => {
+        if (host !== node || (signal !== 0 && !CRASH_SIGNALS.test(signalName(signal)))) return;
         const atUs = engine.world.nowUs;
         if (troubles.length === wanted) {
           written = { ...write(thread, signal, file, atUs), crash: signal === 0 ? 'exit' : signalName(signal) };
@@ -109,6 +120,7 @@ async function dumpCrash(
           atUs,
           tid: thread.tid,
           signal,
+          exitCode,
           isInHandler: isInFaultHandler(thread),
           isShell: SHELL.test(thread.process.executable),
         });

@@ -66,7 +66,7 @@ function adopterAbove({ parent }: Process): Process | null {
 export function endProcess(host: LinuxHost, process: Process, status: number): void {
   const { job, parent } = process;
   const signal = status & 0x7f;
-  if (signal === 0 && status !== 0 && host.running?.process === process) host.onTrouble?.(host.running, 0);
+  if (status !== 0 && host.running?.process === process) host.onTrouble?.(host.running, signal, status >> 8);
   if (signal !== 0) job.fatalSignals.add(signal);
   if (process.pid === job.firstPid) {
     const code = signal === 0 ? status >> 8 : 128 + signal;

@@ -5,10 +5,11 @@ import { faultKind } from '../../faults/kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { faultMoments, markMoments } from '../../scenarios/rehearsal/moments.ts';
-import type { TraceRecord } from '../../sim/trace.ts';
+import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { withCommands } from '../explain/commands.ts';
 import type { Recorded } from '../explain/explain.ts';
 import { hostNames } from '../findings.ts';
+import { showsOutputFirst } from '../program-line.ts';
 import type { Heads, TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../trace-model.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
 import type { ServerCell, StateLayout } from '../tui/recording/layout.ts';
@@ -115,7 +116,11 @@ function traceModel(
     spans: spansOf(
       result,
       records,
-      stateSpans(states, virtualUs, heads).filter(({ kind }) => kind === 'down' || isReplicated),
+      stateSpans(states, virtualUs, heads)
+        .filter(({ kind }) => kind === 'down' || isReplicated)
+        .flatMap((span) =>
+          span.kind === 'down' && showsOutputFirst(systemOf(plan.system)) ? byLife(span, records) : span,
+        ),
     ),
     servers: isReplicated ? 'replicas' : 'services',
     ...(heads && { heads }),
@@ -203,6 +208,20 @@ function stateSpans(states: readonly TraceState[], virtualUs: number, heads?: He
     openOf.set(host, { kind, name, detail, host, fromUs: atUs, toUs: virtualUs });
   }
   return [...spans, ...openOf.values()];
+}
+
+/** A user's node also has no state while it runs and has not reported one, which must not be drawn as being down. */
+function byLife(span: TraceSpan, records: readonly TraceRecord[]): TraceSpan[] {
+  const parts = [{ ...span, name: 'no state' }];
+  for (const { kind, host, atUs } of records) {
+    if (host !== span.host || atUs >= span.toUs || (kind !== RECORD.start && kind !== RECORD.crash)) continue;
+    const fromUs = Math.max(atUs, span.fromUs);
+    parts.at(-1)!.toUs = fromUs;
+    parts.push({ ...span, name: kind === RECORD.start ? 'no state' : 'down', fromUs });
+  }
+  return parts
+    .filter(({ fromUs, toUs }) => fromUs < toUs)
+    .map((part) => ({ ...part, kind: part.name === 'down' ? 'down' : 'view' }));
 }
 
 /** Hosts whose logs are compared. */

@@ -92,7 +92,7 @@ function partsOfOne(run: Recording, view: View, { columns, rows }: ScreenSize): 
   const room = rows - head.length - (pane === 'failure' || pane === 'incident' ? LOWER_OF_TEXT : LOWER_MIN);
   const kept = room >= whole.length ? whole : pane === 'log' && room >= MIDDLE_MIN ? clip(whole, room) : [];
   const left = rows - head.length - kept.length;
-  const below = tall && pane !== 'terminal' ? Math.floor(left * 0.35) : 0;
+  const below = tall && pane !== 'terminal' && run.facts.terminal.length > 0 ? Math.floor(left * 0.35) : 0;
   return { upper: [...head, ...kept], lower: left - below, below };
 }
 

@@ -15,7 +15,7 @@ export class CodeWatcher {
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
   onEnd: (() => void) | undefined;
-  onTrouble: ((host: number, thread: Thread, signal: number) => void) | undefined;
+  onTrouble: ((host: number, thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly engine: Engine;
   private readonly failpoints: Failpoints;
   private readonly stacks = new OwnStacks();
@@ -32,7 +32,7 @@ export class CodeWatcher {
     const { id } = host.surroundings.machine;
     if (this.hosts.get(id) === host) return;
     this.hosts.set(id, host);
-    host.onTrouble = (thread, signal) => this.onTrouble?.(id, thread, signal);
+    host.onTrouble = (...trouble) => this.onTrouble?.(id, ...trouble);
     host.runningStack = () => (host.running?.hasEnded === false ? this.stacks.of(host.running) : []);
     if (id < this.engine.plan.cluster.replicaCount) host.onCode.push((thread, code) => this.onCode(id, thread, code));
   }

@@ -4,6 +4,7 @@ import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { cut } from '../../report/explain/words.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { LAST_RESTART } from './notes.ts';
 import { outageBegin } from './outage.ts';
 import { namedHosts, type Restart, suspectUntilUs } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
@@ -33,6 +34,12 @@ function printed(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
   );
 }
 
+function firstDisturbance({ records }: FailedRun): number {
+  return records.findIndex(
+    ({ kind, text }) => kind === RECORD.fault || (kind === RECORD.operator && text.startsWith(LAST_RESTART)),
+  );
+}
+
 function weightOf(line: string): number {
   return (
     { error: 3, warning: 1, other: 0 }[levelOf(line)] +
@@ -43,8 +50,8 @@ function weightOf(line: string): number {
 
 /** The first line of each kind on each host. Without passing runs, the time before the first fault takes their place. */
 function newLines(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
-  const { records, passing = [] } = run;
-  const calmUntil = records.findIndex(({ kind }) => kind === RECORD.fault || kind === RECORD.operator);
+  const { passing = [] } = run;
+  const calmUntil = firstDisturbance(run);
   const calm = lines.filter(({ place, text }) => (calmUntil < 0 ? levelOf(text) !== 'error' : place < calmUntil));
   const usual = new Set(printed(run, [...calm, ...passing.flatMap(programLines)]).map(({ text }) => kindOfLine(text)));
   const seen = new Set<string>();
@@ -69,7 +76,7 @@ export function recoveryLines(run: FailedRun, { after }: Restart): ProgramLine[]
 }
 
 function recoveryMoment(run: FailedRun, restart: Restart): Moment[] {
-  const firstFault = run.records.findIndex(({ kind }) => kind === RECORD.fault || kind === RECORD.operator);
+  const firstFault = firstDisturbance(run);
   const ofFirstBoot = new Set(
     printed(
       run,
@@ -105,7 +112,7 @@ export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], re
     const { place, host, text } = line;
     const { atUs } = run.records[place]!;
     if (atUs > untilUs) break;
-    if (told.has(kindOfLine(text))) continue;
+    if (told.has(kindOfLine(text)) && (host === restart?.host || levelOf(text) !== 'error')) continue;
     if (host === crash?.host && Math.abs(run.records[crash.place]!.atUs - atUs) < MS) continue;
     const open = episodes.findLast((each) => each.host === host && atUs <= each.untilUs);
     open?.lines.push(line);

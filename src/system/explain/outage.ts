@@ -5,17 +5,19 @@ import { SECOND } from '../../sim/time.ts';
 import type { ProgramLine } from './story.ts';
 
 const OF_AVAILABILITY = /^INV-(RECOVERS|QUORUM-SERVES)$/;
+/** The clients stop writing for these checks, which is no outage. */
+const AFTER_THE_WRITES = /^(node-does-not-answer|no-final-read|nodes converge)/;
 const WRITES = /^(put|cas|delete|append|add|acquire|transact)$/;
 
 /** The place of the last acknowledged write, if the run has failed while no write succeeded any more. */
 export function outageBegin({ finding, records }: FailedRun): number | undefined {
-  if (!OF_AVAILABILITY.test(finding.property)) return undefined;
+  if (!OF_AVAILABILITY.test(finding.property) || AFTER_THE_WRITES.test(finding.site)) return undefined;
   const place = records.findLastIndex(({ event }) => event?.type === 'outcome' && event.isProgress);
   if (place < 0) return undefined;
-  // Clients also stop writing for the final reads, which is no outage.
-  const laterUs = records[place]!.atUs + SECOND;
+  const lastUs = records[place]!.atUs;
+  if (finding.atUs - lastUs < Math.max(SECOND, Number(finding.args['waitedUs'] ?? 0) / 2)) return undefined;
   const hasTried = records.some(
-    ({ event, atUs }) => event?.type === 'outcome' && atUs > laterUs && WRITES.test(event.op),
+    ({ event }) => event?.type === 'outcome' && event.callUs >= lastUs && WRITES.test(event.op),
   );
   return hasTried ? place : undefined;
 }

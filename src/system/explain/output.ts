@@ -2,6 +2,7 @@
 import { NOTE } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
 import { withoutColours } from '../../plan/log-line.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { withCommands } from '../../report/explain/commands.ts';
 import type { Recorded } from '../../report/explain/explain.ts';
 import { faultTurn } from '../../report/explain/fault-moments.ts';
@@ -16,7 +17,7 @@ type Said = Pick<OutputLine, 'kind' | 'text'>;
 function saidIn({ kind, text }: TraceRecord, hasPrograms: boolean): Said | undefined {
   if (kind === RECORD.log) {
     const printed = hasPrograms ? printedIn(text) : text;
-    if (printed !== undefined) return { kind: 'output', text: withoutColours(printed) };
+    if (printed !== undefined) return { kind: 'output', text: masked(withoutColours(printed)) };
     return isLifeLine(text) ? { kind: 'event', text } : undefined;
   }
   if (kind === RECORD.start || kind === RECORD.crash || kind === RECORD.operator) return { kind: 'event', text };

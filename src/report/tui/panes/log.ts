@@ -25,15 +25,16 @@ const ABOVE = 0.6;
 /** The log around a row: what caused an event first, what it did indented below it. `>` marks the row itself. */
 export function logLines(run: Recording, row: number, filter: RowMatch | null, height: number, width: number): Line[] {
   const isOutput = filter?.isOutput === true;
-  const own = logLine(run, row, true, isOutput, width);
+  const lineAt = (at: number): Line =>
+    isOutput ? outputLine(run, at, at === row) : logLine(run, at, at === row, width);
+  const own = lineAt(row);
   // A printed line is often wider than the screen, so the chosen one is shown whole.
   const present = isOutput ? unfolded(own, Math.ceil(height / 2), width) : [own];
   const room = height - present.length;
   const before = near(run, row, -1, filter, room);
   const after = near(run, row, 1, filter, room - Math.min(Math.floor(room * ABOVE), before.length));
   const kept = before.slice(0, room - after.length).reverse();
-  const other = (at: number): Line => logLine(run, at, false, isOutput, width);
-  return [...kept.map(other), ...present, ...after.map(other)].map((line) => fitLine(line, width));
+  return [...kept.map(lineAt), ...present, ...after.map(lineAt)].map((line) => fitLine(line, width));
 }
 
 function unfolded([part]: Line, height: number, width: number): Line[] {
@@ -55,7 +56,7 @@ function near(run: Recording, row: number, direction: 1 | -1, filter: RowMatch |
   return found;
 }
 
-function logLine(run: Recording, row: number, here: boolean, isOutput: boolean, width: number): Line {
+function logLine(run: Recording, row: number, here: boolean, width: number): Line {
   const { atUs, host, kind, text, flags } = run.row(row);
   const word = ROW_KINDS[kind] ?? 'note';
   const cause = (flags & FLAG.event) !== 0;
@@ -64,10 +65,21 @@ function logLine(run: Recording, row: number, here: boolean, isOutput: boolean, 
   const time = wide ? cell(instantText(atUs), 11, 'right') : cell(instantText(atUs), 10, 'right');
   const where = wide ? cell(name, nameCells(run, 10, width)) : cell(shortNames(name), 5);
   const tone = TONES[word] ?? 'plain';
-  const printed = isOutput && word === 'log' ? printedIn(text) : undefined;
-  const said =
-    printed === undefined
-      ? `${cell(word, 8)} ${cause ? '' : '  '}${cellText(wide ? text : shortNames(text))}`
-      : `| ${cellText(withoutTime(printed))}`;
+  const said = `${cell(word, 8)} ${cause ? '' : '  '}${cellText(wide ? text : shortNames(text))}`;
   return [{ text: `${here ? '>' : ' '}${time} ${where} ${said}`, tone: here ? 'cursor' : tone }];
+}
+
+/** As `replay --logs` prints it, but without a program's own time stamp, for which a screen has no room. */
+function outputLine(run: Recording, row: number, here: boolean): Line {
+  const { atUs, host, kind, text } = run.row(row);
+  const { hosts, serverCount } = run.layout.parts;
+  const word = ROW_KINDS[kind] ?? 'note';
+  const nameOf = (id: number | string): string => hosts[Number(id)]?.name ?? '';
+  const nameWidth = Math.max(...hosts.slice(0, serverCount).map(({ name }) => name.length));
+  const printed = word === 'log' ? printedIn(text) : undefined;
+  const named =
+    word === 'fault' ? `fault ${text.replace(/hosts? ([\d, ]+)$/, (_, ids) => ids.replace(/\d+/g, nameOf))}` : text;
+  const said = printed === undefined ? `* ${named}` : `| ${withoutTime(printed)}`;
+  const head = `${here ? '>' : ' '}${cell(instantText(atUs), 11, 'right')} ${cellText(nameOf(host)).padEnd(nameWidth)}`;
+  return [{ text: `${head} ${cellText(said)}`, tone: here ? 'cursor' : (TONES[word] ?? 'plain') }];
 }
