@@ -230,7 +230,9 @@ export class Recorder implements Watcher {
     if (fault === undefined) return;
     const { layout, writer } = this.made;
     const plan = this.engine?.plan.faults[fault];
-    const lasts = plan !== undefined && (plan.durationUs > 0 || plan.endsOn !== undefined);
+    // The duration of an orderly restart is only its grace period.
+    const isRestart = plan !== undefined && this.engine!.nemesis.kindOf(plan).restarts;
+    const lasts = plan !== undefined && !isRestart && (plan.durationUs > 0 || plan.endsOn !== undefined);
     // A power loss is an instant in its plan, but its host stays dark until the fault ends.
     const word = !begins ? 'over' : lasts || plan?.kind.endsWith('power-loss') ? 'active' : 'struck';
     writer.set(layout.fault(fault), FAULT_WORDS.indexOf(word));

@@ -174,8 +174,9 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     const end = moments.slice(place).find((each) => each.label === label && each.phase === 'ends');
     // A crash is over when its process runs again, and no fault without an end outlasts the end of all faults.
     const isOver = fault?.kind === 'process.crash' || atUs <= healedUs;
-    const isLasting = !isOver && faultKind(fault?.kind ?? '', systemOf(plan.system).faults)?.lasts === 'lasting';
-    const toUs = end?.atUs ?? (isLasting || (fault?.durationUs ?? 0) > 0 ? virtualUs : atUs);
+    const kind = faultKind(fault?.kind ?? '', systemOf(plan.system).faults);
+    const isLasting = (!isOver && kind?.lasts === 'lasting') || (fault?.durationUs ?? 0) > 0;
+    const toUs = end?.atUs ?? (isLasting && !kind?.restarts ? virtualUs : atUs);
     const host = /^host (\d+)$/.exec(where)?.[1];
     const detail = `${fault?.kind ?? ''}: ${where}`;
     return [

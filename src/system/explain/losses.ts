@@ -76,7 +76,12 @@ export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] 
   });
   const isTold = ({ file }: Loss): boolean =>
     file.endsWith('/') && losses.some((other) => other.file !== file && other.file.startsWith(file));
-  return losses.filter((loss) => !isTold(loss)).sort((one, other) => rankOf(one) - rankOf(other));
+  // Replicas make up for what only one of them has lost.
+  const alike = Map.groupBy(losses, ({ text, atUs }) => `${atUs} ${text}`);
+  const spreadOf = ({ text, atUs }: Loss): number => alike.get(`${atUs} ${text}`)!.length;
+  return losses
+    .filter((loss) => !isTold(loss))
+    .sort((one, other) => rankOf(one) - rankOf(other) || spreadOf(other) - spreadOf(one));
 }
 
 function lossText(losses: readonly Loss[], shownMax: number): string {

@@ -19,7 +19,9 @@ export interface Restart {
 /** The nodes that the finding names, or that gave the contradicting answer. */
 export function namedHosts(run: FailedRun): number[] {
   const { on, pending, problem } = run.finding.args;
-  const words = [contradictionOf(run).at(-1)?.node, on, pending, problem].join(' ').split(/[^\w.-]+/);
+  // An outage has the error of whichever node a client happened to ask last.
+  const lack = String(pending).replace(/^no write is acknowledged.*/s, '');
+  const words = [contradictionOf(run).at(-1)?.node, on, lack, problem].join(' ').split(/[^\w.-]+/);
   return [...Array(run.plan.cluster.replicaCount).keys()].filter((host) => words.includes(run.nameOf(host)));
 }
 
