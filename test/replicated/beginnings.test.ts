@@ -147,7 +147,7 @@ describe('a run with many crash points', () => {
     const result = { ...first.result, plan: { ...first.result.plan, decisions: [] } };
     const text = explanationLines(explainRun(system, { ...first, result, decisions })!).join('\n');
     expect(text.match(/fault host.power-loss-in-call/g)!.length).toBeLessThanOrEqual(3);
-    expect(text).toMatch(/loses power (before|after) the \w+, and \w+ unsynced change is lost.*\n.* in main/);
+    expect(text).toMatch(/loses power (before|after) the \w+, and \w+ unsynced change is lost.*\n.* in append < main/);
     expect(text).not.toContain('at random');
   });
 });
