@@ -136,10 +136,6 @@ export class Repertoire {
     return inLine(draw.int(0, this.moves.nodes.length - 1));
   }
 
-  actAnywhere(script: Script, name: string, trigger: Trigger): string {
-    return script.setting(ACTION + name, trigger, this.newcomerFor(script, name) ?? this.anyVoter(script), {});
-  }
-
   /** No client writes for a while. A busy log hides what has happened to its end behind newer entries. */
   idle(script: Script, trigger: Trigger, forUs: Us = 2 * SECOND): string {
     return script.setting('load.idle', trigger, this.client, { forUs });

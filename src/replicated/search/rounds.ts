@@ -17,6 +17,10 @@ import type { Repertoire } from './repertoire.ts';
 const ROUNDS = 8;
 /** Most systems elect a leader within this time. */
 const ROUND_US: Us = 3 * SECOND;
+const STRETCHED_MAX = 9;
+/** The time in which late messages arrive, and the requests that were under way end. */
+const DRAIN_US: Us = 400 * MS;
+const STRETCH_US: Us = DRAIN_US + SECOND;
 
 export type Chooser = (overlaps: readonly Overlap[], draw: Stream) => Overlap;
 
@@ -64,9 +68,8 @@ export function rounds(script: Script, repertoire: Repertoire, choose: Chooser):
   // Half of the runs restart nothing, so that state builds up in memory.
   const isMild = mild.length > 0 && mildAbsences.length > 0 && draw.chance(1, 2);
   const absences = isMild ? mildAbsences : repertoire.absences;
-  let atUs = draw.int(100, 500) * MS;
+  let atUs = stretchActions(script, repertoire, draw.int(100, 500) * MS);
   for (let left = ROUNDS; left > 0; left--) {
-    if (draw.chance(1, 2)) atUs = stretchActions(script, repertoire, atUs);
     const lastsUs = Math.min(repertoire.moves.longestUs, draw.int(ROUND_US / 3, ROUND_US));
     const overlap = choose(isMild ? mild : all, draw);
     new Round({ script, repertoire, absences, overlap, start: repertoire.moves.after(atUs), lastsUs }).write();
@@ -75,17 +78,22 @@ export function rounds(script: Script, repertoire: Repertoire, choose: Chooser):
   }
 }
 
-/** Actions run while the leader's messages are late, so that clients get between their steps. Returns when that is over. */
+/** Followers get actions while the leader's messages are late, so that clients get between their steps. Returns the end. */
 function stretchActions(script: Script, repertoire: Repertoire, fromUs: Us): Us {
   const { draw } = script;
   const { moves, actions } = repertoire;
   if (moves.nodes.length === 1 || !moves.kinds.includes('net.degrade')) return fromUs;
-  const chosen = draw.shuffle(actions).slice(0, 3);
+  const chosen = draw.shuffle([...actions, ...actions, ...actions]).slice(0, STRETCHED_MAX);
   for (const [place, name] of chosen.entries()) {
-    const delay = repertoire.delayPeers(script, moves.after(fromUs + place * SECOND), inLine(0), SECOND);
-    repertoire.actAnywhere(script, name, following(delay, draw.int(0, 200) * MS));
+    const atUs = fromUs + place * STRETCH_US;
+    const actionUs = draw.int(0, 200) * MS;
+    // Otherwise all clients would already be waiting for the leader when the action begins.
+    repertoire.idle(script, moves.after(atUs), DRAIN_US + actionUs + draw.int(0, 100) * MS);
+    const delay = repertoire.delayPeers(script, moves.after(atUs + DRAIN_US), inLine(0), SECOND);
+    const follower = inLine(draw.int(1, moves.nodes.length - 1));
+    script.setting(ACTION + name, following(delay, actionUs), follower, {});
   }
-  return fromUs + chosen.length * SECOND;
+  return fromUs + chosen.length * STRETCH_US;
 }
 
 interface Setting {
@@ -144,7 +152,10 @@ class Round {
     const { script, repertoire, start, absences, lastsUs } = this.setting;
     const { actions, moves, ground } = repertoire;
     const away = repertoire.hit(script, absences, start, inLine(this.draw.int(0, moves.nodes.length - 1)), lastsUs);
-    if (burstMaxOf(ground.definition.workload!) > 0) this.burst(following(away));
+    // Without many new entries, the logs of the nodes end close to each other when the actions cut them.
+    const isQuiet = actions.length > 0 && this.draw.chance(1, 3);
+    if (isQuiet) repertoire.idle(script, following(away), lastsUs);
+    if (burstMaxOf(ground.definition.workload!) > 0) this.burst(following(away), isQuiet ? 2 : Infinity);
     for (const name of this.draw.shuffle(actions).slice(0, 2))
       this.act(name, following(away, this.draw.int(lastsUs >> 1, lastsUs)), inLine(0));
     const comeback = (): Trigger => following(away, lastsUs + 1 + script.soon());
@@ -168,9 +179,9 @@ class Round {
   }
 
   /** Thousands of writes cost as much as a whole run, so they are rare. */
-  private burst(trigger: Trigger): string {
+  private burst(trigger: Trigger, writesMax = Infinity): string {
     const { script, repertoire } = this.setting;
-    const most = burstMaxOf(repertoire.ground.definition.workload!);
+    const most = Math.min(writesMax, burstMaxOf(repertoire.ground.definition.workload!));
     const writes = this.draw.chance(1, 8) ? most : Math.min(most, this.draw.int(20, 100));
     return repertoire.burst(script, trigger, writes);
   }

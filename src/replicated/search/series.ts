@@ -24,12 +24,20 @@ interface Activity extends Omit<Series, 'strategy'> {
 }
 
 /** No round waits for another, so that shrinking can drop each of them. */
-function regularly({ moves }: Repertoire, everyUs: Us, writeRound: (script: Script, start: Trigger) => void): Activity {
+function regularly(
+  repertoire: Repertoire,
+  everyUs: Us,
+  writeRound: (script: Script, start: Trigger) => void,
+): Activity {
+  const { moves, endings } = repertoire;
   return {
     roundsMax: Math.floor(SERIES_US_MAX / everyUs),
     write(script, rounds) {
       for (let round = 0; round < rounds; round++)
         writeRound(script, moves.after(round * everyUs + script.draw.int(100, 500) * MS));
+      // An action may pass no open point, and a run without any fault would be inconclusive.
+      const kinds = endings.length > 0 ? endings : moves.kinds;
+      repertoire.hit(script, kinds, moves.after(rounds * everyUs), repertoire.anyVoter(script));
     },
   };
 }
@@ -68,7 +76,7 @@ const action = (repertoire: Repertoire, name: string): Activity =>
       repertoire.idle(script, start, SECOND / 2);
       repertoire.remove(script, start);
     }
-    repertoire.actAnywhere(script, name, start);
+    script.setting(ACTION + name, start, repertoire.newcomerFor(script, name) ?? repertoire.anyVoter(script), {});
   });
 
 const election = (repertoire: Repertoire): Activity =>

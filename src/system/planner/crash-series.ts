@@ -9,7 +9,7 @@ const ROUNDS_MIN = 8;
 /** The first run of a long activity has so many rounds, and lets its crash points pass. */
 const SURVEY_ROUNDS = 3;
 /** A point that a run has passed so often will be passed in the next one too. */
-const SURE_PASSES = 3;
+const SURE_PASSES = 2;
 
 type PlanOf = (strategy: Strategy, seed: number) => RunPlan;
 
@@ -18,7 +18,7 @@ export class CrashSeries {
   isUnderWay = false;
   readonly series: Series;
   private readonly planOf: PlanOf;
-  /** The passes of each point in a run. Those of earlier runs fade. */
+  /** The most passes of each point in one run. */
   private readonly passed = new Map<string, number>();
 
   constructor(series: Series, planOf: PlanOf) {
@@ -26,15 +26,20 @@ export class CrashSeries {
     this.planOf = planOf;
   }
 
-  learn(passed: ReadonlyMap<string, number>): void {
+  /**
+   * Hits keep a run from the later steps of its activity, so what earlier runs have passed still holds. It fades only
+   * after a run that has tried hardly any of its points.
+   */
+  learn(passed: ReadonlyMap<string, number>, hasAdvanced: boolean): void {
+    const fades = this.hasRun && !hasAdvanced;
     this.hasRun = true;
     this.isUnderWay = false;
-    for (const [key, passes] of this.passed) this.passed.set(key, Math.min(passes, SURE_PASSES) / 2);
-    for (const [key, passes] of passed) this.passed.set(key, passes + (this.passed.get(key) ?? 0));
+    if (fades) for (const [key, passes] of this.passed) this.passed.set(key, Math.min(passes, SURE_PASSES) / 4);
+    else for (const [key, passes] of passed) this.passed.set(key, Math.max(passes, this.passed.get(key) ?? 0));
   }
 
   leadsTo(key: string): boolean {
-    return (this.passed.get(key) ?? 0) >= 1;
+    return this.passed.has(key);
   }
 
   /** How many of these points a further run may be expected to try. */

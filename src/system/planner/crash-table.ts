@@ -29,7 +29,7 @@ const REVISITS = 8;
 /** A series is not worth its run for fewer points. */
 const YIELD_MIN = 3;
 /** A series that has not run yet is taken to lead to so many. */
-const YIELD_UNKNOWN = 24;
+const YIELD_UNKNOWN = 16;
 /** A derived run of a cluster costs as much as several seeds. With only other states of the disk left, it follows so many. */
 const SEEDS_BETWEEN_STATES = 2;
 
@@ -83,7 +83,6 @@ export class CrashTable implements Deriver {
   /** By the names of the runs that are under way. */
   private readonly pending = new Map<string, Errand>();
   private turn = 0;
-  private learned = 0;
   private recent: readonly Stem[] = [];
 
   /** An exhaustive table goes on after the last seed, until no point is open. */
@@ -102,7 +101,6 @@ export class CrashTable implements Deriver {
   learn(lesson: Lesson): void {
     const { passed, tried } = pointsOf(lesson);
     const hits = [...passed.keys()].reduce((sum, key) => sum + (tried.get(key) ?? 0), 0);
-    this.learned++;
     const stem = { plan: lesson.plan, passed, hits };
     for (const [key, passes] of passed) this.notePasses(key, passes, stem);
     for (const [key, count] of tried) {
@@ -114,8 +112,7 @@ export class CrashTable implements Deriver {
     const name = lesson.derived ?? '';
     const errand = this.pending.get(name);
     const aim = this.points.get(errand?.from ?? '');
-    const hasAdvanced = errand?.own.some(([key]) => tried.has(key));
-    errand?.series?.learn(hasAdvanced || !errand.series.hasRun ? passed : new Map());
+    errand?.series?.learn(passed, errand.own.filter(([key]) => tried.has(key)).length >= YIELD_MIN);
     if (aim?.isTriedNow === false) aim.misses++;
     this.pending.delete(name);
     if (name === '' && passed.size > 0 && lesson.verdict !== 'failed')
@@ -184,7 +181,8 @@ export class CrashTable implements Deriver {
 
   /** The series that promises most of these points. */
   private inSeries(wanted: readonly Entry[], draw: Stream): Errand | undefined {
-    const isCommon = ([, { runs }]: Entry): boolean => runs > this.learned / 2;
+    const isCommon = ([key]: Entry): boolean =>
+      this.recent.filter(({ passed }) => passed.has(key)).length > this.recent.length / 2;
     // Any run can try the common points, and their hits would hold a long activity up.
     const rare = wanted.filter((entry) => !isCommon(entry));
     const wantedIn = ({ series }: CrashSeries): readonly Entry[] => (series.isLong ? rare : wanted);

@@ -73,8 +73,12 @@ export class Sweep {
   /** Returns the offer that is to be hit now, if any. */
   choose(call: CallInProgress, offers: readonly Offer[]): Offer | undefined {
     if (this.hits >= this.options.hits) return undefined;
-    const chosen = this.seconds.has(call.host) ? this.secondFault(call, offers) : this.firstFault(call, offers);
+    // A rare point may not come again, so it does not wait for a second fault.
+    const chosen =
+      this.openPoint(offers) ?? (this.seconds.has(call.host) ? this.secondFault(call, offers) : this.anyPoint(offers));
     if (chosen === undefined) return undefined;
+    if (!LEAVES_CACHE.test(chosen.fault)) this.seconds.delete(call.host);
+    else if (offers.some(isBeforeSync)) this.planSecond(call, chosen);
     this.hits++;
     this.triedPairs.add(pairOf(chosen.point));
     for (const key of [chosen.point, keyDuring(chosen.point, chosen.stretch.circumstance)])
@@ -82,26 +86,29 @@ export class Sweep {
     return chosen;
   }
 
-  private firstFault({ host, path }: CallInProgress, offers: readonly Offer[]): Offer | undefined {
-    const { table, draw } = this;
-    const isForSyncs = this.options.only === UNFINISHED_SYNC;
-    const chosen = isForSyncs ? this.routineSync(offers) : this.anyPoint(offers);
-    if (chosen === undefined || (table === undefined && !isForSyncs) || !offers.some(isBeforeSync)) return chosen;
-    // After an error a further sync of the file succeeds, and need not store anything.
-    if (chosen.fault === 'error')
-      this.seconds.set(host, { syncsLeft: draw.int(1, SYNCS_BETWEEN_MAX), path: undefined });
-    else if (chosen.fault === 'kill' && (isForSyncs || draw.chance(1, 2)))
-      this.seconds.set(host, { syncsLeft: 2 * SYNCS_BETWEEN_MAX, path });
-    return chosen;
+  private get isForSyncs(): boolean {
+    return this.options.only === UNFINISHED_SYNC;
   }
 
-  private anyPoint(offers: readonly Offer[]): Offer | undefined {
+  private planSecond({ host, path }: CallInProgress, { fault }: Offer): void {
+    const { table, draw, isForSyncs } = this;
+    if (table === undefined && !isForSyncs) return;
+    // After an error a further sync of the file succeeds, and need not store anything.
+    if (fault === 'error') this.seconds.set(host, { syncsLeft: draw.int(1, SYNCS_BETWEEN_MAX), path: undefined });
+    else if (isForSyncs || draw.chance(1, 2)) this.seconds.set(host, { syncsLeft: 2 * SYNCS_BETWEEN_MAX, path });
+  }
+
+  private openPoint(offers: readonly Offer[]): Offer | undefined {
+    if (this.isForSyncs) return undefined;
     return (
       offers.find(({ point }) => point === this.table?.from && this.hits === 0) ??
       offers.find((offer) => offer.fault === UNDOES_RENAME && this.takesOpen(offer)) ??
-      offers.find((offer) => this.takesOpen(offer)) ??
-      offers.find((offer) => this.takesAny(offer))
+      offers.find((offer) => this.takesOpen(offer))
     );
+  }
+
+  private anyPoint(offers: readonly Offer[]): Offer | undefined {
+    return this.isForSyncs ? this.routineSync(offers) : offers.find((offer) => this.takesAny(offer));
   }
 
   /** The syncs that a host makes again and again are those on which its answers rest. */
@@ -112,12 +119,11 @@ export class Sweep {
     return faults.length > 0 && this.draw.chance(1, this.options.within) ? this.draw.pick(faults) : undefined;
   }
 
-  /** The host is left alone until then, so that it can make promises on the data that only its cache has. */
+  /** The host gets no other repeated hit until then, so that it can make promises on the data that only its cache has. */
   private secondFault({ host, path }: CallInProgress, offers: readonly Offer[]): Offer | undefined {
     const powerLoss = offers.find(isBeforeSync);
     const second = this.seconds.get(host)!;
     if (powerLoss === undefined || (--second.syncsLeft > 0 && path !== second.path)) return undefined;
-    this.seconds.delete(host);
     return powerLoss;
   }
 
