@@ -120,3 +120,18 @@ it('the summary has each excused line once, without its time or secrets', async 
   const line = expect.stringMatching(/^left \d+, <secret:API_TOKEN>$/);
   expect(exercised.excusedLines).toEqual([{ reason: 'after a signal', line, count: 3 }]);
 });
+
+it('process.terminate reaches every host of its target', async () => {
+  const node = { command: ['bash', '-c', 'echo starts; exec sleep 999'] };
+  const defined = defineSystem({
+    root: scratch(),
+    services: { a: node, b: node, c: node },
+    faults: [],
+    strikes: [{ fault: 'process.terminate', host: 'majority', atMs: 500 }],
+    durationMs: 3_000,
+    requireWork: false,
+    finalRestart: false,
+  });
+  const { logs } = await replay(defined, 1);
+  expect(['a', 'b', 'c'].map((host) => logs(host).length).sort()).toEqual([1, 2, 2]);
+});

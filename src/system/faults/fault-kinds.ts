@@ -43,13 +43,16 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
     lasts: 'instant',
     hits: 'if-present',
     canHit: ({ accepted, connects }) => accepted.size > 0 || connects === true,
-    strike: (strike, own) =>
-      onFirst(strike, own, 'no connection is open there', (kernel) => {
+    strike(strike, own) {
+      for (const kernel of kernelsOf(strike, own)) {
         const open = [...kernel.sockets.connections.values()].filter(
           ({ isEstablished, peer }) => isEstablished && peer !== kernel.machine.id,
         );
-        return open.length === 0 ? null : () => open[scale(strike.draw(0, 0), 0, open.length - 1)]!.sever();
-      }),
+        if (open.length > 0)
+          return actOn([kernel], strike, own, () => open[scale(strike.draw(0, 0), 0, open.length - 1)]!.sever());
+      }
+      return later('no connection is open there');
+    },
   },
   {
     kind: 'dns.failure',
@@ -74,10 +77,11 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
     // A short grace period would only be another crash, and blame a program that stops in order.
     lastsLongest: true,
     canHit: ({ units }) => units.length > 0,
-    strike: (strike, own) =>
-      onFirst(strike, own, 'no program runs there', (kernel) =>
-        kernel.isWorking ? () => kernel.terminate(strike.fault.durationUs) : null,
-      ),
+    strike(strike, own) {
+      const working = kernelsOf(strike, own).filter(({ isWorking }) => isWorking);
+      if (working.length === 0) return later('no program runs there');
+      return actOn(working, strike, own, (kernel) => kernel.terminate(strike.fault.durationUs));
+    },
   },
   {
     kind: 'process.stall',
@@ -133,22 +137,20 @@ export const programFault = (kind: string): ProgramFault | undefined =>
 export const hitsOf = (kind: string): ProgramFault['hits'] =>
   programFault(kind)?.hits ?? (faultKind(kind)?.lasts === 'armed' ? 'on-use' : 'always');
 
-/** Acts on the first host for which `prepare` has an action. A paused kernel can do nothing. */
-function onFirst(
+/** Those of the fault's hosts. A paused kernel can do nothing. */
+function kernelsOf(strike: Strike, { installations }: ProgramHosts): Kernel[] {
+  const running = strike.hosts.filter((host) => strike.machine(host).isUp && !strike.machine(host).paused);
+  return running.flatMap((host) => installations[host]?.kernel ?? []);
+}
+
+function actOn(
+  kernels: readonly Kernel[],
   strike: Strike,
   own: ProgramHosts,
-  lack: string,
-  prepare: (kernel: Kernel) => (() => void) | null,
+  action: (kernel: Kernel) => void,
 ): Outcome {
-  for (const host of strike.hosts) {
-    const machine = strike.machine(host);
-    const kernel = machine.isUp && !machine.paused ? own.installations[host]?.kernel : undefined;
-    const action = kernel && prepare(kernel);
-    if (!action) continue;
-    // The fault comes before its effects in the trace.
-    own.engine.nemesis.onFired(strike.fault.label);
-    kernel.act(action);
-    return fired();
-  }
-  return later(lack);
+  // The fault comes before its effects in the trace.
+  own.engine.nemesis.onFired(strike.fault.label);
+  for (const kernel of kernels) kernel.act(() => action(kernel));
+  return fired();
 }
