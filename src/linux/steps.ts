@@ -79,7 +79,7 @@ export function sentenceOf(event: ProgramEvent): string {
     case 'failure':
       return `${event.call} of ${event.path} fails: ${event.errno}`;
     case 'failpoint':
-      return `calls ${event.name}, which triggers a fault`;
+      return `calls ${event.name}, the moment for which a fault was planned`;
     case 'hold': {
       const { tid, us, stack, address } = event;
       return `thread ${tid} is held for ${(us / 1_000).toFixed(1)} ms at ${stack?.[0]?.source || address}`;

@@ -259,11 +259,11 @@ function row(cells: readonly string[]): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** Text that stays text: no markup, no HTML, no mention, one line. */
+/** Text that stays text: no markup, no HTML, no mention, one line. Without brackets, parentheses make no link. */
 function safe(value: string): string {
   return clipped(value)
     .replace(/[&<>]/g, (letter) => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;' })[letter]!)
-    .replace(/[\\`*_{}[\]()#|~!@]/g, (letter) => `&#${letter.charCodeAt(0)};`);
+    .replace(/[\\`*_{}[\]#|~!@]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 }
 
 /** Text in the font of code: as an HTML element, because a table cell cannot escape a bar inside backticks. */

@@ -31,7 +31,7 @@ it.each([
 ])('a crash comes exactly at the nth call of %s', async (_, call, nth, atMs, entries) => {
   const { logs, story } = await replay(crashingAt(call, nth, atMs), 1);
   expect(logs('db').slice(entries, entries + 2)).toEqual([`entry ${entries}`, 'child 7']);
-  expect(story).toContain(`calls ${call}, which triggers a fault`);
+  expect(story).toContain(`calls ${call}, the moment for which a fault was planned`);
 });
 
 it('a run in which the call never comes is inconclusive', async () => {
