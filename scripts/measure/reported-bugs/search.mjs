@@ -3,11 +3,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { cpuSeconds } from '../cpu-seconds.mjs';
 import { built } from './built.mjs';
+import { factsOf, matches } from './causes.mjs';
 import { SYSTEMS } from './systems.mjs';
 import { BUGS, MINUTES } from './table.mjs';
 
 const { strategyOf } = await built('campaign/strategy');
-const { headline, runHere, systemOf } = await built('explore/seeds');
+const { runHere, systemOf } = await built('explore/seeds');
 const { CampaignOrder } = await built('campaign/order');
 const { deriversOf } = await built('campaign/search/derivers');
 const { Search } = await built('campaign/search/search');
@@ -17,7 +18,7 @@ const { ExerciseSum } = await built('report/exercised');
 const task = JSON.parse(process.argv[2]);
 const bugs = BUGS.filter(({ report }) => task.reports.includes(report));
 const known = BUGS.filter((bug) => bugs.includes(bug) || (bug.set === 'tuned' && bug.release === task.release));
-const system = await systemOf(await SYSTEMS[task.system](task.release));
+const system = await systemOf(await SYSTEMS[task.system](task.release, task.folder));
 const order = new CampaignOrder([{}], task.firstSeed, Infinity);
 const derivers = task.strategy === undefined ? deriversOf(system) : [];
 const search = new Search(order, strategyOf(task.strategy ?? 'portfolio', { system }), derivers);
@@ -33,18 +34,6 @@ async function nextRun() {
   const run = await runHere(system, search.planOf(slot), false);
   search.report(slot, run.result);
   return { ...run, origin: slot.derived?.kind ?? task.strategy ?? strategyBehind(slot.seed) };
-}
-
-function factsOf({ result: { findings, plan, faultsFired }, subject }) {
-  return {
-    failure: findings.map(headline).join('\n'),
-    faults: plan.faults.flatMap(({ label, kind }) => (faultsFired.includes(label) ? kind : [])).join(' '),
-    logs: subject.servers.map((host) => subject.evidence.logs(host).join('\n')),
-  };
-}
-
-function matches({ cause: { failure = /^/, faults = /^/, log = /^/ } }, facts) {
-  return failure.test(facts.failure) && faults.test(facts.faults) && facts.logs.some((each) => log.test(each));
 }
 
 function keep(plan, { logs }, name) {
@@ -75,7 +64,7 @@ for (let before = cpuSeconds(); bugs.some(isSought); before = runs.at(-1).at) {
   const outcome = reports.join(' or ') || other;
   const at = cpuSeconds();
   runs.push({ origin: run.origin, seed: plan.seed, reports, outcome, at, cost: at - before });
-  if (task.plans !== undefined && verdict === 'failed')
+  if (task.plans !== undefined && (verdict === 'failed' || task.verbose))
     keep(plan, facts, `${task.system} ${task.release ?? ''} ${outcome} ${plan.seed} run ${runs.length}`);
   exercised.add(run.result);
   const progress = `${Math.round(at)} CPU s, ${shareText(exercised.result())}`;

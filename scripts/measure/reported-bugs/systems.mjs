@@ -1,6 +1,6 @@
 // The systems of the table. They have ready workloads only, and no scheduled fault.
 import { globSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import nats from '../../../test/fixtures/linux/nats/system.mjs';
 import zookeeper from '../../../test/fixtures/linux/zookeeper/system.mjs';
 import { built } from './built.mjs';
@@ -49,11 +49,13 @@ function natsCluster() {
 
 async function example(folder, env = {}) {
   Object.assign(process.env, env);
-  process.chdir(join(import.meta.dirname, '../../../examples', folder));
+  process.chdir(resolve(import.meta.dirname, '../../../examples', folder));
   return (await import(resolve(globSync('firedrill.config.*')[0]))).default;
 }
 
 export const SYSTEMS = {
+  // The folder is one that install.sh has made.
+  example: (_, folder) => example(folder, { NODES: '3', NATS_SERVER: 'nats-server', RESCALE: '' }),
   'etcd-client': () => example('etcd-client'),
   'go-store': () => example('go-store'),
   'go-store with verified reads': () => example('go-store', { READS: 'verified' }),

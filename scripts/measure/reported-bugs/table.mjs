@@ -1,11 +1,14 @@
 // Publicly reported bugs. A failed run counts as one of them if it shows the `cause`: the failed check, the kinds of the
-// faults that took effect, and the log of some node must all match. `fixed` names a release with the fix.
+// faults that took effect, and the log of some node must all match, and `allLogs` must hold for the nodes' logs.
+// `fixed` names a release with the fix.
 // examples/etcd-client builds etcd 3.7.4 as `server`. Copy that to DIR/etcd-3.7.4/bin/etcd.
 // A row without a release searches an example as it is built in its folder.
 //
 // tuned      The planner and the workloads were written with these in mind.
-// hard       These were known too, and need much more luck.
-// kept-back  These were listed before the planner first ran on a real program. Run them once, and tune nothing to them.
+// hard       These are known too, and most need much more luck.
+// kept-back  These were hidden from the work on the planner. Tune nothing to them.
+import { KEPT_BACK } from './kept-back.mjs';
+
 export const MINUTES = { tuned: 5, hard: 20, 'kept-back': 10 };
 
 export const VERSION_COMMANDS = {
@@ -157,7 +160,7 @@ export const BUGS = [
   // A leader that is stuck in a sync revokes leases that were renewed.
   {
     report: 'etcd#15247',
-    set: 'kept-back',
+    set: 'hard',
     system: 'etcd',
     release: 'etcd-3.4.23',
     cause: { failure: /^lease ends early/, faults: /disk\.(stall|slow)|thread\./ },
@@ -165,7 +168,7 @@ export const BUGS = [
   // A stream is not recovered if its meta file was not written out before a restart.
   {
     report: 'nats-server#3752',
-    set: 'kept-back',
+    set: 'hard',
     system: 'nats',
     release: 'nats-2.9.10',
     cause: { log: /stream metafile/i },
@@ -173,7 +176,7 @@ export const BUGS = [
   // A passing disk error leaves a hole in the log, and a later restart loses data.
   {
     report: 'ZOOKEEPER-4882',
-    set: 'kept-back',
+    set: 'hard',
     system: 'zookeeper',
     release: 'zookeeper-3.8.0',
     cause: { failure: /^lost/, log: /Severe unrecoverable error, from thread : SyncThread/ },
@@ -181,9 +184,10 @@ export const BUGS = [
   // A commit that arrives during synchronisation makes a follower throw.
   {
     report: 'ZOOKEEPER-4394',
-    set: 'kept-back',
+    set: 'hard',
     system: 'zookeeper',
     release: 'zookeeper-3.8.0',
     cause: { log: /NullPointerException.*\n.*Learner\.syncWithLeader/ },
   },
+  ...KEPT_BACK,
 ];
