@@ -90,7 +90,8 @@ export function languageOf(options: InitOptions): Language | undefined {
 export function lacksNodeCode(options: InitOptions): boolean {
   if (options.entry !== undefined || options.package !== undefined || hasNodeService()) return false;
   const startsSomething = isFile('package.json') && new Package('.').manifest.scripts?.['start'] !== undefined;
-  return !startsSomething && !hasSources('js,mjs,cjs,jsx,ts,mts,cts,tsx');
+  const hasPackages = globSync('{*,*/*}/package.json', { exclude: ['**/node_modules'] }).length > 0;
+  return !startsSomething && !hasPackages && !hasSources('js,mjs,cjs,jsx,ts,mts,cts,tsx');
 }
 
 export const readTemplate = (name: string): string =>

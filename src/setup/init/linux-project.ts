@@ -35,7 +35,9 @@ const INCIDENTS = `rehearsals:
 export function usualBuild(programs: readonly string[]): string[] {
   const build = BUILDS.find(([sign]) => existsSync(sign))?.[1];
   if (build === undefined) return [];
-  return [programs.some((path) => /^(\.\/)?bin\//.test(path)) ? build.replace('-o . ', '-o bin/ ') : build];
+  const line = programs.some((path) => /^(\.\/)?bin\//.test(path)) ? build.replace('-o . ', '-o bin/ ') : build;
+  // `set -e` ignores a failure before `&&`, and the tests would then run on an old binary.
+  return line.split(' && ');
 }
 
 export function buildScript(lines: readonly string[]): string {

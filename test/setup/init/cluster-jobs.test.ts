@@ -1,8 +1,11 @@
-import { execSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import type { InitOptions } from '../../../src/setup/init/answers.ts';
 import { clusterJobs } from '../../../src/setup/init/cluster-jobs.ts';
+import { lacksNodeCode } from '../../../src/setup/init/languages.ts';
+import { buildScript, usualBuild } from '../../../src/setup/init/linux-project.ts';
 import { toolingOf } from '../../../src/setup/init/project.ts';
 import { ciFiles } from '../../../src/setup/init/templates.ts';
 import { scratch } from '../../support/scratch.ts';
@@ -54,4 +57,22 @@ it.each(['github', 'gitlab'] as const)('on %s, only the jobs of a web service ru
   enter({});
   expect(jobs(ci).join()).not.toMatch(/corpus run|failures that were kept/);
   expect(ciFiles({ ci, tooling: toolingOf('npm') }).join()).toContain('corpus run');
+});
+
+it.each([
+  ['CMakeLists.txt', 'cmake'],
+  ['meson.build', 'meson'],
+  ['configure.ac', 'autoreconf'],
+])('the build script for %s fails if %s does', (file, tool) => {
+  enter({ [file]: '' });
+  const script = buildScript([`${tool}() { return 3; }`, ...usualBuild([]), 'echo the adapter is built']);
+  expect(spawnSync('sh', ['-c', script]).status).toBe(3);
+});
+
+it.each([
+  ['apps', false],
+  ['node_modules', true],
+])('a package in %s decides whether the folder lacks Node code', (folder, lacksCode) => {
+  enter({ 'package.json': '{}', [`${folder}/api/package.json`]: '{}', [`${folder}/api/src/main.js`]: '' });
+  expect(lacksNodeCode({} as InitOptions)).toBe(lacksCode);
 });
