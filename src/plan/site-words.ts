@@ -9,8 +9,10 @@ export interface SiteWords {
   readonly followsCall: boolean;
 }
 
+const AFTER = ', after the ';
+
 export function readSiteWords(words: string): SiteWords {
-  const [own = '', before] = words.split(', after the ');
+  const [own = '', before] = words.split(AFTER);
   const [call = '', stack] = own.split(/ in (?!.* in )/);
   const functions = stack?.split(' < ').map((name) => name.split(/\.(?=[\w(])|::/).at(-1)!) ?? [];
   return { call, functions, followsCall: before !== undefined };
@@ -19,6 +21,8 @@ export function readSiteWords(words: string): SiteWords {
 /** Whether `found` is the same call under the same functions. It may have further ones, such as a new wrapper. */
 export function isUnderFunctionsOf(written: string, found: string): boolean {
   const wanted = readSiteWords(written);
+  // Only the call before it tells such a site from the others in its file.
+  if (wanted.followsCall && written.split(AFTER)[1] !== found.split(AFTER)[1]) return false;
   const { call, functions } = readSiteWords(found);
   let matched = 0;
   for (const name of functions) if (name === wanted.functions[matched]) matched++;

@@ -13,6 +13,7 @@ import { EVERYBODY } from '../../src/faults/script.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
+import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
 import { runUntil } from '../../src/report/explain/needed-kinds.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, keyValue, serverOf } from './stores.ts';
@@ -180,4 +181,27 @@ it.each([
   const plan = { faults: [{ ...restart(0), params: { site: 'stored' } }] };
   expect(movedSites(plan, { stored, known: present }, { [id]: present }).has('stored')).toBe(hasMoved);
   expect(movedSites(plan, { stored }, { stored, [id]: present }).size).toBe(0);
+});
+
+it.each([
+  ['crash at store.go:12', 'unsure'],
+  ['crash at metrics.go:12', 'passes'],
+])('a rare %s in another function gives the answer %s', async (site, answer) => {
+  const { execute, planWith } = await clusterWith(() => false);
+  const plan = planWith(restart(1_100_000));
+  const [passed] = await execute([plan]);
+  const property = 'INV-NO-EXCEPTION';
+  const findings = [{ property, site, atUs: 0, args: { function: 'replayLog' } }];
+  const results = [passed!, { ...passed!, verdict: 'failed', findings } as RunResult, passed!];
+  const stored = { plan, sought: { property, signature: `${property} @ crash at store.go:9`, function: 'replay' } };
+  const tested = await retest(stored, { execute: async () => results.splice(0, 1), width: 1, runs: 3 });
+  expect(tested.answer).toBe(answer);
+});
+
+it('an accepted crash point without functions is known by the call before it', () => {
+  const crash = 'a crash at the write of log';
+  const accepted = `${crash}, after the ftruncate of log`;
+  expect(isUnderFunctionsOf(accepted, accepted)).toBe(true);
+  expect(isUnderFunctionsOf(crash, accepted)).toBe(true);
+  expect(isUnderFunctionsOf(accepted, `${crash}, after the fsync of log`)).toBe(false);
 });

@@ -8,7 +8,7 @@ import { signatureOf } from '../signature.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
 import { atMovedSites, movedSites, type Sites, sitesIn } from './moved-sites.ts';
 import { endOf, type Runner, resultsOf } from './runner.ts';
-import { type Sought, soughtFinding } from './sought.ts';
+import { hasSignatureOf, type Sought, soughtFinding } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
 /** A retest ends when a build with the bug would pass so many runs with at most this probability. */
@@ -146,10 +146,12 @@ export async function retest(stored: StoredFailure, runner: Runner, own?: RunRes
   }
   // A slow machine must not make a pass of fewer runs.
   if (Date.now() >= endsAtMs) return { ...tally.counts, answer: 'unsure', isOutOfTime: true };
-  return { ...tally.counts, answer: answerOf(tally.counts) };
+  return { ...tally.counts, answer: answerOf(tally.counts, stored.measured?.sought ?? stored.sought) };
 }
 
-function answerOf({ passed, others, before }: Omit<Retest, 'answer'>): Retest['answer'] {
+function answerOf({ passed, others, before }: Omit<Retest, 'answer'>, sought: Sought): Retest['answer'] {
+  // A crash that differs only in its function may be the same one, after an edit that has renamed or split that function.
+  if (others.some((other) => hasSignatureOf(other, sought))) return 'unsure';
   // Where most runs end in another failure, that one may hide the one that is sought.
   if (others.length > passed || others.some(isLost)) return 'unsure';
   if (passed === 0) return 'not-reached';
