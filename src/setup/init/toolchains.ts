@@ -15,8 +15,9 @@ const SIGNS: Readonly<Record<Toolchain, readonly string[]>> = {
   go: ['go.mod', 'go.work'],
   rust: ['Cargo.toml'],
   java: ['pom.xml', 'build.gradle', 'build.gradle.kts', 'settings.gradle', 'settings.gradle.kts'],
-  cpp: ['CMakeLists.txt', 'meson.build', 'configure.ac'],
   python: ['pyproject.toml', 'setup.py', 'requirements.txt'],
+  // It comes last, because a project in any other language may have a native part.
+  cpp: ['CMakeLists.txt', 'meson.build', 'configure.ac'],
 };
 
 /** An adapter or a subfolder can be in another language than the root of the project. Its commands then show that. */
