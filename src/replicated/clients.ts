@@ -27,7 +27,7 @@ import type { Workload } from '../system/definition/cluster.ts';
 import { ADMIN, adapterName, clientNames, lanesOf, WATCHER } from '../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import { noteAnomaly, noteOutcome } from '../system/explain/notes.ts';
-import { ACTION_TIMEOUT, KEEPS_LEASE, PLANNER_SETTINGS, WATCH_SKIPS } from '../system/planner/strategy.ts';
+import { ACTION_TIMEOUT, KEEPS_LEASE, PLANNER_SETTINGS, RETRY, WATCH_SKIPS } from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { type Action, Circumstances } from './circumstances.ts';
@@ -56,6 +56,7 @@ export interface Client {
   node: Machine;
   open?: Attempt | undefined;
   isIdle: boolean;
+  wasRefused?: boolean;
 }
 
 function clientsOf({ plan, world }: Engine, workload: Workload<unknown>, nodes: readonly Machine[]): Client[] {
@@ -324,6 +325,7 @@ export class WorkloadClients {
     const { world } = this.engine;
     const { machine, node, draw } = client;
     const { input } = attempt;
+    client.wasRefused = result.outcome === 'not-done';
     if (input.op === 'action')
       this.action = result.outcome === 'ok' ? { ...this.action!, answeredUs: world.nowUs } : undefined;
     if (result.outcome === 'ok') {
@@ -371,6 +373,7 @@ export class WorkloadClients {
     const { draw, tasks } = client;
     const isWatcher = client === this.watching;
     const { everyMs = 250, inFlight = 1 } = this.workload;
+    const retryMs = Number(this.engine.plan.settings?.[RETRY] ?? 0);
     // Fewer clients each do more, because faults are aimed at the writes of the run without faults.
     const turnsInRow = Math.round((2 * inFlight * clientNames(this.workload).length) / this.active.length);
     for (;;) {
@@ -385,7 +388,8 @@ export class WorkloadClients {
         const { asked } = this.members;
         if (draw.chance(1, this.loyalty) || !asked.includes(client.node)) client.node = draw.pick(asked);
         yield* this.script.turn(draw);
-        if (draw.chance(1, turnsInRow))
+        if (retryMs > 0 && client.wasRefused) yield retryMs;
+        else if (draw.chance(1, turnsInRow))
           yield everyMs - (Math.floor(this.engine.world.nowUs / MS) % everyMs) + draw.int(0, 1);
       }
     }

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { measure } from '../../src/campaign/retest/measure.ts';
 import { movedSites } from '../../src/campaign/retest/moved-sites.ts';
+import { repeated } from '../../src/campaign/retest/repetition.ts';
 import { retest, retestText } from '../../src/campaign/retest/retest.ts';
 import { oneByOne } from '../../src/campaign/retest/runner.ts';
 import { isVariationOf, rewritesOf, variationOf } from '../../src/campaign/retest/variations.ts';
@@ -9,14 +10,14 @@ import type { RunPlanFunction } from '../../src/campaign/worker-protocol.ts';
 import { runDrawn } from '../../src/cli/gate/runs.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
-import { EVERYBODY } from '../../src/faults/script.ts';
+import { EVERYBODY, following, LASTING_LABEL } from '../../src/faults/script.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
 import { runUntil } from '../../src/report/explain/needed-kinds.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { adapter, keyValue, serverOf } from './stores.ts';
+import { adapter, keyValue, REFUSED, serverOf, storeSystem } from './stores.ts';
 
 /** Whether the store forgets its data after these restarts. */
 type Bug = (restarted: readonly number[], firstLeader: number) => boolean;
@@ -110,6 +111,25 @@ it('a correct cluster passes after all rewrites, and each added fault takes effe
   const plan = rewritesOf(given, true).reduce((last, { apply }) => apply(last, sought) ?? last, given);
   const [result] = await execute([plan]);
   expect([result!.verdict, plan.faults.length, result!.faultsFired.length]).toEqual(['passed', 16, 16]);
+});
+
+it('a refused client goes on sooner with the setting retryMs', async () => {
+  // The store refuses all operations in the second second.
+  const store = (host: Host) => {
+    const data = keyValue();
+    return serverOf(host, (input) => (Math.floor(performance.now() / 1_000) === 1 ? REFUSED : data(input)));
+  };
+  const system = await systemOf(storeSystem({ kind: 'key-value' }, '', { services: { store } }));
+  const invokedWith = async (retryMs: number) =>
+    (await runOn(system, { ...system.draw(1), faults: [], settings: { retryMs } }, { recording: false })).invoked!;
+  expect(await invokedWith(5)).toBeGreaterThan(2 * (await invokedWith(0)));
+});
+
+it('a fault is repeated although the one that it follows is not', async () => {
+  const { execute, planWith } = await clusterWith(() => false);
+  const lasting = { ...restart(1_100_000), label: `${LASTING_LABEL}restart` };
+  const plan = repeated(planWith(lasting, { ...restart(0), trigger: following(lasting.label, 500_000) }), 3, false)!;
+  expect((await execute([plan]))[0]!.faultsFired).toHaveLength(4);
 });
 
 it.each([[[1]], [[0, 2]], [[0, 1, 2]]])('shrinking leaves the nodes %j, if the failure needs them', async (hosts) => {

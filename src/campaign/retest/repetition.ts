@@ -15,11 +15,12 @@ const TIED_US_MAX = 50 * MS;
 const FAULTS_MAX = 48;
 /** A correct system survives any number of these on any node. That is not so for damage and changes of membership. */
 const REPEATABLE =
-  /^(process\.(crash|pause|stall)|host\.power-loss|net\.(partition|clog|degrade)|thread\.|load\.|disk\.(slow|stall))/;
+  /^(process\.(crash|terminate|pause|stall)|host\.(power-loss|down)|net\.(partition|clog|degrade|flap|reset)|thread\.|load\.|disk\.(slow|stall))/;
 const ACKNOWLEDGED = 'write-acknowledged';
 /** The first answers after a fault may have been sent before it. */
 const WRITES_BETWEEN = 5;
 const CALM_US = 1_500 * MS;
+const WAIT_FOR_SITE_US = 4 * SECOND;
 const ADDED_US_MAX = 60 * SECOND;
 
 export function isRepeatable(fault: FaultPlan): boolean {
@@ -37,15 +38,21 @@ const afterRecoveryFrom = ({ label, durationUs }: FaultPlan, delayUs: Us): Momen
   next(ACKNOWLEDGED, label, durationUs + delayUs, WRITES_BETWEEN);
 
 /** With the setting `calmUs`, the workload goes on until no fault has come for so long. */
-function extended(plan: RunPlan, faults: readonly FaultPlan[]): RunPlan {
+function extended(plan: RunPlan, faults: readonly FaultPlan[], calmUsMin = 0): RunPlan {
   const delaysUs = faults.map(({ trigger }) => (trigger.kind === 'on' ? trigger.delayUs : 0));
-  const calmUs = Math.max(Number(plan.settings?.['calmUs'] ?? 0), CALM_US + Math.max(0, ...delaysUs));
+  const calmUs = Math.max(calmUsMin, Number(plan.settings?.['calmUs'] ?? 0), CALM_US + Math.max(0, ...delaysUs));
   return {
     ...plan,
     faults: [...plan.faults, ...faults],
     settings: { ...plan.settings, calmUs },
     faultPhaseUs: plan.faultPhaseUs + ADDED_US_MAX,
   };
+}
+
+/** A site such as that of a snapshot comes later in some runs, when their workload would be over. */
+export function withLongerWorkload(plan: RunPlan): RunPlan | undefined {
+  const hits = plan.faults.filter(isAtSite);
+  return hits.length === 0 ? undefined : extended(plan, [], Math.min(...hits.map(timeOfHit)) + WAIT_FOR_SITE_US);
 }
 
 /** The power loss at the end of each run is no fault of the plan. As one, it can be repeated. */
@@ -113,6 +120,8 @@ function roundOf(faults: readonly FaultPlan[], previous: FaultPlan, suffix: stri
   const triggerOf = ({ trigger }: FaultPlan): Trigger => {
     if (trigger.kind === 'at') return afterRecoveryFrom(previous, trigger.atUs - firstUs);
     if (faults.some(({ label }) => follows(trigger, label))) return within(trigger);
+    // It has followed a fault that is not repeated, and whose mark will not come again.
+    if (trigger.mark.startsWith(STRUCK_MARK)) return afterRecoveryFrom(previous, trigger.delayUs);
     return { ...trigger, after: previous.label };
   };
   return faults.map((fault) => ({

@@ -7,9 +7,10 @@ import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { atItsTime } from '../shrink/hits.ts';
-import { follows, inBursts, isRepeatable, nodesOf, repeated, withPowerLoss } from './repetition.ts';
+import { follows, inBursts, isRepeatable, nodesOf, repeated, withLongerWorkload, withPowerLoss } from './repetition.ts';
 import type { Sought } from './sought.ts';
 
+const RETRY_MS = 5;
 const SHIFTS_US = [MS, 10 * MS, 100 * MS];
 
 /** The same faults a little later, with other operations, schedules and random numbers. */
@@ -84,16 +85,23 @@ function onRole(plan: RunPlan, role: 'primary' | 'backup'): RunPlan | undefined 
   return { ...plan, faults: plan.faults.map((fault) => (hostOf(fault) === hostOf(first) ? aimed(fault) : fault)) };
 }
 
+/** They meet a node in the first moments in which it serves again. A refusal adds nothing to the history that is checked. */
+function withEagerClients(plan: RunPlan): RunPlan | undefined {
+  return nodesOf(plan).length === 1 ? undefined : { ...plan, settings: { ...plan.settings, retryMs: RETRY_MS } };
+}
+
 const RANDOM_FATES: Rewrite = { words: 'with random fates of unsynced writes', apply: withoutDecisions };
 
 const REWRITES: readonly Rewrite[] = [
   RANDOM_FATES,
   { words: 'with its last two crash points at their first calls', apply: (plan) => withLastHits(plan, 2) },
   { words: 'with its last crash point on any node', apply: (plan) => withLastHits(plan, 1) },
+  { words: 'with a longer workload', apply: withLongerWorkload },
   { words: 'aimed at the leader', apply: (plan) => onRole(plan, 'primary') },
   { words: 'aimed at a follower', apply: (plan) => onRole(plan, 'backup') },
   { words: 'with a further power loss', onlyAdds: true, apply: withPowerLoss },
   { words: 'with its faults inside bursts of writes', apply: inBursts },
+  { words: 'with clients that do not wait after a refusal', onlyAdds: true, apply: withEagerClients },
   { words: 'with its faults repeated on each node', onlyAdds: true, apply: (plan) => repeated(plan, 4, true) },
   { words: 'with its faults repeated once more', apply: (plan) => repeated(plan, 2, false) },
 ];

@@ -6,7 +6,7 @@ import { readCorpus, usualCorpus } from '../../campaign/corpus.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { isRetested, type Retest, retest, retestText } from '../../campaign/retest/retest.ts';
 import { type Limits, oneByOne } from '../../campaign/retest/runner.ts';
-import { soughtIn } from '../../campaign/retest/sought.ts';
+import { soughtFinding, soughtIn } from '../../campaign/retest/sought.ts';
 import { isVariationOf } from '../../campaign/retest/variations.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -57,7 +57,8 @@ export async function retestBundle(
   engine: Engine,
 ): Promise<Retested | undefined> {
   const { plan, expected } = bundle;
-  if (expected.verdict !== 'failed' || result.verdict === 'failed' || runs === 1 || !isRetested(plan)) return undefined;
+  if (expected.verdict !== 'failed' || soughtFinding(result, soughtIn(bundle)) || runs === 1 || !isRetested(plan))
+    return undefined;
   const kept = orWarn(out, () => readCorpus(usualCorpus(), true));
   const measured = kept?.find(
     ({ entry }) =>
@@ -86,8 +87,9 @@ export function retestLines(tested: Retested): string[] {
   return [...lines, ...(tested.advice ?? [])];
 }
 
-/** Undefined where passing runs cannot be compared with a measurement. */
-export function retestExit({ answer, before }: Retest): number | undefined {
+/** Undefined where passing runs cannot be compared with a measurement, and where the run that is shown has failed. */
+export function retestExit({ answer, before }: Retest, shown: RunResult): number | undefined {
+  if (answer !== 'fails' && shown.verdict === 'failed') return undefined;
   if (answer === 'passes') return before === undefined ? undefined : EXIT.expected;
   return answer === 'fails' ? EXIT.unexpected : EXIT.inconclusive;
 }

@@ -60,4 +60,7 @@ export const WATCH_SKIPS = 'watchSkips';
 /** With this setting, one lease is renewed for as long as the clients work. */
 export const KEEPS_LEASE = 'keepsLease';
 
-export const PLANNER_SETTINGS = { [WATCH_SKIPS]: 0, [KEEPS_LEASE]: 0, [CALM]: 0, [ACTION_TIMEOUT]: 20_000 };
+/** With this setting, a client whose operation was refused goes on after so many milliseconds. Retests use it. */
+export const RETRY = 'retryMs';
+
+export const PLANNER_SETTINGS = { [RETRY]: 0, [WATCH_SKIPS]: 0, [KEEPS_LEASE]: 0, [CALM]: 0, [ACTION_TIMEOUT]: 20_000 };
