@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Accepted } from '../../src/campaign/accepted.ts';
 import { measure } from '../../src/campaign/retest/measure.ts';
 import { movedSites } from '../../src/campaign/retest/moved-sites.ts';
 import { repeated } from '../../src/campaign/retest/repetition.ts';
@@ -205,12 +206,15 @@ it.each([
 
 it.each([
   ['crash at store.go:12', 'unsure'],
-  ['crash at metrics.go:12', 'passes'],
+  ['crash at replay.go:12', 'unsure'],
+  ['crash at accepted.go:12', 'passes'],
 ])('a rare %s in another function gives the answer %s', async (site, answer) => {
   const { execute, planWith } = await clusterWith(() => false);
   const plan = planWith(restart(1_100_000));
   const [passed] = await execute([plan]);
   const property = 'INV-NO-EXCEPTION';
+  const waiver = { scenario: plan.scenario, signature: `${property} @ crash at accepted.go`, reason: 'known' };
+  vi.spyOn(Accepted, 'read').mockResolvedValue(new Accepted('', [waiver], '2026-01-01'));
   const findings = [{ property, site, atUs: 0, args: { function: 'replayLog' } }];
   const results = [passed!, { ...passed!, verdict: 'failed', findings } as RunResult, passed!];
   const stored = { plan, sought: { property, signature: `${property} @ crash at store.go:9`, function: 'replay' } };

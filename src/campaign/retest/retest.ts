@@ -4,11 +4,14 @@ import { systemOf } from '../../engine/systems/known.ts';
 import { isAtSite, timeOfHit } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
+import { Accepted } from '../accepted.ts';
+import { activeConfig } from '../active-config.ts';
 import { signatureOf } from '../signature.ts';
+import { failuresOf } from '../waivers.ts';
 import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
 import { atMovedSites, movedSites, type Sites, sitesIn } from './moved-sites.ts';
 import { endOf, type Runner, resultsOf } from './runner.ts';
-import { hasSignatureOf, type Sought, soughtFinding } from './sought.ts';
+import { type Sought, soughtFinding } from './sought.ts';
 import { rewritesOf, variationOf } from './variations.ts';
 
 /** A retest ends when a build with the bug would pass so many runs with at most this probability. */
@@ -146,12 +149,19 @@ export async function retest(stored: StoredFailure, runner: Runner, own?: RunRes
   }
   // A slow machine must not make a pass of fewer runs.
   if (Date.now() >= endsAtMs) return { ...tally.counts, answer: 'unsure', isOutOfTime: true };
-  return { ...tally.counts, answer: answerOf(tally.counts, stored.measured?.sought ?? stored.sought) };
+  const { counts } = tally;
+  const isInDoubt = await hasOpenFailure(counts.others, stored.sought.property);
+  return { ...counts, answer: isInDoubt ? 'unsure' : answerOf(counts) };
 }
 
-function answerOf({ passed, others, before }: Omit<Retest, 'answer'>, sought: Sought): Retest['answer'] {
-  // A crash that differs only in its function may be the same one, after an edit that has renamed or split that function.
-  if (others.some((other) => hasSignatureOf(other, sought))) return 'unsure';
+/** Another failure of the same property may be the same bug, for example in a renamed function. One that is accepted is not. */
+async function hasOpenFailure(results: readonly RunResult[], property: string): Promise<boolean> {
+  const failures = results.flatMap((result) => failuresOf(systemOf(result.plan.system), result));
+  const accepted = await Accepted.read(activeConfig()?.file);
+  return accepted.sift(failures).some(({ finding }) => finding.property === property);
+}
+
+function answerOf({ passed, others, before }: Omit<Retest, 'answer'>): Retest['answer'] {
   // Where most runs end in another failure, that one may hide the one that is sought.
   if (others.length > passed || others.some(isLost)) return 'unsure';
   if (passed === 0) return 'not-reached';

@@ -47,7 +47,3 @@ function isAlike(found: Sought, sought: Sought): boolean {
 export function soughtFinding({ verdict, findings }: RunResult, sought: Sought): Finding | undefined {
   return verdict === 'failed' ? findings.find((finding) => isAlike(soughtOf(finding), sought)) : undefined;
 }
-
-export function hasSignatureOf({ findings }: RunResult, { signature }: Sought): boolean {
-  return findings.some((finding) => withoutLines(soughtOf(finding).signature) === withoutLines(signature));
-}
