@@ -19,6 +19,9 @@ install_nats() {
 
 install_zookeeper() {
   sed -i -z -E "s|(<artifactId>zookeeper</artifactId>\s*<version>)[^<]+|\1$1|" pom.xml
+  # Older releases bring a version of this API that does not find the example's logger.
+  api='<groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.13</version>'
+  sed -i "s|</dependencies>|<dependency>$api</dependency>&|" pom.xml
   ZOOKEEPER_JARS='' sh -e build.sh
 }
 
