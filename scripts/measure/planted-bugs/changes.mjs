@@ -19,7 +19,8 @@ export const LIGHT_LOAD = [
 ];
 
 /**
- * The bugs of one `store` are planted together and share their seeds, so each has a `symptom` of its own.
+ * The bugs of one `store` are planted together and share their seeds, and are told apart by their usual `symptom`.
+ * wrong-error can also have that of stale-read, so read the history of such a failure.
  * A bug without a `fix` is fixed by leaving it out.
  */
 export const BUGS = [
