@@ -4,7 +4,7 @@ import { COMMANDS } from '../../src/cli/command-table.ts';
 
 const read = (line: string) =>
   readCommandLine(
-    (line.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', '')),
+    (line.match(/"[^"]*"|'[^']*'|\S+/g) ?? []).map((word) => word.replace(/["']/g, '')),
     '1.2.3',
   );
 

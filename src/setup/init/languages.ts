@@ -124,7 +124,7 @@ export function adapterTemplate(language: Language): AdapterTemplate {
  */
 export function unwrittenAdapter({ workload, services }: SystemDefinition, folder: string): string | undefined {
   const named = JSON.stringify(workload?.adapter) ?? '';
-  const hasImages = Object.values(services ?? {}).some((service) => Object.hasOwn(service ?? {}, 'image'));
+  const hasImages = Object.values(services ?? {}).some((service) => 'image' in Object(service));
   const present = (Object.keys(TEMPLATES) as Language[])
     .filter((language) => hasImages || language === 'javascript')
     .filter((language) => named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`))
