@@ -21,6 +21,8 @@ interface Entry {
   wasReportedOut: boolean;
   /** A removal has ended with an unknown outcome. */
   isInDoubt: boolean;
+  /** A promotion has ended with an unknown outcome. */
+  mayBePromoted?: boolean;
   /** An action whose effect is not known has been directed at it since it was last added or removed. */
   wasActedOn: boolean;
   /** It is known to be a member, so a report that says otherwise excuses nothing. */
@@ -158,6 +160,7 @@ export class Membership {
     else if (name === ADD && outcome === 'ok') this.add(node, entry);
     else if (name === PROMOTE && outcome === 'ok' && entry.standing === 'learner') entry.standing = 'voter';
     else entry.wasActedOn = true;
+    entry.mayBePromoted ||= name === PROMOTE && outcome !== 'ok';
   }
 
   /** Takes the state of a node. `isSameLife` says that the same process has reported before. */
@@ -169,8 +172,8 @@ export class Membership {
     else if (role === 'learner') this.reportInside(entry, role, isSameLife, hasJoined);
     else {
       // A learner that looks for its leader may call itself a candidate, and some systems have no word for learners.
-      const staysLearner =
-        entry.standing === 'learner' && role !== 'leader' && (role !== 'follower' || !this.namesLearners);
+      const standing = entry.standing === 'spare' ? this.firstStandingOf(node) : entry.standing;
+      const staysLearner = standing === 'learner' && role !== 'leader' && (role !== 'follower' || !this.namesLearners);
       this.reportInside(entry, staysLearner ? 'learner' : 'voter', isSameLife, hasJoined);
     }
     this.namesLearners ||= role === 'learner';
@@ -228,8 +231,9 @@ export class Membership {
   }
 
   private mayVoteUnseen(node: Machine): boolean {
-    const { standing, isHeldOut, wasActedOn } = this.entries.get(node)!;
+    const { standing, isHeldOut, wasActedOn, mayBePromoted } = this.entries.get(node)!;
     if (standing === 'voter') return this.absenceOf(node) !== undefined;
+    if (standing === 'learner' && mayBePromoted && !this.hasLists && !this.namesLearners) return true;
     return this.action?.node === node || (isHeldOut && wasActedOn);
   }
 

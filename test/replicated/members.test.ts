@@ -117,6 +117,18 @@ it.each([
   expect(result).toMatchObject({ verdict: 'passed', faultsFired: fired });
 });
 
+it('a spare that joins as a learner gets no vote by calling itself a follower', async () => {
+  const more = { spares: ['n4'], learners: ['n4'], ...acting('remove n3', 'remove n2') };
+  const result = await resultOfSketch({ size: 4, state: () => false, more });
+  expect(result).toMatchObject({ verdict: 'passed', faultsFired: ['s1'] });
+});
+
+it('no quorum is healed while it is unknown whether a learner was promoted', async () => {
+  const answer = ({ name }: Json) => (name === 'promote' ? SILENCE : undefined);
+  const more = { healQuorum: true, learners: ['n4'], ...acting('promote n4') };
+  expect(await resultOfSketch({ size: 4, answer, more })).toMatchObject({ verdict: 'passed', faultsFired: ['s1'] });
+});
+
 it('a quorum is healed among the voters that are left', async () => {
   const { verdict, faultsFired } = await resultOfSketch({
     size: 4,
