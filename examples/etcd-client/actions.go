@@ -8,7 +8,15 @@ import (
 	etcd "go.etcd.io/etcd/client/v3"
 )
 
-func act(ctx context.Context, client *etcd.Client, name string) error {
+func act(ctx context.Context, node, name string) error {
+	if name == "add" {
+		return add(ctx, node)
+	}
+	// The client would wait for such a node until its deadline, and hold up all other actions.
+	if outsiders[node] {
+		return errNotSent
+	}
+	client := clients[node]()
 	switch name {
 	case "defrag":
 		_, err := client.Defragment(ctx, client.Endpoints()[0])
@@ -23,12 +31,10 @@ func act(ctx context.Context, client *etcd.Client, name string) error {
 		return takeLead(ctx, client)
 	case "learner":
 		return addOrRemoveLearner(ctx, client)
+	case "promote":
+		return promote(ctx, node)
 	case "remove":
-		status, err := client.Status(ctx, client.Endpoints()[0])
-		if err == nil {
-			_, err = client.MemberRemove(ctx, status.Header.MemberId)
-		}
-		return err
+		return remove(ctx, node)
 	case "roll":
 		return rollLog(ctx, client)
 	}
@@ -56,13 +62,15 @@ func takeLead(ctx context.Context, client *etcd.Client) error {
 		return err
 	}
 	for _, member := range list.Members {
-		if member.ID == status.Leader {
-			_, err = clients[member.Name].MoveLeader(ctx, status.Header.MemberId)
+		if member.ID == status.Leader && member.Name != "" {
+			_, err = clients[member.Name]().MoveLeader(ctx, status.Header.MemberId)
 			return err
 		}
 	}
 	return errors.New("the node knows no leader")
 }
+
+const absentLearner = "http://n1:2381"
 
 // The learner never starts. It changes the membership, but not the quorum.
 func addOrRemoveLearner(ctx context.Context, client *etcd.Client) error {
@@ -71,11 +79,11 @@ func addOrRemoveLearner(ctx context.Context, client *etcd.Client) error {
 		return err
 	}
 	for _, member := range list.Members {
-		if member.IsLearner {
+		if member.PeerURLs[0] == absentLearner {
 			_, err = client.MemberRemove(ctx, member.ID)
 			return err
 		}
 	}
-	_, err = client.MemberAddAsLearner(ctx, []string{"http://n1:2381"})
+	_, err = client.MemberAddAsLearner(ctx, []string{absentLearner})
 	return err
 }

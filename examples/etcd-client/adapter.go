@@ -21,7 +21,11 @@ type request struct {
 }
 
 // Each client stays with its node, so that every node gets asked.
-var clients = map[string]*etcd.Client{"n1": connect("n1"), "n2": connect("n2"), "n3": connect("n3")}
+var clients = map[string]func() *etcd.Client{"n1": lazy("n1"), "n2": lazy("n2"), "n3": lazy("n3"), spare: lazy(spare)}
+
+func lazy(node string) func() *etcd.Client {
+	return sync.OnceValue(func() *etcd.Client { return connect(node) })
+}
 
 func connect(node string) *etcd.Client {
 	// Without keep-alives, all watches wait for ever if their node loses power just as one is being created.
@@ -33,7 +37,10 @@ func connect(node string) *etcd.Client {
 }
 
 func perform(ctx context.Context, r request) (any, error) {
-	client := clients[r.Node]
+	if r.Op == "action" {
+		return nil, act(ctx, r.Node, r.Name)
+	}
+	client := clients[r.Node]()
 	switch r.Op {
 	case "get":
 		answer, err := client.Get(ctx, r.Key)
@@ -63,8 +70,6 @@ func perform(ctx context.Context, r request) (any, error) {
 		return dump(ctx, client)
 	case "fill":
 		return nil, fill(ctx, client, r.Count)
-	case "action":
-		return nil, act(ctx, client, r.Name)
 	}
 	return nil, errUnsupported
 }
@@ -124,5 +129,5 @@ func fill(ctx context.Context, client *etcd.Client, count int) error {
 	return cmp.Or(errs...)
 }
 
-// The client waits for a connection until its deadline, so its error does not say whether the request was sent.
-func notDone(error) bool { return false }
+// The client waits for a connection until its deadline, so its own errors do not say whether the request was sent.
+func notDone(err error) bool { return errors.Is(err, errNotSent) }

@@ -2,26 +2,36 @@ import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
 
 const names = ['n1', 'n2', 'n3'];
 const ROLES = { StateLeader: 'leader', StateFollower: 'follower' };
+const ACTIONS = ['compact', 'defrag', 'transfer', 'add', 'promote', 'remove'];
 
-const node = (name) => ({
-  command: [
-    'bin/server',
-    `--name=${name}`,
-    '--data-dir=/var/lib/etcd',
-    '--listen-client-urls=http://0.0.0.0:2379',
-    '--listen-peer-urls=http://0.0.0.0:2380',
-    `--advertise-client-urls=http://${name}:2379`,
-    `--initial-advertise-peer-urls=http://${name}:2380`,
-    `--initial-cluster=${names.map((each) => `${each}=http://${each}:2380`)}`,
-    '--snapshot-count={{entries}}',
-    '--snapshot-catchup-entries={{entries}}',
-    '--compaction-batch-limit={{batch}}',
-  ],
+const etcd = (name) => [
+  'bin/server',
+  `--name=${name}`,
+  '--data-dir=/var/lib/etcd',
+  '--listen-client-urls=http://0.0.0.0:2379',
+  '--listen-peer-urls=http://0.0.0.0:2380',
+  `--advertise-client-urls=http://${name}:2379`,
+  `--initial-advertise-peer-urls=http://${name}:2380`,
+  '--snapshot-count={{entries}}',
+  '--snapshot-catchup-entries={{entries}}',
+  '--compaction-batch-limit={{batch}}',
+  // By default etcd changes its members only after five undisturbed seconds, which a short run seldom has.
+  '--strict-reconfig-check=false',
+];
+const founder = (name) => ({
+  command: [...etcd(name), `--initial-cluster=${names.map((each) => `${each}=http://${each}:2380`)}`],
 });
 
 export default defineSystem({
   name: 'etcd-client',
-  services: Object.fromEntries(names.map((name) => [name, node(name)])),
+  services: {
+    ...Object.fromEntries(names.map((name) => [name, founder(name)])),
+    n4: { command: ['bin/join', ...etcd('n4')] },
+  },
+  spares: ['n4'],
+  learners: ['n4'],
+  // A joining node exits if the peer that it asks has another list of members. Its next start gets a new list.
+  logLines: { harmless: [/error validating peerURLs/] },
   // With etcd's defaults, a short run never takes or sends a snapshot.
   settings: { entries: [20, 5, 200], batch: [10, 2, 1_000] },
   workload: {
@@ -38,7 +48,7 @@ export default defineSystem({
     leaseMs: 1_500,
     valueBytesMax: 16_384,
   },
-  faults: [...USUAL_FAULTS, 'action.compact', 'action.defrag', 'action.transfer', 'action.learner'],
+  faults: [...USUAL_FAULTS, ...ACTIONS.map((name) => `action.${name}`)],
   state: {
     port: 2379,
     path: '/debug/vars',
