@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../plan/input/json.ts';
@@ -80,8 +80,23 @@ export function entryText({ version, expect, note, property, site, needs, plan, 
 /** The property, its site and eight digits of the plan's hash, so that two plans of one failure stand side by side. */
 export function entryName({ property, site, plan }: Pick<CorpusEntry, 'property' | 'site' | 'plan'>): string {
   const words = `${property}-${site}`.toLowerCase().replace(/[^a-z0-9]+/g, '-');
-  const hash = createHash('sha256').update(planText(plan)).digest('hex').slice(0, 8);
-  return `${words.replace(/^-|-$/g, '')}-${hash}.json`;
+  return `${words.replace(/^-|-$/g, '')}${endOfName(plan)}`;
+}
+
+function endOfName(plan: RunPlan): string {
+  return `-${createHash('sha256').update(planText(plan)).digest('hex').slice(0, 8)}.json`;
+}
+
+/** The entry that a folder has for this failure. On a build where its plan passes, an entry gets no site, and so another name. */
+export function keptAs(folder: string, { property, site, plan }: CorpusEntry): KeptEntry | undefined {
+  const end = endOfName(plan);
+  const names = existsSync(folder) ? entryNames(folder).filter((name) => name.endsWith(end)) : [];
+  const kept = names.map((name) => ({ name, entry: readEntry(join(folder, name)) }));
+  const ofProperty = kept.filter(({ entry }) => entry.property === property);
+  return (
+    kept.find(({ name }) => name === entryName({ property, site, plan })) ??
+    ofProperty.find(({ entry }) => site === '' || entry.site === '')
+  );
 }
 
 /** Reads one entry. Throws a `UserError` that names the file and the field. */
@@ -132,6 +147,10 @@ export function usualCorpus(): string {
 /** All entries of a folder, by file name. A folder that is not there is an empty corpus only where `mayMiss` says so. */
 export function readCorpus(folder: string, mayMiss = false): KeptEntry[] {
   if (mayMiss && !existsSync(folder)) return [];
+  return entryNames(folder).map((name) => ({ name, entry: readEntry(join(folder, name)) }));
+}
+
+function entryNames(folder: string): string[] {
   let names: string[];
   try {
     names = readdirSync(folder);
@@ -141,18 +160,19 @@ export function readCorpus(folder: string, mayMiss = false): KeptEntry[] {
       'run this at the top of the repository, or name the folder with --corpus FOLDER',
     );
   }
-  const files = names.filter((name) => name.endsWith('.json')).sort((one, other) => (one < other ? -1 : 1));
-  return files.map((name) => ({ name, entry: readEntry(join(folder, name)) }));
+  return names.filter((name) => name.endsWith('.json')).sort((one, other) => (one < other ? -1 : 1));
 }
 
 /** Keeps an entry, and returns its file name. A file with the same plan is replaced only by an entry with a measurement. */
 export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: string; readonly isNew: boolean } {
   const name = entryName(entry);
   const path = join(folder, name);
-  if (existsSync(path) && entry.measured === undefined) return { name, isNew: false };
+  const former = keptAs(folder, entry);
+  if (former !== undefined && entry.measured === undefined) return { name: former.name, isNew: false };
   try {
     mkdirSync(folder, { recursive: true });
     writeWhole(path, entryText(entry));
+    if (former !== undefined && former.name !== name) rmSync(join(folder, former.name));
   } catch (error) {
     throw new UserError(
       `cannot write the corpus entry ${path}: ${systemReason(error)}`,

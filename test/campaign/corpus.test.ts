@@ -88,6 +88,17 @@ describe('an entry', () => {
     expect([...explained(readCorpus(folder)).keys()]).toEqual(['INV-DURABLE-ACK @ ack-without-quorum']);
   });
 
+  it('without a site gives way to the measurement of its plan, and does not come back', () => {
+    const folder = testFolder();
+    const { property, plan } = ours;
+    const early = { ...ours, site: '' };
+    keepEntry(folder, early);
+    const measured = { sought: { property }, trigger: [], runs: 1, failing: [1], plan };
+    const { name } = keepEntry(folder, { ...ours, measured });
+    expect(keepEntry(folder, early)).toEqual({ name, isNew: false });
+    expect(readdirSync(folder)).toEqual([entryName(ours)]);
+  });
+
   it.each<[string, object, string]>([
     ['another version', { version: 2 }, 'version: '],
     ['no note', { note: ' ' }, 'note: '],

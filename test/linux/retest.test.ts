@@ -113,6 +113,7 @@ it('replay, corpus run and the gate give the same answers', { ...REPETITION, tim
   expect(run(`corpus add ${bundle} --note early --runs 1 --jobs 1`).code).toBe(0);
   install('faulty');
   expect(run(`corpus add ${bundle} --note unsynced --runs 4 --jobs 1`).out).toMatch(/\d of 4 variations fail/);
+  expect(readdirSync(join(folder, 'corpus'))).toHaveLength(1);
   const commands = [`replay ${bundle}`, 'corpus run --jobs 1', 'gate --commit a --jobs 1'];
   install('edited');
   for (const command of commands)

@@ -5,13 +5,12 @@ import { type BundleContent, bundleOf, bundlePath, readBundle, writeBundle } fro
 import {
   CORPUS_VERSION,
   type CorpusEntry,
-  entryName,
   entrySignature,
   type KeptEntry,
   keepEntry,
+  keptAs,
   needsOf,
   readCorpus,
-  readEntry,
 } from '../../campaign/corpus.ts';
 import { type CorpusVerdict, runCorpus } from '../../campaign/corpus-replay.ts';
 import { Pool } from '../../campaign/pool.ts';
@@ -73,8 +72,7 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
 async function measuredEntry(bundle: BundleContent, result: RunResult, options: CorpusOptions, runner: Runner) {
   const entry = entryOf(bundle, result, options);
   const { plan, property } = entry;
-  const path = join(options.folder, entryName(entry));
-  if (entry.expect === 'fails' || !isRetested(plan) || (existsSync(path) && readEntry(path).measured)) return entry;
+  if (entry.expect === 'fails' || !isRetested(plan) || keptAs(options.folder, entry)?.entry.measured) return entry;
   const sought = result.verdict === 'failed' ? { property } : soughtIn(bundle);
   const endsAtMs = endOf(runner);
   const { failure, isOutOfTime } = await retest({ plan, sought }, runner, result);
