@@ -15,6 +15,7 @@ import type { ClusterRun } from '../system/run/replication.ts';
 import { Conditions } from './conditions.ts';
 
 const ACROSS_POWER_LOSS = 'across a power loss';
+const WITHOUT_RESTART = 'without a restart';
 const RECENT_LINES = 200;
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
@@ -78,10 +79,15 @@ export class Circumstances {
   }
 
   /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */
-  of({ name, attempts, course }: Anomaly): Finding['args'] {
+  of({ name, attempts, course, op }: Anomaly): Finding['args'] {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
     const ofOperations = this.within(before.callUs, last.returnUs ?? Infinity, before.returnUs);
+    if (op !== undefined && ofOperations['circumstance'] === WITHOUT_RESTART) {
+      // Reads and writes usually take different paths through a node, and so have different bugs.
+      const needs = `a wrong answer to a ${op}`;
+      return { ...ofOperations, needs, conditions: needs };
+    }
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
     return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations['circumstance']! };
@@ -90,7 +96,7 @@ export class Circumstances {
   private within(fromUs: Us, untilUs: Us, returnUs: Us | null = null): Finding['args'] {
     const between = this.endings.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
     const { action, when } = between.find((each) => each.action !== undefined) ?? {};
-    if (between.length === 0) return { circumstance: 'without a restart' };
+    if (between.length === 0) return { circumstance: WITHOUT_RESTART };
     const powerLossesUs = between.filter(({ losesPower }) => losesPower).map(({ atUs }) => atUs);
     const conditions = this.conditions.between({ callUs: fromUs, returnUs }, untilUs, powerLossesUs);
     if (action !== undefined) return { circumstance: `across a restart ${when} ${action}`, ...conditions };

@@ -60,7 +60,17 @@ it('two bugs with one symptom are two findings, and an earlier waiver covers bot
   };
   const stale = await failureOf('stale', []);
   const lost = await failureOf('', [{ fault: 'process.crash', host: 'store', atMs: 2_100 }]);
-  const { circumstance, ...earlier } = stale.key;
+  const { circumstance, needs, ...earlier } = stale.key;
+  const blind = await failureOf('blind cas', []);
+  expect([needs, blind.key]).toEqual([
+    ['a wrong answer to a get'],
+    { ...stale.key, needs: ['a wrong answer to a cas'] },
+  ]);
+  expect([stale.key, blind.key, { ...earlier, circumstance }].map((key) => waives(key, blind))).toEqual([
+    false,
+    true,
+    true,
+  ]);
   expect([circumstance, lost.key]).toEqual(['without a restart', { ...earlier, circumstance: 'across a restart' }]);
   expect([stale, lost].map((each) => waives(stale.key, each))).toEqual([true, false]);
   expect([stale, lost].map((each) => waives(earlier, each))).toEqual([true, true]);

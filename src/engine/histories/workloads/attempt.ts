@@ -73,6 +73,8 @@ export interface Anomaly {
   readonly attempts: readonly Attempt<unknown>[];
   /** Where those operations only reveal an older problem: what the history shows of its beginning. */
   readonly course?: Course;
+  /** The kind of operation whose answer is impossible, where one check covers several kinds. */
+  readonly op?: string;
 }
 
 export interface Course {

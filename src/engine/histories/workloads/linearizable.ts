@@ -86,6 +86,7 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
   const found = contradictionIn(registerModel(), accesses.map(onRegister), stepsMax);
   if (found === null || found === 'too-large') return found;
   const blocked = accesses[found.blocked]!;
+  const { op } = blocked.input;
   const observer = accesses[found.witness ?? -1];
   // A refused cas does not say which value it met, so it cannot show that a write with an unknown outcome took effect.
   const [change, witness] =
@@ -101,7 +102,7 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
   if (isOverwritten && !isRefusedCas && (witness ?? change).returnSeq < blocked.callSeq) {
     const text = `${answer}, although ${inputText(change.input)} had been ${witness ? 'seen' : 'acknowledged'} before`;
     const name = change.input.op === 'delete' ? 'deleted key is back' : 'not linearizable';
-    return anomaly(name, text, source, proof, change, witness, blocked);
+    return { ...anomaly(name, text, source, proof, change, witness, blocked), op };
   }
   const overlapping = accesses.filter(
     (each) =>
@@ -110,5 +111,6 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
       each.returnSeq > (change ?? blocked).callSeq,
   );
   const text = `${answer}, which no order of the operations on that key explains`;
-  return anomaly('not linearizable', text, source, proof, change, observer, ...overlapping.slice(-3), blocked);
+  const shown = [source, proof, change, observer, ...overlapping.slice(-3), blocked];
+  return { ...anomaly('not linearizable', text, ...shown), op };
 }
