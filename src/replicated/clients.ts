@@ -1,12 +1,6 @@
 import { inspect } from 'node:util';
 import type { Engine } from '../engine/engine.ts';
-import {
-  type Attempt,
-  isOfWatch,
-  isOk,
-  type WatchEvent,
-  type WorkloadInput,
-} from '../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOfWatch, isOk, type WorkloadInput } from '../engine/histories/workloads/attempt.ts';
 import {
   checkData,
   checkWorkload,
@@ -27,7 +21,14 @@ import type { Workload } from '../system/definition/cluster.ts';
 import { ADMIN, adapterName, clientNames, lanesOf, WATCHER } from '../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../system/definition/roles.ts';
 import { noteAnomaly, noteOutcome } from '../system/explain/notes.ts';
-import { ACTION_TIMEOUT, KEEPS_LEASE, PLANNER_SETTINGS, RETRY, WATCH_SKIPS } from '../system/planner/strategy.ts';
+import {
+  ACTION_TIMEOUT,
+  KEEPS_LEASE,
+  PLANNER_SETTINGS,
+  READS_BACK,
+  RETRY,
+  WATCH_SKIPS,
+} from '../system/planner/strategy.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { type Action, Circumstances } from './circumstances.ts';
@@ -35,6 +36,7 @@ import type { Membership } from './membership.ts';
 import type { Order, Result } from './messages.ts';
 import { afterRestore, beforeIncident, type Loss } from './restored-history.ts';
 import { scriptOf, WHEN_UNVARIED } from './scripts.ts';
+import { ownPart, recorded } from './workloads/outputs.ts';
 import { Pace } from './workloads/pace.ts';
 import type { Script, Steps } from './workloads/script.ts';
 import { Values } from './workloads/values.ts';
@@ -72,12 +74,6 @@ function clientsOf({ plan, world }: Engine, workload: Workload<unknown>, nodes: 
         isIdle: true,
       })),
     );
-}
-
-/** A history has a dump as pairs of a name and a value. They are sorted, because an adapter's map may have any order. */
-function recorded({ op }: WorkloadInput, output: unknown): unknown {
-  if (op !== 'dump' || Object.prototype.toString.call(output) !== '[object Object]') return output;
-  return Object.entries(output!).sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
 /** The clients of a workload in one run. They work from their start until `isWorking` is unset. */
@@ -336,7 +332,12 @@ export class WorkloadClients {
         this.reject(`returned ${shown()} for ${inputText(input)}; expected ${expected}`);
         return;
       }
-      this.evidence.settle(attempt, 'ok', this.values.received(this.ownPart(input, output)), !isOfWatch(input));
+      this.evidence.settle(
+        attempt,
+        'ok',
+        this.values.received(ownPart(this.workload, input, output)),
+        !isOfWatch(input),
+      );
       if (this.script.isProgress(attempt)) {
         this.writes.push(attempt);
         world.mark(MOMENTS.acknowledgement, node.id);
@@ -362,32 +363,29 @@ export class WorkloadClients {
       noteOutcome(machine, attempt, this.writes.at(-1) === attempt, 'error' in result ? result.error : undefined);
   }
 
-  /** A watch of a whole store also delivers keys that are not checked, such as those of `fill`. */
-  private ownPart({ op }: WorkloadInput, output: unknown): unknown {
-    if (op !== 'poll' || this.workload.kind === 'log' || !Array.isArray(output)) return output;
-    return output.filter(({ key }: WatchEvent) => /^k\d+$/.test(key));
-  }
-
   /** All clients send at the same times, because operations that do not overlap show few bugs. */
   private *life(client: Client): Steps {
     const { draw, tasks } = client;
     const isWatcher = client === this.watching;
     const { everyMs = 250, inFlight = 1 } = this.workload;
     const retryMs = Number(this.engine.plan.settings?.[RETRY] ?? 0);
+    const readsBack = this.engine.plan.settings?.[READS_BACK] === 1;
     // Fewer clients each do more, because faults are aimed at the writes of the run without faults.
     const turnsInRow = Math.round((2 * inFlight * clientNames(this.workload).length) / this.active.length);
     for (;;) {
       const task = tasks.shift();
+      const readBack = readsBack ? this.script.readBack?.() : undefined;
       client.isIdle = task === undefined && (!this.isWorking || !(isWatcher || this.active.includes(client)));
       if (task !== undefined) yield* task;
       else if (client.isIdle) yield IDLE_MS;
       else if (isWatcher) yield* this.watchers!.turn(Number(this.engine.plan.settings?.[WATCH_SKIPS] ?? 0));
-      else if (this.pace.isBursting) yield* this.pace.burstTurn(this.script, draw, this.workload.fill === true);
+      else if (this.pace.isBursting && !readBack)
+        yield* this.pace.burstTurn(this.script, draw, this.workload.fill === true);
       else if (this.pace.isIdle) yield IDLE_MS;
       else {
         const { asked } = this.members;
         if (draw.chance(1, this.loyalty) || !asked.includes(client.node)) client.node = draw.pick(asked);
-        yield* this.script.turn(draw);
+        yield* readBack ?? this.script.turn(draw);
         if (retryMs > 0 && client.wasRefused) yield retryMs;
         else if (draw.chance(1, turnsInRow))
           yield everyMs - (Math.floor(this.engine.world.nowUs / MS) % everyMs) + draw.int(0, 1);

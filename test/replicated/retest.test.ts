@@ -126,6 +126,29 @@ it('a refused client goes on sooner with the setting retryMs', async () => {
   expect(await invokedWith(5)).toBeGreaterThan(2 * (await invokedWith(0)));
 });
 
+it('clients that read back see a refused write before they overwrite it', async () => {
+  const store = (host: Host) => {
+    const data = keyValue();
+    let puts = 0;
+    // The tenth put after a restart takes effect, and is reported as not done.
+    return serverOf(host, (input) => {
+      const output = data(input);
+      return host.incarnation > 1 && input.op === 'put' && ++puts === 10 ? REFUSED : output;
+    });
+  };
+  const more = { services: { store }, faults: ['host.power-loss'] };
+  const system = await systemOf(storeSystem({ kind: 'key-value', cas: false }, '', more));
+  const { execute } = oneByOne((plan, how) => runOn(system, plan, how));
+  const plan = { ...system.draw(1), settings: { clients: 1 }, faults: [restart(1_000, EVERYBODY)] };
+  const rewritten = rewritesOf(plan, true)
+    .find(({ words }) => words.endsWith('read back'))!
+    .apply(plan, sought)!;
+  const shownBy = async (stem: RunPlan) =>
+    (await execute(variations(stem))).filter(({ findings }) => findings[0]?.site === 'rejected write').length;
+  expect(await shownBy(plan)).toBeLessThan(6);
+  expect(await shownBy(rewritten)).toBe(6);
+});
+
 it('a fault is repeated although the one that it follows is not', async () => {
   const { execute, planWith } = await clusterWith(() => false);
   const lasting = { ...restart(1_100_000), label: `${LASTING_LABEL}restart` };

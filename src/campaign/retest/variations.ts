@@ -10,7 +10,9 @@ import { atItsTime } from '../shrink/hits.ts';
 import { follows, inBursts, isRepeatable, nodesOf, repeated, withLongerWorkload, withPowerLoss } from './repetition.ts';
 import type { Sought } from './sought.ts';
 
-const RETRY_MS = 5;
+const RETRY_MS = 10;
+/** As on a rotating disk, which a correct system copes with. */
+const SLOW_SYNC_US = 10 * MS;
 const SHIFTS_US = [MS, 10 * MS, 100 * MS];
 
 /** The same faults a little later, with other operations, schedules and random numbers. */
@@ -85,9 +87,17 @@ function onRole(plan: RunPlan, role: 'primary' | 'backup'): RunPlan | undefined 
   return { ...plan, faults: plan.faults.map((fault) => (hostOf(fault) === hostOf(first) ? aimed(fault) : fault)) };
 }
 
-/** They meet a node in the first moments in which it serves again. A refusal adds nothing to the history that is checked. */
-function withEagerClients(plan: RunPlan): RunPlan | undefined {
-  return nodesOf(plan).length === 1 ? undefined : { ...plan, settings: { ...plan.settings, retryMs: RETRY_MS } };
+/**
+ * Faults may cause a wrong state in most runs, and yet no client sees it, because it is brief or is overwritten. Slow syncs
+ * make it last longer, and the clients ask until they get an answer. These are one rewrite, because a failure may need both.
+ */
+function closelyWatched(plan: RunPlan): RunPlan {
+  const disk = {
+    ...plan.disk,
+    fsyncLatencyUsMin: Math.max(plan.disk.fsyncLatencyUsMin, SLOW_SYNC_US / 2),
+    fsyncLatencyUsMean: Math.max(plan.disk.fsyncLatencyUsMean, SLOW_SYNC_US),
+  };
+  return { ...plan, disk, settings: { ...plan.settings, retryMs: RETRY_MS, readsBack: 1 } };
 }
 
 const RANDOM_FATES: Rewrite = { words: 'with random fates of unsynced writes', apply: withoutDecisions };
@@ -100,8 +110,8 @@ const REWRITES: readonly Rewrite[] = [
   { words: 'aimed at the leader', apply: (plan) => onRole(plan, 'primary') },
   { words: 'aimed at a follower', apply: (plan) => onRole(plan, 'backup') },
   { words: 'with a further power loss', onlyAdds: true, apply: withPowerLoss },
+  { words: 'with slower syncs and clients that read back', onlyAdds: true, apply: closelyWatched },
   { words: 'with its faults inside bursts of writes', apply: inBursts },
-  { words: 'with clients that do not wait after a refusal', onlyAdds: true, apply: withEagerClients },
   { words: 'with its faults repeated on each node', onlyAdds: true, apply: (plan) => repeated(plan, 4, true) },
   { words: 'with its faults repeated once more', apply: (plan) => repeated(plan, 2, false) },
 ];

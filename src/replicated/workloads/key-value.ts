@@ -20,6 +20,8 @@ export class KeyValueScript implements Script {
   private readonly mix: readonly string[];
   private leases: Leases | undefined;
   private readonly recent = new Map<string, readonly string[]>();
+  /** The keys of failed writes, and the last key that was written before each failure. */
+  private readonly doubted = new Set<string>();
   private lastWritten = 'k1';
   private isInDoubt = false;
 
@@ -54,12 +56,22 @@ export class KeyValueScript implements Script {
     const [op, key] = looksBack ? ['get', this.lastWritten] : [draw.pick(this.mix), draw.pick(this.keys)];
     if (op === 'get') {
       const isAnswered = isOk(yield { op, key });
+      if (!isAnswered) this.doubted.add(this.lastWritten);
       if (looksBack || !isAnswered) this.isInDoubt = !isAnswered;
       return;
     }
     const input = this.inputOf(op, key, draw);
     const write = yield* this.change(input);
     if (isOk(write) && draw.chance(1, input.op === 'delete' ? 2 : 12)) this.retire(key);
+  }
+
+  readBack(): Steps | undefined {
+    const [oldest] = this.doubted;
+    return oldest === undefined ? undefined : this.readDoubted(oldest);
+  }
+
+  private *readDoubted(key: string): Steps {
+    if (isOk(yield { op: 'get', key })) this.doubted.delete(key);
   }
 
   *remove(draw: Stream): Steps {
@@ -110,8 +122,10 @@ export class KeyValueScript implements Script {
   private *change(input: InputOf<'put' | 'cas' | 'delete'>): Steps<Attempt> {
     const known = this.recent.get(input.key) ?? [];
     const write = yield input;
-    if (!isOk(write)) this.isInDoubt = true;
-    else if (input.op === 'delete' || write.output !== false) {
+    if (!isOk(write)) {
+      this.isInDoubt = true;
+      this.doubted.add(this.lastWritten).add(input.key);
+    } else if (input.op === 'delete' || write.output !== false) {
       this.recent.set(
         input.key,
         input.op === 'delete' ? [] : [...known.slice(-1), input.op === 'put' ? input.value : input.to],

@@ -10,6 +10,8 @@ export interface Script {
   keepLease?(): void;
   /** One client's next operation, with those that belong to it. */
   turn(draw: Stream): Steps;
+  /** A read of data that a failed operation has left in doubt, if there is any that a further write would replace. */
+  readBack?(): Steps | undefined;
   /** One write of a burst. */
   write(draw: Stream): Steps<Attempt>;
   /** Removes data for good, where the workload can. A scenario that asks for a trim gets it, although it has no others. */

@@ -63,4 +63,14 @@ export const KEEPS_LEASE = 'keepsLease';
 /** With this setting, a client whose operation was refused goes on after so many milliseconds. Retests use it. */
 export const RETRY = 'retryMs';
 
-export const PLANNER_SETTINGS = { [RETRY]: 0, [WATCH_SKIPS]: 0, [KEEPS_LEASE]: 0, [CALM]: 0, [ACTION_TIMEOUT]: 20_000 };
+/** With this setting, clients read what a failed operation has left in doubt before they write again. Retests use it. */
+export const READS_BACK = 'readsBack';
+
+export const PLANNER_SETTINGS = {
+  [RETRY]: 0,
+  [READS_BACK]: 0,
+  [WATCH_SKIPS]: 0,
+  [KEEPS_LEASE]: 0,
+  [CALM]: 0,
+  [ACTION_TIMEOUT]: 20_000,
+};
