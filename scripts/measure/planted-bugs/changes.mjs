@@ -19,15 +19,13 @@ export const LIGHT_LOAD = [
 ];
 
 /**
- * The bugs of one `store` are planted together and share their seeds, and are told apart by their usual `symptom`.
- * wrong-error can also have that of stale-read, so read the history of such a failure.
+ * A failure with its `symptom` is stored. The failing seeds also count those with its `rarerSymptom`.
  * A bug without a `fix` is fixed by leaving it out.
  */
 export const BUGS = [
   {
     // A file is rewritten in place, and a node does not start if it is empty.
     name: 'empty-file',
-    store: 'shared',
     symptom: /loadLatest/,
     plant: [
       [DATA, '\treturn sink.Close()', '\treturn errors.Join(sink.Close(), saveLatest(sink.ID()))'],
@@ -59,14 +57,13 @@ export const BUGS = [
   {
     // A leader that steps down reports its open commands as not done, although they may still be committed.
     name: 'wrong-error',
-    store: 'shared',
     symptom: /^rejected write/,
+    rarerSymptom: /^not linearizable/,
     plant: [[MAIN, 'raft.ErrNotLeader) {', 'raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipLost) {']],
   },
   {
     // A leader answers reads from its memory, even before it has applied the entries of earlier terms.
     name: 'stale-read',
-    store: 'shared',
     symptom: /^not linearizable/,
     plant: [
       [
@@ -79,7 +76,6 @@ export const BUGS = [
   {
     // The state machine expects one snapshot in its lifetime, and closes a channel again at the second.
     name: 'second-restore',
-    store: 'shared',
     symptom: /Restore/,
     plant: [
       [DATA, '\tclear(d.values)', 'clear(d.values)\nclose(restored)'],
@@ -89,7 +85,7 @@ export const BUGS = [
   {
     // The log is synced once in a second, and not before an answer.
     name: 'late-sync',
-    store: 'unsynced',
+    isFrequent: true,
     symptom: /^not linearizable/,
     plant: [
       [MAIN, 'NewBoltStore(path)', 'New(boltdb.Options{Path: path, NoSync: true})'],
