@@ -26,3 +26,7 @@ it('looking at a long computation does not change the run', async () => {
   const [first, second] = [await run('finite'), await run('finite')];
   expect([second.hash, second.logs('test')]).toEqual([first.hash, ['60000000 rounds']]);
 });
+
+it('single steps through an instruction that restores the flags leave no trap behind', async () => {
+  expect((await run('saving_flags')).logs('test')).toEqual(['6000000 rounds']);
+});

@@ -1,11 +1,10 @@
 /** Finds out by single steps in what kind of loop a thread is. The steps are the thread's own work, so they change nothing. */
 import { createRequire } from 'node:module';
 import { PAGE_BYTES } from '../abi.ts';
-import { REGISTER, STOP, type Tracee } from './tracee.ts';
+import { REGISTER, STOP, TRAP_FLAG, type Tracee } from './tracee.ts';
 
 const INSTRUCTION_BYTES_MAX = 15;
 const [PUSHF, SYSCALL] = [0x9c, 0x050f];
-const TRAP_FLAG = 0x100;
 const REGISTER_BYTES = 8 * (REGISTER.threadPointer + 1);
 /** Where a sample begins and ends must not decide which instructions count as the most frequent ones. */
 const FREQUENT_SHARE = 0.93;

@@ -19,6 +19,8 @@ export const REGISTER = {
 /** Why a thread has stopped. A positive number is a signal that its own instruction has caused. */
 export const STOP = { atCall: 0, vanished: -1, spins: -2, tooLarge: -3, stepped: -4, held: -5 } as const;
 
+export const TRAP_FLAG = 0x100;
+
 /** Of `struct tracee` in the addon. */
 const [PID_OFFSET, SIGNAL_OFFSET, STATE_BYTES] = [216, 224, 352];
 /** The `si_code` of the SIGTRAP that `int3` causes. */
@@ -110,6 +112,8 @@ export class Tracee {
   /** Runs one instruction. After a stop at a system call, the first step only leaves that call. */
   step(): number {
     const stop = this.addon.resume(this.state, 1);
+    // After a step through `popf`, Linux takes the flag of each further step for the program's own, and leaves it set.
+    this.set(REGISTER.flags, this.getInt(REGISTER.flags) & ~TRAP_FLAG);
     return stop === SIGNAL.SIGTRAP && this.state.readInt32LE(SI_CODE_OFFSET) !== SI_KERNEL ? STOP.stepped : stop;
   }
 
