@@ -60,6 +60,19 @@ it('rounds add a spare while a fault lasts', async () => {
   expect(result.reached.map(([mark]) => mark)).toContain('work:overlap action.add process.pause follower');
 });
 
+it('rounds promote only a learner, and add it first if it is a spare', async () => {
+  const more = { faults: ['process.pause', 'action.add', 'action.promote'], spares: ['n4'], learners: ['n4'] };
+  const system = await systemOf(sketched({ size: 4, more }));
+  const seen = new Set<string>();
+  for (const seed of [1, 2, 3, 4]) {
+    const { subject } = await run(system, strategyOf('rounds', { system })(seed));
+    const actions = subject.evidence.attempts.filter(({ input }) => input.op === 'action');
+    expect(actions[0]!.input.name).toBe('add');
+    for (const { input, node } of actions) seen.add(`${input.name} ${node}`);
+  }
+  expect([...seen]).toEqual(['add n4', 'promote n4']);
+});
+
 it('the search goes for the pair that has met least, also in the next campaign', () => {
   const pairs = ['process.pause', 'disk.slow'].map((kind): Overlap => ({ activity: 'election', kind, role: 'leader' }));
   const chosen: string[] = [];

@@ -145,6 +145,33 @@ it('hits at crash points go on after the check of a healed quorum', async () => 
   expect([result.verdict, result.faultsFired.length]).toEqual(['passed', 8]);
 });
 
+it('a run chooses new hits for only ten seconds after its other faults', async () => {
+  const system = await store('none', { faults: ['process.crash'], durationMs: 300 });
+  const place = { target: { kind: 'hosts', hosts: [0] }, durationUs: 0 } as const;
+  const trigger = { kind: 'on', mark: 'write-acknowledged', nth: 1, host: -1, delayUs: 0 } as const;
+  const sweep = { ...place, trigger, label: 'points', kind: 'host.crash-points', params: { hits: 1_000, within: 1 } };
+  const plan = { ...strategyOf('swarm', { system })(1), faults: [sweep] };
+  const { result } = await runOn(system, plan, { recording: false });
+  const lastUs = Math.max(...result.plan.faults.map(({ params }) => Number(params['time'] ?? 0)));
+  expect(result.verdict).toBe('passed');
+  expect(lastUs).toBeGreaterThan(8e6);
+  expect(lastUs).toBeLessThan(12e6);
+});
+
+it('a search tries each situation once, and none of them takes a spare for a member', async () => {
+  const services = { a: entry, b: entry, c: entry, spare: entry };
+  const faults = ['process.crash', 'host.power-loss', 'net.partition'] as const;
+  const system = await store('none', { services, faults, spares: ['spare'] });
+  const deriver = system.derivers!().find(({ kind }) => kind === 'storm')!;
+  const plans = seeds(30).flatMap((count) =>
+    deriver.due(count, false) > 0 ? deriver.derive('storm', (label) => stream(count, label))! : [],
+  );
+  const planned = plans.flatMap((plan) => plan.faults);
+  expect(plans).toHaveLength(9);
+  expect(planned.filter(({ params }) => params['only'] === 'unfinished-sync')).toHaveLength(1);
+  expect(planned.flatMap(({ target }) => target.hosts ?? [])).not.toContain(3);
+});
+
 it('a partition of a lone node cuts off its clients, so that it takes effect', async () => {
   const system = await store('none', { faults: ['net.partition'] });
   const { result } = await runOn(system, strategyOf('ordeal', { system })(1), { recording: false });

@@ -120,13 +120,16 @@ export const BUGS = [
     system: 'etcd-client',
     cause: { faults: /process\.crash.*host\./, log: /tocommit\(\d+\) is out of range/ },
   },
-  // A follower keeps entries that conflict with a snapshot, and gets that snapshot again and again.
+  // A follower keeps entries that conflict with a snapshot, and gets that snapshot again and again. The entry at the
+  // snapshot's index has another term, or it was compacted while the stale entries behind it were kept.
   {
     report: 'raft#697',
     set: 'hard',
     minutes: 10,
     system: 'go-store',
-    cause: { log: /(Installed remote snapshot\n.*previous log term mis-match(.*\n){1,16}?.*){8}/ },
+    cause: {
+      log: /(Installed remote snapshot\n.*(previous log term mis-match|failed to get previous log)(.*\n){1,16}?.*){8}/,
+    },
   },
   // Late answers confirm a former leader: the scenario late-answers of examples/go-store.
   {

@@ -41,8 +41,8 @@ function operationsOfAction(baseline: Baseline, name: string): Point[] {
 }
 
 /** Several times as long as the slowest action took without faults. */
-export function actionTimeoutMs({ actions, ground }: Repertoire): number {
-  const trials = actions.flatMap((name) => trialOf(ground.baseline, name) ?? []);
+export function actionTimeoutMs({ actions, admissions, ground }: Repertoire): number {
+  const trials = [...actions, ...admissions].flatMap((name) => trialOf(ground.baseline, name) ?? []);
   return Math.ceil(Math.max(COMEBACK_US, ...trials.map(({ fromUs, untilUs }) => 4 * (untilUs - fromUs))) / MS);
 }
 

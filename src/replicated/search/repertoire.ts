@@ -30,6 +30,8 @@ const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
   'host.down': { bootUs: 50 * MS },
 };
 
+const JOIN_US: Us = 2 * SECOND;
+
 /** The names of the actions that may run at any time. */
 export function maintenanceOf({ faults = [] }: Definition<unknown>): string[] {
   return faults.flatMap((kind) =>
@@ -37,10 +39,18 @@ export function maintenanceOf({ faults = [] }: Definition<unknown>): string[] {
   );
 }
 
+/** The spares or learners of the definition, if this action is meant for them. */
+function newcomersFor({ spares = [], learners = [] }: Definition<unknown>, action: string): readonly string[] {
+  if (action === ADD) return spares;
+  return action === PROMOTE ? learners : [];
+}
+
 export class Repertoire {
   readonly ground: Ground;
   readonly moves: Moves;
+  /** The actions that any member may get, and those that are meant for spares and learners. */
   readonly actions: readonly string[];
+  readonly admissions: readonly string[];
   /** The allowed kinds of faults that restart a node, and those that take it away for a while. */
   readonly endings: readonly string[];
   readonly absences: readonly string[];
@@ -49,7 +59,9 @@ export class Repertoire {
   constructor(ground: Ground, moves: Moves) {
     this.ground = ground;
     this.moves = moves;
-    this.actions = maintenanceOf(ground.definition);
+    const names = maintenanceOf(ground.definition);
+    this.admissions = names.filter((name) => newcomersFor(ground.definition, name).length > 0);
+    this.actions = names.filter((name) => !this.admissions.includes(name));
     this.endings = moves.allowed('process.crash', 'host.power-loss');
     this.absences = moves.nodes.length > 1 ? moves.allowed(...ABSENCES) : [];
     this.hasCrashPoints = this.endings.length > 0 && new CrashPlans(ground).areWanted;
@@ -117,11 +129,19 @@ export class Repertoire {
     return script.setting(ACTION + name, trigger, onHost(host), {});
   }
 
-  /** A spare or a learner of the definition, if this action is meant for one. No role names them. */
-  newcomerFor({ draw }: Script, action: string): Target | undefined {
-    const { services, spares = [], learners = [] } = this.ground.definition;
-    const names = action === ADD ? spares : action === PROMOTE ? learners : [];
-    return names.length === 0 ? undefined : onHost(Object.keys(services).indexOf(draw.pick(names)));
+  /**
+   * The spare or learner that is to get this action from `trigger` on, if it is one of the admissions. A spare is added
+   * some time before it is promoted, so that it can catch up.
+   */
+  newcomerFor(script: Script, action: string, trigger: Trigger): Target | undefined {
+    if (!this.admissions.includes(action)) return undefined;
+    const { definition } = this.ground;
+    const name = script.draw.pick(newcomersFor(definition, action));
+    const host = Object.keys(definition.services).indexOf(name);
+    const isOutside = action === PROMOTE && this.admissions.includes(ADD) && definition.spares!.includes(name);
+    if (isOutside && trigger.kind === 'on')
+      this.act(script, ADD, { ...trigger, delayUs: Math.max(0, trigger.delayUs - JOIN_US) }, host);
+    return onHost(host);
   }
 
   /** Delays only the messages between a node and its peers, so that clients reach it before their news does. */

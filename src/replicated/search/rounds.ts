@@ -4,7 +4,7 @@ import { following, inLine, next, REACHER } from '../../faults/script.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
+import { ACTION, ADD, REMOVE } from '../../system/definition/hosts.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
 import { programFault } from '../../system/faults/fault-kinds.ts';
 import { recipesOf } from '../../system/planner/draw.ts';
@@ -40,12 +40,12 @@ function keepsMemory(kind: string): boolean {
 }
 
 /** All overlaps that the definition allows. */
-export function overlapsOf({ ground, moves, actions, absences }: Repertoire): Overlap[] {
+export function overlapsOf({ ground, moves, actions, admissions, absences }: Repertoire): Overlap[] {
   const { definition, baseline } = ground;
   const hasPeers = moves.nodes.length > 1;
   const mayRemove = moves.nodes.length > 2 && definition.faults?.includes(`${ACTION}${REMOVE}`);
   const activities = [
-    ...[...actions, ...(mayRemove ? [REMOVE] : [])].map((name) => ACTION + name),
+    ...[...actions, ...admissions, ...(mayRemove ? [REMOVE] : [])].map((name) => ACTION + name),
     ...(burstMaxOf(definition.workload!) > 0 ? [BURST] : []),
     ...(absences.length > 0 ? [CATCH_UP] : []),
     ...(absences.length > 0 && baseline.hasLeader ? [ELECTION] : []),
@@ -76,6 +76,23 @@ export function rounds(script: Script, repertoire: Repertoire, choose: Chooser):
     // A round may begin before the last one has ended, so that absences overlap.
     atUs += draw.int(lastsUs >> 1, lastsUs + SECOND / 2);
   }
+  if (all.some(({ activity }) => activity === CATCH_UP)) quietCatchUp(script, repertoire, atUs + ROUND_US);
+}
+
+/**
+ * The leader is cut off with writes under way, and its successor hardly writes. Their logs differ, and end close to each
+ * other when the actions cut them. This comes last, because a later round could repair what it has left behind.
+ */
+function quietCatchUp(script: Script, repertoire: Repertoire, atUs: Us): void {
+  const { moves, actions, absences, ground } = repertoire;
+  if (actions.length === 0 || !absences.includes('net.partition')) return;
+  const lastsUs = Math.min(moves.longestUs, ROUND_US + SECOND);
+  const away = repertoire.hit(script, ['net.partition'], moves.after(atUs), inLine(0), lastsUs);
+  repertoire.idle(script, following(away), lastsUs);
+  const writes = Math.min(script.draw.int(2, 3), burstMaxOf(ground.definition.workload!));
+  if (writes > 0) repertoire.burst(script, following(away), writes);
+  for (const name of script.draw.shuffle(actions))
+    script.setting(ACTION + name, following(away, Math.floor(0.75 * lastsUs)), inLine(0), {});
 }
 
 /** Followers get actions while the leader's messages are late, so that clients get between their steps. Returns the end. */
@@ -127,17 +144,26 @@ class Round {
     const { script, repertoire, overlap, start, lastsUs } = this.setting;
     const isLasting = recipesOf([overlap.kind]).every(({ durationUs }) => durationUs !== 0);
     const nodes = [inLine(0), onHost(this.draw.pick(repertoire.moves.nodes))];
-    const newcomer = repertoire.newcomerFor(script, name);
+    const newcomer = repertoire.newcomerFor(script, name, start);
     let action: string;
     if (isLasting) {
       const delayUs = this.draw.pick([script.soon(), this.draw.int(0, lastsUs)]);
-      action = this.act(name, following(this.fault(start), delayUs), newcomer ?? this.draw.pick([REACHER, ...nodes]));
+      action = this.act(
+        name,
+        following(this.fault(start, newcomer), delayUs),
+        newcomer ?? this.draw.pick([REACHER, ...nodes]),
+      );
     } else {
       action = this.act(name, start, newcomer ?? this.draw.pick(nodes));
-      this.fault(next(actionMarks(name).begins, action, script.soon() >> 3));
+      this.fault(next(actionMarks(name).begins, action, script.soon() >> 3), newcomer);
     }
-    // The other actions get their chance to bring a removed member back.
-    if (name === REMOVE) for (const each of repertoire.actions) this.act(each, following(action, lastsUs), REACHER);
+    if (name !== REMOVE) return;
+    // The other actions get their chance to bring the member back. Without it, each later absence would stop the cluster.
+    const others = [...repertoire.admissions, ...repertoire.actions];
+    for (const each of others) this.act(each, following(action, lastsUs), REACHER);
+    // The cluster may have had no leader then.
+    if (others.includes(ADD))
+      for (const round of [1, 2]) this.act(ADD, following(action, lastsUs + round * ROUND_US), REACHER);
   }
 
   private election(): void {
@@ -152,10 +178,8 @@ class Round {
     const { script, repertoire, start, absences, lastsUs } = this.setting;
     const { actions, moves, ground } = repertoire;
     const away = repertoire.hit(script, absences, start, inLine(this.draw.int(0, moves.nodes.length - 1)), lastsUs);
-    // Without many new entries, the logs of the nodes end close to each other when the actions cut them.
-    const isQuiet = actions.length > 0 && this.draw.chance(1, 3);
-    if (isQuiet) repertoire.idle(script, following(away), lastsUs);
-    if (burstMaxOf(ground.definition.workload!) > 0) this.burst(following(away), isQuiet ? 2 : Infinity);
+    // Thousands of writes cost as much as a whole run, so they are rare, and only a node that is away misses them.
+    if (burstMaxOf(ground.definition.workload!) > 0) this.burst(following(away), this.draw.chance(1, 8));
     for (const name of this.draw.shuffle(actions).slice(0, 2))
       this.act(name, following(away, this.draw.int(lastsUs >> 1, lastsUs)), inLine(0));
     const comeback = (): Trigger => following(away, lastsUs + 1 + script.soon());
@@ -163,12 +187,13 @@ class Round {
     this.fault(comeback());
   }
 
-  private fault(trigger: Trigger): string {
+  private fault(trigger: Trigger, newcomer?: Target): string {
     const { script, repertoire, overlap, lastsUs } = this.setting;
     const { draw } = this;
     const { moves } = repertoire;
     const place = overlap.role === 'leader' ? 0 : draw.int(1, Math.max(1, moves.nodes.length - 1));
-    const target = overlap.role === 'lagging' ? REACHER : inLine(place);
+    let target = overlap.role === 'lagging' ? REACHER : inLine(place);
+    if (newcomer !== undefined && overlap.role === 'follower' && draw.chance(1, 2)) target = newcomer;
     if (overlap.kind !== 'net.degrade' || moves.nodes.length === 1)
       return repertoire.hit(script, [overlap.kind], trigger, target, lastsUs);
     return repertoire.delayPeers(script, trigger, target, lastsUs);
@@ -178,11 +203,10 @@ class Round {
     return this.setting.script.setting(ACTION + name, trigger, target, {});
   }
 
-  /** Thousands of writes cost as much as a whole run, so they are rare. */
-  private burst(trigger: Trigger, writesMax = Infinity): string {
+  private burst(trigger: Trigger, isLargest = false): string {
     const { script, repertoire } = this.setting;
-    const most = Math.min(writesMax, burstMaxOf(repertoire.ground.definition.workload!));
-    const writes = this.draw.chance(1, 8) ? most : Math.min(most, this.draw.int(20, 100));
+    const most = burstMaxOf(repertoire.ground.definition.workload!);
+    const writes = isLargest ? most : Math.min(most, this.draw.int(20, 100));
     return repertoire.burst(script, trigger, writes);
   }
 }

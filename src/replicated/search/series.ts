@@ -71,12 +71,19 @@ function catchUp(repertoire: Repertoire): Activity {
 
 const action = (repertoire: Repertoire, name: string): Activity =>
   regularly(repertoire, SECOND, (script, start) => {
+    const { draw } = script;
+    const voter = repertoire.anyVoter(script);
+    const names = [name];
     // A busy log hides what an action has done to its end.
-    if (script.draw.chance(1, 2)) {
+    if (draw.chance(2, 3)) {
       repertoire.idle(script, start, SECOND / 2);
       repertoire.remove(script, start);
+      // The data moves on, so that what an interrupted action has left behind is stale when it runs again.
+      const others = repertoire.actions.filter((each) => each !== name);
+      if (others.length > 0 && draw.chance(2, 3)) names.unshift(draw.pick(others));
     }
-    script.setting(ACTION + name, start, repertoire.newcomerFor(script, name) ?? repertoire.anyVoter(script), {});
+    for (const each of names)
+      script.setting(ACTION + each, start, repertoire.newcomerFor(script, each, start) ?? voter, {});
   });
 
 const election = (repertoire: Repertoire): Activity =>
@@ -96,11 +103,11 @@ function withPatience(plan: RunPlan): RunPlan {
 }
 
 export function seriesOf(repertoire: Repertoire): Series[] {
-  const { absences, actions, moves, ground } = repertoire;
+  const { absences, actions, admissions, moves, ground } = repertoire;
   const { definition, baseline } = ground;
   const activities = [
     ...(absences.length > 0 && burstMaxOf(definition.workload!) > 0 ? [catchUp(repertoire)] : []),
-    ...actions.map((name) => action(repertoire, name)),
+    ...[...actions, ...admissions].map((name) => action(repertoire, name)),
     ...(absences.length > 0 && baseline.hasLeader ? [election(repertoire)] : []),
     ...(moves.kinds.includes('process.terminate') ? [shutdown(repertoire)] : []),
   ];

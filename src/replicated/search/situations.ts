@@ -128,7 +128,7 @@ const UNFINISHED_SYNCS: Situation = {
   isPossible: ({ hasCrashPoints, endings }) => hasCrashPoints && endings.length > 1,
   write(script, repertoire) {
     const { draw } = script;
-    const rounds = 6;
+    const rounds = 10;
     const params = { hits: 2 * rounds, within: 2, only: UNFINISHED_SYNC };
     script.add(SWEEP, repertoire.early(script), onHost(draw.pick(repertoire.moves.nodes)), params);
     for (let nth = 1; nth <= rounds; nth++) {
@@ -222,6 +222,17 @@ const TABLE: readonly Situation[] = [
   LONG_FAULT,
 ];
 
+function strategyOf(situation: Situation, repertoire: Repertoire, visit: number): Strategy {
+  const settings = situation.hasFirstSettings ? firstSettings(repertoire.ground.definition) : {};
+  return repertoire.moves.strategy('storm', 0, (script) => situation.write(script, repertoire, visit), settings);
+}
+
+/** The first variant of each situation that the definition allows. */
+export function situationsOf(repertoire: Repertoire): Strategy[] {
+  const possible = [...new Set(TABLE)].filter((each) => each.isPossible(repertoire));
+  return possible.map((each) => strategyOf(each, repertoire, 0));
+}
+
 /** The strategy that takes the situations in turn, or undefined if the definition allows none. */
 export function stormOf(repertoire: Repertoire, share: number): Strategy | undefined {
   const table = TABLE.filter((each) => each.isPossible(repertoire));
@@ -231,9 +242,7 @@ export function stormOf(repertoire: Repertoire, share: number): Strategy | undef
     const situation = table[place]!;
     const countIn = (rows: readonly Situation[]): number => rows.filter((each) => each === situation).length;
     const visit = round * countIn(table) + countIn(table.slice(0, place));
-    const settings = situation.hasFirstSettings ? firstSettings(repertoire.ground.definition) : {};
-    const write = (script: Script): void => situation.write(script, repertoire, visit);
-    return repertoire.moves.strategy('storm', share, write, settings).plan(blank, turn);
+    return strategyOf(situation, repertoire, visit).plan(blank, turn);
   };
   return { name: 'storm', share, plan };
 }

@@ -15,7 +15,8 @@ import { withReasonToRead } from './read-errors.ts';
 import { Repertoire } from './repertoire.ts';
 import { anyOverlap, type Chooser, overlapsOf, rounds } from './rounds.ts';
 import { seriesOf } from './series.ts';
-import { stormOf } from './situations.ts';
+import { situationRuns } from './situation-runs.ts';
+import { situationsOf, stormOf } from './situations.ts';
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   const { definition, baseline } = ground;
@@ -33,9 +34,10 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
     moves.strategy('rounds', 2, (script) => rounds(script, repertoire, choose), settings);
   return {
     ...common,
-    ...(overlaps.length > 0 && {
-      deriver: (planOf) => new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed)),
-    }),
+    derivers: (planOf) => [
+      situationRuns(situationsOf(repertoire), planOf),
+      ...(overlaps.length > 0 ? [new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed))] : []),
+    ],
     series: seriesOf(repertoire),
     strategies: [
       moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire), settings),

@@ -3,15 +3,13 @@
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import { THREAD_HOLD } from '../faults/program-faults.ts';
-import type { Series, Strategy } from './strategy.ts';
+import type { PlanOf, Series } from './strategy.ts';
 
 const ROUNDS_MIN = 8;
 /** The first run of a long activity has so many rounds, and lets its crash points pass. */
 const SURVEY_ROUNDS = 3;
 /** A point that a run has passed so often will be passed in the next one too. */
 const SURE_PASSES = 2;
-
-type PlanOf = (strategy: Strategy, seed: number) => RunPlan;
 
 export class CrashSeries {
   hasRun = false;

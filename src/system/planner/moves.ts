@@ -29,6 +29,7 @@ export class Moves {
   readonly any: readonly Move<Script>[];
   /** Whether the definition has no faults of other sorts: damage to disks, or faults of clients. */
   readonly areAll: boolean;
+  /** The nodes that are members from the start. Roles also name the spares that have joined. */
   readonly nodes: readonly number[];
   readonly longestUs: Us;
   private readonly ground: Ground;
@@ -36,9 +37,9 @@ export class Moves {
 
   constructor(ground: Ground) {
     const { definition, baseline } = ground;
-    const { faults = USUAL_FAULTS, faultMsMax = 8_000 } = definition;
+    const { faults = USUAL_FAULTS, faultMsMax = 8_000, services, spares = [] } = definition;
     this.ground = ground;
-    this.nodes = nodeHostsOf(definition);
+    this.nodes = nodeHostsOf(definition).filter((host) => !spares.includes(Object.keys(services)[host]!));
     this.longestUs = Math.ceil(faultMsMax * MS);
     this.hasLeader = baseline.hasLeader === true;
     const canHit = (kind: string): boolean =>

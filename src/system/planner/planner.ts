@@ -70,7 +70,7 @@ type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learn
 
 export function plannerOf(planning: Planning): Planner {
   const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
-  const { strategies, branch, deriver, series } = searchOf(planning);
+  const { strategies, branch, derivers: ofCluster, series } = searchOf(planning);
   const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
   const crashPlans = new CrashPlans(planning);
   const finished: Step = (plan) => crashPlans.counting(steps.reduce((each, step) => step(each), plan));
@@ -99,10 +99,7 @@ export function plannerOf(planning: Planning): Planner {
     derivers: () => [tableOf(true)],
   };
   const generators = [{ name: 'portfolio', share: 1, draw }, ...named, ...(crashPlans.areWanted ? [exhaustive] : [])];
-  const derivers = (): Deriver[] => [
-    ...(crashPlans.areWanted ? [tableOf(false)] : []),
-    ...(deriver ? [deriver(derivedPlan)] : []),
-  ];
+  const derivers = (): Deriver[] => [...(crashPlans.areWanted ? [tableOf(false)] : []), ...ofCluster(derivedPlan)];
   const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
     hastened(plan, (sharedBootOf(plan) ? sharedBoot!.stage : planning).baseline);
@@ -137,14 +134,14 @@ function turnOf(strategies: readonly Strategy[], seed: number): { name: string; 
   return { name, turn: round * share + order.slice(0, place).filter((each) => each.name === name).length };
 }
 
-type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'branch' | 'series'>> & Pick<ClusterSearch, 'deriver'>;
+type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'branch' | 'series' | 'derivers'>>;
 
 function searchOf(stage: Stage): StageSearch {
   const { definition, baseline, traffic, replication, withServerFaults = (plan) => plan } = stage;
   const aimed = new Aimed(definition, baseline, traffic);
   const moves = new Moves(stage);
   const ofCluster = replication?.search(stage, moves) ?? NO_CLUSTER;
-  const { aim, complete, deriver, series = [] } = ofCluster;
+  const { aim, complete, derivers, series = [] } = ofCluster;
   const swarm: Step = (blank) => aim(aimed.draw(blank));
   const uniform: Step = (blank) =>
     aim({ plan: drawPlan(blank, definition, { ...baseline, marks: [] }), unaimed: new Set() });
@@ -164,7 +161,7 @@ function searchOf(stage: Stage): StageSearch {
       ...each,
       strategy: (rounds, isFirst) => completed(each.strategy(rounds, isFirst)),
     })),
-    ...(deriver && { deriver: (planOf) => deriver((strategy, seed) => planOf(completed(strategy), seed)) }),
+    derivers: (planOf) => derivers?.((strategy, seed) => planOf(completed(strategy), seed)) ?? [],
     branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
   };
 }

@@ -23,6 +23,9 @@ export interface Strategy {
   plan(blank: RunPlan, turn: number): RunPlan;
 }
 
+/** Makes the plan of a derived run. */
+export type PlanOf = (strategy: Strategy, seed: number) => RunPlan;
+
 /** Repeats one activity of a cluster, so that a run can hit it at many crash points. */
 export interface Series {
   readonly roundsMax: number;
@@ -40,7 +43,7 @@ export interface ClusterSearch {
   readonly complete: Step;
   /** Only a system with a workload has these four. */
   readonly series?: readonly Series[];
-  deriver?(planOf: (strategy: Strategy, seed: number) => RunPlan): Deriver;
+  derivers?(planOf: PlanOf): Deriver[];
   readonly strategies?: readonly Strategy[];
   readonly branch?: NonNullable<System['branch']>;
 }

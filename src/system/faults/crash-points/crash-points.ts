@@ -7,7 +7,7 @@ import { isAtSite, keyDuring, pointKey, SWEEP } from '../../../plan/crash-points
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { type Counted, workMark } from '../../../plan/work-marks.ts';
 import { stream } from '../../../sim/random.ts';
-import { MS, type Us } from '../../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import type { Kernel } from '../../../supervisor/kernel.ts';
 import { type Definition, USUAL_FAULTS } from '../../definition/definition.ts';
 import { POINTS_FROM } from '../call-kinds.ts';
@@ -20,6 +20,11 @@ import { UnsyncedWrites } from './unsynced-writes.ts';
 
 /** A program that never syncs has thousands of unsynced changes. After so many passes, one in so many looks at them. */
 const COSTLY_PASSES = 64;
+/**
+ * After the other faults have ended, new hits are chosen for so long from the first. A leader may wait for half a minute
+ * after each broken transfer, and a further run gets to the next point sooner.
+ */
+const LATE_HITS_US: Us = 10 * SECOND;
 
 interface Hosts {
   kernelOf(host: number): Kernel;
@@ -69,6 +74,7 @@ export class CrashPoints {
   /** A run with a table repeats an earlier one, with its hits, until it comes to the point that it was made for. */
   private followsTable = false;
   private isClosed = false;
+  private choosesUntilUs: Us = Infinity;
 
   constructor(engine: Engine, definition: Definition<unknown>, hosts: Hosts) {
     const { faults = USUAL_FAULTS, faultMsMax = Infinity, services } = definition;
@@ -195,8 +201,10 @@ export class CrashPoints {
 
   private sweeps(armed: Armed, pass: Pass, nth: number): boolean {
     const { call, site, offers } = pass;
-    const offer = armed.sweep!.choose(call, offers);
+    const { world, nemesis } = this.engine;
+    const offer = world.nowUs > this.choosesUntilUs ? undefined : armed.sweep!.choose(call, offers);
     if (offer === undefined) return false;
+    if (nemesis.hasStopped) this.choosesUntilUs = Math.min(this.choosesUntilUs, world.nowUs + LATE_HITS_US);
     const { kind, params } = recordOf(offer.fault, call, armed.sweep!.draw);
     this.hit(armed, pass, offer, { kind, params: { call: call.name, site: site.id, nth, ...params } });
     return true;
