@@ -12,9 +12,8 @@ import { BUGS, EDITS } from './planted-bugs/changes.mjs';
 import { Project, readJson } from './planted-bugs/project.mjs';
 
 const SEEDS = { rare: ['1..40', '41..80'], frequent: ['1..10'] };
-/** For each bug, the plan of a failure after 16 runs of shrinking. */
-const PLANS = resolve(import.meta.dirname, 'planted-bugs/plans.jsonl');
-const TRIES_MAX = 200;
+/** A corpus entry for each bug, with a plan that failed on a similar build and got 16 runs of shrinking. */
+const ENTRIES = resolve(import.meta.dirname, 'planted-bugs/entries.jsonl');
 const SECONDS_MAX = 120;
 
 const { values: options, positionals } = parseArgs({
@@ -30,8 +29,8 @@ if (positionals.length !== 1) throw new Error('name one folder for the project a
 const project = new Project(resolve(positionals[0]), resolve(options.firedrill));
 const { round } = options;
 
-const shows = (symptom, { findings = [] }) =>
-  findings.some(({ site, args }) => symptom?.test(`${site} ${args.function}`));
+const shows = ({ symptom }, { findings = [] }) =>
+  findings.some(({ site, args }) => symptom.test(`${site} ${args.function}`));
 
 /** The rare bugs share a build here, which saves three quarters of the runs. A symptom of two bugs counts for both. */
 function seedRunsOf({ isFrequent }) {
@@ -43,42 +42,44 @@ function seedRunsOf({ isFrequent }) {
   });
 }
 
-/** With another compiler or folder a plan may be another run. Its faults then get the following seeds until the bug shows. */
+function entryOf({ name }) {
+  const lines = readFileSync(ENTRIES, 'utf8').trim().split('\n');
+  return lines.map((line) => JSON.parse(line)).find(({ note }) => note === name);
+}
+
+function writeUnmeasured(entry) {
+  mkdirSync(project.path('unmeasured'), { recursive: true });
+  writeFileSync(project.path('unmeasured/entry.json'), JSON.stringify(entry));
+}
+
+/** On this build the entry's plan may be another run, so a retest finds the failure again. */
 function failureOf(bug) {
-  const lines = readFileSync(PLANS, 'utf8').trim().split('\n');
-  const stored = lines.map((line) => JSON.parse(line)).find((each) => each.bug === bug.name).plan;
-  for (let seed = stored.seed; seed < stored.seed + TRIES_MAX; seed++) {
-    const plan = { ...stored, seed };
-    writeFileSync(project.path('plan.json'), JSON.stringify(plan));
-    const command = 'run --plan plan.json --jobs 1 --bundle';
-    const [run] = project.step(`plan-${bug.name}-${seed}`, bug.plant, command).output.runs;
-    if (shows(bug.symptom, run)) return { ...run, plan };
-  }
-  throw new Error(`the plan of ${bug.name} does not show it in ${TRIES_MAX} runs: put another one into ${PLANS}`);
+  writeUnmeasured(entryOf(bug));
+  const command = 'corpus run --corpus unmeasured --runs 100 --for 1h --jobs 1';
+  const [found] = project.step(`find-${bug.name}`, bug.plant, command).output.entries;
+  if (found.retest.answer !== 'fails') throw new Error(`${bug.name} needs another plan: ${found.retest.text}`);
+  return found;
 }
 
 const bundleOf = (bug) => failureOf(bug).bundle;
 
 /** Its corpus needs no measurement, because the plan itself fails. */
 function writePolicy(bug) {
-  const { findings, plan } = failureOf(bug);
-  const [{ property, site }] = findings;
-  const entry = { version: 1, expect: 'passes', note: bug.name, property, site, needs: [], plan };
-  mkdirSync(project.path('gated'), { recursive: true });
-  writeFileSync(project.path('gated/entry.json'), JSON.stringify(entry));
-  writeFileSync(project.path('policy.yaml'), `version: 1\nname: ${bug.name}\ndrawn: {seeds: 1}\ncorpus: gated\n`);
+  const { plan } = readJson(project.path(bundleOf(bug)));
+  writeUnmeasured({ ...entryOf(bug), plan });
+  writeFileSync(project.path('policy.yaml'), `version: 1\nname: ${bug.name}\ndrawn: {seeds: 1}\ncorpus: unmeasured\n`);
 }
 
 const corpusOf = ({ name }) => `corpora/${round}/${name}`;
 
 function add(bug) {
-  const command = `corpus add ${bundleOf(bug)} --note ${bug.name} --corpus ${corpusOf(bug)} --jobs 1`;
+  const command = `corpus add ${bundleOf(bug)} --note ${bug.name} --corpus ${corpusOf(bug)} --for 1h --jobs 1`;
   return project.step(`${round}-add-${bug.name}`, bug.plant, command);
 }
 
 function retest(bug, name, replacements) {
   add(bug);
-  const command = `corpus run --corpus ${corpusOf(bug)} --jobs 1`;
+  const command = `corpus run --corpus ${corpusOf(bug)} --for 1h --jobs 1`;
   const { output, seconds } = project.step(`${round}-${name}-${bug.name}`, replacements, command);
   return { ...output.entries[0], seconds };
 }
@@ -88,14 +89,13 @@ const hashOf = (bundle) => readJson(project.path(bundle)).expected.hash;
 const PARTS = {
   seeds(bug) {
     const runs = seedRunsOf(bug);
-    const failed = runs.filter((run) => shows(bug.symptom, run) || shows(bug.rarerSymptom, run)).length;
+    const failed = runs.filter((run) => shows(bug, run)).length;
     const passed = runs.filter(({ verdict }) => verdict === 'passed').length;
     console.log(`  ${failed} of ${runs.length} seeds have its symptoms, and ${passed} pass`);
   },
 
   bundles(bug) {
-    const { plan, bundle } = failureOf(bug);
-    console.log(`  ${plan.faults.length} faults fail with the seed ${plan.seed}: ${bundle}`);
+    console.log(`  its entry: ${failureOf(bug).retest.text}`);
   },
 
   edits(bug) {

@@ -19,7 +19,7 @@ export const LIGHT_LOAD = [
 ];
 
 /**
- * A failure with its `symptom` is stored. The failing seeds also count those with its `rarerSymptom`.
+ * The `symptom` says which failing seeds count for a bug.
  * A bug without a `fix` is fixed by leaving it out.
  */
 export const BUGS = [
@@ -57,8 +57,7 @@ export const BUGS = [
   {
     // A leader that steps down reports its open commands as not done, although they may still be committed.
     name: 'wrong-error',
-    symptom: /^rejected write/,
-    rarerSymptom: /^not linearizable/,
+    symptom: /^rejected write|^not linearizable/,
     plant: [[MAIN, 'raft.ErrNotLeader) {', 'raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipLost) {']],
   },
   {
