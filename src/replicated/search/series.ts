@@ -6,9 +6,11 @@ import { following, inLine, next } from '../../faults/script.ts';
 import type { RunPlan, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
+import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
 import type { Script } from '../../system/planner/moves.ts';
 import { ACTION_TIMEOUT, CALM, type Series } from '../../system/planner/strategy.ts';
+import { AFTERMATH_US } from '../circumstances.ts';
 import { burstMaxOf } from '../load.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 import { actionTimeoutMs } from './maintenance.ts';
@@ -18,23 +20,28 @@ const SERIES_US_MAX: Us = 40 * SECOND;
 const CATCH_UPS_MAX = 12;
 /** The writes of all bursts of a run, unless a single one needs more. */
 const WRITES_MAX = 1_000;
+const ROUND_WRITES_MIN = 4;
 
 interface Activity extends Omit<Series, 'strategy'> {
-  write(script: Script, rounds: number): void;
+  write(script: Script, rounds: number, isFirstRun: boolean): void;
+}
+
+interface Round {
+  readonly round: number;
+  readonly start: Trigger;
+  readonly isFirstRun: boolean;
 }
 
 /** No round waits for another, so that shrinking can drop each of them. */
-function regularly(
-  repertoire: Repertoire,
-  everyUs: Us,
-  writeRound: (script: Script, start: Trigger) => void,
-): Activity {
+function regularly(repertoire: Repertoire, everyUs: Us, writeRound: (script: Script, round: Round) => void): Activity {
   const { moves, endings } = repertoire;
   return {
     roundsMax: Math.floor(SERIES_US_MAX / everyUs),
-    write(script, rounds) {
-      for (let round = 0; round < rounds; round++)
-        writeRound(script, moves.after(round * everyUs + script.draw.int(100, 500) * MS));
+    write(script, rounds, isFirstRun) {
+      for (let round = 0; round < rounds; round++) {
+        const start = moves.after(round * everyUs + script.draw.int(100, 500) * MS);
+        writeRound(script, { round, start, isFirstRun });
+      }
       // An action may pass no open point, and a run without any fault would be inconclusive.
       const kinds = endings.length > 0 ? endings : moves.kinds;
       repertoire.hit(script, kinds, moves.after(rounds * everyUs), repertoire.anyVoter(script));
@@ -69,31 +76,51 @@ function catchUp(repertoire: Repertoire): Activity {
   };
 }
 
-const action = (repertoire: Repertoire, name: string): Activity =>
-  regularly(repertoire, SECOND, (script, start) => {
+/** How many writes the run without faults has acknowledged in half a second. */
+function writesPerRound({ ground, workUs }: Repertoire): number {
+  const marks = ground.baseline.marks.filter(({ mark }) => mark === MOMENTS.acknowledgement);
+  const writes = marks.reduce((sum, { count }) => sum + count, 0);
+  return Math.max(ROUND_WRITES_MIN, Math.floor((writes * SECOND) / (2 * workUs)));
+}
+
+/** The rounds are counted in writes, because at fixed times most would find the nodes still recovering from a hit. */
+function action(repertoire: Repertoire, name: string): Activity {
+  const writes = writesPerRound(repertoire);
+  const others = repertoire.actions.filter((each) => each !== name);
+  return regularly(repertoire, SECOND, (script, { round, isFirstRun }) => {
     const { draw } = script;
-    const voter = repertoire.anyVoter(script);
-    const names = [name];
-    // A busy log hides what an action has done to its end.
+    const nth = (round + 1) * writes;
+    const after = (delayUs: Us): Trigger => ({ kind: 'on', mark: MOMENTS.acknowledgement, nth, host: -1, delayUs });
+    const target = repertoire.newcomerFor(script, name, after(0)) ?? repertoire.anyVoter(script);
+    let delayUs = 20 * MS;
     if (draw.chance(2, 3)) {
-      repertoire.idle(script, start, SECOND / 2);
-      repertoire.remove(script, start);
+      repertoire.remove(script, after(delayUs));
       // The data moves on, so that what an interrupted action has left behind is stale when it runs again.
-      const others = repertoire.actions.filter((each) => each !== name);
-      if (others.length > 0 && draw.chance(2, 3)) names.unshift(draw.pick(others));
+      if (!isFirstRun && others.length > 0 && draw.chance(3, 4)) {
+        script.setting(ACTION + draw.pick(others), after(delayUs), target, {});
+        delayUs += AFTERMATH_US;
+      }
+      // A busy log hides what an action has done to its end.
+      repertoire.idle(script, after(0), delayUs + AFTERMATH_US);
     }
-    for (const each of names)
-      script.setting(ACTION + each, start, repertoire.newcomerFor(script, each, start) ?? voter, {});
+    script.setting(ACTION + name, after(delayUs), target, {});
   });
+}
+
+/** The action first runs to its end once, which shows the search all the points that this series leads to. */
+function repeatableAction(repertoire: Repertoire, name: string): Activity {
+  const hitsFrom = { kind: 'on', mark: actionMarks(name).succeeds, nth: 1, host: -1, delayUs: AFTERMATH_US } as const;
+  return { ...action(repertoire, name), isOfAction: true, hitsFrom };
+}
 
 const election = (repertoire: Repertoire): Activity =>
-  regularly(repertoire, 2 * SECOND, (script, start) => {
+  regularly(repertoire, 2 * SECOND, (script, { start }) => {
     const away = repertoire.hit(script, repertoire.absences, start, inLine(0), 3 * SECOND);
     script.end([away], repertoire.takeover(script, away));
   });
 
 const shutdown = (repertoire: Repertoire): Activity =>
-  regularly(repertoire, SECOND, (script, start) =>
+  regularly(repertoire, SECOND, (script, { start }) =>
     repertoire.hit(script, ['process.terminate'], start, repertoire.anyVoter(script)),
   );
 
@@ -107,7 +134,8 @@ export function seriesOf(repertoire: Repertoire): Series[] {
   const { definition, baseline } = ground;
   const activities = [
     ...(absences.length > 0 && burstMaxOf(definition.workload!) > 0 ? [catchUp(repertoire)] : []),
-    ...[...actions, ...admissions].map((name) => action(repertoire, name)),
+    ...actions.map((name) => repeatableAction(repertoire, name)),
+    ...admissions.map((name) => action(repertoire, name)),
     ...(absences.length > 0 && baseline.hasLeader ? [election(repertoire)] : []),
     ...(moves.kinds.includes('process.terminate') ? [shutdown(repertoire)] : []),
   ];
@@ -117,7 +145,12 @@ export function seriesOf(repertoire: Repertoire): Series[] {
   return activities.map(({ write, ...traits }) => ({
     ...traits,
     strategy(rounds, isFirst) {
-      const strategy = moves.strategy('series', 0, (script) => write(script, rounds), isFirst ? atFirst : settings);
+      const strategy = moves.strategy(
+        'series',
+        0,
+        (script) => write(script, rounds, isFirst),
+        isFirst ? atFirst : settings,
+      );
       return traits.isLong
         ? { ...strategy, plan: (blank, turn) => withPatience(strategy.plan(blank, turn)) }
         : strategy;

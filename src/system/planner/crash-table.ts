@@ -26,6 +26,8 @@ const FIRST_WITH_OWN_CLIENTS = 64;
 const EARLY_SHARE = 1 / 8;
 /** Most hits of a run are kept for the open points. */
 const REVISITS = 8;
+/** Few enough for some rounds of a series to end without a hit. */
+const POINTS_AGAIN = 12;
 /** A series is not worth its run for fewer points. */
 const YIELD_MIN = 3;
 /** A series that has not run yet is taken to lead to so many. */
@@ -122,7 +124,8 @@ export class CrashTable implements Deriver {
   derive(name: string, drawOf: (label: string) => Stream): RunPlan | null {
     const draw = drawOf('crash-table');
     const open = this.open();
-    const errand = this.atSyncs(draw) ?? (open.length > 0 ? this.errandAmong(open, draw) : this.revisit(draw));
+    const again = this.turn % 3 === 2 ? (this.atSyncs(draw) ?? this.seriesAgain(open, draw)) : undefined;
+    const errand = again ?? (open.length > 0 ? this.errandAmong(open, draw) : this.revisit(draw));
     if (errand === undefined) return null;
     this.turn++;
     this.pending.set(name, errand);
@@ -158,9 +161,20 @@ export class CrashTable implements Deriver {
   /** An unfinished sync does harm only with certain data, so it needs many tries. Clusters get theirs from `storm`. */
   private atSyncs(draw: Stream): Errand | undefined {
     const { plans, recent } = this;
-    if (this.turn % 3 !== 2 || !plans.mayLeaveSyncs || this.series.length > 0 || recent.length === 0) return undefined;
+    if (!plans.mayLeaveSyncs || this.series.length > 0 || recent.length === 0) return undefined;
     const params = { hits: plans.hitsMax, within: 2, only: UNFINISHED_SYNC };
     return { ...this.onStem(draw.pick(recent), [], draw), sweep: { params } };
+  }
+
+  /** An interrupted action does harm only with certain data, so the rare points of its series get further tries. */
+  private seriesAgain(open: readonly Entry[], draw: Stream): Errand | undefined {
+    const free = this.series.filter(({ series, isUnderWay }) => series.isOfAction && !isUnderWay);
+    if (this.isExhaustive || free.length === 0 || this.series.some(({ hasRun }) => !hasRun)) return undefined;
+    const series = free[Math.floor(this.turn / 3) % free.length]!;
+    const ascending = this.inOrder([...this.points].filter(([key]) => series.leadsTo(key)));
+    const own = draw.shuffle(ascending.slice(0, ascending.length >> 1)).slice(0, POINTS_AGAIN);
+    const { plan } = series.begin(keysOf(ascending.slice(0, 2 * POINTS_AGAIN)), draw);
+    return { plan, series, from: '', own, others: this.oneOfEachOpenPair(open), takesUnseen: true, revisits: 0 };
   }
 
   private errandAmong(open: readonly Entry[], draw: Stream): Errand {

@@ -31,6 +31,7 @@ export interface Series {
   readonly roundsMax: number;
   /** It has so many steps that hits would keep a first run from ever showing the last ones. */
   readonly isLong?: boolean;
+  readonly isOfAction?: boolean;
   /** The work before this moment only prepares the activity. */
   readonly hitsFrom?: Trigger;
   strategy(rounds: number, isFirst: boolean): Strategy;
