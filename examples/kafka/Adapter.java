@@ -34,7 +34,7 @@ public class Adapter extends Thread {
     return settings;
   }
 
-  /** Each node is a rack, so its consumer reads the node's own replica while that is in sync. */
+  /** Each broker is a rack, so its consumer reads the node's own replica while that is in sync. */
   Consumer<String, String> consumer(String node) throws Exception {
     if (!consumers.containsKey(node))
       consumers.put(node, new KafkaConsumer<>(settings(node), new StringDeserializer(), new StringDeserializer()));
@@ -85,21 +85,23 @@ public class Adapter extends Thread {
     await(admin().alterPartitionReassignments(Map.of(log, Optional.of(new NewPartitionReassignment(List.of(replicas))))).all());
   }
 
+  /** An action can be aimed at any node, so each controller stands for one broker, and that broker for it. */
   void act(String name, int node) throws Exception {
-    int next = node % 3 + 1, last = next % 3 + 1;
+    int controller = (node - 1) % 3 + 1;
+    int broker = controller + 3, next = broker % 3 + 4, last = next % 3 + 4;
     switch (name) {
       case "transfer" -> {
-        assign(node, next, last);
+        assign(broker, next, last);
         await(admin().electLeaders(ElectionType.PREFERRED, Set.of(log)).all());
       }
       case "reassign" -> {
         assign(next, last);
-        assign(node, next, last);
+        assign(broker, next, last);
       }
       case "rejoin" -> {
-        var directory = Uuid.fromString("firedrill-kafka-node" + node + "A");
-        await(admin().removeRaftVoter(node, directory).all());
-        await(admin().addRaftVoter(node, directory, Set.of(new RaftVoterEndpoint("CONTROLLER", "n" + node, 9093))).all());
+        var directory = Uuid.fromString("firedrill-kafka-node" + controller + "A");
+        await(admin().removeRaftVoter(controller, directory).all());
+        await(admin().addRaftVoter(controller, directory, Set.of(new RaftVoterEndpoint("CONTROLLER", "n" + controller, 9093))).all());
       }
       default -> throw new UnsupportedOperationException();
     }

@@ -1,7 +1,7 @@
-/** Runs three real nodes and the adapter for a moment, so that the JVM learns which classes to put in its cache. */
+/** Runs the real nodes and the adapter for a moment, so that the JVM learns which classes to put in its cache. */
 public class Training {
   static final String REQUEST = """
-      {"node":"n1","timeoutMs":20000,"op":"%s","value":"v","from":0,"offset":1,"before":1,"name":"reassign"}""";
+      {"node":"n4","timeoutMs":20000,"op":"%s","value":"v","from":0,"offset":1,"before":1,"name":"reassign"}""";
 
   public static void main(String[] files) throws Exception {
     for (String file : files) Thread.ofPlatform().start(() -> kafka.Kafka.main(new String[] {file}));

@@ -4,20 +4,29 @@ import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
 // With AOTMode=on, a JVM that cannot use the cache says why, instead of starting slowly.
 const JDK_JAVA_OPTIONS = '@jvm.options @build/classpath -XX:AOTCache=build/kafka.aot -XX:AOTMode=on';
 const java = { tools: ['java'], env: { JDK_JAVA_OPTIONS } };
-const properties = readFileSync(new URL('server.properties', import.meta.url), 'utf8');
+const properties = (name) => readFileSync(new URL(`${name}.properties`, import.meta.url), 'utf8');
 
 const start = (data) => `[ -d ${data} ] || { cp -r build/${data} .; sync; }; exec java kafka.Kafka node.properties`;
-const node = (id) => ({
+const node = (role, id) => ({
   ...java,
   command: ['sh', '-ec', start(`data${id}`)],
-  files: { 'node.properties': properties.replaceAll('$N', id) },
+  files: { 'node.properties': (properties('server') + properties(role)).replaceAll('$N', id) },
   // A node with a full disk ends again and again, and each start is costly.
   restartMs: 1_000,
 });
 
+const controllers = { n1: node('controller', 1), n2: node('controller', 2), n3: node('controller', 3) };
+const brokers = { n4: node('broker', 4), n5: node('broker', 5), n6: node('broker', 6) };
+
 export default defineSystem({
   name: 'kafka',
-  services: { n1: node(1), n2: node(2), n3: node(3) },
+  services: { ...controllers, ...brokers },
+  groups: {
+    controllers: { nodes: Object.keys(controllers), quorum: true, clients: false },
+    brokers: { nodes: Object.keys(brokers) },
+  },
+  // Brokers go on taking writes while the controllers have no quorum.
+  writesNeedQuorum: false,
   workload: {
     kind: 'log',
     adapter: { ...java, command: ['java', '-Dbatch.ms=100', 'Adapter'] },
