@@ -2,42 +2,13 @@
 //   unshare -m node scripts/compare/findings/etcd-power.mjs EXECUTABLE [CASE...]
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { imageDisk, runCases, start, until } from './processes.mjs';
+import { clientUrl, count, NODES, put, startNode } from './etcd-cluster.mjs';
+import { imageDisk, runCases, until } from './processes.mjs';
 
-const [executable = 'etcd', ...names] = process.argv.slice(2);
-const NODES = [1, 2, 3];
+const names = process.argv.slice(3);
 const KEYS = 100;
-const clientUrl = (node) => `http://127.0.0.1:2381${node}`;
-const peerUrl = (node) => `http://127.0.0.1:2382${node}`;
 
-async function call(node, path, body) {
-  const request = { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(20_000) };
-  const response = await fetch(`${clientUrl(node)}/v3/${path}`, request);
-  if (!response.ok) throw new Error((await response.json()).message);
-  return response.json();
-}
-
-const put = (node, key) => until('a put', () => call(node, 'kv/put', { key: btoa(key), value: btoa('1') }));
 const putAll = (node, prefix) => Promise.all(Array.from({ length: KEYS }, (_, at) => put(node, prefix + at)));
-
-/** This read is linearizable, as etcd's reads are by default. */
-async function count(node, prefix) {
-  const range = { key: btoa(prefix), range_end: btoa(`${prefix}~`) };
-  return Number((await until('a read', () => call(node, 'kv/range', range))).count ?? 0);
-}
-
-const startNode = (folder, node, flags) =>
-  start([
-    executable,
-    `--name=n${node}`,
-    `--data-dir=${folder}/n${node}/etcd`,
-    `--listen-client-urls=${clientUrl(node)}`,
-    `--advertise-client-urls=${clientUrl(node)}`,
-    `--listen-peer-urls=${peerUrl(node)}`,
-    `--initial-advertise-peer-urls=${peerUrl(node)}`,
-    `--initial-cluster=${NODES.map((each) => `n${each}=${peerUrl(each)}`)}`,
-    ...flags,
-  ]);
 
 async function powerLossAfterSnapshot(folder, { fileSystem = 'ext4', hasDefaults = false, meanwhile }) {
   const disk = imageDisk(`${folder}/n3`, fileSystem);
