@@ -121,7 +121,8 @@ it('a node that was hit at a crash point is left with the node that was away', a
 });
 
 it('the search repeats an action, and hits it at one crash point after another', async () => {
-  const system = await store('none');
+  // Otherwise the recovery from the first hit would pass the same sites, and get their hits.
+  const system = await store('no rewrite at the start');
   const [table] = system.derivers!();
   const { result: first } = await runOn(system, system.draw(1), { recording: false });
   const reached = seeds(200).map((site) => [`work:point ${site} kill`, 1] as const);
@@ -131,6 +132,13 @@ it('the search repeats an action, and hits it at one crash point after another',
   expect(result.verdict).toBe('passed');
   expect(new ExerciseSum().add(result).result().overlaps!.disturbedActions).toBeGreaterThan(1);
   expect((await runOn(system, result.plan, { recording: false })).result.traceHash).toBe(result.traceHash);
+
+  // When all its points have been tried, some of them come round again.
+  const tried = result.reached.map(([mark]) => [mark.replace('work:point', 'work:tried'), 1] as const);
+  table!.learn({ ...result, reached: [...tried, ...result.reached], derived: 'crash-2', plan: () => result.plan });
+  const { open, tries } = table!.derive('crash-3', (label) => stream(1, label))!.crashTable!;
+  const pointsAgain = Object.keys(open).filter((point) => tries[point]! > 0);
+  expect(pointsAgain).not.toEqual([]);
 });
 
 it('hits at crash points go on after the check of a healed quorum', async () => {
