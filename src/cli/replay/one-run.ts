@@ -10,6 +10,15 @@ import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 
 const unfinished = new WeakMap<System, Defined>();
 
+/** A path such as /app/lib/libstore.so exists only on the simulated hosts. There is no digest if they disagree. */
+function digestOnHosts({ own }: System, path: string): string | undefined {
+  if (own === undefined) return undefined;
+  const asked = Object.fromEntries(Object.keys(own.filesRead('')).map((host) => [host, { [path]: '' }]));
+  const digests = new Set(Object.values(own.filesRead('', asked)).map((files) => files[path]));
+  digests.delete('missing');
+  return digests.size === 1 ? [...digests][0] : undefined;
+}
+
 async function withoutFirstRun(systems: readonly Defined[], bundle: string): Promise<System | undefined> {
   const path = bundleOrNewest(bundle, 'reports', { stderr() {} });
   const { plan, environment } = readIntact(path).content as Partial<BundleContent>;
@@ -23,7 +32,8 @@ async function withoutFirstRun(systems: readonly Defined[], bundle: string): Pro
     hasRealAdapter: Object.hasOwn(environment, process.execPath),
   });
   // Only the executables are known so far. The libraries are looked for where the bundle's run has found them.
-  const isSame = (name: string): boolean => environment[name] === (system.environment?.[name] ?? digestOf(name));
+  const isSame = (name: string): boolean =>
+    environment[name] === (system.environment?.[name] ?? digestOnHosts(system, name) ?? digestOf(name));
   if (!Object.keys({ ...environment, ...system.environment }).every(isSame)) return undefined;
   const unchanged = { ...system, environment };
   unfinished.set(unchanged, defined!);

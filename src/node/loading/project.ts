@@ -9,8 +9,19 @@ import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
 /** Secrets and the state of tools belong to one machine, so a run must not depend on them. */
 const PRIVATE =
   /\/(\.env(\.(?!example$|defaults$|schema$)[^/]*)?|[^/]+\.env|\.(git|hg|npmrc|netrc|DS_Store|firedrill))$/;
+const WRITTEN_BY_COMMANDS = /^(firedrill\.(accepted\.yaml|gate\.yaml|build\.sh|gitlab-ci\.yml)|\.github)$/;
+const CORPUS_ENTRY = /^inv-.*\.json$/;
 const CODE = /\.[cm]?[jt]sx?$/;
 const FOLDER_BYTES = 4_096;
+
+/**
+ * `init`, `accept` and `corpus` add these to a project. A program that lists its folder, as Python does for an import,
+ * would then run differently, and earlier bundles would no longer reproduce.
+ */
+function isWrittenByCommands(root: string, name: string): boolean {
+  if (name !== 'corpus') return WRITTEN_BY_COMMANDS.test(name);
+  return attempt(() => readdirSync(join(root, name)), []).some((entry) => CORPUS_ENTRY.test(entry));
+}
 
 /**
  * A project's folder as programs see it at /app, with the packages that it links to. The rest of the real machine is
@@ -43,7 +54,8 @@ export class Project {
   readonly names = memo((folder): readonly string[] => {
     const { path } = this.at(folder)!;
     const names = path === '' ? [] : attempt(() => readdirSync(path), []);
-    return names.filter((name) => this.at(`${folder}/${name}`) !== null).sort();
+    const listed = folder === HOME ? names.filter((name) => !isWrittenByCommands(path, name)) : names;
+    return listed.filter((name) => this.at(`${folder}/${name}`) !== null).sort();
   });
 
   bytes(file: string): Uint8Array | null {
