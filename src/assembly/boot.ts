@@ -1,7 +1,7 @@
 /** The run of `firedrill boot`: one start without faults, until each kind of operation has succeeded. */
 
 import type { Engine } from '../engine/engine.ts';
-import { isOk } from '../engine/histories/workloads/attempt.ts';
+import { type Attempt, isOk } from '../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../engine/histories/workloads/check.ts';
 import { attemptText } from '../engine/histories/workloads/words.ts';
 import { masked } from '../plan/secrets/masking.ts';
@@ -41,16 +41,22 @@ export interface Booted {
   /** The problem is an answer of the wrong form, or an adapter that has ended. */
   readonly isBadInput: boolean;
   readonly atUs: Us;
-  /** The first successful operation of each kind. */
+  /** A successful operation of each kind. */
   readonly operations: readonly string[];
   readonly states: Readonly<Record<string, NodeState>>;
   readonly hosts: readonly HostDiagnosis[];
   readonly unsupported: readonly UnsupportedUse[];
 }
 
+/** The first reads find nothing, which does not show that the adapter can read. */
+function exampleOf(attempts: readonly Attempt[]): string {
+  const withData = attempts.find(({ output }) => (Array.isArray(output) ? output.length > 0 : output != null));
+  return cut(masked(attemptText(withData ?? attempts[0]!)), OPERATION_LENGTH_MAX);
+}
+
 function firstSuccesses({ world }: Engine): Map<string, string> {
   const byKind = Map.groupBy(clusterOf(world).clients?.history.filter(isOk) ?? [], ({ input }) => input.op);
-  return new Map([...byKind].map(([op, [first]]) => [op, cut(masked(attemptText(first!)), OPERATION_LENGTH_MAX)]));
+  return new Map([...byKind].map(([op, attempts]) => [op, exampleOf(attempts)]));
 }
 
 function missingOperation(engine: Engine, { workload }: SystemDefinition): string | undefined {

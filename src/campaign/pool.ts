@@ -106,7 +106,7 @@ export class Pool {
     this.idle.push(worker);
     if (isAlone) this.lost.shift();
     if (tried.kind === 'done') task.settle(tried.run);
-    else if (tried.kind === 'refused') task.fail(new UserError(tried.text, 'correct the plan'));
+    else if (tried.kind === 'refused') task.fail(refusalError(tried.text));
     else if (isAlone) task.settle({ result: lostResult(task.plan, tried.reason, tried.text), wallMs: 0 });
     else this.lost.push(task);
     this.handOut();
@@ -181,4 +181,10 @@ function killOnSignals(workers: readonly Worker[]): () => void {
     process.off('SIGINT', end);
     process.off('SIGTERM', end);
   };
+}
+
+/** A worker sends only the message of an error, which usually ends with its own remedy. */
+function refusalError(message: string): UserError {
+  const [, problem = message, remedy = 'correct the plan'] = /^(.*)\n {2}remedy: (.*)$/s.exec(message) ?? [];
+  return new UserError(problem, remedy);
 }

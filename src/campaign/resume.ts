@@ -56,6 +56,12 @@ export function resumable(
     );
   }
   const own = versionsFor(record.spec.system);
+  const isSameTool = record.spec.node === own.node && toolBuildOf(record.spec) === toolBuildOf(own);
+  if (isSameTool && record.spec.firedrill !== own.firedrill)
+    throw new UserError(
+      `${record.spec.system} has changed since campaign ${record.id} of ${store.path} began`,
+      'restore its config, its programs and the files and folders that they read, or leave out --resume to begin another campaign',
+    );
   for (const field of ['firedrill', 'node'] as const) {
     if (record.spec[field] === own[field]) continue;
     throw new UserError(
@@ -64,6 +70,11 @@ export function resumable(
     );
   }
   return record;
+}
+
+/** The version and build of firedrill, without the digests of the user's system that follow them. */
+function toolBuildOf({ firedrill }: Pick<CampaignSpec, 'firedrill'>): string {
+  return firedrill.replace(/(\+\w+)\..*/, '$1');
 }
 
 function text(value: CampaignSpec[keyof CampaignSpec]): string {

@@ -37,7 +37,8 @@ export function hearRunProgress(printed: string): boolean {
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
   const run = plan.faults.length === 0 ? `${plan.system} without faults` : `${plan.scenario}, ${runName(plan)}`;
   // Crash points add faults during a run, so the plan does not say how many there will be.
-  const faults = plan.faults.length === 0 ? '' : `, ${nemesis.fired.length} faults injected`;
+  const fired = nemesis.fired.length;
+  const faults = plan.faults.length === 0 ? '' : `, ${fired} ${fired === 1 ? 'fault' : 'faults'} injected`;
   const done = subject.isBooting ? 'not ready yet' : `${acknowledged} operations acknowledged${faults}`;
   return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}`;
 }

@@ -1,7 +1,9 @@
+import { inspect } from 'node:util';
 import { z } from 'zod';
 import type { Engine } from '../engine/engine.ts';
 import type { Look, Screen } from '../engine/look.ts';
 import { leaveNote } from '../engine/narrator.ts';
+import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
@@ -202,6 +204,7 @@ export class NodeStates {
       const { data, error } = STATE.safeParse(state);
       if (error === undefined) return data as NodeState | null;
       problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
+      problem += `; the state was ${masked(inspect(state, { breakLength: Infinity, maxArrayLength: 10 }))}`;
       if (state instanceof Promise) {
         state.catch(() => {});
         problem = 'the function returns a promise, but must be synchronous';

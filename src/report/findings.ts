@@ -3,6 +3,9 @@ import { askSystems, findSystem, systemOf } from '../engine/systems/known.ts';
 import { type Finding, type InconclusiveReason, LIMIT_REACHED, type RunResult, shownArgs } from '../plan/result.ts';
 import { durationText, instantText } from './duration.ts';
 
+/** Without a colon, these names would read as the first word of their values. */
+const SENTENCE_ARGUMENTS = ['pending', 'problem', 'circumstance', 'printed', 'error'];
+
 /** Two systems can use one id for different properties, so the system of the run is asked first. */
 function meaningOf(property: string, system = ''): string | undefined {
   const within = (table: Readonly<Record<string, string>>) =>
@@ -78,6 +81,7 @@ const HOST_ARGUMENTS: readonly string[] = ['replica', 'host', 'leader', 'primary
 export function factsOf(args: Finding['args'], nameOf?: (host: number) => string): string[] {
   return shownArgs(args).map(([name, value]) => {
     const text = factText(name, value, nameOf);
+    if (SENTENCE_ARGUMENTS.includes(name)) return `${name}: ${text}`;
     return name === 'replica' && text !== String(value) ? `on ${text}` : `${words(name)} ${text}`;
   });
 }

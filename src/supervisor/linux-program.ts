@@ -15,6 +15,9 @@ import type { Running } from './children.ts';
 import type { Facilities } from './facilities.ts';
 import type { Unit } from './unit.ts';
 
+const FIND_COMMAND = 'check `command`; name further executables under `tools`, and further folders under `mounts`';
+const FIND_LIBRARY =
+  "install the library, or name its folder as in `env: { LD_LIBRARY_PATH: '/app/lib' }`; the project is at /app, and a folder outside it also needs `mounts`";
 const DO_WITHOUT = 'turn that feature off in its settings; docs/reference/linux-programs.md says what is simulated';
 
 /** One life of a Linux program, as its host's supervisor or its parent in Node sees it. src/linux runs it. */
@@ -214,7 +217,7 @@ export class LinuxProgram implements Running {
       around.diedOf(
         machine.id,
         `${this.name} exits with ${ending.code} before any fault, after printing: ${refusal}`,
-        'check `command`; name further executables under `tools`, and folders with libraries under `mounts`',
+        refusal.includes('shared libraries') ? FIND_LIBRARY : FIND_COMMAND,
       );
     // Many programs pass SIGTERM on in their exit code.
     else if (unit.isService && (!this.wasSignalled || isSeparate))

@@ -307,7 +307,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     const serving = serveQueue({ ...options, stop: stop.signal });
     await Promise.all(runs);
     expect(order).toEqual(['retest 4', 'retest 4', 'rest 4']);
-    await expect(refused).rejects.toMatchObject({ name: 'UserError', remedy: 'correct the plan' });
+    await expect(refused).rejects.toMatchObject({ name: 'UserError', remedy: 'write another' });
     expect(engine.rangesMax).toBe(64);
     // One that takes 100 ranges at once wants as many again to wait.
     const large = serveQueue({ ...options, ranges: 100, stop: stop.signal });

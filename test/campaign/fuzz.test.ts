@@ -117,7 +117,7 @@ describe('firedrill fuzz', () => {
       exitCode: 0,
       campaign: { state: 'finished', strategy: 'portfolio', seedFrom: 1, seedTo: 300, engine: 'local', jobs: 1 },
       summary: { runs: 371, derived: 71, passed: 371, failed: 0, leftOut: 0 },
-      bound: { runs: 371, text: '0 of 371: below 3/371 per run of this distribution with 95 % confidence' },
+      bound: { runs: 371, text: '0 of 371 failed, so with 95 % confidence fewer than 3 in 371 such runs fail' },
       signatures: [],
     });
     expect(report.subject).toContain('not the shipped binary');
@@ -315,7 +315,7 @@ describe('firedrill fuzz', () => {
       summary: report.summary,
     });
     const text = readFileSync(`${base}.md`, 'utf8');
-    expect(text).toContain('| bound | 0 of 3: below 3/3 per run of this distribution with 95 % confidence |');
+    expect(text).toContain('| bound | 0 of 3 failed, and these are too few runs to estimate a failure rate |');
     expect(text).toContain('| recovery-complete | 3 |');
   });
 

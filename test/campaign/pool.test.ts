@@ -80,7 +80,7 @@ describe('the pool', () => {
 
   it('hands on that a plan cannot be run', async () => {
     const list = [...plans('fake-fine', 1), ...plans('fake-refuse', 1), ...plans('fake-hang', 1)];
-    await expect(pool(list, 2)).rejects.toThrow(UserError);
+    await expect(pool(list, 2)).rejects.toThrow(new UserError('this plan cannot be run', 'write another'));
   });
 });
 

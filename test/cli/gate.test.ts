@@ -243,3 +243,10 @@ it("finds the project's policy, and says when there is none", () => {
   writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: found\ndrawn: {seeds: 1}\n');
   expect(firedrillIn(folder, 'gate', '--jobs', '1').out).toContain('found (firedrill.gate.yaml)');
 });
+
+it('does not count the second run of a plan as progress', () => {
+  const policy =
+    'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
+  const { err } = firedrillIn(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
+  expect(err).toMatch(/runs 2\/2: \S*swarm/);
+});

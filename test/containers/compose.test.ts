@@ -134,6 +134,12 @@ it.each([
   expect(JSON.stringify(read(text, {}, { ignore: [key] }).services)).not.toContain('/srv');
 });
 
+it('refuses a key of several services once', () => {
+  const text = two('mem_limit: 1g', 'mem_limit: 2g, cpus: 1');
+  expect(() => read(text)).toThrow(/a\.mem_limit: .*\(likewise in b\).*\n.*b\.cpus/);
+  expect(() => read(text)).not.toThrow('b.mem_limit');
+});
+
 it('does not leave out a file that COMPOSE_FILE names', () => {
   const files = {
     'compose.yaml': one(''),
@@ -181,7 +187,7 @@ describe('init', () => {
     const folder = userProject({ 'compose.yaml': two('mem_limit: 1g').replaceAll('store', './img') });
     expect(firedrillIn(folder, 'init')).toMatchObject({
       code: 64,
-      err: expect.stringContaining('services.b.mem_limit'),
+      err: expect.stringContaining('services.a.mem_limit: mem_limit is not simulated (likewise in b)'),
     });
     expect(firedrillIn(folder, 'init').err).toMatch(/^(firedrill: )?compose.yaml:2:21: services.a.mem_limit/m);
     const config = join(folder, 'firedrill.config.mjs');

@@ -185,7 +185,7 @@ it.each<[string, Parameters<typeof ticking>[0]]>([
 });
 
 it.each([
-  [ticking(() => ({ term: '1' }) as Json), /state of [ab] .*term: .*expected number/],
+  [ticking(() => ({ term: '1' }) as Json), /state of [ab] .*term: .*expected number.*the state was \{ term: '1' \}/],
   [ticking(() => ({ commit: 1 }) as Json), /Unrecognized key: "commit"/],
   [ticking(() => (undefined as Json).term), /TypeError.* at cluster.test.ts:\d+/],
   [ticking((async () => ({ term: 1 })) as Json), /returns a promise/],

@@ -1,10 +1,11 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { showRunProgress } from '../../src/campaign/run-progress.ts';
+import { readTemplate } from '../../src/setup/init/languages.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
@@ -84,7 +85,8 @@ it('waits for the first write from the end of bootMs on', async () => {
 });
 
 it('boot tries each kind of operation, or else says who listens and connects where', async () => {
-  const up = await bootOnce('app', SEALED, 0, () => {});
+  const up = await bootOnce('app', SEALED, SECOND, () => {});
+  expect(up.operations).toContainEqual(expect.stringMatching(/^list .*v\d/));
   expect([up.problem, ...up.operations.map((text) => text.split(' ')[0]).sort()]).toEqual(['', 'add', 'list']);
   const down = await bootOnce('app', { ...SEALED, services: listeningOn('127.0.0.1') }, 0, () => {});
   expect(down.problem).toContain('setup (step.mjs) has exited with 1');
@@ -173,16 +175,33 @@ describe('with Linux programs', () => {
     expect([code, err]).toEqual([64, expect.stringContaining('--timeout must be more than 0')]);
   });
 
+  it('boot says how a library is found, and that the adapter is still the template', () => {
+    const workload =
+      "workload: { kind: 'set', adapter: { command: ['sh', '-c', 'sleep 99', 'firedrill-adapter.adapter'] } }";
+    const folder = userProject({
+      ...configOf('echo error while loading shared libraries >&2; exit 127', workload),
+      'firedrill-adapter/adapter.py': readTemplate('python/adapter.py'),
+    });
+    const { out, err } = firedrillIn(folder, 'boot');
+    expect(out).toContain('LD_LIBRARY_PATH');
+    expect(err).toContain('adapter.py is still as init wrote it, so it may not reach');
+  });
+
   it('a replay makes one run, and a worker none without faults', () => {
     const more = `faults: [], strikes: [{ fault: 'process.crash', host: 'n1', atMs: 200 }],
       atEnd({ touched, fail }) { appendFileSync('runs', 'x'); if (touched('n1') && existsSync('bug')) fail('hit'); }`;
-    const folder = userProject(configOf('exec sleep 99', more));
+    // The node lists the project, and loads a file of it that the config does not name.
+    const folder = userProject(configOf('echo *; exec ./sleep 99', more));
+    copyFileSync('/bin/sleep', join(folder, 'sleep'));
     const runs = (): number => readFileSync(join(folder, 'runs')).length;
     const run = () => firedrillIn(folder, 'run', 'app-swarm', '--seed', '1', '--jobs', '1').code;
     expect([run(), runs()]).toEqual([0, 2]);
     // A failure takes further runs, for the explanation that its bundle keeps.
     writeFileSync(join(folder, 'bug'), '');
     expect(run()).toBe(1);
+    mkdirSync(join(folder, 'corpus'));
+    for (const file of ['corpus/inv-a-0123abcd.json', 'firedrill.gate.yaml']) writeFileSync(join(folder, file), '');
+    expect(firedrillIn(folder, 'accept', ...globSync(`${folder}/reports/runs/*`), '--reason', 'known').code).toBe(0);
     const before = runs();
     expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
     expect(runs()).toBe(before + 1);

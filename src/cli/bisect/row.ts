@@ -23,8 +23,8 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
   ],
   examples: [['$0 bisect reports/runs/b.json --good v0.1.0 --build make', 'prints the first bad commit']],
   notes: [
-    'The search uses a temporary worktree of the current repository, and does not touch your checkout. A seed is another',
-    'run on another binary, so each commit of your own system also runs similar plans. A commit without a config gets',
+    'The search uses a temporary worktree of the current repository, and does not touch your checkout. The same seed can',
+    'behave differently in each build, so each commit of your own system also runs similar plans. A commit without a config gets',
     'that of your checkout. A commit is skipped if it does not build, cannot read the plan or fails in another way.',
     'The exit code is 2 if only skipped commits are left, or if the failure is too rare to be sure.',
   ].join(' '),

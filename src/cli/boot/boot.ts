@@ -52,6 +52,11 @@ function withoutWorkload({ workload: _, state, ready, ...rest }: SystemDefinitio
   };
 }
 
+/** Projects may rely on an unchanged template that is a Linux program, because `boot` has always tried those. */
+function isWorthTrying(template: string, { services }: SystemDefinition): boolean {
+  return !template.endsWith('.mjs') && !Object.values(services ?? {}).some((service) => 'image' in Object(service));
+}
+
 function firstExitLines(
   { atUs, code, errors }: NonNullable<HostDiagnosis['firstExit']>,
   lastErrors: readonly string[],
@@ -103,7 +108,8 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
     throw new UserError('--timeout must be more than 0', 'write a time such as --timeout 10s');
   const [name, given] = await chosenSystem(options.system);
   const template = unwrittenAdapter(given, dirname(activeConfig()!.file));
-  const definition = template === undefined ? given : withoutWorkload(given);
+  const skipsAdapter = template !== undefined && !isWorthTrying(template, given);
+  const definition = skipsAdapter ? withoutWorkload(given) : given;
   const timeoutMs =
     options.timeoutUs === null ? (definition.timeoutMs ?? TIMEOUT_MS) : Math.ceil(options.timeoutUs / MS);
   let width = 0;
@@ -117,8 +123,10 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
   const up = booted.problem === '';
   if (options.json) out.stdout(`${JSON.stringify({ version: 1, system: name, up, ...booted }, null, 2)}\n`);
   else out.stdout(`${width > 0 ? '\n' : ''}${summaryLines(name, booted).join('\n')}\n`);
-  if (template !== undefined)
+  if (skipsAdapter)
     out.stderr(`No operation was tried, because ${template} is still as init wrote it. Fill it in, and boot again.\n`);
+  else if (template !== undefined && !up)
+    out.stderr(`${template} is still as init wrote it, so it may not reach your nodes. Fill it in, and boot again.\n`);
   if (booted.isBadInput) return EXIT.usage;
   return up ? EXIT.expected : EXIT.unexpected;
 }

@@ -3,6 +3,7 @@ import type { Commit } from '../../campaign/commit.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
+import { paceText } from './progress-text.ts';
 import type { FuzzReport } from './report.ts';
 import { fuzzText, percent } from './text.ts';
 
@@ -49,7 +50,7 @@ function markdown(report: FuzzReport, command: string, { commit, dirty }: Commit
     ]),
     ['bound', bound === null ? 'none: there were failures, or no run' : bound.text],
     ...summary.sizes.map(({ name, median }): [string, string] => [`median ${name}`, String(median)]),
-    ['throughput', `${session.runsPerSecond.toFixed(1)} runs/s, ${Math.round(session.eventsPerSecond)} events/s`],
+    ['throughput', `${paceText(session.runsPerSecond)}, ${Math.round(session.eventsPerSecond)} events/s`],
   ];
   return [
     `# Campaign ${campaign.seedFrom}..${campaign.seedTo < 0 ? '' : campaign.seedTo} of ${campaign.scenarios.join(', ')}`,

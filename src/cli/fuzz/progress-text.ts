@@ -42,10 +42,15 @@ export function progressLines(state: FuzzProgressState): string[] {
 
 function speedParts({ runsPerSecond, eventsPerSecond, virtualPerSecond }: FuzzProgressState): string[] {
   return [
-    `${runsPerSecond.toFixed(1)} runs/s`,
+    paceText(runsPerSecond),
     `${countText(eventsPerSecond)} events/s`,
     `${durationText(Math.round(virtualPerSecond * 1_000_000))} of simulated time a second`,
   ];
+}
+
+/** A run of real binaries takes seconds, which would show as 0.0 runs/s. */
+export function paceText(runsPerSecond: number): string {
+  return runsPerSecond < 1 ? `${(runsPerSecond * 60).toFixed(1)} runs/min` : `${runsPerSecond.toFixed(1)} runs/s`;
 }
 
 function leftText({ secondsLeft }: FuzzProgressState): string {

@@ -130,7 +130,10 @@ const UNBOUND = ['crashed', 'hung', NONDETERMINISM, 'out-of-model'] as const;
 function boundOf({ runs, failed, unexpected, failedLeftOut, byReason }: CampaignSummary): Bound | null {
   const judged = UNBOUND.reduce((left, reason) => left - (byReason[reason] ?? 0), runs);
   if (failed > 0 || unexpected > 0 || failedLeftOut > 0 || judged <= 0) return null;
-  const text = `0 of ${judged}: below 3/${judged} per run of this distribution with 95 % confidence`;
+  const text =
+    judged <= 3
+      ? `0 of ${judged} failed, and these are too few runs to estimate a failure rate`
+      : `0 of ${judged} failed, so with 95 % confidence fewer than 3 in ${judged} such runs fail`;
   return { runs: judged, probabilityMax: 3 / judged, text };
 }
 

@@ -9,7 +9,7 @@ import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
-import { countText } from './progress-text.ts';
+import { countText, paceText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 
 /** The report of a campaign for a terminal or a log. */
@@ -94,9 +94,10 @@ function sizeLines({ summary, campaign }: FuzzReport, paint: Painter): string[] 
 function sessionLine({ session, campaign }: FuzzReport): string {
   const { runs, wallMs, runsPerSecond, eventsPerSecond, virtualUs } = session;
   const virtualUsPerSecond = Math.round((virtualUs * 1_000) / Math.max(1, wallMs));
+  const workers = campaign.jobs === 1 ? '1 worker' : `${campaign.jobs} workers`;
   return [
-    `this session: ${runs} runs in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${campaign.jobs} workers` : `over ${campaign.engine}`}`,
-    `${runsPerSecond.toFixed(1)} runs/s`,
+    `this session: ${runs} ${runs === 1 ? 'run' : 'runs'} in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${workers}` : `over ${campaign.engine}`}`,
+    paceText(runsPerSecond),
     `${countText(eventsPerSecond)} events/s`,
     `${durationText(virtualUsPerSecond)} of simulated time a second`,
   ].join(', ');

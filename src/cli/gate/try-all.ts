@@ -48,7 +48,7 @@ function poolOf({ context: { engine }, builds, progress, inputs, out }: Setting,
   const searchUs = inputs.policy.drawn?.time ?? 0;
   const estimate = new Estimate(total, jobs, searchUs / 1_000);
   if (searchUs > 0) out.stderr(`gate: the search will take ${durationText(searchUs)}\n`);
-  let done = 0;
+  const counted = new Set<string>();
   return new Pool({
     jobs,
     worker: engine.worker,
@@ -57,11 +57,13 @@ function poolOf({ context: { engine }, builds, progress, inputs, out }: Setting,
     filesOf: ({ system }) => builds.candidateOf(system)?.release,
     onRun: ({ result: { plan, verdict }, files, wallMs }) => {
       builds.add(plan.system, files);
-      if (plan.derived === undefined) done++;
+      const before = counted.size;
+      // Second runs, derived runs and canaries come on top of the total.
+      if (plan.derived === undefined && before < total) counted.add(planHash(planText(plan)));
+      const done = counted.size;
       const line = estimate.add(wallMs, done);
       if (line !== undefined) out.stderr(`gate: ${line}\n`);
-      // Second runs and canaries come on top, so the count goes past the total, silently.
-      if (done > total || plan.derived !== undefined) return;
+      if (done === before) return;
       const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
       progress.show({ label: 'gate: runs', total, done, latest });
     },

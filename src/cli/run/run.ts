@@ -104,18 +104,19 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
     );
   }
-  await addAccounts(judged, engine);
+  await addAccounts(judged, engine, out);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   return exitOf(judged, divergences ?? [], problem !== null);
 }
 
 /** An account costs a further run, so only the first bundle of each failure of a user's system gets one. */
-async function addAccounts(judged: readonly JudgedRun[], engine: Engine): Promise<void> {
+async function addAccounts(judged: readonly JudgedRun[], engine: Engine, out: CommandOutput): Promise<void> {
   const own = judged.filter(
     ({ bundle, result }) =>
       bundle !== null && result.verdict === 'failed' && addedSystems().some(({ id }) => id === result.plan.system),
   );
   if (own.length === 0) return;
+  out.stderr('firedrill: the bundles are saved; each distinct failure now runs again, to add its explanation\n');
   const { checksEndMs, explainBundled } = await import('../report/explained.ts');
   const untilMs = checksEndMs(0);
   for (const [first] of Map.groupBy(own, ({ result }) => signatureOf(result)).values()) {

@@ -109,7 +109,7 @@ function* refusedVolume(project: ComposeProject, name: string, volume: ServiceVo
   }
   if (volume.volume?.nocopy) yield notSimulated(path, 'nocopy');
   if (isOfMachine(project, volume)) {
-    const remedy = `copy it into the project, or run with an empty folder there: ${ignoring(target)}`;
+    const remedy = `mount a copy that is in the project, or, if it is a folder that may start empty, ${ignoring(target)}`;
     if (!isTimeZone(volume))
       yield { path, key: target, problem: `${source} is a part of this machine, which must not enter a run`, remedy };
     return;
@@ -167,4 +167,16 @@ export function* refusalsOf(project: ComposeProject): Generator<Refusal> {
     const problem = `${name} shares no network with ${apart}, and separate networks are not simulated`;
     yield { ...notSimulated([...path, 'networks']), problem };
   }
+}
+
+/** The nodes of a cluster usually have the same keys, so each refusal is reported once, with the other services' names. */
+export function withoutRepeats(refusals: readonly Refusal[]): Refusal[] {
+  const groups = Map.groupBy(refusals, ({ path, remedy }) =>
+    JSON.stringify([path[0] === 'services' ? path.slice(2) : path, remedy]),
+  );
+  return [...groups.values()].map((group) => {
+    const first = group[0]!;
+    const others = group.map(({ path }) => path[1]).filter((service) => service !== first.path[1]);
+    return others.length === 0 ? first : { ...first, problem: `${first.problem} (likewise in ${others.join(', ')})` };
+  });
 }

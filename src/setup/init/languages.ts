@@ -118,15 +118,10 @@ export function adapterTemplate(language: Language): AdapterTemplate {
   };
 }
 
-/**
- * The main file of the workload's adapter, if that is still exactly as `init` wrote it into `folder`. Only images and the
- * adapter in JavaScript count, because `boot` has always tried the other templates, and one may work as it is.
- */
-export function unwrittenAdapter({ workload, services }: SystemDefinition, folder: string): string | undefined {
+/** The main file of the workload's adapter, if that is still exactly as `init` wrote it into `folder`. */
+export function unwrittenAdapter({ workload }: SystemDefinition, folder: string): string | undefined {
   const named = JSON.stringify(workload?.adapter) ?? '';
-  const hasImages = Object.values(services ?? {}).some((service) => 'image' in Object(service));
   const present = (Object.keys(TEMPLATES) as Language[])
-    .filter((language) => hasImages || language === 'javascript')
     .filter((language) => named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`))
     .flatMap((language) => adapterTemplate(language).texts)
     .filter(([path]) => isFile(resolve(folder, path)));

@@ -52,9 +52,8 @@ export function executablesOf({ services = {}, operations }: SystemDefinition): 
     .map(Object)
     .filter((part) => !('server' in part));
   if (programs.length === 0 || !programs.every(({ command, image }) => image || Array.isArray(command))) return [];
-  return [
-    ...new Set([...programs.map(({ command, image }) => String(image ?? command[0])), ...(operations?.tools ?? [])]),
-  ];
+  const ofServices = programs.flatMap(({ command, image, tools = [] }) => [String(image ?? command[0]), ...tools]);
+  return [...new Set([...ofServices, ...(operations?.tools ?? [])])];
 }
 
 export async function initialiseLinux(definition: SystemDefinition, config: string, options: InitOptions) {
@@ -76,7 +75,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
   const missing = verdict === 'passed' ? [] : [...run.problems];
   if (written.includes(BUILD_SCRIPT) && executables !== '')
-    missing.push(`Make sure that ${BUILD_SCRIPT} builds or installs ${executables}.`);
+    missing.push(`Make sure that ${BUILD_SCRIPT} builds or installs ${executables}. Committed files need nothing.`);
   if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
     missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');
   missing.push(...jobs.missing);

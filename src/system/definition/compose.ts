@@ -5,7 +5,14 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { z } from 'zod';
 import type { Service } from '../../containers/compose/form.ts';
 import { ComposeProject, withOverride } from '../../containers/compose/project.ts';
-import { isMountedFile, isOfMachine, isTimeZone, refusalsOf, sharersOf } from '../../containers/compose/refusals.ts';
+import {
+  isMountedFile,
+  isOfMachine,
+  isTimeZone,
+  refusalsOf,
+  sharersOf,
+  withoutRepeats,
+} from '../../containers/compose/refusals.ts';
 import { restartOfPolicy } from '../../containers/compose/texts.ts';
 import { healthCommand } from '../../containers/images/image.ts';
 import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
@@ -201,7 +208,7 @@ function declareUsedVariables({ variables }: ComposeProject, result: Composed): 
 
 export function composed(project: ComposeProject, options: ComposeOptions): Composed {
   const refusals = [...refusalsOf(project)].filter(({ key }) => !options.ignore?.includes(key));
-  if (refusals.length > 0) throw project.error(refusals);
+  if (refusals.length > 0) throw project.error(withoutRepeats(refusals));
   if (project.services.size === 0) reject(project, [], 'there is no service', 'add one, or turn a profile on');
   const result: Composed = { services: {}, jobs: {} };
   for (const name of project.services.keys()) {

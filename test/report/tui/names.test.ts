@@ -15,3 +15,8 @@ test('a wide pane shows the longest name whole', () => {
   const run = smallRun();
   expect([80, 120].map((width) => nameCells(run, 4, width))).toEqual([4, 'replica-0'.length]);
 });
+
+test('a label keeps the number of its node', () => {
+  const names = ['storage1', 'storage12', 'log-server2', 'my-own-log-server-3'];
+  expect(names.map((name) => hostLabel(name, 4))).toEqual(['st~1', 's~12', 'ls2', 'mo~3']);
+});

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { executablesOf } from '../../../src/setup/init/linux-project.ts';
 import { needs } from '../../linux/kit.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
 import { scratch } from '../../support/scratch.ts';
@@ -21,4 +22,9 @@ it('init writes workflows that build a project of Linux programs', { timeout: 12
     expect(read(`.github/workflows/firedrill-${name}.yml`)).toMatch(
       /run: sh firedrill.build.sh.*--config firedrill.config.mjs/s,
     );
+});
+
+it('asks CI to provide the tools of a node too', () => {
+  const services = { n1: { command: ['./start.sh'], tools: ['bin/store'] } };
+  expect(executablesOf({ services })).toEqual(['./start.sh', 'bin/store']);
 });

@@ -79,7 +79,7 @@ export function clientLines({ layout }: Recording, state: Float64Array): Line[] 
     if (request > 0) sums.flying++;
     sums.answered += value(client, 'acknowledged');
     sums.unknown += unknown;
-    const name = hostLabel(hosts[serverCount + client]?.name ?? '', 4);
+    const name = hostLabel(hosts[serverCount + client]?.name ?? '', 3);
     each.push([
       { text: cell(name, 4), tone: 'quiet' },
       { text: cell(request > 0 ? `#${request}...` : 'idle', 9), tone: request > 0 ? 'plain' : 'quiet' },

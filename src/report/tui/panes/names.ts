@@ -20,7 +20,9 @@ export function nameCell(name: string, cells: number): string {
 /** A name in few cells. Long ones often begin alike, so they go by their initials: `blockchain-node-3` is `bn3`. */
 export function hostLabel(name: string, cells: number): string {
   const short = shortNames(name);
-  if (short.length <= cells || !short.includes('-')) return cell(short, cells).trimEnd();
-  const initials = name.split('-').map((part) => (/^\d+$/.test(part) ? part : part.slice(0, 1)));
-  return cell(initials.join(''), cells).trimEnd();
+  if (short.length <= cells || !short.includes('-')) return nameCell(short, cells).trimEnd();
+  const number = /\d*$/.exec(name)![0];
+  const parts = name.slice(0, name.length - number.length).split('-');
+  const initials = parts.map((part) => (/^\d+$/.test(part) ? part : part.slice(0, 1)));
+  return nameCell(initials.join('') + number, cells).trimEnd();
 }
