@@ -261,3 +261,15 @@ it('the descriptor of a removed folder does not lead to its successor', () => {
   files.mkdir('/a');
   expect(files.mkdir(`${files.descriptors.get(fd)!.name}b`)).toBe('ENOENT');
 });
+
+// Images of both systems showed this. etcd does the same to its log at each start.
+it('on XFS, the sync of any file keeps the former last page of a file that was extended', () => {
+  const calls = (host: Host): void => {
+    host.write('/a/f', 0, 100, 'n');
+    host.files.ftruncate(host.open('/a/f'), 2 * PAGE);
+    host.write('/b/h', 0, 1);
+    host.sync('/b/h', DATA_ONLY);
+  };
+  expect(statesAfter('xfs', calls)).not.toContain(OLD);
+  expect(statesAfter('ext4', calls)).toContain(OLD);
+});

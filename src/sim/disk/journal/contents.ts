@@ -67,6 +67,9 @@ export class Contents {
     const cleared = grows ? undefined : state.clear(sizeBytes, Infinity);
     const endBytes = Math.min(sizeBytes, formerBytes);
     const flush = grows || rules.flushesCutPage ? this.flushLastPage(state, endBytes) : undefined;
+    // XFS waits for that page during the call, so the next flush of the device's cache keeps it without a commit.
+    if (flush !== undefined && rules.sizeFollowsData)
+      this.inDevice.set(file, [...(this.inDevice.get(file) ?? []), state.flushOf(pageAt(endBytes))]);
     file.sizeBytes = sizeBytes;
     const commit = (): void => {
       const last = state.appends.findLast((append) => append.sequence < sequence);
