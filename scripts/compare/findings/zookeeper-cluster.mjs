@@ -12,6 +12,7 @@ export class Cluster {
   nodes = {};
   acknowledged = [];
   sent = 0;
+  moreSettings = [];
 
   constructor(folder, classPath) {
     this.folder = folder;
@@ -32,6 +33,7 @@ export class Cluster {
       ...['tickTime=2000', 'initLimit=10', 'syncLimit=5', 'admin.enableServer=false', `dataDir=${folder}`],
       ...['clientPort=2181', `clientPortAddress=${addressOf(id)}`],
       ...IDS.map((each) => `server.${each}=${addressOf(each)}:2888:3888`),
+      ...this.moreSettings,
     ];
     if (this.nodes[id] === undefined) {
       mkdirSync(folder, { recursive: true });
@@ -56,6 +58,13 @@ export class Cluster {
 
   async stop(...ids) {
     for (const id of ids) await this.nodes[id].stop('SIGTERM');
+  }
+
+  /** Does what `zkCleanup.sh -n 3` and the automatic purge do. */
+  async purge(id) {
+    const main = 'org.apache.zookeeper.server.PurgeTxnLog';
+    const tool = start([...JAVA, '-cp', this.classPath, main, this.folderOf(id), '-n', '3']);
+    await until('the purge', () => tool.hasEnded);
   }
 
   prints(id, pattern) {
@@ -89,7 +98,8 @@ export class Cluster {
       const cause = /(?:Unable to load database on disk|exiting abnormally)\n(.*)/.exec(log)?.[1];
       if (!hasEnded || cause === undefined || cause.includes('BindException'))
         throw new Error(`node ${down} has exited, but not because of its files`);
-      return [true, `node ${down} does not start: ${cause}`];
+      const running = IDS.filter((id) => !this.nodes[id].hasEnded).length;
+      return [true, `${running} nodes run, and node ${down} does not start: ${cause}`];
     }
     const lists = await Promise.all(IDS.map((id) => this.list(id)));
     const lacking = lists.map((values) => this.acknowledged.filter((value) => !values.includes(value)).length);

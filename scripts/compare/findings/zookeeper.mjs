@@ -2,7 +2,7 @@
 // The class path needs a logger, such as slf4j-simple.
 //   unshare -m node scripts/compare/findings/zookeeper.mjs CLASSPATH [CASE...]
 import { execFileSync, spawnSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
+import { globSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageDisk, runCases, smallDisk, until } from './processes.mjs';
 import { Cluster } from './zookeeper-cluster.mjs';
@@ -115,6 +115,29 @@ async function firstSnapshot(cluster, isControl) {
   await cluster.start(1);
 }
 
+/** A purge keeps the three newest snapshots, and then the power fails. The control syncs them first. */
+async function purgedSnapshot(cluster, isControl, { ids = [1], snapshots = 3, purges = true } = {}) {
+  const disks = ids.map((id) => imageDisk(cluster.folderOf(id), 'ext4'));
+  const snapshotsOf = (id) => globSync(cluster.fileOf(id, 'snapshot.*'));
+  cluster.moreSettings = ['snapCount=100'];
+  await cluster.boot();
+  await cluster.add(10);
+  for (const id of ids) syncDisk(cluster, id);
+  const wanted = snapshots + Math.max(...ids.map((id) => snapshotsOf(id).length));
+  await until(
+    'the snapshots',
+    () => cluster.add(10).then(() => ids.every((id) => snapshotsOf(id).length >= wanted)),
+    1,
+  );
+  if (purges) await Promise.all(ids.map((id) => cluster.purge(id)));
+  if (isControl) execFileSync('sync', ids.flatMap(snapshotsOf));
+  // ext4 commits the deletions within five seconds.
+  await sleep(6_000);
+  await Promise.all(ids.map((id) => cluster.nodes[id].stop()));
+  for (const disk of disks) disk.losePower();
+  await cluster.start(...ids);
+}
+
 /** The write fails slowly, so that the follower applies transactions that still wait for its log. */
 async function failedWrite(cluster) {
   await cluster.boot();
@@ -165,6 +188,10 @@ await runCases(
     ...withControl('unsynced-tail', unsyncedTail),
     ...withControl('old-epoch', oldEpoch),
     ...withControl('first-snapshot', firstSnapshot),
+    ...withControl('purge', purgedSnapshot),
+    'purge-none': caseOf((cluster) => purgedSnapshot(cluster, false, { purges: false })),
+    'purge-two': caseOf((cluster) => purgedSnapshot(cluster, false, { snapshots: 2 })),
+    'purge-all': caseOf((cluster) => purgedSnapshot(cluster, false, { ids: [1, 2, 3] })),
     'failed-write': caseOf(failedWrite),
     'slow-sync': caseOf(slowSync),
     'empty-log': caseOf(emptyLog),
