@@ -1,6 +1,7 @@
 // Kills real etcd nodes at chosen system calls. It needs strace, and root to mount their disks.
 //   unshare -m node scripts/compare/findings/etcd-kills.mjs EXECUTABLE [CASE...]
 import { execFileSync } from 'node:child_process';
+import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { boot, count, fileOf, killBefore, NODES, put, putOnce, startNode } from './etcd-cluster.mjs';
 import { imageDisk, runCases, start, until } from './processes.mjs';
@@ -8,7 +9,7 @@ import { imageDisk, runCases, start, until } from './processes.mjs';
 const LOG = 'wal/0000000000000000-0000000000000000.wal';
 const succeeds = (promise) => promise.then(() => true).catch(() => false);
 const killed = (server) => until('the kill', () => server.hasEnded, 5);
-const panicOf = ({ log }) => /^panic: (.*)/m.exec(log)?.[1];
+const panicOf = ({ log }) => /^(?:panic|fatal error): (.*)/m.exec(log)?.[1];
 
 /** A put may be lost in an election, so a node gets a second one. */
 async function fateOf(server, node) {
@@ -62,6 +63,16 @@ async function firstBoot(folder, { victims = NODES, before = 'write' }) {
   return [serving < NODES.length, `${running} nodes run, and ${serving} take a put`];
 }
 
+/** A new database begins with one write of four pages. No real kill can be aimed into it, so a size limit cuts it. */
+async function shortDatabase(folder, pages) {
+  await killed(startNode(folder, 3, [], ['prlimit', `--fsize=${pages * 4_096}`]));
+  const { size } = statSync(fileOf(folder, 3, 'snap/db'));
+  const [, , server] = NODES.map((node) => startNode(folder, node));
+  await until('n3 to serve or end', () => server.hasEnded || putOnce(3, 'first'));
+  const fate = server.hasEnded ? `ends with "${panicOf(server)}"` : 'takes a put';
+  return [server.hasEnded, `with a database of ${size} bytes, n3 ${fate}`];
+}
+
 const recovered = (options) => (folder) => recoveredLog(folder, options);
 const booted = (options) => (folder) => firstBoot(folder, options);
 
@@ -78,6 +89,8 @@ await runCases(
     boot: booted({}),
     'boot-control': booted({ before: 'fdatasync' }),
     'boot-two': booted({ victims: [1, 2] }),
+    'short-db': (folder) => shortDatabase(folder, 2),
+    'short-db-control': (folder) => shortDatabase(folder, 4),
   },
   process.argv.slice(3),
 );
