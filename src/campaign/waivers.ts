@@ -180,7 +180,9 @@ function circumstanceOf({ property, site, args }: Finding): string {
   if (property === 'INV-WORKLOAD') return String(args['circumstance'] ?? '');
   if (property !== 'INV-RECOVERS') return '';
   const printed = String(args['printed'] ?? '').replace(MASK, '0');
-  if (levelOf(printed) === 'error') return `printing ${kindOfLine(printed)}`;
+  // The reason why a service cannot start often has no level, as with `perror` or the cause of a Java exception.
+  const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
+  if (isReason || levelOf(printed) === 'error') return `printing ${kindOfLine(printed)}`;
   return /no-(progress|final-read)$|^nodes converge$/.test(site) ? 'without a printed error' : '';
 }
 

@@ -28,6 +28,22 @@ function crashOf(binary: string, words: string) {
   return failureOf(defineSystem({ root, services: { db }, faults: [], durationMs: 300, requireWork: false }));
 }
 
+it('one reason why a service stays down hides no other, unless its entry names none', async () => {
+  const failureWith = async (reason: string) => {
+    const script = `if [ -e started ]; then echo "${reason}"; exit 1; fi; : > started; sleep 1000`;
+    const services = { db: { command: ['bash', '-c', script], tools: ['sleep'] } };
+    const limits = { bootMs: 100, durationMs: 500, timeoutMs: 5_000, requireWork: false };
+    return failureOf(defineSystem({ root, services, faults: ['process.crash'], ...limits }));
+  };
+  const known = await failureWith('Caused by: java.io.IOException: epoch 1 is too old');
+  const same = await failureWith('Caused by: java.io.IOException: epoch 4 is too old');
+  const other = await failureWith('no snapshot was found');
+  const { circumstance: _, ...earlier } = known.key;
+  expect(known.key.signature).toBe('INV-RECOVERS @ service-stays-down');
+  expect([waives(known.key, same), waives(known.key, other), waives(earlier, other)]).toEqual([true, false, true]);
+  expect(other.row).not.toBe(known.row);
+});
+
 describe('a crash is known by its function', () => {
   it('so that one segmentation fault hides no other, unless its entry names no function', async () => {
     const known = await crashOf('first', 'print_statistics');
