@@ -18,7 +18,8 @@ const FIXTURES = join(import.meta.dirname, '../../fixtures/linux/storage');
 const BROKEN = /fails: (BAD|an acknowledged \w+ is lost)/;
 /** With the runs that the search derives from them, these are fewer than 40 runs. */
 const SEEDS = 20;
-const timeout = 1_800_000;
+/** A whole sweep of RocksDB takes about 20 CPU minutes, and shares the cores with other tests. */
+const timeout = sweep(1_800_000, 7_200_000);
 
 const search = (definition: Parameters<typeof defineSystem>[0], seeds: number) =>
   explore(defineSystem(definition), { seeds, shrinkRuns: 0, reports: false });
