@@ -217,9 +217,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
   ];
   const changing = routes.filter(({ changedData }) => changedData).map(({ route }) => route);
   const unnamed =
-    exercised.otherChanges > 0
-      ? 'changed, but by no route that could be told apart'
-      : 'no route was seen to change any';
+    exercised.otherChanges > 0 ? 'changed, but it is not known by which route' : 'no route was seen to change any';
   const data = [
     ...(routes.length === 0 ? [] : [changing.length > 0 ? `changed by ${some(changing)}` : unnamed]),
     ...servers.map(serverText),
