@@ -90,7 +90,8 @@ function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding)
   const inFunction = functionOf(finding);
   const detail = detailOf(finding);
   const circumstance = circumstanceOf(finding);
-  const { needs, conditions, formerCircumstance }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
+  const formerCircumstance = formerCircumstanceOf(finding);
+  const { needs, conditions }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
   const key = {
     scenario: plan.scenario,
     signature: (inFunction === '' ? exact : exact.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1').trim(),
@@ -105,7 +106,7 @@ function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding)
     exact,
     finding,
     ...(args['formerSite'] !== undefined && { former: failureSignature(property, `${args['formerSite']}`) }),
-    ...(formerCircumstance !== undefined && { formerCircumstance: `${formerCircumstance}` }),
+    ...(formerCircumstance !== undefined && { formerCircumstance }),
     ...(conditions !== undefined && { conditions: `${conditions}`.split('\n') }),
   };
 }
@@ -184,6 +185,12 @@ function circumstanceOf({ property, site, args }: Finding): string {
   const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
   if (isReason || levelOf(printed) === 'error') return `printing ${kindOfLine(printed)}`;
   return /no-(progress|final-read)$|^nodes converge$/.test(site) ? 'without a printed error' : '';
+}
+
+function formerCircumstanceOf(finding: Finding): string | undefined {
+  const { formerCircumstance, formerPrinted } = finding.args;
+  if (finding.property === 'INV-WORKLOAD') return formerCircumstance?.toString();
+  return formerPrinted === undefined ? undefined : circumstanceOf({ ...finding, args: { printed: formerPrinted } });
 }
 
 /** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */

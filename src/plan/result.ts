@@ -13,7 +13,8 @@ export interface Finding {
 const UNSHOWN_ARGS: readonly string[] = ['conditions', 'needs', 'formerCircumstance'];
 
 export function shownArgs(args: Finding['args']): [name: string, value: number | string][] {
-  return Object.entries(args).filter(([name]) => !('circumstance' in args && UNSHOWN_ARGS.includes(name)));
+  const unshown = 'circumstance' in args ? UNSHOWN_ARGS : ['formerPrinted'];
+  return Object.entries(args).filter(([name]) => !unshown.includes(name));
 }
 
 /** Why a run proved nothing. */

@@ -1,22 +1,16 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
 
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
-import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
-import { readableLine } from '../plan/log-line.ts';
 import type { Finding } from '../plan/result.ts';
-import { masked } from '../plan/secrets/masking.ts';
-import { cut } from '../report/explain/words.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import { USUAL_FAULTS } from '../system/definition/definition.ts';
-import type { Evidence } from '../system/run/evidence.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { Conditions } from './conditions.ts';
 
 const ACROSS_POWER_LOSS = 'across a power loss';
 const WITHOUT_RESTART = 'without a restart';
-const RECENT_LINES = 200;
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
 
@@ -104,18 +98,4 @@ export class Circumstances {
     const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };
     return { circumstance: 'across a restart', ...former, ...conditions };
   }
-}
-
-/** For a cluster that makes no progress: the error that its nodes have lately printed most often. */
-export function commonErrorOf(evidence: Evidence, nodes: readonly Machine[]): { printed?: string } {
-  const lines = nodes.flatMap(({ id }) => evidence.logs(id).slice(-RECENT_LINES).map(readableLine));
-  const byKind = Map.groupBy(
-    lines.filter((line) => levelOf(line) === 'error'),
-    kindOfLine,
-  );
-  const line = [...byKind.values()]
-    .sort((one, other) => one.length - other.length)
-    .at(-1)
-    ?.at(-1);
-  return line === undefined ? {} : { printed: cut(masked(line), 240) };
 }

@@ -1,9 +1,8 @@
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
-import { lastErrorIn } from '../system/explain/last-error.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
-import { commonErrorOf } from './circumstances.ts';
 import type { WorkloadClients } from './clients.ts';
+import { stallErrorOf } from './stall-errors.ts';
 
 interface Demanded {
   readonly nodes: readonly Machine[];
@@ -51,9 +50,9 @@ export class Demands {
     clients?.check();
     if (engine.running) this.checkAdapter?.(anyClientWillDo);
     if (!engine.running || mayBeUnavailable) return;
-    const node = nodes.find(({ name }) => name === args['on']);
-    const printed = node === undefined ? commonErrorOf(evidence, nodes).printed : lastErrorIn(evidence.logs(node.id));
-    engine.report('INV-RECOVERS', site, { ...args, ...(printed && { printed }) });
+    const logs = nodes.map(({ id }) => evidence.logs(id));
+    const own = logs[nodes.findIndex(({ name }) => name === args['on'])];
+    engine.report('INV-RECOVERS', site, { ...args, ...stallErrorOf(site, logs, own) });
   }
 
   /** Returns false if the time is over while the run goes on. */

@@ -30,7 +30,7 @@ function crashOf(binary: string, words: string) {
 
 it('one reason why a service stays down hides no other, unless its entry names none', async () => {
   const failureWith = async (reason: string) => {
-    const script = `if [ -e started ]; then echo "${reason}"; exit 1; fi; : > started; sleep 1000`;
+    const script = `if [ -e started ]; then echo "${reason}"; exit 1; fi; : > started; echo 'error: old'; sleep 1000`;
     const services = { db: { command: ['bash', '-c', script], tools: ['sleep'] } };
     const limits = { bootMs: 100, durationMs: 500, timeoutMs: 5_000, requireWork: false };
     return failureOf(defineSystem({ root, services, faults: ['process.crash'], ...limits }));
@@ -42,6 +42,9 @@ it('one reason why a service stays down hides no other, unless its entry names n
   expect(known.key.signature).toBe('INV-RECOVERS @ service-stays-down');
   expect([waives(known.key, same), waives(known.key, other), waives(earlier, other)]).toEqual([true, false, true]);
   expect(other.row).not.toBe(known.row);
+  expect(other.key.circumstance).toBe('printing no snapshot was found');
+  // Earlier versions took the error of the first start.
+  expect(waives({ ...other.key, circumstance: 'printing error old' }, other)).toBe(true);
 });
 
 describe('a crash is known by its function', () => {

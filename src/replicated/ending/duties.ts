@@ -21,8 +21,9 @@ function forEach(nodes: readonly Machine[], outcomeOf: (node: Machine) => Outcom
 export function stateDuty(cluster: Nodes, states: NodeStates): Duty {
   const nodes = cluster.members.quorumGroup;
   let committed: number | undefined;
+  const dueNodes = (): Machine[] => nodes.filter((node) => cluster.excuseOf(node) === undefined);
   const disagreement = (): string => {
-    const due = nodes.filter((node) => cluster.excuseOf(node) === undefined);
+    const due = dueNodes();
     if (due.every(({ name }) => states.current.has(name))) committed ??= states.committed;
     return states.disagreement(due, committed ?? -1);
   };
@@ -32,7 +33,10 @@ export function stateDuty(cluster: Nodes, states: NodeStates): Duty {
     isMet: () => disagreement() === '',
     attempt(open) {
       const pending = disagreement();
-      return forEach(open, () => (pending === '' ? 'proved' : { site: READY.converge, args: { pending } }));
+      if (pending === '') return forEach(open, () => 'proved');
+      const behind = dueNodes().filter((node) => states.disagreement([node], committed ?? -1) !== '');
+      const args = { pending, ...(behind.length === 1 && { on: behind[0]!.name }) };
+      return forEach(open, () => ({ site: READY.converge, args }));
     },
   };
 }

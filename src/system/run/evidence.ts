@@ -8,6 +8,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { keyValueModel } from '../check.ts';
 import type { NodeState } from '../definition/cluster.ts';
 import type { Definition, Fail, Outcome, World } from '../definition/definition.ts';
+import { lastErrorIn } from '../explain/last-error.ts';
 import { noteAnomaly } from '../explain/notes.ts';
 import { sightingsOf } from '../faults/sightings.ts';
 import { Exposure } from './exposure.ts';
@@ -30,6 +31,8 @@ export class Evidence {
   onPrint?: (host: number, line: string) => void;
   private readonly engine: Engine;
   private readonly lines: string[][] = [];
+  /** By host and by the number of starts of its programs: the place of the first line that followed. */
+  private readonly firstLines: Map<number, number>[] = [];
   private readonly shown = new Map<Attempt<unknown>, Operation<unknown, unknown>>();
   private sequence = 0;
 
@@ -37,14 +40,25 @@ export class Evidence {
     this.engine = engine;
   }
 
-  print(host: number, line: string): void {
-    (this.lines[host] ??= []).push(line);
+  print(host: number, line: string, starts = 0): void {
+    const count = (this.lines[host] ??= []).push(line);
+    const firstLines = (this.firstLines[host] ??= new Map());
+    if (!firstLines.has(starts)) firstLines.set(starts, count - 1);
     sightingsOf(this.engine)?.line(host, line);
     this.onPrint?.(host, line);
   }
 
   logs(host: number): string[] {
     return [...(this.lines[host] ?? [])];
+  }
+
+  /** Why a service is not at work. Its latest start may not have failed yet, so the one before counts too, but no older one. */
+  complaintOf(host: number): { printed?: string; formerPrinted?: string } {
+    const log = this.logs(host);
+    const printed = lastErrorIn(log.slice([...(this.firstLines[host]?.values() ?? [])].at(-2)));
+    // Earlier versions looked at older starts too, and users have accepted failures by that.
+    const formerPrinted = lastErrorIn(log);
+    return { ...(printed && { printed }), ...(formerPrinted && formerPrinted !== printed && { formerPrinted }) };
   }
 
   invoke(host: number, input: unknown): (output: unknown) => void {

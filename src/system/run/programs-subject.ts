@@ -241,7 +241,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   print(host: number, line: string): void {
-    this.evidence.print(host, line);
+    const starts = this.installations[host]?.units.reduce((sum, { lives }) => sum + lives, 0);
+    this.evidence.print(host, line, starts);
     if (host < this.servers.length && this.deaths === undefined) this.crashes.printed(host, line, this.kernels[host]);
   }
 

@@ -21,7 +21,6 @@ import type { StartupRun } from '../boot/startup.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition/definition.ts';
 import { partsOf } from '../definition/hosts.ts';
 import { DATA_ZONE } from '../definition/storage-faults.ts';
-import { lastErrorIn } from '../explain/last-error.ts';
 import { LAST_RESTART } from '../explain/notes.ts';
 import type { CrashPoints } from '../faults/crash-points/crash-points.ts';
 import { type Baseline, endOf } from '../planner/draw.ts';
@@ -385,8 +384,7 @@ export abstract class UserSubject implements Subject, Judging {
   /** For a finding: what the first of these services that is not at work has printed. */
   protected complaintOf(hosts: readonly number[]): { printed?: string } {
     const host = hosts.find((each) => this.servers.includes(each) && this.pending([each]) !== '');
-    const printed = host === undefined ? undefined : lastErrorIn(this.evidence.logs(host));
-    return printed === undefined ? {} : { printed };
+    return host === undefined ? {} : this.evidence.complaintOf(host);
   }
 
   /** Looks often at first, so that short work is measured well, and not at all while nothing happens. */

@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
+import { shownArgs } from '../../src/plan/result.ts';
+
+const [PEER, DISK] = ['ERROR peer is gone', 'ERROR disk is full'];
+
+/** The node `behind` never reaches the commit number of the other. */
+async function failureWith(ofBehind: string[], ofHealthy: string[]) {
+  const node = (lines: string[]) => (host: Host, context: { print(line: string): void }) => ({
+    id: host.id,
+    onStart() {
+      for (const line of lines) context.print(line);
+    },
+  });
+  const services = { behind: node(ofBehind), healthy: node(ofHealthy) };
+  const system = await systemOf(defineProtocol({ services, state: ({ id }) => ({ commit_number: id }), faults: [] }));
+  return failuresOf(system, (await runSeed(system, 1, false)).result)[0]!;
+}
+
+it.each([
+  [[], [PEER], 'without a printed error'],
+  [[PEER], [PEER], 'without a printed error'],
+  [[DISK, PEER, PEER], [PEER], `printing ${DISK}`],
+])('a node that stays behind after %j, beside one that printed %j, fails %s', async (own, other, circumstance) => {
+  const failure = await failureWith(own, other);
+  expect(failure.key.circumstance).toBe(circumstance);
+  expect(failure.finding.args['on']).toBe('behind');
+  expect(shownArgs(failure.finding.args).join()).not.toContain(PEER);
+  // Earlier versions stored this circumstance.
+  expect(waives({ ...failure.key, circumstance: `printing ${PEER}` }, failure)).toBe(true);
+  expect(waives({ ...failure.key, circumstance: 'printing ERROR other' }, failure)).toBe(false);
+});
