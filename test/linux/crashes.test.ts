@@ -5,7 +5,9 @@ import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, explore, replay, type World } from '../../src/library/node.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { searchOf } from '../campaign/searches.ts';
+import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { userProject } from '../support/user-project.ts';
 import { compiled } from './kit.ts';
 
 const root = compiled({ cases: ['cases.c'] });
@@ -153,6 +155,18 @@ describe('after a disk error', () => {
     const { exercised } = await explore(afterError('echo panic: cannot save; exit 2'), { seeds: 2 });
     expect(exercised.lines).toContain('Excused crashes: 2 after a disk error');
     expect(exercised.lines).toContain('  2 after a disk error: panic: cannot save');
+  });
+
+  it('a campaign saves one run that shows such a crash', () => {
+    const script =
+      'sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo panic: cannot save ../wal; exit 2; }; sleep 999';
+    const definition = { services: { db: { command: ['sh', '-c', script] } }, faults: [], strikes, requireWork: false };
+    const config = `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`;
+    const folder = userProject({ 'firedrill.config.js': config });
+    const found = firedrillIn(folder, 'fuzz', '--seeds', '2', '--jobs', '1', '--json');
+    const bundle = 'reports/excused/panic-cannot-save-wal.json';
+    expect([found.code, JSON.parse(found.out).excusedBundles], found.err).toEqual([0, [bundle]]);
+    expect(firedrillIn(folder, 'replay', bundle, '--logs').out).toMatch(/disk\.full.*panic: cannot save.*reproduced/s);
   });
 });
 

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   type BundleContent,
   bundleOf,
@@ -11,8 +12,16 @@ import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
 import type { RunRow } from '../../campaign/store/rows.ts';
+import { kindOfLine } from '../../plan/line-kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { workMark } from '../../plan/work-marks.ts';
+
+const EXCUSED_LINE = workMark('excused-line', '');
+/** Lines with random words would otherwise give a bundle for every run. */
+const EXCUSED_BUNDLES_MAX = 100;
+const NAME_LENGTH_MAX = 100;
 
 /**
  * A bundle for the first failure of each signature, written as soon as one is seen, so that an interrupted campaign has
@@ -22,6 +31,8 @@ export class FuzzBundles {
   private readonly reports: string;
   private readonly versions: Versions;
   private readonly seen: Set<string>;
+  /** The bundles of the first runs in which each kind of line was excused. */
+  readonly excused: string[] = [];
   /** Why the folder took none; null while it does. */
   problem: string | null;
 
@@ -34,6 +45,7 @@ export class FuzzBundles {
 
   /** Hears of every stored run. */
   heard({ verdict, expected, signature }: RunRow, { result }: PoolRun): void {
+    if (verdict === 'passed') this.keepExcused(result);
     if (verdict !== 'failed' || expected || this.seen.has(signature)) return;
     this.seen.add(signature);
     this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
@@ -61,6 +73,18 @@ export class FuzzBundles {
   planOf({ scenario, variant, seed, planHash, planJson }: RunRow): string | null {
     const path = planPath(this.reports, { scenario, variant, seed }, planHash);
     return this.write(path, () => writePlan(path, JSON.parse(planJson) as RunPlan));
+  }
+
+  /** These have a folder of their own, because `replay` takes the newest bundle in `runs`, which should be a failure. */
+  private keepExcused(result: RunResult): void {
+    for (const [mark] of result.reached) {
+      if (!mark.startsWith(EXCUSED_LINE) || this.excused.length >= EXCUSED_BUNDLES_MAX) continue;
+      const words = kindOfLine(mark.slice(mark.indexOf(': '))) || 'no message';
+      const name = words.toLowerCase().replaceAll(' ', '-').slice(0, NAME_LENGTH_MAX);
+      const path = join(this.reports, 'excused', `${name}.json`);
+      if (this.excused.includes(path)) continue;
+      if (this.write(path, () => writeBundle(path, bundleOf(result, this.versions)))) this.excused.push(path);
+    }
   }
 
   private write(path: string, write: (path: string) => void): string | null {

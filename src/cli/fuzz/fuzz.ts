@@ -187,6 +187,7 @@ async function runAndReport(
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
       exercised: exercised.result(),
+      excusedBundles: bundles.excused,
       ...(races && { races }),
       firstRunErrors: systemOf(record.spec.system).firstRun?.errors ?? [],
       nothingTested:

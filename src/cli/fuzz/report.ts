@@ -52,6 +52,8 @@ export interface FuzzReport {
   readonly summary: CampaignSummary;
   readonly features: number;
   readonly exercised?: Exercised;
+  /** Bundles of passed runs of this session in which a crash was excused. Absent if there are none. */
+  readonly excusedBundles?: readonly string[];
   /** Present if the search for races has run in this session. */
   readonly races?: RaceSearch;
   /** The errors of the system's run without faults. */
@@ -72,7 +74,9 @@ export interface FuzzReport {
 
 /** What a report is made from beside the store. */
 export interface ReportParts
-  extends Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'races' | 'firstRunErrors' | 'nothingTested'>> {
+  extends Partial<
+    Pick<FuzzReport, 'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested'>
+  > {
   readonly record: CampaignRecord;
   readonly db: string;
   readonly state: 'finished' | 'interrupted';
@@ -89,7 +93,7 @@ export interface ReportParts
 }
 
 export function fuzzReport(parts: ReportParts): FuzzReport {
-  const { record, summary, session, problems, exercised, races, firstRunErrors = [] } = parts;
+  const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
   const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
   const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
   const { campaignSeed: _, firstRun: _shownApart, ...spec } = record.spec;
@@ -101,6 +105,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     summary,
     features: parts.features,
     ...(exercised && { exercised }),
+    ...(excusedBundles.length > 0 && { excusedBundles }),
     ...(races && { races }),
     firstRunErrors,
     nothingTested,

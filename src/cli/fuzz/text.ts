@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { covers } from '../../campaign/signature.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
@@ -21,6 +22,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...totalsLines(report, paint),
     ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
     ...(report.exercised?.lines ?? []).map(plainText),
+    ...excusedBundleLines(report).map(plainText),
     ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
     ...sizeLines(report, paint),
     sessionLine(report),
@@ -32,6 +34,11 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...report.problems.map((problem) => paint.bad(problem)),
     '',
   ].join('\n');
+}
+
+function excusedBundleLines({ excusedBundles: [first] = [] }: FuzzReport): string[] {
+  if (first === undefined) return [];
+  return [`  ${dirname(first)} has bundles that are named after these lines, for firedrill replay FILE --logs`];
 }
 
 function commitLines({ campaign: { project } }: FuzzReport): string[] {
