@@ -1,4 +1,4 @@
-// Repeats failures of NATS JetStream on three real servers. The cases `purge` and `deadlock` mount disks, which needs root.
+// Repeats failures of NATS JetStream on three real servers. The cases `purge`, `nearly-full` and `deadlock` mount disks, which needs root.
 //   unshare -m node scripts/compare/findings/nats.mjs EXECUTABLE [CASE...]
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -32,12 +32,13 @@ async function publish(count, node) {
   for (let sent = 0; sent < count; sent++) await ask('log', 'acknowledged', node);
 }
 
-function startNode(folder, node) {
+function startNode(folder, node, limit = '') {
   const routes = NODES.map((each) => `"nats://127.0.0.1:2622${each}"`);
   const settings = `
     server_name: n${node}
     listen: "127.0.0.1:2422${node}"
-    jetstream { store_dir: "${folder}/n${node}"${SYNCS} }
+    http: "127.0.0.1:2822${node}"
+    jetstream { store_dir: "${folder}/n${node}"${SYNCS}${limit} }
     cluster { name: real, listen: "127.0.0.1:2622${node}", routes: [${routes}] }`;
   writeFileSync(`${folder}/n${node}.conf`, settings);
   return start([executable, '--config', `${folder}/n${node}.conf`]);
@@ -128,6 +129,36 @@ function countMissing(folder, values) {
   return values.filter((value) => !bytes.includes(value)).length;
 }
 
+/** In 2.15.3, a server takes its limit of storage from the room at its start, and drops Raft entries while it is above that limit. */
+async function startOnNearlyFullDisk(folder, { freesFirst = false, limit = '' }) {
+  const disks = NODES.map((node) => smallDisk(`${folder}/n${node}`));
+  const servers = NODES.map((node) => startNode(folder, node, limit));
+  const { leader, followers } = await createStream();
+  const [node] = followers;
+  const disk = disks[node - 1];
+  for (let sent = 0; sent < 50; sent++) await ask('log', 'x'.repeat(20_000), leader);
+  await sleep(2_000);
+  await servers[node - 1].stop('SIGTERM');
+  disk.fill({ leftBytes: 200_000 });
+  if (freesFirst) disk.free();
+  const server = startNode(folder, node, limit);
+  await until('the start', () => server.log.includes('Server is ready'));
+  if (!freesFirst) disk.free();
+  await publish(10, leader);
+  await sleep(60_000);
+  const monitor = (path) => fetch(`http://127.0.0.1:2822${node}/${path}`);
+  const stored = async () => (await (await monitor('jsz')).json()).messages;
+  const [messages, { status }] = [await stored(), await monitor('healthz')];
+  const errors = server.log.match(/\[(ERR|FTL)\]/g)?.length ?? 0;
+  await server.stop('SIGTERM');
+  startNode(folder, node, limit);
+  await until('all messages after another restart', async () => (await stored()) >= 70);
+  return [
+    messages < 70,
+    `the follower has ${messages} of 70 messages, logs ${errors} errors, and /healthz answers ${status}`,
+  ];
+}
+
 /** In 2.9.10, a follower whose last entry has another term than the leader's keeps that entry. */
 async function oldLeaderReturns(folder, { writesAlone }) {
   const servers = NODES.map((node) => startNode(folder, node));
@@ -171,6 +202,9 @@ await runCases(
     purge: (folder) => powerLossAfterPurge(folder, {}),
     'purge-xfs': (folder) => powerLossAfterPurge(folder, { fileSystem: 'xfs' }),
     'purge-control': (folder) => powerLossAfterPurge(folder, { syncs: true }),
+    'nearly-full': (folder) => startOnNearlyFullDisk(folder, {}),
+    'nearly-full-control': (folder) => startOnNearlyFullDisk(folder, { freesFirst: true }),
+    'nearly-full-with-limit': (folder) => startOnNearlyFullDisk(folder, { limit: ', max_file_store: 3MB' }),
     'old-leader': (folder) => oldLeaderReturns(folder, { writesAlone: true }),
     'old-leader-control': (folder) => oldLeaderReturns(folder, { writesAlone: false }),
     deadlock: (folder) => fullFollower(folder, { fills: true }),

@@ -1,7 +1,7 @@
 // What the scripts beside this file share. They start real servers on loopback, and use nothing of the simulation.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -47,12 +47,13 @@ export function smallDisk(folder) {
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4m,mode=700', 'tmpfs', folder]);
   cleanups.push(() => execFileSync('umount', [folder]));
   return {
-    fill() {
+    fill({ leftBytes = 0 } = {}) {
       try {
         writeFileSync(filler, Buffer.alloc(5 << 20));
       } catch (error) {
         if (error.code !== 'ENOSPC') throw error;
       }
+      truncateSync(filler, statSync(filler).size - leftBytes);
     },
     free: () => rmSync(filler),
   };
