@@ -18,6 +18,7 @@ export interface FuzzProgressState {
   readonly inconclusive: number;
   /** Those of this session. */
   readonly crashPoints?: CrashPointCount | undefined;
+  readonly isResumed?: boolean;
   readonly signatures: readonly SignatureRow[];
   /** -1: not known yet. */
   readonly secondsLeft: number;
@@ -115,6 +116,7 @@ export class FuzzMeter {
       curve: thinned(this.features),
       inconclusive: this.inconclusive,
       crashPoints: this.crashPoints.result(),
+      isResumed: this.before.runs > 0,
       signatures: this.triage.signatures(),
       secondsLeft: this.total < 0 ? Math.max(0, (this.endsMs - nowMs) / 1_000) : left,
     };

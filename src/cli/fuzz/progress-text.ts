@@ -14,7 +14,7 @@ export function progressLine(state: FuzzProgressState): string {
     `${state.runs}${state.total < 0 ? '' : `/${state.total}`} runs`,
     ...speedParts(state),
     ...(state.features > 0 ? [`${state.features} features`] : []),
-    ...(state.crashPoints ? [triedText(state.crashPoints)] : []),
+    ...crashPointTexts(state),
     `${state.inconclusive} inconclusive`,
     failures === 0 ? '0 failures' : `${failures} failures by ${state.signatures.length} signatures, ${fresh} new`,
     leftText(state),
@@ -31,7 +31,7 @@ export function progressLines(state: FuzzProgressState): string[] {
     `fuzzing ${bar}${runs}${total < 0 ? ' runs' : `/${total}`}${left === '' ? '' : `, ${left}`}`,
     `  ${speedParts(state).join(', ')}`,
     ...(features === 0 ? [] : [`  coverage ${features} features ${sparkline(curve)}`]),
-    ...(state.crashPoints ? [`  ${triedText(state.crashPoints)}`] : []),
+    ...crashPointTexts(state).map((text) => `  ${text}`),
     `  ${inconclusive} inconclusive, failures: ${signatures.length === 0 ? 'none' : ''}`,
     ...signatures
       .slice(0, SIGNATURES_MAX)
@@ -70,4 +70,8 @@ const BARS = '▁▂▃▄▅▆▇█';
 export function sparkline(values: readonly number[]): string {
   const top = Math.max(1, ...values);
   return values.map((value) => BARS[Math.min(BARS.length - 1, Math.floor((value / top) * BARS.length))]!).join('');
+}
+
+function crashPointTexts({ crashPoints, isResumed }: FuzzProgressState): string[] {
+  return crashPoints === undefined ? [] : [`${triedText(crashPoints)}${isResumed ? ' in this session' : ''}`];
 }
