@@ -1,5 +1,5 @@
 // Three real nodes of ZooKeeper for zookeeper.mjs. They have the settings of its sample configuration.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import client from '../../../test/fixtures/linux/zookeeper/adapter.mjs';
 import { start, until } from './processes.mjs';
 
@@ -67,6 +67,16 @@ export class Cluster {
     await until('the purge', () => tool.hasEnded);
   }
 
+  /** Makes a voter an observer, or removes it, as `reconfig` in `zkCli.sh` does. */
+  async takeVote(id, removes) {
+    const observer = `server.${id}=${addressOf(id)}:2888:3888:observer;${addressOf(id)}:2181`;
+    const change = removes ? ['-remove', `${id}`] : ['-add', observer];
+    const main = 'org.apache.zookeeper.ZooKeeperMain';
+    const tool = start([...JAVA, '-cp', this.classPath, main, '-server', addressOf(2), 'reconfig', ...change]);
+    await until('the change of members', () => tool.hasEnded);
+    if (!tool.log.includes('Committed new configuration')) throw new Error(tool.log.slice(-500));
+  }
+
   prints(id, pattern) {
     return until(`node ${id} to print ${pattern}`, () => this.nodes[id].hasEnded || pattern.test(this.nodes[id].log));
   }
@@ -86,6 +96,16 @@ export class Cluster {
   async tamper(id, call, file, how) {
     const filter = ['-P', this.fileOf(id, file), '-e', `trace=${call}`, '-e', `inject=${call}:${how}`];
     const tracer = start(['strace', '-f', ...filter, '-p', `${this.nodes[id].pid}`]);
+    await until('strace', () => tracer.log.includes('attached'));
+    return tracer;
+  }
+
+  /** Stands for a slow network: the leader's threads for its peers get what they have read only after this time. */
+  async delayAnswers(leader, ms) {
+    const tasks = `/proc/${this.nodes[leader].pid}/task`;
+    const isForPeer = (id) => readFileSync(`${tasks}/${id}/comm`, 'utf8').startsWith('LearnerHandler');
+    const threads = readdirSync(tasks).filter(isForPeer);
+    const tracer = start(['strace', '-e', 'trace=read', '-e', `inject=read:delay_exit=${ms}ms`, '-p', threads.join()]);
     await until('strace', () => tracer.log.includes('attached'));
     return tracer;
   }

@@ -1,5 +1,5 @@
 // Repeats findings on three real nodes of ZooKeeper. It needs strace, and root to mount their disks.
-// The class path needs a logger, such as slf4j-simple.
+// The class path needs a logger, such as slf4j-simple. The cases with voters also need commons-cli.
 //   unshare -m node scripts/compare/findings/zookeeper.mjs CLASSPATH [CASE...]
 import { execFileSync, spawnSync } from 'node:child_process';
 import { globSync, rmSync } from 'node:fs';
@@ -93,14 +93,14 @@ async function unsyncedTail(cluster, isControl) {
 }
 
 /** A follower that has missed an election is killed while it catches up. The control kills it one step later. */
-async function oldEpoch(cluster, isControl) {
+async function oldEpoch(cluster, isControl, call = 'openat') {
   await cluster.boot();
   await cluster.add(10, 3);
   await cluster.stop(3, 2);
   await cluster.start(2);
   await cluster.add(10);
   cluster.launch(3);
-  await cluster.tamper(3, isControl ? 'fsync' : 'openat', 'currentEpoch.tmp', 'signal=KILL');
+  await cluster.tamper(3, isControl ? 'fsync' : call, 'currentEpoch.tmp', 'signal=KILL');
   await killed(cluster, 3);
   await cluster.start(3);
 }
@@ -171,6 +171,27 @@ async function emptyLog(cluster) {
   await cluster.start(3);
 }
 
+/** Voters leave one by one, and clients write while the last of them does. */
+async function fewerVoters(folder, { leaving = [3, 1], writes = true, delayMs = 60, removes = false }) {
+  const cluster = new Cluster(folder, classPath);
+  cluster.moreSettings = ['reconfigEnabled=true', 'standaloneEnabled=false', 'skipACL=yes'];
+  await cluster.boot();
+  for (const id of leaving.slice(0, -1)) await cluster.takeVote(id, removes);
+  const tracer = delayMs > 0 ? await cluster.delayAnswers(2, delayMs) : undefined;
+  const load = setInterval(() => writes && cluster.add(1), 20);
+  await cluster.takeVote(leaving.at(-1), removes).finally(() => clearInterval(load));
+  await tracer?.stop('SIGTERM');
+  await sleep(60_000);
+  const countOfTen = async () => (await cluster.add(10)).filter(({ status }) => status === 'fulfilled').length;
+  const later = await countOfTen();
+  await cluster.stop(2);
+  await cluster.start(2);
+  return [
+    later === 0,
+    `${later} of 10 writes succeed a minute later, and ${await countOfTen()} after a restart of the leader`,
+  ];
+}
+
 const caseOf = (steps, isControl) => async (folder) => {
   const cluster = new Cluster(folder, classPath);
   await steps(cluster, isControl);
@@ -187,11 +208,17 @@ await runCases(
     ...withControl('unsynced-log', unsyncedLog),
     ...withControl('unsynced-tail', unsyncedTail),
     ...withControl('old-epoch', oldEpoch),
+    'empty-epoch': caseOf((cluster) => oldEpoch(cluster, false, 'write')),
     ...withControl('first-snapshot', firstSnapshot),
     ...withControl('purge', purgedSnapshot),
     'purge-none': caseOf((cluster) => purgedSnapshot(cluster, false, { purges: false })),
     'purge-two': caseOf((cluster) => purgedSnapshot(cluster, false, { snapshots: 2 })),
     'purge-all': caseOf((cluster) => purgedSnapshot(cluster, false, { ids: [1, 2, 3] })),
+    'one-voter': (folder) => fewerVoters(folder, {}),
+    'one-voter-control': (folder) => fewerVoters(folder, { writes: false }),
+    'one-voter-fast': (folder) => fewerVoters(folder, { delayMs: 0 }),
+    'one-voter-by-removal': (folder) => fewerVoters(folder, { removes: true }),
+    'two-voters': (folder) => fewerVoters(folder, { leaving: [3] }),
     'failed-write': caseOf(failedWrite),
     'slow-sync': caseOf(slowSync),
     'empty-log': caseOf(emptyLog),
