@@ -174,7 +174,7 @@ async function emptyLog(cluster) {
 /** Voters leave one by one, and clients write while the last of them does. */
 async function fewerVoters(folder, { leaving = [3, 1], writes = true, delayMs = 60, removes = false }) {
   const cluster = new Cluster(folder, classPath);
-  cluster.moreSettings = ['reconfigEnabled=true', 'standaloneEnabled=false', 'skipACL=yes'];
+  cluster.moreSettings = ['reconfigEnabled=true', 'standaloneEnabled=false', 'skipACL=yes', 'maxClientCnxns=0'];
   await cluster.boot();
   for (const id of leaving.slice(0, -1)) await cluster.takeVote(id, removes);
   const tracer = delayMs > 0 ? await cluster.delayAnswers(2, delayMs) : undefined;
