@@ -1,7 +1,7 @@
 // Repeats failures of NATS JetStream on three real servers. The cases `purge`, `nearly-full` and `deadlock` mount disks, which needs root.
 //   unshare -m node scripts/compare/findings/nats.mjs EXECUTABLE [CASE...]
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageDisk, runCases, smallDisk, start, until } from './processes.mjs';
@@ -27,6 +27,8 @@ async function request(subject, content = {}, node = 1) {
 }
 
 const ask = (subject, content, node) => until(`an answer to ${subject}`, () => request(subject, content, node));
+const monitor = (node, path) => fetch(`http://127.0.0.1:2822${node}/${path}`);
+const storedOn = async (node) => (await (await monitor(node, 'jsz')).json()).messages;
 
 async function publish(count, node) {
   for (let sent = 0; sent < count; sent++) await ask('log', 'acknowledged', node);
@@ -146,16 +148,44 @@ async function startOnNearlyFullDisk(folder, { freesFirst = false, limit = '' })
   if (!freesFirst) disk.free();
   await publish(10, leader);
   await sleep(60_000);
-  const monitor = (path) => fetch(`http://127.0.0.1:2822${node}/${path}`);
-  const stored = async () => (await (await monitor('jsz')).json()).messages;
-  const [messages, { status }] = [await stored(), await monitor('healthz')];
+  const [messages, { status }] = [await storedOn(node), await monitor(node, 'healthz')];
   const errors = server.log.match(/\[(ERR|FTL)\]/g)?.length ?? 0;
   await server.stop('SIGTERM');
   startNode(folder, node, limit);
-  await until('all messages after another restart', async () => (await stored()) >= 70);
+  await until('all messages after another restart', async () => (await storedOn(node)) >= 70);
   return [
     messages < 70,
     `the follower has ${messages} of 70 messages, logs ${errors} errors, and /healthz answers ${status}`,
+  ];
+}
+
+/**
+ * In 2.15.3, a block that ends in zeros matches the stored checksum of an empty block. No real power loss can be aimed into
+ * the write-back that leaves such a file, so this changes the unsynced file by hand.
+ */
+async function zeroedBlock(folder, { keepsSize = true, signal = 'SIGTERM' }) {
+  const servers = NODES.map((node) => startNode(folder, node));
+  const { cluster } = await ask('$JS.API.STREAM.CREATE.log', { ...STREAM, subjects: ['log', 'other'] });
+  const node = NODES.find((each) => `n${each}` !== cluster.leader);
+  await sleep(2_000);
+  // A clean stop writes the index of the empty stream.
+  await servers[node - 1].stop(signal);
+  const server = startNode(folder, node);
+  await publish(10, node);
+  await until('the follower to catch up', async () => (await storedOn(node)) === 10);
+  await sleep(1_000);
+  await server.stop();
+  for (const block of globSync(`${folder}/n${node}/jetstream/$G/streams/log/msgs/*.blk`))
+    writeFileSync(block, Buffer.alloc(keepsSize ? statSync(block).size : 0));
+  startNode(folder, node);
+  await publish(10, node);
+  await sleep(3_000);
+  await ask('$JS.API.STREAM.LEADER.STEPDOWN.log', { placement: { preferred: `n${node}` } });
+  await until('its election', async () => (await request('$JS.API.STREAM.INFO.log')).cluster.leader === `n${node}`);
+  const { message } = await request('$JS.API.STREAM.MSG.GET.log', { seq: 1, next_by_subj: 'log' });
+  return [
+    message.seq !== 1,
+    `the node has ${await storedOn(node)} of 20 messages, and a read by subject begins at ${message.seq}`,
   ];
 }
 
@@ -205,6 +235,9 @@ await runCases(
     'nearly-full': (folder) => startOnNearlyFullDisk(folder, {}),
     'nearly-full-control': (folder) => startOnNearlyFullDisk(folder, { freesFirst: true }),
     'nearly-full-with-limit': (folder) => startOnNearlyFullDisk(folder, { limit: ', max_file_store: 3MB' }),
+    zeros: (folder) => zeroedBlock(folder, {}),
+    'zeros-without-index': (folder) => zeroedBlock(folder, { signal: 'SIGKILL' }),
+    'zeros-control': (folder) => zeroedBlock(folder, { keepsSize: false }),
     'old-leader': (folder) => oldLeaderReturns(folder, { writesAlone: true }),
     'old-leader-control': (folder) => oldLeaderReturns(folder, { writesAlone: false }),
     deadlock: (folder) => fullFollower(folder, { fills: true }),
