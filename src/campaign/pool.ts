@@ -58,7 +58,11 @@ export class Pool {
   }
 
   /** Returns the runs in the order of their plans, whatever `jobs` is. From now on, Ctrl-C ends this process and its workers. */
-  async run(plans: readonly RunPlan[], endsAtMs?: number): Promise<PoolRun[]> {
+  async run(
+    plans: readonly RunPlan[],
+    endsAtMs?: number,
+    heard?: (run: PoolRun, index: number) => void,
+  ): Promise<PoolRun[]> {
     const { coverage = false, filesOf, stopAt, onRun } = this.options;
     this.release ??= killOnSignals(this.workers);
     const order = orderOf(plans);
@@ -67,6 +71,7 @@ export class Pool {
       .sort(([, one], [, other]) => order(one, other))
       .map(async ([index, plan]) => {
         runs[index] = await this.runOne(plan, { coverage, filesOf: filesOf?.(plan), stopAt: stopAt?.(plan), endsAtMs });
+        heard?.(runs[index], index);
         onRun?.(runs[index]);
       });
     await Promise.all(running);
@@ -135,10 +140,14 @@ function guessedLengthUs({ mttrUs, batching }: RunPlan): number {
 }
 
 /** One call of a pool of its own. */
-export async function runPool(plans: readonly RunPlan[], options: PoolOptions): Promise<PoolRun[]> {
+export async function runPool(
+  plans: readonly RunPlan[],
+  options: PoolOptions,
+  heard?: (run: PoolRun, index: number) => void,
+): Promise<PoolRun[]> {
   const pool = new Pool(options);
   try {
-    return await pool.run(plans);
+    return await pool.run(plans, undefined, heard);
   } finally {
     pool.close();
   }
@@ -171,16 +180,12 @@ function lostResult(plan: RunPlan, reason: 'crashed' | 'hung', pending: string):
 
 /** A Ctrl-C must not leave workers computing; a handler for the signal replaces Node's own end of the process. */
 function killOnSignals(workers: readonly Worker[]): () => void {
-  const end = (signal: NodeJS.Signals): void => {
+  const kill = (): void => {
     for (const worker of workers) worker.kill();
-    process.exit(signal === 'SIGINT' ? 130 : 143);
   };
-  process.on('SIGINT', end);
-  process.on('SIGTERM', end);
-  return () => {
-    process.off('SIGINT', end);
-    process.off('SIGTERM', end);
-  };
+  const end = (signal: NodeJS.Signals): void => process.exit(signal === 'SIGINT' ? 130 : 143);
+  process.on('SIGINT', end).on('SIGTERM', end).on('exit', kill);
+  return () => void process.off('SIGINT', end).off('SIGTERM', end).off('exit', kill);
 }
 
 /** A worker sends only the message of an error, which usually ends with its own remedy. */

@@ -34,6 +34,7 @@ import {
 } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
+import { InterruptedFailures } from '../interrupted-failures.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -74,23 +75,26 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   const scenarios = new Set(jobs.map(({ plan }) => plan.scenario));
   const isBrief = scenarios.size > TABLE_SCENARIOS_MAX && options.table !== true && !options.json;
   const progress = await progressOn(out, options.json, isBrief ? SUMMARY_PROGRESS_LINES : undefined);
+  const failures = new InterruptedFailures(out, options.reports, engine.versions);
   let runs: PoolRun[];
   let described: Described[];
   let divergences: Divergence[] | null = null;
+  let course: string | null;
   try {
-    runs = await runJobs(jobs, 'running', options, engine, progress);
+    runs = await runJobs(jobs, 'running', options, engine, progress, failures);
     if (options.checkDeterminism) {
       // Backwards and in new processes: nothing may depend on what ran before, or where.
       const again = await runJobs([...jobs].reverse(), 'running again', options, engine, progress);
       divergences = await findDivergences(runs, again.reverse(), engine);
     }
     described = await describe(runs, options, engine);
+    course = await courseText(runs, options, engine, columnsOf(out));
   } finally {
+    failures.release();
     progress.end();
   }
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
-  const course = await courseText(runs, options, engine, columnsOf(out));
   // The name of an incident does not say which system ran, and neither does the table.
   const isUnclear = addedSystems().length > 0 || options.scenarios.some((name) => INCIDENTS.has(name));
   if (course === null && !options.json && isUnclear) {
@@ -197,6 +201,7 @@ async function runJobs(
   options: RunCommandOptions,
   engine: Engine,
   progress: Progress,
+  failures?: InterruptedFailures,
 ): Promise<PoolRun[]> {
   let done = 0;
   progress.show({ label, total: jobs.length, done, latest: '' });
@@ -211,6 +216,9 @@ async function runJobs(
         const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
         progress.show({ label, total: jobs.length, done, latest });
       },
+    },
+    ({ result }, index) => {
+      if (result.verdict === 'failed' && !isExpected(result, jobs[index]!.expectation)) failures?.add(result);
     },
   );
 }
