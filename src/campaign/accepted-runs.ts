@@ -8,12 +8,27 @@ import { failuresOf, type KeyedFailure, type Waiver } from './waivers.ts';
 
 /** The waiver of a stored run all of whose failures are accepted. This also counts the run's failures in `accepted`. */
 export function waiverOfRow(accepted: Accepted, row: RunRow): Waiver | undefined {
-  if (accepted.waivers.length === 0 || row.verdict !== 'failed' || row.expected || row.planJson === '')
-    return undefined;
+  const failures = accepted.waivers.length === 0 ? [] : failuresOfRow(row);
+  return failures.length > 0 && accepted.sift(failures).length === 0 ? accepted.waiverOf(failures[0]!) : undefined;
+}
+
+/** The failures of a stored run that its scenario does not declare. */
+function failuresOfRow(row: RunRow): KeyedFailure[] {
+  if (row.verdict !== 'failed' || row.expected || row.planJson === '') return [];
   const plan = JSON.parse(row.planJson) as RunPlan;
   const { findings } = JSON.parse(row.detail) as { findings: Finding[] };
-  const failures = failuresOf(systemOf(plan.system), { plan, property: row.property, findings });
-  return failures.length > 0 && accepted.sift(failures).length === 0 ? accepted.waiverOf(failures[0]!) : undefined;
+  return failuresOf(systemOf(plan.system), { plan, property: row.property, findings });
+}
+
+/** A resumed search must learn the same from a run again, although the file of accepted failures may have changed. */
+export function withAcceptance(row: RunRow, accepted: Accepted): RunRow {
+  if (accepted.waivers.length === 0 || !accepted.coversAll(failuresOfRow(row))) return row;
+  return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true }) };
+}
+
+/** Whether all failures of a stored run were accepted when it ran. */
+export function wasAccepted({ verdict, detail }: RunRow): boolean {
+  return verdict === 'failed' && JSON.parse(detail).wasAccepted === true;
 }
 
 /** A run goes by the name of its first failure. If that one is waived and a later one is not, the later one comes first. */

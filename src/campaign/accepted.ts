@@ -42,6 +42,11 @@ export class Accepted {
     return this.waivers.find((waiver) => !hasExpired(waiver, this.today) && waives(waiver, failure));
   }
 
+  /** Whether these are the failures of a failed run, and all of them are accepted. */
+  coversAll(failures: readonly KeyedFailure[]): boolean {
+    return failures.length > 0 && failures.every((failure) => this.waiverOf(failure) !== undefined);
+  }
+
   /** Counts the failures of one run, and returns those that are not accepted. */
   sift<Failure extends KeyedFailure>(failures: readonly Failure[]): Failure[] {
     for (const waiver of this.waivers) {

@@ -1,4 +1,5 @@
 import { isLost } from '../plan/result.ts';
+import type { MarkedRun } from '../plan/tried.ts';
 import { isWorkMark } from '../plan/work-marks.ts';
 import { derivedName, NONDETERMINISM } from './run-row.ts';
 import { type CampaignStore, FIRST_INDEX } from './store/campaign-store.ts';
@@ -54,6 +55,8 @@ export interface CampaignSummary {
   /** Failures, lost and nondeterministic runs among those. */
   readonly failedLeftOut: number;
   readonly passed: number;
+  /** The passed runs that seeds gave. Derived runs are no independent samples. */
+  readonly passedSeeds: number;
   readonly failed: number;
   readonly inconclusive: number;
   /** Failed runs all of whose failures are accepted. */
@@ -84,7 +87,7 @@ export function summarise(
   comparedTo: number,
   storedTo: number,
   isAccepted: (row: RunRow) => boolean,
-  onRun: (row: RunRow) => void,
+  onRun: (row: RunRow & MarkedRun) => void,
 ): CampaignSummary {
   const unrestricted = store.campaign(id)?.spec.unrestricted === true;
   const sum = new Sum(unrestricted ? BARS_UNRESTRICTED : BARS);
@@ -97,7 +100,7 @@ export function summarise(
       const row = isAccepted(stored) ? { ...stored, expected: true } : stored;
       if (row !== stored && row.index < comparedTo) accepted++;
       if (isUnexpected(row) && !firstUnexpected.has(row.signature)) firstUnexpected.set(row.signature, row.index);
-      if (row.index < comparedTo) onRun(row);
+      if (row.index < comparedTo) onRun({ ...row, isAccepted: row !== stored });
       if (row.index < comparedTo) sum.add(row);
       else {
         leftOut++;
@@ -122,6 +125,7 @@ class Sum {
   private readonly nondeterministic: OddRun[] = [];
   private runs = 0;
   private derived = 0;
+  private passedSeeds = 0;
   private unexpected = 0;
   private events = 0;
   private virtualUs = 0;
@@ -133,6 +137,7 @@ class Sum {
   add(row: RunRow): void {
     this.runs++;
     if (derivedName(row) !== undefined) this.derived++;
+    else if (row.verdict === 'passed') this.passedSeeds++;
     count(this.byVerdict, row.verdict);
     if (row.reason !== '') count(this.byReason, row.reason);
     for (const [mark] of row.reached) if (!isWorkMark(mark)) count(this.marks, mark);
@@ -152,6 +157,7 @@ class Sum {
       runs: this.runs,
       derived: this.derived,
       passed: this.byVerdict.get('passed') ?? 0,
+      passedSeeds: this.passedSeeds,
       failed: this.byVerdict.get('failed') ?? 0,
       inconclusive: this.byVerdict.get('inconclusive') ?? 0,
       unexpected: this.unexpected,

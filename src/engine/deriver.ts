@@ -8,6 +8,8 @@ export interface Outcome {
   readonly reason: string;
   readonly property: string;
   readonly reached: RunResult['reached'];
+  /** All of its failures were accepted when it ran. `countsAsTried` says what that means for its faults. */
+  readonly isAccepted?: boolean | undefined;
   /** Needed only where the run has rewritten its plan. */
   readonly plan?: RunPlan;
 }

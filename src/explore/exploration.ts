@@ -9,7 +9,7 @@ import { CampaignOrder, type Slot } from '../campaign/order.ts';
 import { deriversOf } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
 import { Search } from '../campaign/search/search.ts';
-import { keyText } from '../campaign/waivers.ts';
+import { failuresOf, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { configOf } from '../engine/systems/defined.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
@@ -206,7 +206,9 @@ class Exploration {
     const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
       if (isOver()) return;
       const result = await this.resultOf(plan, ofWorker);
-      search.report(slot, result);
+      const isAccepted = result.verdict === 'failed' && this.accepted.coversAll(failuresOf(system, result));
+      search.report(slot, { ...result, isAccepted });
+      tally.add(result, slot.derived?.kind, isAccepted);
       await this.hear(slot, result);
       if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
       const bySeeds = ((seeds - tally.runs) * (this.elapsedMs - fromMs)) / tally.runs;
@@ -237,7 +239,6 @@ class Exploration {
 
   private async hear({ seed, derived }: Slot, result: RunResult): Promise<void> {
     const { tally, budget } = this;
-    tally.add(result, derived?.kind);
     const source = derived ? { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.runs - 1}` } : { seed };
     if (result.verdict === 'failed') await this.findings.add(result, source, this.all);
     await this.hearSignals();

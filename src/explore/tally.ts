@@ -30,7 +30,7 @@ export class Tally {
   }
 
   /** `kind` is given for a derived run. */
-  add(result: RunResult, kind: string | undefined): void {
+  add(result: RunResult, kind: string | undefined, isAccepted: boolean): void {
     if (kind === undefined) this.runs++;
     else this.derived++;
     // The verdict of a retry replaces that of its vacuous seed.
@@ -38,7 +38,7 @@ export class Tally {
     if (kind === undefined || kind === RETRY) this.addVerdict(result);
     this.events += result.events;
     this.hash.update(result.traceHash);
-    this.exercised.add(result);
+    this.exercised.add({ ...result, isAccepted });
     this.uses.addMarked(result.reached);
     for (const [mark, count] of result.reached) {
       if (mark === FAULT_EPISODE) this.episodes += count;

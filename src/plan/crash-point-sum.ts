@@ -1,5 +1,6 @@
 /** How many of the crash points that runs have reached they have also tried. */
-import { isSecondFault, type MarkedRun, POINT_FAULTS, pairOf, partsOfKey, pointsOf } from './crash-points.ts';
+import { isSecondFault, POINT_FAULTS, pairOf, partsOfKey, pointsOf } from './crash-points.ts';
+import type { MarkedRun } from './tried.ts';
 
 /** A crash point is the site of a file call together with one fault. Only sites that some run reached are counted. */
 export interface CrashPointCount {

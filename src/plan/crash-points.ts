@@ -3,6 +3,7 @@
  * Runs report both in their marks, so that the search and all reports count the same.
  */
 import type { FaultPlan } from './plan.ts';
+import { countsAsTried, type MarkedRun } from './tried.ts';
 import { workMark } from './work-marks.ts';
 
 /** The faults of crash points, with their words. */
@@ -65,30 +66,27 @@ export interface PointsOfRun {
   readonly sites: ReadonlyMap<string, string>;
   /** How often the run passed each crash point. */
   readonly passed: ReadonlyMap<string, number>;
-  /** How often it hit each one, in all and in each circumstance. The hits of an inconclusive run were not checked. */
+  /** How often it hit each one, in all and in each circumstance. */
+  readonly hit: ReadonlyMap<string, number>;
+  /** The same, but empty if nothing has checked what those hits did. */
   readonly tried: ReadonlyMap<string, number>;
-}
-
-export interface MarkedRun {
-  readonly reached: Iterable<readonly [string, number]>;
-  readonly verdict?: string;
 }
 
 const SITE = workMark('site', '');
 const PASSED = workMark('point', '');
 const TRIED = workMark('tried', '');
 
-export function pointsOf({ reached, verdict }: MarkedRun): PointsOfRun {
+export function pointsOf(run: MarkedRun): PointsOfRun {
   const sites = new Map<string, string>();
   const passed = new Map<string, number>();
-  const tried = new Map<string, number>();
-  for (const [mark, count] of reached) {
+  const hit = new Map<string, number>();
+  for (const [mark, count] of run.reached) {
     if (mark.startsWith(PASSED)) passed.set(mark.slice(PASSED.length), count);
-    else if (mark.startsWith(TRIED) && verdict !== 'inconclusive') tried.set(mark.slice(TRIED.length), count);
+    else if (mark.startsWith(TRIED)) hit.set(mark.slice(TRIED.length), count);
     else if (mark.startsWith(SITE)) {
       const idEnd = mark.indexOf(' ', SITE.length);
       sites.set(mark.slice(SITE.length, idEnd), mark.slice(idEnd + 1));
     }
   }
-  return { sites, passed, tried };
+  return { sites, passed, hit, tried: hit.size > 0 && countsAsTried(run) ? hit : new Map() };
 }

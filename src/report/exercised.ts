@@ -1,8 +1,8 @@
 /** What runs have exercised, from the counts in their marks. */
 
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
-import type { MarkedRun } from '../plan/crash-points.ts';
 import { readBackIn } from '../plan/read-back.ts';
+import { countsAsTried, type MarkedRun } from '../plan/tried.ts';
 import { type Counted, isWorkMark, workMark } from '../plan/work-marks.ts';
 import { crashPointLines } from './crash-points.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
@@ -12,6 +12,8 @@ export const OTHER_ROUTES = 'other routes';
 /** The status class of a request to which the service sent no answer. */
 export const NO_ANSWER = 'none';
 const ROUTES_MAX = 200;
+/** The marks that count only in a run which has tried its faults. */
+const OF_OVERLAPS = [workMark('overlap', ''), workMark('total', 'actions'), workMark('total', 'disturbed actions')];
 
 /** A method and a path, with `:id` for the parts that look generated. */
 interface ExercisedRoute {
@@ -74,6 +76,8 @@ export interface Exercised {
   readonly crashPoints?: CrashPointCount;
   /** The different pairs of a cluster's activity and a fault on a role that have met, and the actions that met any. */
   readonly overlaps?: { readonly pairs: number; readonly actions: number; readonly disturbedActions: number };
+  /** The runs that ended in an accepted failure before their data was read back. Absent if there was none. */
+  readonly cutShort?: number;
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -88,16 +92,20 @@ export class ExerciseSum {
   private readonly readBack = new ReadBackSum();
   private readonly points = new CrashPointSum();
   private runs = 0;
+  private cutShort = 0;
   private operations = 0;
 
   add(run: Run): this {
     const { reached, acknowledged } = run;
     this.points.add(run);
     this.runs++;
-    this.readBack.add(readBackIn(reached));
+    const isTried = countsAsTried(run);
+    if (run.isAccepted && !isTried) this.cutShort++;
+    if (run.verdict !== 'inconclusive') this.readBack.add(readBackIn(reached));
     this.operations += acknowledged;
     for (const [mark, count] of reached) {
       if (!isWorkMark(mark) && !mark.startsWith('fault:')) continue;
+      if (!isTried && OF_OVERLAPS.some((start) => mark.startsWith(start))) continue;
       const [, head, route] = /^(work:request \w+ |work:changed )(.*)/s.exec(mark) ?? [];
       if (route !== undefined && this.routes.size < ROUTES_MAX) this.routes.add(route);
       const name = route === undefined || this.routes.has(route) ? mark : head + OTHER_ROUTES;
@@ -125,6 +133,7 @@ export class ExerciseSum {
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       ...this.readBack.result(),
       ...(crashPoints && { crashPoints }),
+      ...(this.cutShort > 0 && { cutShort: this.cutShort }),
       runs: this.runs,
       isCounted: total('runs') > 0,
       routes: this.routeList(),
@@ -233,6 +242,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...readBackLines(exercised),
     ...overlapLines(exercised),
     ...crashPointLines(exercised.crashPoints, most),
+    ...cutShortLines(exercised),
     ...excusedLines(exercised),
   ];
 }
@@ -241,6 +251,12 @@ export function excusedLines(exercised: Pick<Exercised, 'excusedCrashes' | 'excu
   const counts = Object.entries(exercised.excusedCrashes ?? {}).map(([reason, count]) => `${count} ${reason}`);
   const lines = (exercised.excusedLines ?? []).map(({ count, reason, line }) => `  ${count} ${reason}: ${line}`);
   return counts.length === 0 ? [] : [`Excused crashes: ${counts.join(', ')}`, ...lines];
+}
+
+function cutShortLines({ cutShort, runs }: Pick<Exercised, 'cutShort' | 'runs'>): string[] {
+  if (cutShort === undefined) return [];
+  const what = `${cutShort} of ${countText(runs, 'run')} ended in an accepted failure before the last checks`;
+  return [`Cut short: ${what}, so no crash point, overlap or member counts as tried in them`];
 }
 
 function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {

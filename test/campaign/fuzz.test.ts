@@ -117,7 +117,7 @@ describe('firedrill fuzz', () => {
       exitCode: 0,
       campaign: { state: 'finished', strategy: 'portfolio', seedFrom: 1, seedTo: 300, engine: 'local', jobs: 1 },
       summary: { runs: 371, derived: 71, passed: 371, failed: 0, leftOut: 0 },
-      bound: { runs: 371, text: '0 of 371 failed, so with 95 % confidence fewer than 3 in 371 such runs fail' },
+      bound: { runs: 300, text: expect.stringContaining('with 95 % confidence fewer than 3 in 300 such runs fail') },
       signatures: [],
     });
     expect(report.subject).toContain('not the shipped binary');

@@ -66,6 +66,7 @@ const summary: CampaignSummary = {
   leftOut: 0,
   failedLeftOut: 0,
   passed: 996,
+  passedSeeds: 996,
   failed: 0,
   inconclusive: 4,
   unexpected: 0,
@@ -116,7 +117,7 @@ describe('the report of a campaign', () => {
       'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
       'inconclusive: 1 vacuous = 0.1 % of at most 0.5 %; 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model',
-      '0 of 999 failed, so with 95 % confidence fewer than 3 in 999 such runs fail',
+      '0 of 996 failed, so with 95 % confidence fewer than 3 in 996 such runs fail (only seeds with a verdict count)',
       'median run: 25180 events, 90 acknowledged operations, 5 faults that took effect',
       'the median of acknowledged is 90, it should be at least 100',
       'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of simulated time a second',
@@ -129,8 +130,8 @@ describe('the report of a campaign', () => {
   it('bounds nothing where something failed, and counts only runs with a verdict', () => {
     expect(fuzzReport(with_({ failed: 1, unexpected: 1 })).bound).toBeNull();
     expect(fuzzReport(with_({ failedLeftOut: 1, leftOut: 3 })).bound).toBeNull();
-    expect(fuzzReport(with_({ runs: 0 })).bound).toBeNull();
-    expect(fuzzReport(with_({ byReason: { hung: 10 } })).bound).toMatchObject({ runs: 990, probabilityMax: 3 / 990 });
+    expect(fuzzReport(with_({ runs: 0, passedSeeds: 0 })).bound).toBeNull();
+    expect(fuzzReport(with_({ passedSeeds: 990 })).bound).toMatchObject({ runs: 990, probabilityMax: 3 / 990 });
   });
 
   it.each([

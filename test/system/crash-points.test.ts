@@ -10,6 +10,7 @@ import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
 import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import { crashPointLines } from '../../src/report/crash-points.ts';
+import { ExerciseSum } from '../../src/report/exercised.ts';
 import { mixString } from '../../src/sim/mix.ts';
 import { stream } from '../../src/sim/random.ts';
 import { plainName } from '../../src/system/code/callers.ts';
@@ -213,6 +214,32 @@ describe('the table', () => {
       return aim;
     });
     expect(aims).toEqual(['a power-after', 'a power-after', 'a kill']);
+  });
+
+  it('returns to the hits of a run that an accepted failure has cut short, with fewer hits', async () => {
+    const system = await saver({});
+    const table = system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!;
+    const lesson = { verdict: 'failed', reason: '', property: 'INV-NO-EXCEPTION', plan: () => system.draw(1) };
+    const hitsOf = (name: string) => table.derive(name, (label) => stream(1, label))?.faults.at(-1)?.params['hits'];
+    const all = [...reached, ['work:tried a power-after', 9]] as const;
+    table.learn({ ...lesson, derived: undefined, reached: all, isAccepted: true });
+    expect(hitsOf('crash-1')).toBeGreaterThan(5);
+    table.learn({ ...lesson, derived: 'crash-1', reached: all, isAccepted: true });
+    expect(hitsOf('crash-2')).toBe(5);
+    table.learn({ ...lesson, derived: 'crash-2', reached: all });
+    expect(hitsOf('crash-3')).toBeUndefined();
+  });
+
+  it.each([
+    ['an accepted failure', { verdict: 'failed', isAccepted: true }, [], 0],
+    ['an accepted failure after the last reads', { verdict: 'failed', isAccepted: true }, ['3 of 3'], 1],
+    ['a failure that is not accepted', { verdict: 'failed' }, [], 1],
+    ['a pass in which no member was read back', { verdict: 'passed' }, ['0 of 3'], 0],
+  ])('counts the hits and overlaps of %s', (_, ending, counts, tried) => {
+    const readBack = counts.map((count) => [`work:total read back ${count}`, 1] as const);
+    const marks = [...reached, ...readBack, ['work:overlap election process.crash leader', 1] as const];
+    const { crashPoints, overlaps } = new ExerciseSum().add({ ...ending, reached: marks, acknowledged: 1 }).result();
+    expect([crashPoints?.tried, overlaps?.pairs ?? 0]).toEqual([tried, tried]);
   });
 
   it('is reported with what is left, and a policy can demand a share', () => {

@@ -48,6 +48,8 @@ export interface GatedSystem {
   readonly id: string;
   readonly runs: number;
   readonly faultsFired: number;
+  /** Those of them that count as tried. By default all do. */
+  readonly faultsTried?: number;
   /** Whether the policy generates plans for it. */
   readonly isDrawn: boolean;
   /** Why it does no work; '' when it does some. */

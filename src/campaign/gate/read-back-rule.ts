@@ -12,12 +12,13 @@ interface Reason {
 export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
   if (wanted === undefined) return [];
   const rule = 'not-read-back';
-  const passed = runs.filter(({ verdict, readBack }) => verdict === 'passed' && readBack !== undefined);
-  if (passed.length === 0)
+  // A run may come to its end and have an accepted failure.
+  const ended = runs.filter(({ verdict, readBack }) => verdict !== 'inconclusive' && readBack !== undefined);
+  if (ended.length === 0)
     return [
       { rule, text: 'the policy has read_back, but no run of a system with a workload has passed', replay: null },
     ];
-  const short = passed.flatMap((run) => {
+  const short = ended.flatMap((run) => {
     const { members, excused } = run.readBack!;
     const unread = excused.filter(
       ({ item, excuse }) => item === 'data' && !isNoMember(excuse) && !wanted.except.includes(excuse),
@@ -27,7 +28,7 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
   if (short.length === 0) return [];
   const { run, unread } = short[0]!;
   const facts = [
-    `${short.length} of ${passed.length} passed runs did not read back from ${wanted.members} members`,
+    `${short.length} of ${ended.length} ${ended.every(({ verdict }) => verdict === 'passed') ? 'passed' : 'finished'} runs did not read back from ${wanted.members} members`,
     `${run.scenario} seed ${run.seed} ${readBackText(run.readBack!)}`,
     ...unread.map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
   ];

@@ -171,16 +171,17 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures 
   });
 }
 
-/** A run ends at its first failure, so a waived run shows little. Derived runs seek failures out, and are left out here. */
+/** A run ends at its first failure, so a waived run shows little. Derived runs count, but must not make up for waived seeds. */
 function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   if (evidence.systems?.every(({ id }) => isBuiltIn(id))) return [];
   const waivers = waiversOf(policy, evidence);
-  const judged = evidence.runs.filter(
-    (run) => run.derived === undefined && (run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected)),
-  );
-  const check = (what: string, runs: readonly GateRun[]): GateReason[] => {
-    const waived = runs.filter((run) => isWaived(waivers, run));
-    if (waived.length <= policy.waived_max * runs.length) return [];
+  const judged = evidence.runs.filter((run) => run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected));
+  const waivedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isWaived(waivers, run));
+  const check = (what: string, all: readonly GateRun[]): GateReason[] => {
+    const seeds = all.filter(({ derived }) => derived === undefined);
+    const runs = [seeds, all].find((each) => waivedOf(each).length > policy.waived_max * each.length);
+    if (runs === undefined) return [];
+    const waived = waivedOf(runs);
     const share = `${waived.length} of ${runCount(runs.length)} of ${what} ended in an accepted failure`;
     const limit = `which may hide others; the limit (waived_max) is ${percent(policy.waived_max)}`;
     return [reason('too-many-waived', `${share}, ${limit}`, waived[0]!.again)];

@@ -10,6 +10,9 @@ export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEviden
   // One system's faults say nothing about another. A scenario needs none of its own, because its incident may be a release.
   const calm =
     faults === 'none' ? [] : ran.filter(({ isDrawn, faultsFired }) => isCalm || (isDrawn && faultsFired === 0));
+  const unchecked = ran.filter(
+    ({ isDrawn, faultsFired, faultsTried }) => isDrawn && faultsFired > 0 && faultsTried === 0,
+  );
   return [
     ...systems.flatMap(({ id, noWork }) =>
       noWork === '' ? [] : [{ rule: 'no-work', text: `${id}: ${noWork}` } as const],
@@ -17,6 +20,9 @@ export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEviden
     ...calm.map(
       ({ id, runs }) =>
         ({ rule: 'no-fault', text: `no fault took effect in the ${runs} runs of ${id}; ${NO_FAULT}` }) as const,
+    ),
+    ...(faults === 'none' ? [] : unchecked).map(
+      ({ id }) => ({ rule: 'no-fault', text: `no run of ${id} got to its last checks after a fault` }) as const,
     ),
   ].map((reason) => ({ ...reason, replay: null }));
 }

@@ -112,7 +112,7 @@ export class Branching implements Deriver {
     this.depths.delete(derived);
     // A history is judged late, and one known bug may fail every run that gets to a rare place.
     const isWhole = verdict === 'passed' || property === 'INV-WORKLOAD';
-    const isCheap = pointsOf({ reached }).tried.size <= TRIED_MAX;
+    const isCheap = pointsOf({ reached }).hit.size <= TRIED_MAX;
     const stem = isWhole && isCheap && run.depth < DEPTH_MAX ? run : null;
     const met = reached
       // The end of an episode is no step of the system, and no fault starts after the last one.

@@ -56,9 +56,9 @@ export class Search {
   }
 
   /** Results may come in any order. */
-  report(slot: Slot, { verdict, reason, property, reached, plan }: Outcome): void {
-    if (this.derivers.length > 0)
-      this.unlearned.set(slot.index, { slot, outcome: { verdict, reason, property, reached, ...(plan && { plan }) } });
+  report(slot: Slot, { verdict, reason, property, reached, isAccepted, plan }: Outcome): void {
+    const outcome = { verdict, reason, property, reached, ...(isAccepted && { isAccepted }), ...(plan && { plan }) };
+    if (this.derivers.length > 0) this.unlearned.set(slot.index, { slot, outcome });
   }
 
   /** Lets the derivers learn from all results up to the first that is missing. No run may be asked for afterwards. */

@@ -266,6 +266,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       isOver: () => performance.now() >= endsMs || options.only === 'races' || system?.firstRun?.isFutile === true,
       signal: interrupt.signal,
       stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
+      accepted,
       onRun: (row, found) => {
         meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);

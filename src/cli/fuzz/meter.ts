@@ -1,3 +1,4 @@
+import { wasAccepted } from '../../campaign/accepted-runs.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../../campaign/store/rows.ts';
 import type { Triage } from '../../campaign/triage.ts';
@@ -75,8 +76,9 @@ export class FuzzMeter {
   }
 
   /** `derived` counts the runs that the search has added to the seeds so far. */
-  add({ events, virtualUs, verdict, reached }: RunRow, derived: number): void {
-    this.crashPoints.add({ reached, verdict });
+  add(row: RunRow, derived: number): void {
+    const { events, virtualUs, verdict, reached } = row;
+    this.crashPoints.add({ reached, verdict, isAccepted: wasAccepted(row) });
     this.derived = derived;
     this.runs++;
     this.events += events;

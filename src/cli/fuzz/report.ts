@@ -1,6 +1,5 @@
 import type { AcceptedCount } from '../../campaign/accepted.ts';
 import { type RareMark, rareMarks } from '../../campaign/rare-marks.ts';
-import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import type { CampaignRecord } from '../../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
@@ -129,17 +128,15 @@ function leavesPointsOpen({ record, exercised }: ReportParts): boolean {
   return record.spec.strategy === CRASH_POINTS && exercised?.crashPoints?.open.length !== 0;
 }
 
-const UNBOUND = ['crashed', 'hung', NONDETERMINISM, 'out-of-model'] as const;
-
-/** Lost and nondeterministic runs bound nothing, nor do those outside the model, which could not fail. */
-function boundOf({ runs, failed, unexpected, failedLeftOut, byReason }: CampaignSummary): Bound | null {
-  const judged = UNBOUND.reduce((left, reason) => left - (byReason[reason] ?? 0), runs);
+/** Only seeds with a verdict count. An inconclusive run could not fail, and a derived one depends on earlier runs. */
+function boundOf({ runs, passedSeeds: judged, failed, unexpected, failedLeftOut }: CampaignSummary): Bound | null {
   if (failed > 0 || unexpected > 0 || failedLeftOut > 0 || judged <= 0) return null;
   const text =
     judged <= 3
       ? `0 of ${judged} failed, and these are too few runs to estimate a failure rate`
       : `0 of ${judged} failed, so with 95 % confidence fewer than 3 in ${judged} such runs fail`;
-  return { runs: judged, probabilityMax: 3 / judged, text };
+  const counted = judged < runs ? ' (only seeds with a verdict count)' : '';
+  return { runs: judged, probabilityMax: 3 / judged, text: text + counted };
 }
 
 /** R31. Within the bars of R19 inconclusive runs are reported and exit 0. */

@@ -17,6 +17,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { readBackIn } from '../../plan/read-back.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { countsAsTried } from '../../plan/tried.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -93,7 +94,8 @@ export class GateLedger {
     this.counted = null;
   }
 
-  add(given: GatedRun): void {
+  /** Returns whether the run has failed, and only in accepted or waived ways. */
+  add(given: GatedRun): boolean {
     const gated = this.withFailures(given);
     const { result, run, wallMs } = gated;
     const { plan } = result;
@@ -101,9 +103,11 @@ export class GateLedger {
     if (result.verdict !== 'inconclusive') this.judged.add(plan.system);
     this.hashes.push(planHash(JSON.stringify(plan)));
     if (result.verdict === 'passed') this.notePass(result);
-    this.systems.add(result);
-    this.exercised.add(result);
-    for (const [mark] of result.reached) if (!isWorkMark(mark)) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
+    const isAccepted = !run.expected && isWaived(this.waivers, run);
+    this.systems.add(result, isAccepted);
+    this.exercised.add({ ...result, isAccepted });
+    const reached = isAccepted && !countsAsTried({ ...result, isAccepted }) ? [] : result.reached;
+    for (const [mark] of reached) if (!isWorkMark(mark)) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
     if (plan.variant === 'swarm') {
       this.sums.drawn++;
       for (const feature of result.coverage ?? []) this.features.add(feature);
@@ -124,6 +128,7 @@ export class GateLedger {
     if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
     this.assembly.add(row);
+    return isAccepted;
   }
 
   private notePass({ plan, restsOn = [] }: RunResult): void {

@@ -93,11 +93,11 @@ class DistinctRuns {
       this.seen.add(hash);
     }
     const gated = await runGated(this.pool, fresh, offset);
-    for (const each of gated) this.ledger.add(each);
-    for (const [at, { result }] of gated.entries()) {
-      const { plan, verdict, reason, property, reached } = result;
+    for (const [at, each] of gated.entries()) {
+      const isAccepted = this.ledger.add(each);
+      const { plan, verdict, reason, property, reached } = each.result;
       if (systemOf(plan.system).derivers)
-        this.outcomes.set(planHash(planText(fresh[at]!)), { plan, verdict, reason, property, reached });
+        this.outcomes.set(planHash(planText(fresh[at]!)), { plan, verdict, reason, property, reached, isAccepted });
     }
     return gated.map(({ result }) => result);
   }

@@ -71,8 +71,8 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
       for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
         const run = runOfRow(row, record, context);
         if (run.signature !== '') indexOf.set(run.id, row.index);
-        exercised.add(row);
         const waiver = waiverOfRow(accepted, row);
+        exercised.add({ ...row, isAccepted: waiver !== undefined });
         if (waiver !== undefined) notes.set(run.signature, waiverNote(waiver, 'accepted'));
         assembly.add(waiver === undefined ? run : { ...run, expected: true });
       }

@@ -1,6 +1,7 @@
 /** Counts over a whole search which faults have met which activities, and derives runs for the rarest pairs. */
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { countsAsTried } from '../../plan/tried.ts';
 import type { Stream } from '../../sim/random.ts';
 import { markOf, type Overlap } from './overlaps.ts';
 import type { Chooser } from './rounds.ts';
@@ -26,8 +27,8 @@ export class OverlapTable implements Deriver {
     return Number(seeds % SEEDS_BETWEEN === 0);
   }
 
-  learn({ reached }: Lesson): void {
-    for (const [mark] of reached) this.add(mark, 1);
+  learn(lesson: Lesson): void {
+    if (countsAsTried(lesson)) for (const [mark] of lesson.reached) this.add(mark, 1);
   }
 
   derive(_name: string, drawOf: (label: string) => Stream): RunPlan {

@@ -12,6 +12,8 @@ import type { CrashSeries } from './crash-series.ts';
 const MISSES_MAX = 2;
 /** A point that no run of so many campaigns has passed is no longer in the program. */
 const CAMPAIGNS_KEPT = 7;
+/** A sweep with a single hit would be part of a script. */
+const HITS_MIN = 2;
 const STEMS_KEPT = 32;
 /** A plan holds the table, so that must not grow without end. */
 const POINTS_MAX = 10_000;
@@ -85,12 +87,15 @@ export class CrashTable implements Deriver {
   /** By the names of the runs that are under way. */
   private readonly pending = new Map<string, Errand>();
   private turn = 0;
+  /** Many hits may bring an accepted failure about, which ends a run before anything checks them. Later runs make fewer. */
+  private hitsMax: number;
   private recent: readonly Stem[] = [];
 
   /** An exhaustive table goes on after the last seed, until no point is open. */
   constructor(plans: CrashPlans, series: readonly CrashSeries[], isExhaustive: boolean) {
     this.series = series;
     this.plans = plans;
+    this.hitsMax = plans.hitsMax;
     this.isExhaustive = isExhaustive;
   }
 
@@ -101,8 +106,8 @@ export class CrashTable implements Deriver {
   }
 
   learn(lesson: Lesson): void {
-    const { passed, tried } = pointsOf(lesson);
-    const hits = [...passed.keys()].reduce((sum, key) => sum + (tried.get(key) ?? 0), 0);
+    const { passed, hit, tried } = pointsOf(lesson);
+    const hits = [...passed.keys()].reduce((sum, key) => sum + (hit.get(key) ?? 0), 0);
     const stem = { plan: lesson.plan, passed, hits };
     for (const [key, passes] of passed) this.notePasses(key, passes, stem);
     for (const [key, count] of tried) {
@@ -115,7 +120,11 @@ export class CrashTable implements Deriver {
     const errand = this.pending.get(name);
     const aim = this.points.get(errand?.from ?? '');
     errand?.series?.learn(passed, errand.own.filter(([key]) => tried.has(key)).length >= YIELD_MIN);
-    if (aim?.isTriedNow === false) aim.misses++;
+    const isCutShort = errand !== undefined && lesson.isAccepted === true && tried.size < hit.size;
+    const mayDoBetter = isCutShort && hits > HITS_MIN && this.hitsMax > HITS_MIN;
+    if (aim?.isTriedNow === false && !mayDoBetter) aim.misses++;
+    if (isCutShort) this.hitsMax = Math.max(HITS_MIN, Math.min(hits, this.hitsMax) >> 1);
+    else if (errand !== undefined && tried.size > 0) this.hitsMax = Math.min(this.plans.hitsMax, this.hitsMax + 1);
     this.pending.delete(name);
     if (name === '' && passed.size > 0 && lesson.verdict !== 'failed')
       this.recent = [...this.recent, stem].slice(-RECENT_SEEDS);
@@ -133,7 +142,8 @@ export class CrashTable implements Deriver {
     const label = `points-${draw.int(0, 0x7fff_ffff).toString(36)}`;
     const crashTable = this.tableFor(errand, label);
     const sweep = { ...this.plans.sweepOfTable(plan, label, draw), ...errand.sweep };
-    return { ...plan, faults: [...plan.faults, sweep], crashTable };
+    const params = { ...sweep.params, hits: this.hitsMax };
+    return { ...plan, faults: [...plan.faults, { ...sweep, params }], crashTable };
   }
 
   memory(): Memory {

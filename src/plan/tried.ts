@@ -1,0 +1,21 @@
+/** The one rule by which searches, reports and policies count what a run has tried. */
+import { readBackIn } from './read-back.ts';
+
+export interface MarkedRun {
+  readonly reached: Iterable<readonly [string, number]>;
+  readonly verdict?: string;
+  /** The run has failed, and all of its failures are accepted or waived. */
+  readonly isAccepted?: boolean | undefined;
+}
+
+/**
+ * The crash points, overlaps and members of a run count only if its data was read back after them, or if they have led
+ * to a failure that is not accepted. A system without a workload reads its data back in the checks at the end of a run.
+ */
+export function countsAsTried({ reached, verdict, isAccepted = false }: MarkedRun): boolean {
+  if (verdict === 'inconclusive') return false;
+  if (verdict === 'failed' && !isAccepted) return true;
+  const readBack = readBackIn(reached);
+  if (readBack === undefined) return !isAccepted;
+  return readBack.proved > 0 || readBack.excused.some(({ excuse }) => excuse === 'no-data');
+}
