@@ -203,7 +203,10 @@ class Exploration {
     const search = new Search(order, (seed) => planOfSeed(system, seed), isReplay ? [] : deriversOf(system));
     const fromMs = this.elapsedMs;
     const isOver = (): boolean => this.mustStop || (tally.runs > 0 && this.elapsedMs >= timeMs);
+    const interrupt = new Promise((done) => this.watcher.signal?.addEventListener('abort', done));
     const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
+      if (this.jobs.count > 0 && this.hasComparedJobs && !isOver()) await Promise.race([ofWorker, interrupt]);
+      if (this.isInterrupted) return this.hearArrived(slot, ofWorker);
       if (isOver()) return;
       const result = await this.resultOf(plan, ofWorker);
       const isAccepted = result.verdict === 'failed' && this.accepted.coversAll(failuresOf(system, result));
@@ -224,6 +227,13 @@ class Exploration {
     };
     if (typeof count === 'number') jobs.start(Math.min(count, seeds), config);
     await runSearch(search, { width: () => jobs.count * RUNS_AHEAD || 1, run, isOver }).finally(() => jobs.stop());
+  }
+
+  /** After an interrupt, a failure that a worker has already returned counts, although its turn has not come. */
+  private async hearArrived(slot: Slot, ofWorker: Promise<RunResult | undefined>): Promise<void> {
+    const result = await Promise.race([ofWorker, undefined]);
+    if (result?.verdict !== 'failed' || !this.hasComparedJobs || this.jobs.count === 0) return;
+    if (this.all || this.findings.list.length === 0) await this.hear(slot, result);
   }
 
   /** A config may give the workers another system, as when a variable has changed. So their first run is also made here. */

@@ -20,6 +20,7 @@ import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import { searchFirst } from '../fuzz/races.ts';
+import { InterruptedFailures } from '../interrupted-failures.ts';
 import { reportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
@@ -87,7 +88,10 @@ export async function gate(
   }
   if (options.verify !== undefined) return verify(options.verify, options.json, out, engine);
   const found = { ...options, policy: options.policy || findPolicy(options) };
-  return judge(found, out, await prepare(found, engine, pages), surroundings);
+  const failures = new InterruptedFailures(out, options.out, engine.versions);
+  return judge(found, out, await prepare(found, engine, pages), surroundings, failures).finally(() =>
+    failures.release(),
+  );
 }
 
 /** It is looked for as the config is, and then beside the config. */
@@ -107,12 +111,13 @@ async function judge(
   out: CommandOutput,
   { context, inputs, accepted, builds, last }: Awaited<ReturnType<typeof prepare>>,
   surroundings: GateContext,
+  failures: InterruptedFailures,
 ): Promise<number> {
   const { engine } = context;
   const required = [...requiredGroups(inputs.policy, context.source), ...upgradeGroups(inputs.upgrade)];
   const startedMs = performance.now();
   const commit = options.commit ?? surroundings.commit.commit;
-  const ledger = new GateLedger(context, inputs);
+  const ledger = new GateLedger(context, inputs, failures);
   const { races, plans } = await searchRaces(inputs, out);
   const progress = await progressOn(out, options.json);
   const from = gateSeed(commit, SEEDS_ROOM);

@@ -22,6 +22,7 @@ import { isUserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.ts';
+import type { InterruptedFailures } from '../interrupted-failures.ts';
 import { ReportAssembly } from '../report/assemble.ts';
 import { againOf, type ReportContext } from '../report/context.ts';
 import { checksEndMs, explainBundled } from '../report/explained.ts';
@@ -73,9 +74,11 @@ export class GateLedger {
   private readonly bundled: Set<string>;
   private readonly beganMs = performance.now();
   private checksEndMs: number | undefined;
+  private readonly interrupted: InterruptedFailures;
   private counted: ReportTotals | null;
 
-  constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs) {
+  constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs, interrupted: InterruptedFailures) {
+    this.interrupted = interrupted;
     this.waivers = [...policy.waivers, ...acceptedFailures.waivers];
     this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
     this.accepted = acceptedFailures.waivers;
@@ -92,6 +95,13 @@ export class GateLedger {
     this.sums = { runs: 0, drawn: 0 };
     this.bundled = new Set();
     this.counted = null;
+  }
+
+  /** Runs are added batch by batch, after their second runs. A failure must outlive an interrupt before that. */
+  hear(first: GatedRun): void {
+    if (first.run.verdict !== 'failed' || first.run.expected) return;
+    const { result, run } = this.withFailures(first);
+    if (!isWaived(this.waivers, run)) this.interrupted.add(result);
   }
 
   /** Returns whether the run has failed, and only in accepted or waived ways. */

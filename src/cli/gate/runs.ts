@@ -175,8 +175,13 @@ export async function runDrawn(
 }
 
 /** Runs plans; failures and one in fifty a second time from their serialised form, where a difference is told (R28). */
-export async function runGated(pool: Pool, plans: readonly RunPlan[], offset: number): Promise<GatedRun[]> {
-  const first = await pool.run(plans);
+export async function runGated(
+  pool: Pool,
+  plans: readonly RunPlan[],
+  offset: number,
+  heard?: (first: GatedRun) => void,
+): Promise<GatedRun[]> {
+  const first = await pool.run(plans, undefined, (run) => heard?.(gatedRun(run, null)));
   const twice = first.flatMap(({ result }, index) => (runsTwice(offset + index, result) ? [index] : []));
   const second = await pool.run(twice.map((index) => serialisedPlan(first[index]!.result.plan)));
   const again = new Map(twice.map((index, place) => [index, second[place]!]));

@@ -92,7 +92,7 @@ class DistinctRuns {
       else fresh.push(plan);
       this.seen.add(hash);
     }
-    const gated = await runGated(this.pool, fresh, offset);
+    const gated = await runGated(this.pool, fresh, offset, (first) => this.ledger.hear(first));
     for (const [at, each] of gated.entries()) {
       const isAccepted = this.ledger.add(each);
       const { plan, verdict, reason, property, reached } = each.result;
