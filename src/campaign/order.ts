@@ -6,12 +6,15 @@ export interface CampaignCase {
   readonly variant: RunPlan['variant'];
 }
 
+/** The source of the runs that are not derived from others. */
+export const SEED = 'seed';
+
 /** The run that stands at one index of a campaign. */
 export interface Slot extends CampaignCase {
   readonly index: number;
   readonly seed: number;
   /** Of a run that the search has derived from others. Its seed does not give its plan. */
-  readonly derived?: { readonly kind: string; readonly plan: RunPlan };
+  readonly derived?: { readonly kind: string; readonly strategy: string; readonly plan: RunPlan };
 }
 
 /** Seeds of one case that follow each other before the next case has its turn. */

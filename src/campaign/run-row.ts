@@ -2,7 +2,7 @@ import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
 import { planHash, REHEARSED } from './expand.ts';
-import type { Slot } from './order.ts';
+import { SEED, type Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
 import { sameOutcome } from './second-run.ts';
 import { siteOf } from './signature.ts';
@@ -57,9 +57,16 @@ export function rowOf(slot: Omit<Slot, 'derived'>, origin: string, run: PoolRun,
   };
 }
 
+type Sourced = Pick<RunRow, 'origin' | 'index' | 'source'>;
+
+/** `seed`, or the source of a derived run. Earlier versions stored only the origin. */
+export function sourceOf({ source, origin }: Sourced): string {
+  return source ?? (ORIGINS_OF_SEEDS.includes(origin) ? SEED : origin);
+}
+
 /** The name of a stored run that no seed gives. Its plan has that name too, but only some plans are stored. */
-export function derivedName({ origin, index }: Pick<RunRow, 'origin' | 'index'>): string | undefined {
-  return index < 0 || ORIGINS_OF_SEEDS.includes(origin) ? undefined : `${origin}-${index}`;
+export function derivedName(row: Sourced): string | undefined {
+  return row.index < 0 || sourceOf(row) === SEED ? undefined : `${sourceOf(row)}-${row.index}`;
 }
 
 function detailText({ verdict, findings, pending, certificates }: RunResult): string {

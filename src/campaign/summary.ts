@@ -2,6 +2,7 @@ import { isLost } from '../plan/result.ts';
 import type { MarkedRun } from '../plan/tried.ts';
 import { isWorkMark } from '../plan/work-marks.ts';
 import { derivedName, NONDETERMINISM } from './run-row.ts';
+import { type SourceCount, SourceSum } from './search/source-sum.ts';
 import { type CampaignStore, FIRST_INDEX } from './store/campaign-store.ts';
 import type { RunRow } from './store/rows.ts';
 
@@ -50,6 +51,8 @@ export interface CampaignSummary {
   readonly runs: number;
   /** Those of them that the search has derived from other runs. */
   readonly derived: number;
+  /** What each source has cost and found, the most costly first. */
+  readonly sources: readonly SourceCount[];
   /** Stored runs of a generation that is not complete: in no figure here except `failedLeftOut`. */
   readonly leftOut: number;
   /** Failures, lost and nondeterministic runs among those. */
@@ -123,6 +126,7 @@ class Sum {
   private readonly sizes: readonly [number[], number[], number[]] = [[], [], []];
   private readonly lost: OddRun[] = [];
   private readonly nondeterministic: OddRun[] = [];
+  private readonly sources = new SourceSum();
   private runs = 0;
   private derived = 0;
   private passedSeeds = 0;
@@ -136,6 +140,7 @@ class Sum {
 
   add(row: RunRow): void {
     this.runs++;
+    this.sources.add({ ...row, isAccepted: row.expected && row.verdict === 'failed' });
     if (derivedName(row) !== undefined) this.derived++;
     else if (row.verdict === 'passed') this.passedSeeds++;
     count(this.byVerdict, row.verdict);
@@ -156,6 +161,7 @@ class Sum {
     return {
       runs: this.runs,
       derived: this.derived,
+      sources: this.sources.result(),
       passed: this.byVerdict.get('passed') ?? 0,
       passedSeeds: this.passedSeeds,
       failed: this.byVerdict.get('failed') ?? 0,

@@ -29,6 +29,8 @@ export interface Lesson extends Omit<Outcome, 'plan'> {
 export interface Deriver {
   /** Begins the names of its runs, as in `branch-15`. */
   readonly kind: string;
+  /** The strategy that chooses the faults of its runs. It is absent if they repeat earlier runs. */
+  readonly strategy?: string;
   /**
    * How many runs it may add when so many seeds have begun. With Infinity it goes on until it has no plan although it has
    * learned from every run. The search waits for earlier results only where this is above 0.

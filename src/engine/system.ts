@@ -199,6 +199,8 @@ export interface Generator {
   readonly name: string;
   readonly share: number;
   readonly draw: (seed: number) => RunPlan;
+  /** Of a mixture: the strategy to which it gives this seed. */
+  strategyOf?(seed: number): string;
   /** The derived runs of a search with this strategy alone. */
   derivers?(): Deriver[];
 }

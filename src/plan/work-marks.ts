@@ -21,5 +21,7 @@ export type Counted =
 
 export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;
 
+export const SYSTEM_CALLS = workMark('total', 'system calls');
+
 /** Such a mark is no coverage point. */
 export const isWorkMark = (mark: string): boolean => mark.startsWith(WORK);

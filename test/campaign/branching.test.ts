@@ -77,9 +77,10 @@ it('a deriver without a limit ends only when it has learned from every run', () 
   expect(plans.map(({ derived }) => derived)).toEqual([undefined, 'chain-1', 'chain-2', 'chain-3']);
 });
 
-it('a vacuous seed gets one retry, also at the end of the search', () => {
-  const system = { ...systemOf('raftkv'), hasten: (plan: RunPlan) => plan };
-  const plans = plansOf(searchOf(system, 1, 3), (index) => ({ reason: index < 2 ? '' : 'vacuous' }));
+it('a vacuous seed gets one retry, also at the end of the search, unless that would be the same plan', () => {
+  const hasten = (plan: RunPlan) => ({ ...plan, faults: plan.faults.slice(plan.seed === 3 ? 1 : 0) });
+  const system = { ...systemOf('raftkv'), hasten };
+  const plans = plansOf(searchOf(system, 1, 3), (index) => ({ reason: index < 1 ? '' : 'vacuous' }));
   expect(plans.slice(3)).toMatchObject([{ seed: 3, derived: 'retry-3' }]);
 });
 

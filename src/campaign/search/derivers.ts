@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -19,14 +20,17 @@ export function deriversOfStrategy({ generators }: System, strategy: string): De
   return generators?.find(({ name }) => name === strategy)?.derivers?.() ?? [];
 }
 
-/** Clients that choose their own pauses may be done before the first fault. Such a seed gets a run with earlier faults. */
+/** Clients that choose their own pauses may be done before the first fault. Such a seed gets a run with earlier faults, if it has any that can move. */
 function retries(hasten: NonNullable<System['hasten']>): Deriver {
   const waiting: RunPlan[] = [];
   return {
     kind: RETRY,
     due: (seeds, isLast) => (isLast ? Infinity : seeds % BLOCK === 0 ? BLOCK : 0),
     learn({ reason, derived, plan }) {
-      if (reason === 'vacuous' && derived === undefined) waiting.push(hasten(plan()));
+      if (reason !== 'vacuous' || derived !== undefined) return;
+      const given = plan();
+      const earlier = hasten(given);
+      if (!isDeepStrictEqual(earlier, given)) waiting.push(earlier);
     },
     derive: () => waiting.shift() ?? null,
   };

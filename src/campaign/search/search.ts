@@ -67,13 +67,18 @@ export class Search {
   }
 
   private derive(deriver: Deriver): Slot | undefined {
-    const { kind } = deriver;
+    const { kind, strategy = '' } = deriver;
     const first = this.order.slot(0);
     const name = `${kind}-${this.count}`;
     const key = (first.seed + this.count) >>> 0;
     const plan = deriver.derive(name, (label) => stream(key, label));
     if (plan === null) return undefined;
-    return { ...first, index: this.count++, seed: plan.seed, derived: { kind, plan: { ...plan, derived: name } } };
+    return {
+      ...first,
+      index: this.count++,
+      seed: plan.seed,
+      derived: { kind, strategy, plan: { ...plan, derived: name } },
+    };
   }
 
   private learnBelow(end: number): boolean {

@@ -26,9 +26,14 @@ interface StoredCampaign {
   readonly state: CampaignState;
 }
 
+/** Earlier versions stored no source. Their origin `storm` is that of a derived run, unless the campaign had that strategy. */
 const SELECT_RUNS = `
-SELECT run.*, observed.coverage, observed.reached, plan.json, failure.detail, signature.text AS signature FROM run
+SELECT run.*, observed.coverage, observed.reached, plan.json, failure.detail, signature.text AS signature,
+  coalesce(source.name, iif(origin = 'storm' AND campaign.spec ->> 'strategy' != origin, origin, NULL)) AS source,
+  source.strategy FROM run
+JOIN campaign ON campaign.id = run.campaign
 JOIN observed ON observed.campaign = run.campaign AND observed.idx = run.idx
+LEFT JOIN source ON source.campaign = run.campaign AND source.idx = run.idx
 LEFT JOIN plan ON plan.campaign = run.campaign AND plan.idx = run.idx
 LEFT JOIN failure ON failure.campaign = run.campaign AND failure.idx = run.idx
 LEFT JOIN signature ON signature.id = failure.signature

@@ -32,7 +32,11 @@ export interface RunRow {
   readonly scenario: string;
   readonly variant: string;
   readonly generation: number;
+  /** The source of a derived run, and for a seed the strategy that its campaign was begun with. */
   readonly origin: string;
+  /** `seed` or the source of a derived run, and the strategy that chose its faults. Earlier versions stored neither. */
+  readonly source?: string;
+  readonly strategy?: string;
   /** First 32 hexadecimal digits of the SHA-256 of the serialised plan. */
   readonly planHash: string;
   readonly verdict: string;

@@ -8,6 +8,8 @@ export interface StoredRun {
   readonly variant: string;
   readonly generation: number;
   readonly origin: string;
+  readonly source: string | null;
+  readonly strategy: string | null;
   readonly plan_hash: string;
   readonly verdict: string;
   readonly reason: string;
@@ -79,6 +81,7 @@ export function decodeRun(stored: StoredRun, markName: (id: number) => string): 
     variant: stored.variant,
     generation: stored.generation,
     origin: stored.origin,
+    ...(stored.source !== null && { source: stored.source, strategy: stored.strategy ?? stored.source }),
     planHash: stored.plan_hash,
     verdict: stored.verdict,
     reason: stored.reason,

@@ -33,6 +33,7 @@ export class RunWriter {
   private readonly database: Database.Database;
   private readonly insertRun: Database.Statement;
   private readonly insertObserved: Database.Statement;
+  private readonly insertSource: Database.Statement;
   private readonly insertPlan: Database.Statement;
   private readonly insertFailure: Database.Statement;
   private readonly insertSignature: Database.Statement;
@@ -50,6 +51,7 @@ export class RunWriter {
     this.database = database;
     this.insertRun = database.prepare(INSERT_RUN);
     this.insertObserved = database.prepare('INSERT INTO observed VALUES (?, ?, ?, ?)');
+    this.insertSource = database.prepare('INSERT INTO source (campaign, idx, name, strategy) VALUES (?, ?, ?, ?)');
     this.insertPlan = database.prepare('INSERT INTO plan (campaign, idx, json) VALUES (?, ?, ?)');
     this.insertFailure = database.prepare(
       'INSERT INTO failure (campaign, idx, signature, detail) VALUES (?, ?, (SELECT id FROM signature WHERE text = ?), ?)',
@@ -113,6 +115,7 @@ export class RunWriter {
     this.insertObserved.run(campaign, row.index, packAscending(row.coverage), packNumbers(marks));
     for (let at = 0; at < marks.length; at += 2) reached.set(marks[at]!, (reached.get(marks[at]!) ?? 0) + 1);
     for (const feature of row.coverage) this.cover(campaign, feature, row.index);
+    if (row.source !== undefined) this.insertSource.run(campaign, row.index, row.source, row.strategy);
     if (row.planJson !== '') this.insertPlan.run(campaign, row.index, row.planJson);
     if (row.signature !== '') this.insertSignature.run(row.signature);
     if (row.signature !== '' || row.detail !== '') {

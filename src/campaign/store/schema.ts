@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 7;
+export const SCHEMA_VERSION = 8;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -125,8 +125,19 @@ CREATE TABLE explained (
   PRIMARY KEY (campaign, idx)
 ) STRICT;`;
 
+/** Version 8: what has made each run. The runs of earlier versions have no row here. */
+const SOURCES = `
+CREATE TABLE source (
+  campaign INTEGER NOT NULL REFERENCES campaign (id),
+  idx INTEGER NOT NULL,
+  name TEXT NOT NULL,
+  strategy TEXT NOT NULL,
+  avoided TEXT NOT NULL DEFAULT '',
+  PRIMARY KEY (campaign, idx)
+) STRICT, WITHOUT ROWID;`;
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
-const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY, BINARIES, EXPLAINED];
+const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY, BINARIES, EXPLAINED, SOURCES];
 
 /**
  * How a reader sees a table that a migration changed, in a database from before: entry n stands for migration n. The
@@ -140,6 +151,7 @@ const SEEN_AS: readonly string[] = [
   '',
   'CREATE TEMP VIEW binaries AS SELECT NULL AS campaign, NULL AS json WHERE false;',
   'CREATE TEMP VIEW explained AS SELECT NULL AS campaign, NULL AS idx, NULL AS packed WHERE false;',
+  'CREATE TEMP VIEW source (campaign, idx, name, strategy, avoided) AS SELECT 0, 0, 0, 0, 0 WHERE false;',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

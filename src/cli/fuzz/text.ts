@@ -24,6 +24,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...(report.exercised?.lines ?? []).map(plainText),
     ...excusedBundleLines(report).map(plainText),
     ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
+    ...sourceLines(report, columns),
     ...sizeLines(report, paint),
     sessionLine(report),
     ...signatureLines(report, paint, columns),
@@ -78,6 +79,17 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
     ...(bound === null ? [] : [paint.good(bound.text)]),
     ...(features === 0 ? [] : [`coverage: ${features} features`]),
   ];
+}
+
+/** Without derived runs, the shares are those that the user has asked for. */
+function sourceLines({ summary: { sources, derived } }: FuzzReport, columns: number): string[] {
+  if (!derived) return [];
+  const total = sources.reduce((sum, { cost }) => sum + cost, 0);
+  const rows = sources.map(({ source, strategy, runs, cost, newTargets, failures }) => {
+    const share = `${Math.round((100 * cost) / total)} %`;
+    return [source, strategy || '-', runs, share, newTargets, failures];
+  });
+  return [fittedTable(['source', 'strategy', 'runs', 'cost', 'new targets', 'failures'], rows, columns)];
 }
 
 /** Sizes are bounds for our drawn plans; a scenario is as large as its incident. */

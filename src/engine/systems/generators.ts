@@ -4,6 +4,16 @@ import type { Generator, System } from '../system.ts';
 
 /** The plan that a seed names in every command. It comes from one of the system's generators, chosen by their shares. */
 export function planOfSeed(system: System, seed: number): RunPlan {
-  const lots = system.generators?.flatMap((each) => new Array<Generator>(each.share).fill(each));
-  return (lots === undefined ? system : stream(seed, 'portfolio').pick(lots)).draw(seed);
+  return (generatorOf(system, seed) ?? system).draw(seed);
+}
+
+/** The strategy that chooses the faults of a seed, in a search that was asked for the strategy `asked`. */
+export function strategyOfSeed(system: System, asked: string, seed: number): string {
+  const generator = system.generators?.find(({ name }) => name === asked) ?? generatorOf(system, seed);
+  return generator?.strategyOf?.(seed) ?? generator?.name ?? 'swarm';
+}
+
+function generatorOf({ generators }: System, seed: number): Generator | undefined {
+  const lots = generators?.flatMap((each) => new Array<Generator>(each.share).fill(each));
+  return lots && stream(seed, 'portfolio').pick(lots);
 }

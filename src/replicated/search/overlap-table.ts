@@ -14,6 +14,7 @@ type PlanOf = (choose: Chooser, seed: number) => RunPlan;
 
 export class OverlapTable implements Deriver {
   readonly kind = 'overlap';
+  readonly strategy = 'rounds';
   /** By mark: the runs in which the pair has met. */
   private readonly counts: Map<string, number>;
   private readonly planOf: PlanOf;

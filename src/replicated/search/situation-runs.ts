@@ -9,6 +9,7 @@ export function situationRuns(situations: readonly Strategy[], planOf: PlanOf): 
   const left = [...situations];
   return {
     kind: 'storm',
+    strategy: 'storm',
     due: (seeds) => Number(seeds >= SEEDS_MIN && left.length > 0),
     learn: () => undefined,
     derive: (_name, drawOf) => planOf(left.shift()!, drawOf('storm').int(1, 0x7fff_ffff)),

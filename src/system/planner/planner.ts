@@ -86,6 +86,7 @@ export function plannerOf(planning: Planning): Planner {
     const { name, turn } = turnOf(strategies, seed);
     return planOf(name, seed, turn);
   };
+  const strategyOf = (seed: number): string => turnOf(strategies, seed).name;
   const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
   const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
   const tableOf = (isExhaustive: boolean): Deriver => {
@@ -96,9 +97,14 @@ export function plannerOf(planning: Planning): Planner {
     name: CRASH_POINTS,
     share: 0,
     draw: (seed) => crashPlans.surelyHitting(draw(seed)),
+    strategyOf,
     derivers: () => [tableOf(true)],
   };
-  const generators = [{ name: 'portfolio', share: 1, draw }, ...named, ...(crashPlans.areWanted ? [exhaustive] : [])];
+  const generators = [
+    { name: 'portfolio', share: 1, draw, strategyOf },
+    ...named,
+    ...(crashPlans.areWanted ? [exhaustive] : []),
+  ];
   const derivers = (): Deriver[] => [...(crashPlans.areWanted ? [tableOf(false)] : []), ...ofCluster(derivedPlan)];
   const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
