@@ -6,7 +6,7 @@ import { SEED, type Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
 import { sameOutcome } from './second-run.ts';
 import { siteOf } from './signature.ts';
-import type { RunRow } from './store/rows.ts';
+import { type RunRow, UNREPEATED_END } from './store/rows.ts';
 import { GENERATION, LITERAL, STRATEGIES } from './strategy.ts';
 import { narrowSignatureOf } from './waivers.ts';
 
@@ -68,6 +68,9 @@ export function sourceOf({ source, origin }: Sourced): string {
 export function derivedName(row: Sourced): string | undefined {
   return row.index < 0 || sourceOf(row) === SEED ? undefined : `${sourceOf(row)}-${row.index}`;
 }
+
+/** A failure whose second run was interrupted. A resumed campaign makes that run, and replaces the row. */
+export const asUnrepeated = (row: RunRow): RunRow => ({ ...row, detail: row.detail.replace(/\}$/, UNREPEATED_END) });
 
 function detailText({ verdict, findings, pending, certificates }: RunResult): string {
   if (verdict === 'passed') return '';

@@ -57,6 +57,8 @@ export interface CampaignSummary {
   readonly leftOut: number;
   /** Failures, lost and nondeterministic runs among those. */
   readonly failedLeftOut: number;
+  /** Failures whose second run was interrupted. Absent if there are none. */
+  readonly unrepeated?: number;
   readonly passed: number;
   /** The passed runs that seeds gave. Derived runs are no independent samples. */
   readonly passedSeeds: number;
@@ -111,7 +113,15 @@ export function summarise(
       }
     }
   }
-  return { leftOut, failedLeftOut, accepted, firstUnexpected: [...firstUnexpected], ...sum.result() };
+  const unrepeated = store.unrepeated(id).length;
+  return {
+    leftOut,
+    failedLeftOut,
+    accepted,
+    firstUnexpected: [...firstUnexpected],
+    ...(unrepeated > 0 && { unrepeated }),
+    ...sum.result(),
+  };
 }
 
 function isUnexpected({ expected, verdict }: RunRow): boolean {

@@ -11,6 +11,7 @@ import type {
   SignatureRow,
   ThroughputPoint,
 } from './rows.ts';
+import { UNREPEATED_END } from './rows.ts';
 import { decodeRun, type StoredRun } from './run-codec.ts';
 import { checkpoint, RunWriter } from './run-writer.ts';
 import { storeError } from './store-error.ts';
@@ -193,6 +194,12 @@ export class CampaignStore {
           this.database.prepare('SELECT idx FROM run WHERE campaign = ? AND idx >= 0').pluck().all(id) as number[],
         ),
     );
+  }
+
+  /** The failures whose second run was interrupted. */
+  unrepeated(id: number): RunRow[] {
+    const query = `SELECT idx FROM failure WHERE campaign = ? AND detail LIKE '%${UNREPEATED_END}' ORDER BY idx`;
+    return this.all<{ idx: number }>(query, id).flatMap(({ idx }) => this.runs(id, idx, idx));
   }
 
   /** Runs with indexes from `fromIndex` to `toIndex`, both included, ascending. */

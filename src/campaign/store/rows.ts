@@ -105,3 +105,6 @@ export interface ThroughputPoint {
   readonly events: number;
   readonly features: number;
 }
+
+/** The end of the `detail` of a failure that has been run only once. */
+export const UNREPEATED_END = ',"unrepeated":true}';

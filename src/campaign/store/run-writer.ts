@@ -1,5 +1,5 @@
 import type Database from 'better-sqlite3';
-import type { RunRow } from './rows.ts';
+import { type RunRow, UNREPEATED_END } from './rows.ts';
 import { packAscending, packNumbers } from './run-codec.ts';
 
 /** `OR IGNORE` would also swallow a row that breaks another constraint. */
@@ -8,6 +8,13 @@ INSERT INTO run (campaign, idx, seed, scenario, variant, generation, origin, pla
   property, site, trace_hash, events, virtual_us, acknowledged, faults_fired, wall_ms, expected, recovery_us)
 VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 ON CONFLICT (campaign, idx) DO NOTHING`;
+
+const REPLACE_FAILURE = `
+UPDATE failure SET signature = (SELECT id FROM signature WHERE text = ?), detail = ?
+WHERE campaign = ? AND idx = ? AND detail LIKE '%${UNREPEATED_END}'`;
+
+const REPLACE_VERDICT =
+  'UPDATE run SET verdict = ?, reason = ?, property = ?, site = ?, expected = ? WHERE campaign = ? AND idx = ?';
 
 const KEEP_FEATURE = `
 INSERT INTO coverage (campaign, feature, first_idx) VALUES (?, ?, ?)
@@ -69,7 +76,7 @@ export class RunWriter {
     });
   }
 
-  /** One transaction, on stable storage when it returns. Rows whose index is stored already are ignored. */
+  /** One transaction, on stable storage when it returns. A stored row stays, unless it is a failure that was not repeated. */
   writeBatch(campaign: number, rows: readonly RunRow[]): void {
     if (campaign !== this.cachedCampaign) this.forget(campaign);
     // In WAL mode NORMAL syncs at checkpoints only, and a power cut would take every batch since the last one.
@@ -111,7 +118,10 @@ export class RunWriter {
       row.expected ? 1 : 0,
       row.recoveryUs ?? -1,
     );
-    if (changes === 0) return;
+    if (changes === 0) {
+      this.replaceUnrepeated(campaign, row);
+      return;
+    }
     this.insertObserved.run(campaign, row.index, packAscending(row.coverage), packNumbers(marks));
     for (let at = 0; at < marks.length; at += 2) reached.set(marks[at]!, (reached.get(marks[at]!) ?? 0) + 1);
     for (const feature of row.coverage) this.cover(campaign, feature, row.index);
@@ -121,6 +131,13 @@ export class RunWriter {
     if (row.signature !== '' || row.detail !== '') {
       this.insertFailure.run(campaign, row.index, row.signature, row.detail);
     }
+  }
+
+  private replaceUnrepeated(campaign: number, row: RunRow): void {
+    const { index, verdict, reason, property, site, expected, signature, detail } = row;
+    if (signature !== '') this.insertSignature.run(signature);
+    if (this.database.prepare(REPLACE_FAILURE).run(signature, detail, campaign, index).changes === 0) return;
+    this.database.prepare(REPLACE_VERDICT).run(verdict, reason, property, site, expected ? 1 : 0, campaign, index);
   }
 
   private cover(campaign: number, feature: number, index: number): void {

@@ -72,6 +72,9 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
   ];
   return [
     `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
+    ...(summary.unrepeated === undefined
+      ? []
+      : [`failed runs that were not repeated because of the interrupt: ${summary.unrepeated}; --resume repeats them`]),
     ...(summary.derived > 0
       ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
       : []),
