@@ -68,6 +68,7 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     const again = runSystem(system, plan, hearFurther ? { ...options, onSystemCall: hearFurther } : options, drive);
     return { ...again, outcome: () => ({ ...again.outcome(), wasRepeated: true }) };
   }
+  if (engine.failed && engine.findings.length > 0) for (const check of engine.lastChecks) check();
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
     result: result(plan, engine, ending, options.coverage ?? false),

@@ -12,6 +12,7 @@ export const EXCUSES = {
   'maybe-removed': 'may have been removed by an action that failed',
   'says-removed': 'was reported as removed, although no action removed it',
   'no-data': 'has no data that this workload reads',
+  'blind-dump': 'gave a dump that does not show the acknowledged writes',
   removed: 'was removed',
   spare: 'is a spare',
 } as const;
@@ -23,7 +24,7 @@ export const isNoMember = (excuse: Excuse | undefined): boolean => excuse === 'r
 
 export interface ExcusedItem {
   readonly node: string;
-  readonly item: 'data' | 'watch';
+  readonly item: 'data' | 'watch' | 'dump';
   readonly excuse: Excuse;
 }
 

@@ -14,6 +14,8 @@ const WITHOUT_RESTART = 'without a restart';
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
 
+const ANSWERS = { missing: 'a missing value', stale: 'an overwritten value' };
+
 /** A node may answer first, and do the work of an action afterwards. */
 export const AFTERMATH_US: Us = 400 * MS;
 
@@ -73,18 +75,25 @@ export class Circumstances {
   }
 
   /** What lies between the last two of the operations that contradict each other. It has few values, so that it is stable. */
-  of({ name, attempts, course, op }: Anomaly): Finding['args'] {
+  of({ name, attempts, course, op, answer }: Anomaly): Finding['args'] {
     const [before, last] = attempts.slice(-2);
     if (before === undefined || last === undefined || NARROW.test(name)) return {};
     const ofOperations = this.within(before.callUs, last.returnUs ?? Infinity, before.returnUs);
     if (op !== undefined && ofOperations['circumstance'] === WITHOUT_RESTART) {
       // Reads and writes usually take different paths through a node, and so have different bugs.
-      const needs = `a wrong answer to a ${op}`;
+      const needs = [`a wrong answer to a ${op}`, ...(answer === undefined ? [] : [ANSWERS[answer]])].join('\n');
       return { ...ofOperations, needs, conditions: needs };
     }
     if (course === undefined) return ofOperations;
     // Earlier versions looked only between the two dumps, and users have accepted failures by that.
     return { ...this.within(course.fromUs, course.untilUs), formerCircumstance: ofOperations['circumstance']! };
+  }
+
+  /** The time of the first restart that lies among the operations of an anomaly. */
+  firstRestartUs({ attempts, course }: Anomaly): Us | undefined {
+    const fromUs = course?.fromUs ?? attempts.at(-2)?.callUs ?? 0;
+    const untilUs = course?.untilUs ?? attempts.at(-1)?.returnUs ?? Infinity;
+    return this.endings.find(({ atUs }) => atUs >= fromUs && atUs <= untilUs)?.atUs;
   }
 
   private within(fromUs: Us, untilUs: Us, returnUs: Us | null = null): Finding['args'] {

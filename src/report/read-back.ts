@@ -39,6 +39,8 @@ export class ReadBackSum {
   }
 }
 
+const LACKS = { data: 'not read back', watch: 'no watch', dump: 'no proof by a dump' };
+
 const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
 
 export function readBackLines({ readBack }: { readonly readBack?: ReadBackTotals }): string[] {
@@ -46,7 +48,7 @@ export function readBackLines({ readBack }: { readonly readBack?: ReadBackTotals
   const counts = readBack.counts.map((each) => `${readBackText(each)} in ${runsText(each.runs)}`);
   const byReason = Map.groupBy(
     readBack.excused,
-    ({ item, excuse }) => `${item === 'data' ? 'not read back' : 'no watch'}, because the node ${EXCUSES[excuse]}`,
+    ({ item, excuse }) => `${LACKS[item]}, because the node ${EXCUSES[excuse]}`,
   );
   const reasons = [...byReason].map(
     ([reason, items]) => `  ${reason}: ${items.map(({ node, runs }) => `${node} in ${runsText(runs)}`).join(', ')}`,

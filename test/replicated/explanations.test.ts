@@ -63,7 +63,7 @@ it('two bugs with one symptom are two findings, and an earlier waiver covers bot
   const { circumstance, needs, ...earlier } = stale.key;
   const blind = await failureOf('blind cas', []);
   expect([needs, blind.key]).toEqual([
-    ['a wrong answer to a get'],
+    ['a wrong answer to a get', expect.stringMatching(/^(a missing|an overwritten) value$/)],
     { ...stale.key, needs: ['a wrong answer to a cas'] },
   ]);
   expect([stale.key, blind.key, { ...earlier, circumstance }].map((key) => waives(key, blind))).toEqual([

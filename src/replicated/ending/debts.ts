@@ -57,6 +57,8 @@ export class Debts {
       if (!isNoMember(absence)) members++;
       if (data === 'proved') proved++;
       else excused.push({ node: node.name, item: 'data', excuse: data as Excuse });
+      if (data !== 'proved' && this.outcomeOf('dump', node) === 'blind-dump')
+        excused.push({ node: node.name, item: 'dump', excuse: 'blind-dump' });
       if (data === 'proved' && watch !== 'proved')
         excused.push({ node: node.name, item: 'watch', excuse: watch as Excuse });
     }

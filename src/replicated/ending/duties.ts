@@ -7,6 +7,7 @@ import { READY } from '../../system/definition/cluster.ts';
 import type { NodeStates } from '../states.ts';
 import type { Steps } from '../workloads/script.ts';
 import { type Ends, endsIn, type Watchers } from '../workloads/watchers.ts';
+import { isBlind } from './blind-dumps.ts';
 import { type Duty, markFinal, type Outcome, type Outcomes, unanswered } from './duty.ts';
 import { downtimeOf, type Nodes, type Scene } from './scene.ts';
 
@@ -60,7 +61,8 @@ export function dumpDuty({ cluster, reader }: Scene): Duty {
       if (dumps.some((each) => difference(dumps[0]!, each) !== null))
         return forEach(open, () => ({ ...unread, lacking: dumps }));
       markFinal(dumps);
-      return forEach(open, () => 'proved');
+      const outcome = dumps.length > 0 && isBlind(dumps[0]!, clients.checked) ? 'blind-dump' : 'proved';
+      return forEach(open, () => outcome);
     },
   };
 }

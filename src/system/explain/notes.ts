@@ -2,10 +2,12 @@
 import { type Attempt, type Course, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { type FailedRun, leaveNote, type Moment } from '../../engine/narrator.ts';
+import { masked } from '../../plan/secrets/masking.ts';
 import { LOSS } from '../../report/explain/on-ext4.ts';
 import { secondsText } from '../../report/explanation.ts';
 import type { OperationEvent, OutcomeEvent } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { mixString } from '../../sim/mix.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 
@@ -16,9 +18,19 @@ export const LAST_RESTART = 'at the end all services ';
 
 const READS = /^(get|read|list|committed|dump|watch|poll)$/;
 
-export function noteAnomaly(world: World, attempts: readonly Attempt<unknown>[], course?: Course): void {
+const tagOf = (problem: string): number => (mixString(0, masked(problem)) >>> 1) + 1;
+
+/** `problem` is given for a finding that has not ended the run. Its notes then explain no other finding. */
+export function noteAnomaly(
+  world: World,
+  attempts: readonly Attempt<unknown>[],
+  course?: Course,
+  problem?: string,
+): void {
   if (!world.trace.recording) return;
-  for (const { atUs, text } of course?.facts ?? []) leaveNote(world, `${COURSE}${atUs} ${text}`);
+  const tag = problem === undefined ? 0 : tagOf(problem);
+  for (const { atUs, text } of course?.facts ?? [])
+    world.trace.record(world.nowUs, RECORD.note, -1, tag, 0, 0, `${COURSE}${atUs} ${text}`);
   for (const [at, attempt] of attempts.entries()) {
     const { callUs, returnUs, client, node, outcome, output } = attempt;
     const { op, to, value = to } = Object(attempt.input);
@@ -27,7 +39,7 @@ export function noteAnomaly(world: World, attempts: readonly Attempt<unknown>[],
     const event: OperationEvent = { type: 'operation', client, node, callUs, returnUs, isWrite, value: node && value };
     const sent = returnUs === null ? '' : ` (sent at ${secondsText(callUs)})`;
     const text = `${OPERATION}${returnUs ?? callUs} #${at + 1} ${attemptText(attempt)}${sent}`;
-    world.trace.record(world.nowUs, RECORD.note, client, 0, 0, 0, text, event);
+    world.trace.record(world.nowUs, RECORD.note, client, tag, 0, 0, text, event);
   }
 }
 
@@ -45,8 +57,14 @@ export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boole
 }
 
 /** The operations that contradict each other, in the order of their calls. */
-export function contradictionOf({ records }: FailedRun): OperationEvent[] {
-  return records.flatMap(({ event }) => (event?.type === 'operation' ? event : []));
+export function contradictionOf(run: FailedRun): OperationEvent[] {
+  const tag = tagIn(run);
+  return run.records.flatMap(({ event, a }) => (event?.type === 'operation' && a === tag ? event : []));
+}
+
+function tagIn({ finding, records }: FailedRun): number {
+  const tag = tagOf(String(finding.args['problem']));
+  return records.some(({ kind, a }) => a === tag && kind === RECORD.note) ? tag : 0;
 }
 
 /** Lets a host's disk say what each power loss takes. */
@@ -64,7 +82,9 @@ function notesOf({ records }: FailedRun, prefix: string) {
 
 /** These notes are left at the end of a run, and begin with the time that they are about. */
 function datedMoments(run: FailedRun, prefix: string): Moment[] {
-  return notesOf(run, prefix).map(({ host, text }): Moment => {
+  const tag = tagIn(run);
+  const own = notesOf(run, prefix).filter(({ place }) => run.records[place]!.a === tag);
+  return own.map(({ host, text }): Moment => {
     const atUs = Number.parseInt(text, 10);
     const place = run.records.findLastIndex((record) => record.atUs <= atUs);
     const kind = host < 0 ? 'check' : 'event';

@@ -75,6 +75,8 @@ export interface Anomaly {
   readonly course?: Course;
   /** The kind of operation whose answer is impossible, where one check covers several kinds. */
   readonly op?: string;
+  /** What that operation has returned in the place of the right value, where the history shows it. */
+  readonly answer?: 'missing' | 'stale';
 }
 
 export interface Course {

@@ -102,7 +102,8 @@ export function checkKeyValue(history: readonly Attempt[], stepsMax = STEPS_MAX)
   if (isOverwritten && !isRefusedCas && (witness ?? change).returnSeq < blocked.callSeq) {
     const text = `${answer}, although ${inputText(change.input)} had been ${witness ? 'seen' : 'acknowledged'} before`;
     const name = change.input.op === 'delete' ? 'deleted key is back' : 'not linearizable';
-    return { ...anomaly(name, text, source, proof, change, witness, blocked), op };
+    const found = { ...anomaly(name, text, source, proof, change, witness, blocked), op };
+    return op === 'get' ? { ...found, answer: blocked.output === null ? 'missing' : 'stale' } : found;
   }
   const overlapping = accesses.filter(
     (each) =>

@@ -1,0 +1,26 @@
+/** Equal dumps prove nothing if they leave the data out, as with a wrong prefix of keys. */
+import { type Attempt, isOk, only } from '../../engine/histories/workloads/attempt.ts';
+import { difference } from '../../engine/histories/workloads/replicas.ts';
+
+const keyOf = ({ input }: Attempt): string | undefined => ('key' in input ? input.key : undefined);
+
+/** The latest acknowledged write that nothing can have removed. A later one may have replaced its value. */
+function lastingWrite(history: readonly Attempt[]): Attempt | undefined {
+  const removals = only(history, 'delete', 'trim').filter(({ outcome }) => outcome !== 'not-done');
+  const writes = only(history, 'put', 'cas', 'append', 'add', 'transact').filter(
+    ({ input, output }) =>
+      output !== false && (input.op !== 'transact' || input.steps.some(({ op }) => op === 'append')),
+  );
+  return writes.findLast(
+    (write) => isOk(write) && !removals.some((each) => keyOf(each) === keyOf(write) && each.returnSeq > write.callSeq),
+  );
+}
+
+/** A dump may be a digest, so it need not have the values. But it must not be empty, nor the same as before a write. */
+export function isBlind(dump: Attempt, history: readonly Attempt[]): boolean {
+  const write = lastingWrite(history);
+  if (write === undefined) return false;
+  if ((dump.output as unknown[]).length === 0) return true;
+  const earlier = only(history, 'dump').findLast((each) => isOk(each) && each.returnSeq < write.callSeq);
+  return earlier !== undefined && difference(earlier, dump) === null;
+}
