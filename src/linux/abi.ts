@@ -9,6 +9,11 @@ export type ErrorName = keyof typeof ERRNO;
 
 export const PAGE_BYTES = 4_096;
 export const PROT = { NONE: 0, READ: 1, WRITE: 2, EXEC: 4 };
+// biome-ignore format: a table
+export const MAP = {
+  SHARED: 1, PRIVATE: 2, FIXED: 0x10, ANONYMOUS: 0x20, '32BIT': 0x40, GROWSDOWN: 0x100, LOCKED: 0x2000, NORESERVE: 0x4000,
+  POPULATE: 0x8000, HUGETLB: 0x4_0000, FIXED_NOREPLACE: 0x10_0000,
+};
 /** The one user and group of a host without an image. */
 export const USER_ID = 1_000;
 

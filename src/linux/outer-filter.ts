@@ -5,7 +5,6 @@
 
 import { readFileSync } from 'node:fs';
 import { UserError } from '../plan/user-error.ts';
-import { CallFailure } from './abi.ts';
 import { ARGUMENTS, SYSTEM_CALLS } from './calls/table.ts';
 import { AF } from './net/addresses.ts';
 import { type Addon, ARGUMENTS_OFFSET, GATE, SHARED_AT } from './tracing/addon.ts';
@@ -29,13 +28,13 @@ function blocked(names: readonly string[]): UserError {
   return new UserError(`Linux programs cannot run here, because ${problemOf(names)}`, REMEDY);
 }
 
-/** Any executable will do, because none of its own code runs. */
 function startProbe(addon: Addon): Tracee {
-  try {
-    return Tracee.spawn(addon, process.execPath, [Buffer.from('probe')], [], Buffer.alloc(16));
-  } catch (error) {
-    throw error instanceof CallFailure ? blocked(['ptrace, execveat, process_vm_readv or process_vm_writev']) : error;
-  }
+  const probe = Tracee.spawn(addon);
+  const { memory } = probe;
+  const rsp = probe.get(REGISTER.rsp);
+  if (memory.peek(rsp, 8).length === 8 && memory.tryWrite(rsp, Buffer.alloc(8))) return probe;
+  probe.end();
+  throw blocked(['process_vm_readv or process_vm_writev']);
 }
 
 function stopsAtCall(probe: Tracee, number: number, name: string): boolean {

@@ -59,7 +59,8 @@ describe('the recorded program, run as a service', () => {
       services: { db: { command: ['sh', '-c', script] } },
       strikes: [{ fault: 'host.power-loss', host: 'db', atMs: 500 }],
       faults: [],
-      durationMs: 1_000,
+      // The program starts again a second after the power loss, and needs time to print what it finds.
+      durationMs: 3_000,
       finalRestart: false,
       fileSystem: recording.fileSystem,
     });

@@ -1,6 +1,6 @@
 /** Linux's own asynchronous I/O on files, which libaio wraps. */
 
-import { fail, longBytes, PAGE_BYTES, PROT, unsupported } from '../abi.ts';
+import { fail, longBytes, MAP, PAGE_BYTES, PROT, unsupported } from '../abi.ts';
 import { Background, outcomeOf } from '../background.ts';
 import { constantName } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
@@ -10,7 +10,6 @@ import type { Range } from '../tracing/memory.ts';
 import { type Outcome, WaitQueue } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { fsync } from './durability.ts';
-import { MAP } from './memory.ts';
 import { read, writeWithFlags } from './transfer.ts';
 
 const IOCB_CMD = { PREAD: 0, PWRITE: 1, FSYNC: 2, FDSYNC: 3, PREADV: 7, PWRITEV: 8 };

@@ -68,7 +68,7 @@ export function writeCore(first: Thread, signal: number, fd: number): void {
   const threads = [...new Set([first, ...process.threads])];
   const { tracee, name } = first;
   const regions = regionsOf(tracee);
-  const ofProcess = [processNote(process, name), note(NT.AUXV, tracee.auxiliaryVector()), fileNote(regions)];
+  const ofProcess = [processNote(process, name), note(NT.AUXV, tracee.space.auxiliary), fileNote(regions)];
   const notes = Buffer.concat([...ofProcess, ...threads.flatMap((thread) => threadNotes(thread, signal))]);
   const phnum = regions.length + 1;
   const notesAt = EHDR.size + phnum * PHDR.size;

@@ -187,13 +187,13 @@ static int run(struct tracer *tracer, struct tracee *tracee, struct user_regs_st
   }
 }
 
-// Has a stopped thread make a real system call. `gate` is the address of the instructions `syscall; int3`.
-static long perform_at(struct tracer *tracer, struct tracee *tracee, unsigned long gate, const double *words) {
+// Has a stopped thread make a real system call. The gate holds the instructions `syscall; int3`.
+static long perform_at_gate(struct tracer *tracer, struct tracee *tracee, const double *words) {
   struct user_regs_struct registers = tracee->registers;
   unsigned long long *places[] = {&registers.rax, &registers.rdi, &registers.rsi, &registers.rdx,
                                   &registers.r10, &registers.r8,  &registers.r9};
   for (int index = 0; index < 7; index++) *places[index] = (long)words[index];
-  registers.rip = gate;
+  registers.rip = SHARED_AT + GATE_OFFSET;
   return run(tracer, tracee, &registers, PTRACE_CONT) == SIGTRAP ? (long)registers.rax : -ESRCH;
 }
 
@@ -208,27 +208,26 @@ static Value resume(Env env, void *info) {
 static Value perform(Env env, void *info) {
   struct call call = call_of(env, info);
   struct tracee *tracee = bytes(&call, 0).iov_base;
-  return answer(env, perform_at(call.tracer, tracee, SHARED_AT + GATE_OFFSET, bytes(&call, 1).iov_base));
+  return answer(env, perform_at_gate(call.tracer, tracee, bytes(&call, 1).iov_base));
 }
 
 // ---- starting and ending ----
 
-static char **split(struct iovec text) {
-  char **words = calloc(text.iov_len + 1, sizeof *words), **next = words;
-  for (char *at = text.iov_base; at < (char *)text.iov_base + text.iov_len; at += strlen(at) + 1) *next++ = at;
-  return words;
+static int set_soft_limit(int resource, rlim_t wanted) {
+  struct rlimit limit;
+  getrlimit(resource, &limit);
+  limit.rlim_cur = wanted < limit.rlim_max ? wanted : limit.rlim_max;
+  return setrlimit(resource, &limit);
 }
 
 // The child of vfork. It returns only after a failure.
-static void become(int shared_fd, const char *path, char **arguments, char **variables) {
-  struct rlimit stack;
+static void become(int shared_fd, const char *path) {
   sigset_t traps;
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   setpgid(0, 0);
   // The limit of the stack decides where Linux puts all mappings.
-  getrlimit(RLIMIT_STACK, &stack);
-  stack.rlim_cur = STACK_BYTES;
-  if (setrlimit(RLIMIT_STACK, &stack) != 0 || setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0}) != 0) return;
+  if (set_soft_limit(RLIMIT_STACK, STACK_BYTES) != 0 || set_soft_limit(RLIMIT_CORE, 0) != 0) return;
+  if (set_soft_limit(RLIMIT_AS, RLIM_INFINITY) != 0 || set_soft_limit(RLIMIT_DATA, RLIM_INFINITY) != 0) return;
   if (personality(ADDR_NO_RANDOMIZE) < 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return;
   if (ptrace(PTRACE_TRACEME, 0, 0, 0) != 0 || prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0) return;
   int program_fd = open(path, O_RDONLY | O_CLOEXEC);
@@ -237,19 +236,18 @@ static void become(int shared_fd, const char *path, char **arguments, char **var
   sigemptyset(&traps);
   sigaddset(&traps, SIGTRAP);
   sigprocmask(SIG_UNBLOCK, &traps, NULL);
-  // By its descriptor, because Linux copies the path to the stack, whose addresses would then depend on the folder.
-  syscall(SYS_execveat, PROGRAM_FD, "", arguments, variables, AT_EMPTY_PATH);
+  syscall(SYS_execveat, PROGRAM_FD, "", (char *[]){"firedrill", NULL}, (char *[]){NULL}, AT_EMPTY_PATH);
 }
 
 // Returns the pid, or a negative errno.
-static int start_child(int shared_fd, const char *path, char **arguments, char **variables) {
+static int start_child(int shared_fd, const char *path) {
   volatile int error = 0;
   sigset_t all, before;
   sigfillset(&all);
   pthread_sigmask(SIG_SETMASK, &all, &before);
   int pid = vfork();
   if (pid == 0) {
-    become(shared_fd, path, arguments, variables);
+    become(shared_fd, path);
     error = errno;
     _exit(127);
   }
@@ -259,15 +257,11 @@ static int start_child(int shared_fd, const char *path, char **arguments, char *
   return error != 0 ? -error : pid;
 }
 
-// The gate does not exist yet, so the program's first instruction stands in for it.
+// It takes the place of the empty program, which has the gate at the same address.
 static long map_shared_memory(struct tracer *tracer, struct tracee *tracee) {
-  unsigned long entry = tracee->registers.rip;
-  long first = ptrace(PTRACE_PEEKTEXT, tracee->pid, entry, 0);
   int rights = PROT_READ | PROT_WRITE | PROT_EXEC;
   double words[] = {SYS_mmap, SHARED_AT, SHARED_BYTES, rights, MAP_SHARED | MAP_FIXED, SHARED_FD, 0};
-  if (ptrace(PTRACE_POKETEXT, tracee->pid, entry, 0xcc050fL) != 0) return -errno;
-  long result = perform_at(tracer, tracee, entry, words);
-  ptrace(PTRACE_POKETEXT, tracee->pid, entry, first);
+  long result = perform_at_gate(tracer, tracee, words);
   return result < 0 ? result : 0;
 }
 
@@ -279,15 +273,12 @@ static void mute_stops(void) {
   if (action.sa_handler != SIG_DFL) sigaction(SIGCHLD, &action, NULL);
 }
 
-// Starts a program and leaves it stopped before its first instruction. Returns 0 or a negative errno.
+// Arguments: the tracee, and the path of the empty program. Leaves it stopped. Returns 0 or a negative errno.
 static Value spawn(Env env, void *info) {
   struct call call = call_of(env, info);
   struct tracee *tracee = bytes(&call, 0).iov_base;
-  char **arguments = split(bytes(&call, 2)), **variables = split(bytes(&call, 3));
   mute_stops();
-  int pid = start_child(call.tracer->shared_fd, bytes(&call, 1).iov_base, arguments, variables);
-  free(arguments);
-  free(variables);
+  int pid = start_child(call.tracer->shared_fd, bytes(&call, 1).iov_base);
   if (pid < 0) return answer(env, pid);
   *tracee = (struct tracee){.pid = pid, .core = -1};
   call.tracer->tracees++;
@@ -301,7 +292,7 @@ static Value duplicate(Env env, void *info) {
   struct call call = call_of(env, info);
   struct tracee *parent = bytes(&call, 0).iov_base, *child = bytes(&call, 1).iov_base;
   int flags = CLONE_PARENT | CLONE_PTRACE | CLONE_FS | CLONE_FILES | (integer(&call, 2) ? CLONE_VM : 0);
-  long pid = perform_at(call.tracer, parent, SHARED_AT + GATE_OFFSET, (double[7]){SYS_clone, flags});
+  long pid = perform_at_gate(call.tracer, parent, (double[7]){SYS_clone, flags});
   if (pid < 0) return answer(env, pid);
   if (!WIFSTOPPED(status_of(pid))) return answer(env, -ESRCH);
   *child = *parent;

@@ -11,7 +11,7 @@ export class RequestMemory extends Memory {
   private isCopying = false;
 
   constructor(thread: Thread) {
-    super(thread.tracee.addon, thread.tracee.memory.pid);
+    super(thread.tracee.addon, thread.tracee.memory.pid, thread.tracee.space);
     this.thread = thread;
   }
 
