@@ -35,10 +35,10 @@ import type { MutantsOptions } from './mutants/mutants.ts';
 import { RECORD } from './record/row.ts';
 import type { ReferenceOptions } from './reference/reference.ts';
 import { REFERENCE } from './reference/row.ts';
-import type { ReplayOptions } from './replay/replay.ts';
+import type { ReplayOptions } from './replay/options.ts';
 import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
-import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from './row.ts';
+import { flag, isSet, JSON_FLAG, list, RERUN_FLAG, type Row, SCENARIOS_OPTION, text, value } from './row.ts';
 import type { RunCommandOptions } from './run/run.ts';
 import { RUNBOOK } from './runbook/row.ts';
 import type { RunbookOptions } from './runbook/runbook.ts';
@@ -205,6 +205,7 @@ const REPLAY: CommandRow = {
     value('exec-for', 'the simulated time that this command may take (default: 10s)'),
     flag('raw', 'show the last records of the trace before the failure, in place of the explanation'),
     flag('strace', 'show the system calls of Linux programs; --from, --until and --node choose among them'),
+    RERUN_FLAG,
     value('export', "write the hosts' files to this new folder, as they are at --until or at the end"),
     value(
       'core',
@@ -228,7 +229,8 @@ const REPLAY: CommandRow = {
   ],
   notes: [
     'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/guides/reading-a-trace.md',
-    'explains the columns of the trace.',
+    'explains the columns of the trace. With a recording beside the bundle, --logs and --strace read that and run nothing.',
+    'Where the plan cannot run, replay shows the recording, and the exit code is 2.',
   ].join(' '),
   read: (values) => ({
     name: 'replay',
@@ -237,6 +239,7 @@ const REPLAY: CommandRow = {
       ...readPart(text(values, 'from'), text(values, 'until')),
       ...(isSet(values, 'raw') ? { raw: true } : {}),
       ...(isSet(values, 'logs') ? { logs: true } : {}),
+      ...(isSet(values, 'rerun') ? { rerun: true } : {}),
       ...execOptions(values),
       ...(isSet(values, 'strace') ? { strace: true } : {}),
       ...(text(values, 'export') === undefined ? {} : { exportTo: text(values, 'export')! }),

@@ -1,7 +1,9 @@
 import { readFileSync } from 'node:fs';
+import { setActiveConfig } from '../campaign/active-config.ts';
 import type { Versions } from '../campaign/bundles/versions.ts';
 import { showRunProgress } from '../campaign/run-progress.ts';
 import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
+import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
 import { EXIT } from './exit-codes.ts';
@@ -12,7 +14,7 @@ import type { CommandOutput } from './terminal/output.ts';
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
   const versions = ownVersions();
   try {
-    const line = await readCommandLine(argv, versions.firedrill);
+    const line = await readCommandLine(withoutRecordings(argv), versions.firedrill);
     switch (line.kind) {
       case 'text':
         out.stdout(line.text);
@@ -20,25 +22,8 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
       case 'usage':
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
-      case 'command': {
-        const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
-        const { command } = line;
-        showRunProgress(tell);
-        const add =
-          command.name === 'replay'
-            ? (await import('./replay/one-run.ts')).adderFor(command.options.bundle)
-            : undefined;
-        await (await import('./load-config.ts'))
-          .loadConfig(command.name, line.places, tell, add)
-          .catch(async (error) => {
-            const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
-            if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
-            throw error;
-          });
-        const doing = SILENT.get(command.name);
-        if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
-        return await runCommand(line.command, out, ownEngine(versions, line.places, tell));
-      }
+      case 'command':
+        return await start(line.command, line.places, out, versions);
     }
   } catch (error) {
     if (isUserError(error)) {
@@ -52,6 +37,42 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
     out.stderr(bugReport(error, argv, versions));
     return EXIT.internal;
   }
+}
+
+/** A pattern such as `reports/runs/*` names the recording beside a bundle too. */
+function withoutRecordings(argv: readonly string[]): string[] {
+  return argv.filter((word) => !word.endsWith('.recording') || !argv.includes(word.replace(/\.recording$/, '.json')));
+}
+
+async function start(
+  command: Command,
+  places: ScenarioPlaces,
+  out: CommandOutput,
+  versions: Versions,
+): Promise<number> {
+  const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
+  const engine = ownEngine(versions, places, tell);
+  showRunProgress(tell);
+  const { loadConfig } = await import('./load-config.ts');
+  const run = async (): Promise<number> => {
+    const add =
+      command.name === 'replay' ? (await import('./replay/one-run.ts')).adderFor(command.options.bundle) : undefined;
+    await loadConfig(command.name, places, tell, add).catch(async (error) => {
+      const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
+      if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
+      throw error;
+    });
+    const doing = SILENT.get(command.name);
+    if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
+    return runCommand(command, out, engine);
+  };
+  if (command.name !== 'replay' && command.name !== 'tui' && command.name !== 'report') return run();
+  const { orWhatWasKept, readsRecordings } = await import('./without-run.ts');
+  if (!readsRecordings(command)) return orWhatWasKept(command, places, out, engine, run);
+  await loadConfig(command.name, { noConfig: true }, tell);
+  // Printed commands still name it.
+  if (places.config !== undefined) setActiveConfig({ file: places.config, isFound: false });
+  return runCommand(command, out, engine);
 }
 
 /** Commands that may compute for a while before their first word, and let no timer through: they say so first. */
@@ -106,7 +127,7 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
     case 'shrink':
       return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, engine);
     case 'report':
-      return (await import('./report/report.ts')).report(command.options, out, engine, await engine.pages());
+      return (await import('./report/report.ts')).report(command.options, out, engine);
     case 'gate':
       return (await import('./gate/gate.ts')).gate(command.options, out, engine, await engine.pages());
     case 'mutants':

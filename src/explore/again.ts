@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { buildWith } from '../campaign/bullmq/build.ts';
 import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
+import { keepRecording } from '../campaign/bundles/recording-file.ts';
 import { findConfig } from '../campaign/config.ts';
 import { firedrill, projectOf, variablesOf } from '../campaign/project.ts';
 import { type FailureKey, failuresOf, keyText } from '../campaign/waivers.ts';
@@ -44,7 +45,7 @@ export class SavedFailure {
     this.write(result);
   }
 
-  write(result: RunResult, account?: Account): void {
+  write(result: RunResult, account?: Account, recording?: Uint8Array): void {
     if (this.path === null) return;
     // A smaller run says better what the failure needs.
     const same = failuresOf(this.system, result).find(({ key }) => keyText(key) === keyText(this.key));
@@ -56,9 +57,12 @@ export class SavedFailure {
         account,
       });
       this.bundle = this.path;
+      keepRecording(this.path, { hash: result.traceHash, events: result.events }, recording);
       this.problem = [];
     } catch (error) {
-      this.problem = [`The bundle ${this.path} could not be written: ${systemReason(error)}`];
+      this.problem = [
+        `The bundle ${this.path}${recording ? ' or its recording' : ''} could not be written: ${systemReason(error)}`,
+      ];
     }
   }
 

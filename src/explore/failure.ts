@@ -21,6 +21,7 @@ import { runOn } from '../system/prepare/system.ts';
 import { type FoundFailure, NotRepeatable } from '../system/results.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import { type Origin, SavedFailure } from './again.ts';
+import { RecordedRuns } from './recording.ts';
 import { headline } from './seeds.ts';
 
 const PROGRESS_MS = 5_000;
@@ -91,11 +92,12 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const endsMs = performance.now() + (options.shrinkMs || Infinity);
   const shrunk = source.shrink === false ? undefined : await shrunkOf(system, failed, saved, options);
   const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
-  const recorded = shrunk === null ? null : (source.recorded ?? (await runOn(system, plan, { recording: true })));
+  const runs = new RecordedRuns(system, saved.bundle !== null);
+  const recorded = shrunk === null ? null : (source.recorded ?? (await runs.run(plan, { recording: true })));
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
-  const run = runBefore(endsMs, system, watcher);
+  const run = runBefore(endsMs, runs.run, watcher);
   const isChecked =
     system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
   const check = isChecked
@@ -104,10 +106,8 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const shown = check?.smaller ?? { recorded, finding };
   const explanation = explain(system, shown.recorded, shown.finding, undefined, check);
   const notes = await notesOnExt4(shown.recorded, shown.finding, run);
-  saved.write(
-    shown.recorded.result,
-    accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] }),
-  );
+  const account = accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] });
+  saved.write(shown.recorded.result, account, runs.recordingOf(shown.recorded.result, account));
   const [before, after] = [result.plan.faults.length, shown.recorded.result.plan.faults.length];
   const lines = [
     plan.trial === undefined ? `${who} fails: ${headline(shown.finding)}` : finding.site,
@@ -126,10 +126,10 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   return { ...found, message: lines.join('\n'), bundle: saved.bundle };
 }
 
-function runBefore(endsMs: number, system: System, { signal }: Watcher): Run {
+function runBefore(endsMs: number, runPlan: Run, { signal }: Watcher): Run {
   const run: Run = async (plan, how) => {
     if (signal !== undefined) await setImmediate();
-    return runOn(system, plan, how);
+    return runPlan(plan, how);
   };
   return runUntil(run, () => signal?.aborted === true || performance.now() >= endsMs);
 }
@@ -157,7 +157,7 @@ async function shrunkOf(
     if (performance.now() - shownMs < PROGRESS_MS) return;
     // A process that is killed cannot save anything, so a long search saves its best plan on the way.
     if (counts.faults < savedFaults) {
-      const run = runBefore(beganMs + shrinkMs * SHRINK_SHARE, system, watcher);
+      const run = runBefore(beganMs + shrinkMs * SHRINK_SHARE, (each, how) => runOn(system, each, how), watcher);
       await run(plan, { recording: false }).then((outcome) => saved.write(outcome.result), ignoreUserError);
     }
     savedFaults = counts.faults;

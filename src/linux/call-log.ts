@@ -19,6 +19,8 @@ interface View {
 
 /** Longer data is left out whole. A cut could split a secret, whose halves would then not be masked. */
 const DATA_BYTES_MAX = 1_024;
+/** A key that the config does not declare is no known secret, and a piece from its middle looks like any other data. */
+const KEY_FILE = /(\.(key|pem|p8|p12|pfx|jks|keystore)|\/id_(rsa|ecdsa|ed25519))$/;
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
 
 const errorName = (errno: number): string =>
@@ -40,7 +42,8 @@ const untilNul = (bytes: Buffer): Buffer => (bytes.includes(0) ? bytes.subarray(
 function dataText({ memory }: View, at: number, length: number): string {
   if (length < 0 || length > DATA_BYTES_MAX) return hex(at);
   const data = memory.peek(at, length);
-  return maySplitSecret(data.toString()) ? hex(at) : quoted(data);
+  const text = data.toString();
+  return maySplitSecret(text) || text.includes('PRIVATE KEY') ? hex(at) : quoted(data);
 }
 
 function pointerText(view: View, kind: string, at: number, next: number): string {
@@ -72,9 +75,11 @@ export function describe(
   values: readonly number[],
   more: readonly string[] = [],
 ): (result: number) => string {
-  const texts = values.map((value, index) => argumentText(view, kinds[index]!, value, values[index + 1] ?? 0));
+  const isKey = kinds[0] === 'f' && KEY_FILE.test(view.files.find(values[0]!)?.name ?? '');
+  const shown = isKey ? kinds.replace(/[bo]/g, 'p') : kinds;
+  const texts = values.map((value, index) => argumentText(view, shown[index]!, value, values[index + 1] ?? 0));
   return (result) => {
-    const output = kinds.indexOf('o');
+    const output = shown.indexOf('o');
     if (output >= 0) texts[output] = dataText(view, values[output]!, result);
     const ending =
       result === NO_RESULT ? '?' : result < 0 ? `-1 ${errorName(-result)}` : name === 'mmap' ? hex(result) : result;

@@ -13,6 +13,7 @@ import { planAt, unknownNames } from '../../scenarios/selection/plan-files.ts';
 import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
 import { projectOf, variablesChange } from '../project.ts';
 import { builtBy, environmentOf } from './built-by.ts';
+import { keepRecording, recordingPath } from './recording-file.ts';
 import type { Versions } from './versions.ts';
 
 // biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
@@ -34,16 +35,21 @@ export function checkBundlePlace(path: string): void {
   refuseOddPlace(path, 'the bundle', 'name a new file, or a file that may be replaced');
 }
 
-/** Writes a bundle, whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
-export function writeBundle(path: string, content: BundleContent): void {
+/** Writes a bundle and its recording, each whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
+export function writeBundle(path: string, content: BundleContent, recording?: Uint8Array): void {
   checkBundlePlace(path);
-  writeForUser(path, 'bundle', bundleText(content));
+  writeForUser(path, 'bundle', () => writeWhole(path, bundleText(content)));
+  writeRecording(path, content, recording);
 }
 
-function writeForUser(path: string, what: string, text: string): void {
+export function writeRecording(bundle: string, { expected }: BundleContent, recording: Uint8Array | undefined): void {
+  writeForUser(recordingPath(bundle), 'recording', () => keepRecording(bundle, expected, recording));
+}
+
+function writeForUser(path: string, what: string, write: () => void): void {
   try {
     makeFolder(dirname(path));
-    writeWhole(path, text);
+    write();
   } catch (error) {
     throw new UserError(
       `cannot write the ${what} ${path}: ${systemReason(error)}`,
@@ -63,7 +69,7 @@ export function planPath(
 
 /** Writes a plan for `firedrill run --plan`. Throws a `UserError` that names the path when the folder cannot take it. */
 export function writePlan(path: string, plan: RunPlan): void {
-  writeForUser(path, 'plan', planText(plan));
+  writeForUser(path, 'plan', () => writeWhole(path, planText(plan)));
 }
 
 /** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */

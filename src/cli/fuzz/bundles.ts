@@ -51,9 +51,9 @@ export class FuzzBundles {
     this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
   }
 
-  keep(bundle: BundleContent): void {
+  keep(bundle: BundleContent, recording?: Uint8Array): void {
     this.write(bundlePath(this.reports, { plan: bundle.plan, traceHash: bundle.expected.hash }), (path) =>
-      writeBundle(path, bundle),
+      writeBundle(path, bundle, recording),
     );
   }
 

@@ -8,7 +8,7 @@ import { ignoreUserError } from '../../plan/user-error.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
 import type { Engine } from '../engine.ts';
-import { checksEndMs, type Explained, explainAgain } from '../report/explained.ts';
+import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../report/explained.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import type { FuzzBundles } from './bundles.ts';
 import type { ReportedOdd, ReportedSignature } from './report.ts';
@@ -42,7 +42,7 @@ export async function reportedSignatures(
     const [first] = index === undefined ? [] : store.runs(id, index, index);
     const wanted = first?.verdict === 'failed' && reported.length < BUNDLES_MAX;
     const explained = explanations.get(row.signature);
-    if (wanted && explained) again.bundles.keep(explained.bundle);
+    if (wanted && explained) again.bundles.keep(explained.bundle, explained.recording);
     const bundle = wanted ? await again.bundles.of(first, again.engine, again.campaign) : null;
     const line = (verb: string): string | null =>
       bundle === null ? null : `${firedrill()} ${verb} ${targetWords(bundle)}`;
@@ -68,11 +68,11 @@ async function explainFirst(
   undeclared: ReadonlyMap<string, number>,
   again: Again,
   untilMs: number,
-): Promise<Map<string, Explained>> {
+): Promise<Map<string, ExplainedNow>> {
   const worstFirst = store
     .signatures(id)
     .sort((one, other) => Number(undeclared.has(other.signature)) - Number(undeclared.has(one.signature)));
-  const all = new Map<string, Explained>();
+  const all = new Map<string, ExplainedNow>();
   for (const { signature, firstIndex } of worstFirst.slice(0, DETAILS_MAX)) {
     const index = undeclared.get(signature) ?? firstIndex;
     const { verdict, planJson, traceHash } = store.runs(id, index, index)[0]!;
@@ -83,7 +83,7 @@ async function explainFirst(
         ignoreUserError,
       ));
     if (!explained) continue;
-    store.setExplained(id, index, explained);
+    store.setExplained(id, index, { detail: explained.detail, bundle: explained.bundle });
     all.set(signature, explained);
   }
   return all;

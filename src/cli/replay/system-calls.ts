@@ -8,15 +8,19 @@ interface Part {
   readonly node: number | null;
 }
 
+export function isWithin({ fromUs, untilUs, node }: Part, atUs: number, host: number): boolean {
+  return atUs >= (fromUs ?? 0) && atUs <= (untilUs ?? Infinity) && host === (node ?? host);
+}
+
 /** A listener for a run that puts the system calls within a part of it into `lines`. */
 export function collectCalls(
   plan: RunPlan,
-  { fromUs, untilUs, node }: Part,
+  part: Part,
   lines: string[],
 ): (line: string, atUs: number, host: number) => void {
   if (systemOf(plan.system).environment === undefined)
     throw new UserError(`--strace: ${plan.system} has no Linux program`, 'use --raw to see the records of its trace');
   return (line, atUs, host) => {
-    if (atUs >= (fromUs ?? 0) && atUs <= (untilUs ?? Infinity) && host === (node ?? host)) lines.push(line);
+    if (isWithin(part, atUs, host)) lines.push(line);
   };
 }

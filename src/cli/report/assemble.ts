@@ -9,7 +9,7 @@ import {
 } from '../../report/model.ts';
 import { ReportSums } from '../../report/report-sums.ts';
 import { type Simulated, subjectOf } from '../../report/subject.ts';
-import { declaredProperty, type ReportContext, ScenarioSums } from './context.ts';
+import { type AssemblyContext, declaredProperty, ScenarioSums } from './context.ts';
 import { SignatureSums, withDetails } from './signatures.ts';
 
 /** What runs do not say of themselves. */
@@ -21,14 +21,17 @@ export interface AssembleParts
 
 /** Makes a report of runs that are handed in one after the other. */
 export class ReportAssembly {
-  private readonly context: ReportContext;
+  private readonly context: AssemblyContext;
+  private readonly givenSubject: string | undefined;
   private readonly sums: ReportSums;
   private readonly scenarios: ScenarioSums;
   private readonly signatures: SignatureSums;
   private readonly ran: Map<string, Simulated>;
   private readonly declared: Map<string, string>;
 
-  constructor(context: ReportContext) {
+  /** `subject` is for a system that is not loaded, and so cannot describe itself. */
+  constructor(context: AssemblyContext, subject?: string) {
+    this.givenSubject = subject;
     this.context = context;
     this.sums = new ReportSums(new Map([...context.entries].map(([id, { title }]) => [id, title])));
     this.scenarios = new ScenarioSums();
@@ -54,7 +57,7 @@ export class ReportAssembly {
   }
 
   subject(): string {
-    return `Subject: ${subjectOf([...this.ran.values()])}`;
+    return this.givenSubject ?? `Subject: ${subjectOf([...this.ran.values()])}`;
   }
 
   totals(): ReportTotals {

@@ -1,5 +1,6 @@
+import { activeConfig } from '../../campaign/active-config.ts';
 import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
-import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
+import { type BundleContent, readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { completeSystem } from '../../campaign/config.ts';
 import { firedrill } from '../../campaign/project.ts';
@@ -72,14 +73,23 @@ const NO_TRACE: Omit<ReportDetail, 'run'> = {
   logs: { hosts: [], rows: [], firstDisagreement: -1, rowsLeftOut: 0 },
 };
 
+/** Whether this is a bundle of Linux programs, and their system could not be prepared. */
+export function cannotRun(path: string): boolean {
+  return activeConfig()?.problem !== undefined && readIntact(path).content['environment'] !== undefined;
+}
+
+const NOT_RUN = 'The plan cannot run here, and the bundle has no recording beside it. So this report has no trace.';
+
 /** The report of a bundle's own account, without a run. Undefined if it has none, or if `why` has added to it. */
 export async function keptModel(
   path: string,
   present: ReportContext,
   mutants: readonly MutantFate[],
 ): Promise<ReportModel | undefined> {
-  const { plan, expected, account, project, firedrill: writer, node } = readBundle(path);
-  if (!isAccount(account) || savedOdds(path, expected.hash) !== undefined) return undefined;
+  const isAlone = cannotRun(path);
+  const bundle = isAlone ? (readIntact(path).content as unknown as BundleContent) : readBundle(path);
+  const { plan, expected, account, project, firedrill: writer, node } = bundle;
+  if (!isAccount(account) || (!isAlone && savedOdds(path, expected.hash) !== undefined)) return undefined;
   const context = withProject(present, project);
   const { system, scenario, variant, profile, seed, derived } = plan;
   const { explanation, listings, signature, virtualUs } = account;
@@ -106,9 +116,10 @@ export async function keptModel(
     bundle: path,
     replay: `${context.firedrill} replay ${targetWords(path)}`,
   };
-  const assembly = new ReportAssembly(context);
+  const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${system}` : undefined);
   assembly.add(run);
-  const parts = { kind: 'bundle', title: `${scenario} ${variant} ${runName(plan)}`, source: path, mutants } as const;
+  const title = `${scenario} ${variant} ${runName(plan)}`;
+  const parts = { kind: 'bundle', title, source: path, mutants, problems: isAlone ? [NOT_RUN] : [] } as const;
   const model = await assembly.model(parts, async () => ({ ...NO_TRACE, run, explanation }));
   return {
     ...model,

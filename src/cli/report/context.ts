@@ -26,6 +26,12 @@ export interface ReportContext {
   readonly origin: (source: string) => ReportOrigin;
 }
 
+/** The part of it with which runs are put together. A recording has that without the system. */
+export interface AssemblyContext extends Pick<ReportContext, 'entries' | 'firedrill' | 'origin'> {
+  readonly source: Pick<ScenarioSource, 'plan'>;
+  readonly pages: Pick<ScenarioPages, 'page'>;
+}
+
 export async function reportContext(engine: Engine, pages: ScenarioPages, reports: string): Promise<ReportContext> {
   const source = await engine.source();
   const { commit, dirty } = addedSystems().length > 0 ? projectOf() : ownCommit();
@@ -52,7 +58,7 @@ export function withProject(context: ReportContext, project: Project | undefined
 
 /** The property by which a variant of a scenario is expected to fail; '' where it must pass or is not known. */
 export function declaredProperty(
-  { entries, source }: ReportContext,
+  { entries, source }: AssemblyContext,
   run: Pick<ReportRun, 'scenario' | 'variant'>,
 ): string {
   if (run.variant !== 'literal' || entries.get(run.scenario)?.variants.includes('literal') !== true) return '';
@@ -84,7 +90,7 @@ export class ScenarioSums {
   }
 
   /** Of each scenario that took part and has a file, by id. */
-  scenarios({ pages, entries }: ReportContext): ReportScenario[] {
+  scenarios({ pages, entries }: AssemblyContext): ReportScenario[] {
     return this.ids().flatMap((id) => {
       const page = pages.page(id);
       const mttrUs = entries.get(id)?.mttrUs ?? 0;
@@ -93,7 +99,7 @@ export class ScenarioSums {
     });
   }
 
-  findings({ pages }: ReportContext): RunbookFinding[] {
+  findings({ pages }: AssemblyContext): RunbookFinding[] {
     const rows = this.ids().flatMap((id): RunbookFinding[] => {
       const page = pages.page(id);
       if (page?.wrong == null) return [];

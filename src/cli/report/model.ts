@@ -4,21 +4,25 @@ import { attempt } from '../../plan/attempt.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
-import { bundleModel, keptModel } from './bundle.ts';
+import { SavedRun } from '../../report/recording/load.ts';
+import { bundleModel, cannotRun, keptModel } from './bundle.ts';
 import { campaignModel } from './campaign.ts';
 import type { ReportContext } from './context.ts';
 import { modelOfRuns } from './of-runs.ts';
 import type { ReportOptions } from './options.ts';
 import { readMutants, readReportSource } from './read.ts';
+import { recordedModel } from './recorded.ts';
 
 /** Reads what is to be reported, whatever it is. */
-export async function reportModel(options: ReportOptions, context: ReportContext): Promise<ReportModel> {
+export async function reportModel(options: ReportOptions, context: ReportContext | SavedRun): Promise<ReportModel> {
   const { what, campaign } = options;
   const mutants = options.mutants === null ? [] : readMutants(options.mutants);
+  if (campaign !== null && context instanceof SavedRun) refuseCampaign(what);
+  if (context instanceof SavedRun) return recordedModel(context, what, mutants);
   if (isDatabase(what))
     return campaignModel({ db: what, campaign, mutants, runsAgain: options.format === 'html' }, context);
   const source = readReportSource(what);
-  if (campaign !== null) throw new UserError(`${what} is not a database`, 'leave out --campaign');
+  if (campaign !== null) refuseCampaign(what);
   switch (source.kind) {
     case 'report':
       return maskedData(source.model);
@@ -32,12 +36,15 @@ export async function reportModel(options: ReportOptions, context: ReportContext
           origin: (from) => ({ ...context.origin(from), firedrill: builtBy(context.engine.versions, '') }),
         },
       );
-    case 'bundle':
-      return (
-        (['html', 'json'].includes(options.format) ? undefined : await keptModel(what, context, mutants)) ??
-        bundleModel(what, context, mutants)
-      );
+    case 'bundle': {
+      const wantsRun = options.rerun || (['html', 'json'].includes(options.format) && !cannotRun(what));
+      return (wantsRun ? undefined : await keptModel(what, context, mutants)) ?? bundleModel(what, context, mutants);
+    }
   }
+}
+
+function refuseCampaign(what: string): never {
+  throw new UserError(`${what} is not a database`, 'leave out --campaign');
 }
 
 /** A file that cannot be read is reported by whoever reads it next. */

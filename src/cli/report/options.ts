@@ -7,6 +7,8 @@ export interface ReportOptions {
   readonly out: string | null;
   /** Shows the file that was written. */
   readonly open?: boolean;
+  /** Runs a bundle's plan even if it has a recording. */
+  readonly rerun?: boolean;
   /** Of a database; null: the newest. */
   readonly campaign: number | null;
   /** File with a kill table to show beside; null: none. */

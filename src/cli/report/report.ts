@@ -3,6 +3,7 @@ import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
+import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { windowAround } from '../../report/trace-window.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
@@ -22,14 +23,16 @@ export async function report(
   given: ReportOptions,
   out: CommandOutput,
   engine: Engine,
-  pages: ScenarioPages,
+  pages?: ScenarioPages,
 ): Promise<number> {
   const options = { ...given, what: bundleOrNewest(given.what, given.reports, out) };
   const path = placeOf(options, out);
   if (path !== null) refuseOwnInput(options.what, path, '--out');
-  const context = await reportContext(engine, pages, options.reports);
+  const saved = options.rerun ? undefined : recordingBeside(options.what);
+  if (saved !== undefined) out.stderr(`firedrill report: reading ${saved.file.path}; --rerun runs the plan\n`);
+  const source = saved ?? (await reportContext(engine, pages ?? (await engine.pages!()), options.reports));
   const drawn = options.format === 'perfetto' || options.format === 'shiviz';
-  const written = drawn ? await traceText(options, context) : await modelText(options, context);
+  const written = drawn ? await traceText(options, source) : await modelText(options, source);
   // What a log may show stays text; annotations are meant as orders, and a page must keep the hashes of its scripts.
   if (path === null)
     out.stdout(written, options.format === 'github' || options.format === 'html' ? 'document' : 'plain');
@@ -61,8 +64,8 @@ function placeOf(
   return join(reports, `${basename(what, extname(what))}.${ENDINGS[format]}`);
 }
 
-async function modelText(options: ReportOptions, context: ReportContext): Promise<string> {
-  const model = await reportModel(options, context);
+async function modelText(options: ReportOptions, source: ReportContext | SavedRun): Promise<string> {
+  const model = await reportModel(options, source);
   switch (options.format) {
     case 'html':
       return (await import('./html.ts')).htmlReport(model);
@@ -77,22 +80,24 @@ async function modelText(options: ReportOptions, context: ReportContext): Promis
   }
 }
 
-/** Formats that draw a single run, from its whole trace. */
-async function traceText({ what, format }: ReportOptions, context: ReportContext): Promise<string> {
+async function wholeTrace({ what, format }: ReportOptions, source: ReportContext | SavedRun) {
+  if (source instanceof SavedRun)
+    return { result: source.result, trace: source.trace(), subject: source.report().subject };
   if (isDatabase(what) || readReportSource(what).kind !== 'bundle') onlyBundles(what, format);
-  const { bundle, traced } = await tracedBundle(what, context);
-  if (format === 'shiviz') {
-    const { findings, virtualUs } = traced.result;
-    const { trace } = windowAround(traced.trace, findings[0]?.atUs ?? virtualUs, DETAIL_EVENTS_MAX);
-    return (await import('../../report/export/shiviz.ts')).shivizReport(trace);
+  const { result, trace } = (await tracedBundle(what, source)).traced;
+  return { result, trace, subject: `Subject: ${subjectOf([result.plan])}` };
+}
+
+/** Formats that draw a single run, from its whole trace. */
+async function traceText(options: ReportOptions, source: ReportContext | SavedRun): Promise<string> {
+  const { result, trace, subject } = await wholeTrace(options, source);
+  if (options.format === 'shiviz') {
+    const window = windowAround(trace, result.findings[0]?.atUs ?? result.virtualUs, DETAIL_EVENTS_MAX);
+    return (await import('../../report/export/shiviz.ts')).shivizReport(window.trace);
   }
-  const { system, scenario, variant, seed, derived, profile } = bundle.plan;
-  const about = {
-    subject: `Subject: ${subjectOf([{ system, profile }])}`,
-    run: `${scenario} ${variant} ${runName({ seed, derived })}`,
-    bundle: what,
-  };
-  return (await import('../../report/export/perfetto.ts')).perfettoReport(traced.trace, about);
+  const { plan } = result;
+  const about = { subject, run: `${plan.scenario} ${plan.variant} ${runName(plan)}`, bundle: options.what };
+  return (await import('../../report/export/perfetto.ts')).perfettoReport(trace, about);
 }
 
 function writeReport(path: string, content: string): void {

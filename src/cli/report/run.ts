@@ -57,7 +57,14 @@ export function runOfResult(
     wallMs,
     bundle,
     again,
-  }: { readonly expected: boolean; readonly wallMs: number; readonly bundle: string | null; readonly again: string },
+    meaning = explanation(result),
+  }: {
+    readonly meaning?: string;
+    readonly expected: boolean;
+    readonly wallMs: number;
+    readonly bundle: string | null;
+    readonly again: string;
+  },
 ): ReportRun {
   const { plan, verdict, reason, property, traceHash, events, virtualUs, alertToRecoveryUs } = result;
   const { scenario, variant, profile, seed } = plan;
@@ -74,7 +81,7 @@ export function runOfResult(
     reason,
     property,
     signature: signatureOf(result),
-    explanation: explanation(result),
+    explanation: meaning,
     traceHash,
     events,
     virtualUs,

@@ -1,3 +1,4 @@
+import { systemIds } from '../../cluster/registry/registry.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import { DETAILS_MAX, type ReportDetail, type ReportRun, type ReportSignature } from '../../report/model.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -57,7 +58,7 @@ function signatureRow(
     signature,
     property,
     site: at < 0 ? '' : signature.slice(at + 3),
-    meaning: property === '' ? shown.explanation : propertyMeaning(property),
+    meaning: property === '' || isAbsent(shown) ? shown.explanation : propertyMeaning(property),
     count,
     unexpected: unexpected !== null,
     known: false,
@@ -71,6 +72,9 @@ function signatureRow(
     detail: null,
   };
 }
+
+/** The system of a recording need not be loaded, and then only the run knows what its property means. */
+const isAbsent = ({ system }: ReportRun): boolean => system !== undefined && !systemIds().includes(system);
 
 function worseFirst(one: ReportSignature, other: ReportSignature): number {
   if (one.unexpected !== other.unexpected) return one.unexpected ? -1 : 1;

@@ -19,6 +19,7 @@ import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { Account } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
+import { runForRecording } from '../../report/recording/save.ts';
 import { type Story, type StoryEvent, storyText } from '../../report/story.ts';
 import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
 import { faultMoments, markMoments, processMoments } from '../../scenarios/rehearsal/moments.ts';
@@ -28,7 +29,7 @@ import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { interruptOfProcess } from '../fuzz/interrupt.ts';
-import { explainWithin } from '../report/explained.ts';
+import { explainWithin, recordingFor } from '../report/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -85,10 +86,11 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     return EXIT.nondeterminism;
   }
   const { plan } = shrunk.minimal;
-  const final = await runPlan(plan, { recording: true, recordDecisions: true });
+  const { recorded: final, traced } = await runForRecording(plan, runPlan, { recordDecisions: true });
   const untilMs = shrunk.ended === 'cancelled' ? 0 : beganMs + options.seconds * 1_000;
   const account = accountOf(systemOf(plan.system), final, await explainWithin(final, runPlan, untilMs));
-  report(options, bundle, shrunk, final, keep(options, final, account, shrunk, engine), out);
+  const recording = await recordingFor(traced, account, engine);
+  report(options, bundle, shrunk, final, keep(options, final, { account, recording }, shrunk, engine), out);
   return EXIT.expected;
 }
 
@@ -139,12 +141,12 @@ interface Kept {
 function keep(
   options: ShrinkCommandOptions,
   { result }: RunOutcome,
-  account: Account | undefined,
+  { account, recording }: { readonly account: Account | undefined; readonly recording: Uint8Array | undefined },
   shrunk: Shrunk,
   engine: Engine,
 ): Kept {
   const bundle = options.out ?? bundlePath(options.reports, result).replace(/\.json$/, '-shrunk.json');
-  writeBundle(bundle, { ...bundleOf(result, engine.versions), account });
+  writeBundle(bundle, { ...bundleOf(result, engine.versions), account }, recording);
   const path = options.saveScenario;
   if (path === null) return { bundle, scenario: null };
   const { property, site } = shrunk.failure;

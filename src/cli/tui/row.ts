@@ -1,6 +1,6 @@
 import type { Variant } from '../../plan/plan.ts';
 import { readSeeds } from '../argument-values.ts';
-import { flag, isSet, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
+import { flag, isSet, RERUN_FLAG, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { TuiOptions } from './tui.ts';
 
 export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = {
@@ -15,6 +15,7 @@ export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = 
     value('seed', 'the seed of the scenario or of swarm (default: 1, or the pinned one)'),
     flag('compare', 'also show the most similar run that passes'),
     value('with', 'also show this bundle or plan'),
+    RERUN_FLAG,
   ],
   examples: [
     ['$0 tui reports/runs/scn3-clock-literal-1-0123abcd.json', 'open a failure'],
@@ -33,6 +34,7 @@ export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = 
       seed: readSeeds(text(values, 'seed'), undefined),
       compare: isSet(values, 'compare'),
       other: text(values, 'with') ?? null,
+      ...(isSet(values, 'rerun') && { rerun: true }),
     },
   }),
 };

@@ -1,9 +1,9 @@
 import { readBundle } from '../../campaign/bundles/bundle.ts';
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { recordingBeside } from '../../report/recording/load.ts';
 import type { Recording } from '../../report/tui/recording/recording.ts';
 import type { Session } from '../../report/tui/view.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
@@ -22,6 +22,8 @@ export interface TuiOptions {
   readonly compare: boolean;
   /** A bundle or plan to show beside it. */
   readonly other: string | null;
+  /** Runs the plan of a bundle that has a recording. */
+  readonly rerun?: boolean;
 }
 
 /** The streams of a terminal; handed in so that tests can hand in others. */
@@ -71,11 +73,12 @@ export async function tui(
 /** The recordings of what was asked for. */
 export async function sessionOf(given: TuiOptions, out: CommandOutput, engine: Engine): Promise<Session> {
   const options = { ...given, what: bundleOrNewest(given.what, 'reports', out) };
-  const wanted = await wantedOf(options, engine);
-  const runPlan = await engine.runPlan();
-  const record = await recorder(runPlan, out);
-  const run = await record(wanted, '');
-  const other = await otherRun(options, wanted, run, engine, record, out);
+  const record = recorder(engine, out);
+  // The neighbour of a comparison runs on the present build, so the failure has to run on that too.
+  const run =
+    (options.compare ? undefined : savedView(options.what, options, out)) ??
+    (await record(await wantedOf(options, engine), ''));
+  const other = await otherRun(options, run, engine, record, out);
   if (other === null) return { runs: [run], comparison: null };
   const { compareRuns } = await import('../../report/tui/compare.ts');
   return { runs: [run, other], comparison: compareRuns(run, other) };
@@ -83,31 +86,48 @@ export async function sessionOf(given: TuiOptions, out: CommandOutput, engine: E
 
 type Record = (wanted: Wanted, change: string) => Promise<Recording>;
 
-async function recorder(runPlan: RunPlanFunction, out: CommandOutput): Promise<Record> {
-  const { recordRun, titleOf } = await import('../../report/recording/record.ts');
-  return ({ plan, expectedHash, bundle = null }, change) => {
+function savedView(bundle: string, options: TuiOptions, out: CommandOutput): Recording | undefined {
+  const saved = options.rerun ? undefined : recordingBeside(bundle);
+  if (saved === undefined) return undefined;
+  if (bundle === options.what) refuseChoice(options);
+  out.stderr(`firedrill tui: reading ${saved.file.path}; --rerun runs the plan\n`);
+  return saved.view();
+}
+
+function refuseChoice({ variant, seed }: TuiOptions): void {
+  if (variant !== null || seed.kind !== 'unset')
+    throw new UserError('a file says by itself what runs', 'leave out --variant and --seed');
+}
+
+function recorder(engine: Engine, out: CommandOutput): Record {
+  return async ({ plan, expectedHash, bundle = null }, change) => {
+    const { recordRun, titleOf } = await import('../../report/recording/record.ts');
     const title = `${titleOf(plan)}${change === '' ? '' : ` ${change}`}`;
     out.stderr(`firedrill tui: recording ${title} ...\n`);
-    return recordRun(plan, runPlan, { expectedHash, title, bundle });
+    return recordRun(plan, await engine.runPlan(), { expectedHash, title, bundle });
   };
 }
 
 async function otherRun(
   options: TuiOptions,
-  { plan }: Wanted,
   run: Recording,
   engine: Engine,
   record: Record,
   out: CommandOutput,
 ): Promise<Recording | null> {
-  if (options.other !== null) return record(fileWanted(options.other), '');
+  if (options.other !== null) return savedView(options.other, options, out) ?? record(fileWanted(options.other), '');
   if (!options.compare) return null;
   if (run.facts.result.verdict !== 'failed') {
     throw new UserError('this run does not fail, so it has no passing neighbour', 'leave out --compare, or use --with');
   }
   const { nearestPassing } = await import('../../report/recording/neighbour.ts');
   out.stderr('firedrill tui: looking for the nearest run that passes ...\n');
-  const found = await nearestPassing(plan, run.facts.result, await engine.runPlan(), await engine.source());
+  const found = await nearestPassing(
+    run.facts.result.plan,
+    run.facts.result,
+    await engine.runPlan(),
+    await engine.source(),
+  );
   if (found === null) {
     throw new UserError(
       'whatever single thing is taken out of this plan, it still fails',
@@ -124,9 +144,7 @@ async function wantedOf(options: TuiOptions, engine: Engine): Promise<Wanted> {
     if (plan !== undefined) return { plan, expectedHash: null };
   }
   if (what.endsWith('.json') || (what.includes('/') && !isScenarioPath(what))) {
-    if (variant !== null || seed.kind !== 'unset') {
-      throw new UserError('a file says by itself what runs', 'leave out --variant and --seed');
-    }
+    refuseChoice(options);
     return fileWanted(what);
   }
   const source = await engine.source();

@@ -1,8 +1,9 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
 import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
-import { readBundle } from '../../campaign/bundles/bundle.ts';
+import { readBundle, writeRecording } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { hasRecording } from '../../campaign/bundles/recording-file.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
@@ -16,10 +17,13 @@ import { findOdds } from '../../report/explain/why.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
 import { painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { runForRecording } from '../../report/recording/save.ts';
 import { oddsPath, saveOdds } from '../../report/recording/saved-odds.ts';
+import { accountOf } from '../../system/explain/account.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
+import { recordingFor } from '../report/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -40,7 +44,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const path = bundleOrNewest(given.bundle, 'reports', out);
   const bundle = readBundle(path);
   const system = systemOf(bundle.plan.system);
-  const recorded = await (await engine.runPlan())(bundle.plan, { recording: true });
+  const { recorded, traced } = await runForRecording(bundle.plan, await engine.runPlan());
   const { result } = recorded;
   const parted = differences(bundle.expected, fingerprint(result));
   if (parted.length > 0) {
@@ -59,6 +63,11 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const { odds, runs } = await search(recorded, finding, given, out, engine);
   const saved = save(path, result.traceHash, odds, out);
   const explanation = (await explainChecked(system, recorded, await engine.runPlan(), odds))!;
+  if (saved !== null && parted.length === 0 && hasRecording(path)) {
+    // The views read the recording, so the odds have to get into it.
+    const recording = await recordingFor(traced, accountOf(system, recorded, explanation), engine);
+    writeRecording(path, bundle, recording);
+  }
   const { scenario, variant, seed } = bundle.plan;
   if (given.json) {
     out.stdout(`${JSON.stringify({ bundle: path, scenario, variant, seed, runs, saved, explanation }, null, 2)}\n`);

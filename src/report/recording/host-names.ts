@@ -1,4 +1,4 @@
-import { systemOf } from '../../cluster/registry/registry.ts';
+import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
 /** The short name of a host in a trace. */

@@ -1,6 +1,6 @@
-import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Column } from '../../engine/look.ts';
+import { systemOf } from '../../engine/systems/known.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { RecordedParts } from '../tui/recording/layout.ts';
 

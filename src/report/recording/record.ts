@@ -1,5 +1,5 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { systemOf } from '../../cluster/registry/registry.ts';
+import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { runName } from '../../plan/run-name.ts';
 import { explainChecked } from '../explain/needless.ts';
@@ -9,6 +9,7 @@ import type { Chunk } from '../tui/recording/chunk.ts';
 import { Recording } from '../tui/recording/recording.ts';
 import { kindNumber } from '../tui/recording/words.ts';
 import { Recorder, type RecorderOptions } from './recorder.ts';
+import type { SavedFacts } from './saved.ts';
 import { savedOdds } from './saved-odds.ts';
 
 export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
@@ -33,20 +34,27 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
   const explained = await explainChecked(systemOf(plan.system), recorded, runPlan, savedOdds(bundle, result.traceHash));
   recorder.end();
   const { layout, writer } = recorder.made;
-  const rows = rowsOfKind(writer.chunks, kindNumber('finding'));
   const facts = {
-    title: title ?? titleOf(plan),
+    ...factsOf(plan, recorder, title),
     result,
     explanation: explanation(result),
     ...(explained === null ? {} : { explained }),
     reproduced: expectedHash === null ? 'unknown' : expectedHash === result.traceHash ? 'yes' : 'no',
+  } as const;
+  return new Recording(layout, facts, writer.chunks);
+}
+
+/** The facts that come from a recorder that has ended. */
+export function factsOf(plan: RunPlan, recorder: Recorder, title = titleOf(plan)): SavedFacts {
+  const rows = rowsOfKind(recorder.made.writer.chunks, kindNumber('finding'));
+  return {
+    title,
     showsOutputFirst: showsOutputFirst(systemOf(plan.system)),
     faults: plan.faults,
     alerts: plan.alerts?.rules ?? [],
     findings: recorder.findings.map((finding, index) => ({ ...finding, row: rows[index] ?? finding.row })),
     terminal: recorder.terminal,
-  } as const;
-  return new Recording(layout, facts, writer.chunks);
+  };
 }
 
 function rowsOfKind(chunks: readonly Chunk[], kind: number): number[] {

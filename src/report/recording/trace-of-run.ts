@@ -1,19 +1,20 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { systemOf } from '../../cluster/registry/registry.ts';
 import { NOTE } from '../../engine/narrator.ts';
+import type { RunOutcome } from '../../engine/run.ts';
+import { systemOf } from '../../engine/systems/known.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { faultMoments, markMoments } from '../../scenarios/rehearsal/moments.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { withCommands } from '../explain/commands.ts';
-import type { Recorded } from '../explain/explain.ts';
 import { hostNames } from '../findings.ts';
 import { showsOutputFirst } from '../program-line.ts';
 import type { Heads, TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../trace-model.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
 import type { ServerCell, StateLayout } from '../tui/recording/layout.ts';
 import type { AppliedLogs } from './applied-logs.ts';
+import { CallList } from './calls.ts';
 import { Recorder } from './recorder.ts';
 import { traceLine } from './trace-lines.ts';
 import { traceMessages } from './trace-messages.ts';
@@ -21,15 +22,25 @@ import { traceMessages } from './trace-messages.ts';
 /** A run made again with everything that a viewer shows. */
 export interface TracedRun {
   readonly result: RunResult;
-  readonly recorded: Recorded;
+  readonly recorded: RunOutcome;
   readonly trace: TraceModel;
   readonly applied: AppliedLogs;
+  /** Of Linux programs: what else their recording needs. `plan` is the one that was given, whose faults the recorder counts. */
+  readonly watched?: { readonly plan: RunPlan; readonly recorder: Recorder; readonly calls: CallList };
 }
+
+/** Only the failures of Linux programs get a recording. */
+export const isRecorded = ({ system }: RunPlan): boolean => systemOf(system).environment !== undefined;
 
 /** Runs a plan and keeps its whole trace. Watching changes nothing: the hash is that of any other run of the plan. */
 export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
   const recorder = new Recorder({ whole: true, bytesMax: Infinity });
-  const recorded = await runPlan(plan, { recording: true, watcher: recorder });
+  const calls = isRecorded(plan) ? new CallList() : undefined;
+  const recorded = await runPlan(plan, {
+    recording: true,
+    watcher: recorder,
+    ...(calls && { onSystemCall: calls.add }),
+  });
   if (recorded.wasRepeated) return traceRun(plan, runPlan);
   const { result } = recorded;
   const records = withCommands(result, recorded.records);
@@ -40,7 +51,7 @@ export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise
   const { layout, writer } = recorder.made;
   const { term: view, held: op, settled: commit } = layout.parts.heads;
   const trace = traceModel(result, records, statesOf(layout, writer.chunks), { view, op, commit });
-  return { result, recorded, trace, applied: recorder.applied };
+  return { result, recorded, trace, applied: recorder.applied, ...(calls && { watched: { plan, recorder, calls } }) };
 }
 
 /** How each server stood, whenever that changed. */

@@ -7,19 +7,8 @@ import { instructionOf, procedureOf } from '../controls/procedure.ts';
 import { expectedIn, toPlan } from '../format/expand.ts';
 import { replicatedSystem } from '../format/own-defaults.ts';
 import type { Scenario } from '../format/schema.ts';
-import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
+import { DRAWN, type ScenarioEntry, type ScenarioSource } from './scenario-source.ts';
 import { readShelf, type Shelf, type Shelved } from './shelf.ts';
-
-/** What the drawn plans of any system are listed as. */
-const DRAWN: Omit<ScenarioEntry, 'id' | 'system'> = {
-  title: 'random faults, which the seed chooses',
-  severity: '',
-  variants: ['swarm'],
-  covers: [],
-  mttrUs: 0,
-  mustReach: [],
-  healsAlone: true,
-};
 
 /** The scenarios of a shelf, and drawn plans. `aside`: ours run only when they are named. */
 export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => {}), aside = false): ScenarioSource {

@@ -27,6 +27,17 @@ export interface ScenarioEntry {
   readonly literal?: { readonly title: string; readonly instruction: string; readonly grounds?: Grounds };
 }
 
+/** What the drawn plans of any system are listed as. */
+export const DRAWN: Omit<ScenarioEntry, 'id' | 'system'> = {
+  title: 'random faults, which the seed chooses',
+  severity: '',
+  variants: ['swarm'],
+  covers: [],
+  mttrUs: 0,
+  mustReach: [],
+  healsAlone: true,
+};
+
 /** What a command line says about where scenarios are. */
 export interface ScenarioPlaces {
   /** The module of `--config`. */

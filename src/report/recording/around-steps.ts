@@ -1,7 +1,7 @@
 import type { Narrator } from '../../engine/narrator.ts';
-import type { Step } from '../../report/explanation.ts';
-import type { ReportExcerpt, ReportStatement } from '../../report/model.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
+import type { Step } from '../explanation.ts';
+import type { ReportExcerpt, ReportStatement } from '../model.ts';
 
 const LINES_BESIDE = 4;
 const LINE_MAX = 200;
