@@ -11,22 +11,25 @@ const [HOSTS_MAX, CELLS_MAX, CHUNKS_MAX] = [256, 65_536, 1_000];
 
 /** Rows of values of these types. A run has so many that a schema for each row would take longer than the rest of a view. */
 function rowsOf<Row extends unknown[]>(...types: readonly string[]) {
-  const isRow = (row: unknown): boolean =>
-    Array.isArray(row) &&
-    types.every((type, at) => (type === 'list' ? Array.isArray(row[at]) : typeof row[at] === type));
+  const isRow = (row: unknown): boolean => Array.isArray(row) && types.every((type, at) => typeof row[at] === type);
   return z.custom<Row[]>((rows) => Array.isArray(rows) && rows.every(isRow));
 }
 
 /** A list that loses its beginning if it is too large. */
 const listOf = <Items extends z.ZodType>(items: Items) => z.object({ leftOut: count, items });
 
-type ViewRow = [number, number, number, number, number, number, number, string, number[]];
+/** The numbers of each row of a chunk. One flat list is read faster than a list for each row. */
+export const ROW_NUMBERS = 9;
+const numbers = z.custom<number[]>((list) => Array.isArray(list) && list.every((each) => typeof each === 'number'));
 
 const chunk = z.object({
   firstRow: count,
   firstEvent: count,
-  keyframe: z.array(number.nullable()).max(CELLS_MAX),
-  rows: rowsOf<ViewRow>(...Array<string>(7).fill('number'), 'string', 'list').refine(({ length }) => length > 0),
+  keyframe: numbers,
+  rows: numbers.refine(({ length }) => length > 0 && length % ROW_NUMBERS === 0),
+  /** Pairs of a cell and its new value. */
+  changes: numbers,
+  texts: z.custom<string[]>((list) => Array.isArray(list) && list.every((each) => typeof each === 'string')),
 });
 
 const layout = z.looseObject({

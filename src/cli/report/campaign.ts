@@ -4,6 +4,7 @@ import { waiverNote, waiverOfRow } from '../../campaign/accepted-runs.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { builtBy, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import { bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { hasRecording } from '../../campaign/bundles/recording-file.ts';
 import { completeSystem } from '../../campaign/config.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
@@ -35,7 +36,7 @@ import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
-import { checksEndMs, type Explained, explainAgain } from './explained.ts';
+import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from './explained.ts';
 import { runId } from './run.ts';
 
 const CHUNK = 1_024;
@@ -220,7 +221,7 @@ function explanationOf({ verdict, property, reason, detail }: RunRow): string {
   return pending === '' ? meaning : `${meaning} (${pending})`;
 }
 
-/** A failure runs again only if there is no time limit, or if the campaign has not explained it. */
+/** A failure runs again only if there is no time limit and no recording, or if the campaign has not explained it. */
 async function detailOfRow(
   store: CampaignStore,
   { id }: CampaignRecord,
@@ -234,18 +235,19 @@ async function detailOfRow(
   if (row === undefined || row.planJson === '' || row.verdict !== 'failed') return null;
   const plan = JSON.parse(row.planJson) as RunPlan;
   const stored = store.explained<Explained>(id, index);
+  const bundle = bundlePath(context.reports, { plan, traceHash: row.traceHash });
   const runsAgain =
-    stored === undefined || (untilMs === Infinity && !isOtherBuild(stored.bundle, context.engine.versions));
+    stored === undefined ||
+    (untilMs === Infinity && !hasRecording(bundle) && !isOtherBuild(stored.bundle, context.engine.versions));
   if (runsAgain) await completeSystem(plan.system);
-  const explained = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
+  const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
   if (explained === null) {
     problems.push(
       `${run.id}: made again, the run differs from the stored one (${storedFinding(row)}); was it another build?`,
     );
     return null;
   }
-  const bundle = bundlePath(context.reports, { plan, traceHash: row.traceHash });
-  if (runsAgain || !existsSync(bundle)) writeBundle(bundle, explained.bundle);
+  if (runsAgain || !existsSync(bundle)) writeBundle(bundle, explained.bundle, explained.recording);
   return { ...explained.detail, run: { ...run, bundle, replay: `${context.firedrill} replay ${targetWords(bundle)}` } };
 }
 

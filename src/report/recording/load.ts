@@ -1,7 +1,9 @@
 /** Reads a bundle's recording for the views. Nothing here knows the system, so it works without its config. */
+
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { readIntact } from '../../campaign/bundles/bundle.ts';
 import { hasRecording, RecordingFile } from '../../campaign/bundles/recording-file.ts';
+import { ROW_NUMBERS } from '../../campaign/bundles/recording-form.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { OutputLine, TraceModel } from '../trace-model.ts';
 import type { TraceLine } from '../trace-table.ts';
@@ -61,7 +63,7 @@ export class SavedRun {
     const { layout: parts, facts, items } = this.file.part('view');
     const layout = new StateLayout({ ...(parts as unknown as RecordedParts), unused: new Set(parts.unused) });
     const fits = items.every(({ firstRow, keyframe, rows }, at) => {
-      const nextRow = firstRow + rows.length;
+      const nextRow = firstRow + rows.length / ROW_NUMBERS;
       return keyframe.length === layout.cellCount && (items[at + 1]?.firstRow ?? nextRow) === nextRow;
     });
     if (!fits) throw this.file.error('the recording is damaged: the rows of its part "view" do not fit together');

@@ -36,22 +36,39 @@ export type SavedFacts = Omit<RecordingFacts, 'result' | 'explanation' | 'explai
 
 type SavedChunk = Part<'view'>['items'][number];
 
+/** JSON has no other numbers. */
+const finite = (value: number): number => (Number.isFinite(value) ? value : 0);
+
 export function savedChunk(chunk: Chunk): SavedChunk {
   const { firstRow, firstEvent, keyframe, rowCount } = chunk;
-  const rows = Array.from({ length: rowCount }, (_, at): SavedChunk['rows'][number] => {
-    const { atUs, event, kind, host, peer, op, flags, text } = chunk.rowAt(firstRow + at);
-    const changes: number[] = [];
-    chunk.changesAt(firstRow + at, (cell, value) => changes.push(cell, value));
-    return [atUs, event, kind, host, peer, op, flags, text, changes];
-  });
-  return { firstRow, firstEvent, keyframe: [...keyframe], rows };
+  const saved: SavedChunk = {
+    firstRow,
+    firstEvent,
+    keyframe: [...keyframe].map(finite),
+    rows: [],
+    changes: [],
+    texts: [],
+  };
+  for (let row = firstRow; row < firstRow + rowCount; row++) {
+    const { atUs, event, kind, host, peer, op, flags, text } = chunk.rowAt(row);
+    const textNumber = chunk.textNumberAt(row);
+    saved.texts[textNumber] = text;
+    chunk.changesAt(row, (cell, value) => saved.changes.push(cell, finite(value)));
+    saved.rows.push(atUs, event, kind, host, peer, op, flags, textNumber, saved.changes.length);
+  }
+  return saved;
 }
 
-export function restoredChunk({ firstRow, firstEvent, keyframe, rows }: SavedChunk): Chunk {
-  const chunk = new Chunk(firstRow, firstEvent, Float64Array.from(keyframe, Number));
-  for (const [atUs, event, kind, host, peer, op, flags, text, changes] of rows) {
-    chunk.add({ atUs, event, kind, host, peer, op, flags, text });
-    for (let at = 0; at < changes.length; at += 2) chunk.change(Number(changes[at]), Number(changes[at + 1]));
+export function restoredChunk({ firstRow, firstEvent, keyframe, rows, changes, texts }: SavedChunk): Chunk {
+  const chunk = new Chunk(firstRow, firstEvent, Float64Array.from(keyframe));
+  let at = 0;
+  let changed = 0;
+  const next = (): number => rows[at++]!;
+  while (at < rows.length) {
+    const [atUs, event, kind, host, peer, op, flags] = [next(), next(), next(), next(), next(), next(), next()];
+    chunk.add({ atUs, event, kind, host, peer, op, flags, text: texts[next()] ?? '' });
+    const end = Math.min(next(), changes.length);
+    for (; changed < end; changed += 2) chunk.change(changes[changed]!, changes[changed + 1]!);
   }
   chunk.close();
   return chunk;
