@@ -13,6 +13,7 @@ const ACCEPTED = 'firedrill.accepted.yaml';
 
 const POLICIES = {
   seeds: 'drawn: { seeds: 6, strategies: [swarm] }\ninconclusive_max: 50%',
+  'more seeds': 'drawn: { seeds: 20, strategies: [swarm] }\ninconclusive_max: 50%',
   'crash points':
     'drawn: { seeds: 2, strategies: [crash-points] }\ninconclusive_max: 50%\ncoverage: { crash_points: 90% }',
 };
@@ -38,14 +39,16 @@ export class Pairs {
   constructor(commands, folder) {
     this.commands = commands;
     this.folder = folder;
+    this.firsts = new Map();
   }
 
   project({ group, policy, runtime, habits }, bugs, files = {}) {
     const root = join(this.folder, 'bin');
     const definition = definitionOf(root, `store-${runtime}`, bugs, habits);
     compile(join(SOURCES, `store.${runtime}`), join(root, `store-${runtime}`));
+    const name = `${group}/${bugs.join('+')}${policy === 'more seeds' ? '-more' : ''}`;
     const gate = { 'firedrill.gate.yaml': `version: 1\nname: ${policy}\n${POLICIES[policy]}\n` };
-    return this.commands.project(join(this.folder, `${group}`, bugs.join('+')), definition, { ...gate, ...files });
+    return this.commands.project(join(this.folder, name), definition, { ...gate, ...files });
   }
 
   /** All gates of a group have the same seeds. */
@@ -74,8 +77,8 @@ export class Pairs {
   }
 
   /** Gives the file of accepted failures with which no run of the first bug fails the gate, or else an outcome. */
-  async acceptFirst(combination) {
-    const project = this.project(combination, [combination.first]);
+  async acceptFirst(combination, files) {
+    const project = this.project(combination, [combination.first], files);
     const file = join(project, ACCEPTED);
     for (let round = 0; ; round++) {
       const failures = failuresIn(await this.gate(project, combination));
@@ -87,18 +90,33 @@ export class Pairs {
     }
   }
 
+  /** Runs the gate on the store with both bugs, unless the first one could not be accepted. */
+  async gateOfBoth(combination, files) {
+    const { group, policy, first, second } = combination;
+    const key = `${group} ${policy}`;
+    if (!this.firsts.has(key)) this.firsts.set(key, await this.acceptFirst(combination, files));
+    const { accepted, outcome } = this.firsts.get(key);
+    if (outcome !== undefined) return { outcome };
+    const both = await this.gate(this.project(combination, [first, second], { [ACCEPTED]: accepted }), combination);
+    const reasons = both.reasons.map(({ rule, text }) => `${rule}: ${text}`);
+    // The same gate had no such failure without the second bug.
+    return { accepted, reasons, ...(failuresIn(both).length > 0 && { outcome: 'failed' }) };
+  }
+
+  async outcomeOf(combination, { accepted, reasons }) {
+    const control = await this.gate(this.project(combination, [combination.second]), combination);
+    if (failuresIn(control).length === 0) return 'second bug not found alone';
+    if (reasons.length > 0) return 'tested too little';
+    if (combination.policy !== 'seeds') return 'WRONG PASS';
+    // The first bug changes the runs, so six seeds can miss the second by chance. An entry that hides it does so in any number.
+    const { outcome } = await this.gateOfBoth({ ...combination, policy: 'more seeds' }, { [ACCEPTED]: accepted });
+    return outcome === 'failed' ? 'passed, and failed with more seeds' : 'WRONG PASS';
+  }
+
   async judge(seed) {
     const combination = combinationOf(seed);
-    const { group, first, second } = combination;
-    if (this.known?.group !== group) this.known = { group, ...(await this.acceptFirst(combination)) };
-    const { accepted, outcome } = this.known;
-    if (outcome !== undefined) return { ...combination, outcome };
-    const both = await this.gate(this.project(combination, [first, second], { [ACCEPTED]: accepted }), combination);
-    const shown = { ...combination, reasons: both.reasons.map(({ rule, text }) => `${rule}: ${text}`) };
-    // The same gate had no such failure without the second bug.
-    if (failuresIn(both).length > 0) return { ...shown, outcome: 'failed' };
-    const control = await this.gate(this.project(combination, [second]), combination);
-    if (failuresIn(control).length === 0) return { ...shown, outcome: 'second bug not found alone' };
-    return { ...shown, outcome: both.verdict === 'passed' ? 'WRONG PASS' : 'tested too little' };
+    const gated = await this.gateOfBoth(combination);
+    const outcome = gated.outcome ?? (await this.outcomeOf(combination, gated));
+    return { ...combination, reasons: gated.reasons, outcome };
   }
 }
