@@ -1,3 +1,4 @@
+import type { Share } from '../faults/search/weights.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { Stream } from '../sim/random.ts';
@@ -7,6 +8,7 @@ export interface Outcome {
   readonly verdict: string;
   readonly reason: string;
   readonly property: string;
+  readonly events: number;
   readonly reached: RunResult['reached'];
   /** All of its failures were accepted when it ran. `countsAsTried` says what that means for its faults. */
   readonly isAccepted?: boolean | undefined;
@@ -31,13 +33,9 @@ export interface Deriver {
   readonly kind: string;
   /** The strategy that chooses the faults of its runs. It is absent if they repeat earlier runs. */
   readonly strategy?: string;
-  /**
-   * How many runs it may add when so many seeds have begun. With Infinity it goes on until it has no plan although it has
-   * learned from every run. The search waits for earlier results only where this is above 0.
-   */
-  due(seeds: number, isLast: boolean): number;
+  readonly share: Share;
   /** Hears of all runs in their order. The newest ones are held back, so that the workers stay busy. */
-  learn(lesson: Lesson): void;
+  learn?(lesson: Lesson): void;
   /** The plan of the run with this name. Null ends its turn. */
   derive(name: string, draw: (label: string) => Stream): RunPlan | null;
   /** What the next campaign is to know, as a JSON value. */

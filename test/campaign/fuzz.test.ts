@@ -214,7 +214,7 @@ describe('firedrill fuzz', () => {
     const within = await run([...words, '--seeds', '100..299'], { source: async () => vacuous });
     expect(within.code).toBe(0);
     expect(within.report.summary).toMatchObject({ runs: 200, passed: 199, inconclusive: 1 });
-    expect(within.report.bound).toMatchObject({ runs: 200 });
+    expect(within.report.bound).toMatchObject({ runs: 199 });
   });
 
   it('finds that the same plan ends otherwise in another process', async () => {

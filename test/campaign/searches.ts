@@ -17,7 +17,14 @@ export function plansOf(search: Search, outcomeOf: (index: number) => Partial<Ou
   const plans: RunPlan[] = [];
   for (let slot = search.next(); slot !== undefined; slot = search.next()) {
     plans.push(search.planOf(slot));
-    search.report(slot, { verdict: 'passed', reason: '', property: '', reached: [], ...outcomeOf(slot.index) });
+    search.report(slot, {
+      verdict: 'passed',
+      reason: '',
+      property: '',
+      events: 100,
+      reached: [],
+      ...outcomeOf(slot.index),
+    });
   }
   search.finish();
   return plans;

@@ -20,9 +20,8 @@ async function storedCampaign(path: string): Promise<void> {
   const storm: Deriver = {
     kind: 'storm',
     strategy: 'storm',
-    due: (seeds) => Number(seeds % 4 === 0),
-    learn: () => undefined,
-    derive: () => system.draw(1_000),
+    share: { weight: 1_000, from: 4, every: 4 },
+    derive: (name) => (['storm-4', 'storm-9', 'storm-14'].includes(name) ? system.draw(1_000) : null),
   };
   const campaign = campaignIn(path, { ...SPEC, strategy: 'portfolio', seedFrom: 1, seedTo: 12 });
   const result = ({ derived }: { derived?: string }) => ({ events: 100, reached: [[derived ? 'b' : 'a', 1]] as const });

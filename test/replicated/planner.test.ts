@@ -171,9 +171,7 @@ it('a search tries each situation once, and none of them takes a spare for a mem
   const faults = ['process.crash', 'host.power-loss', 'net.partition'] as const;
   const system = await store('none', { services, faults, spares: ['spare'] });
   const deriver = system.derivers!().find(({ kind }) => kind === 'storm')!;
-  const plans = seeds(30).flatMap((count) =>
-    deriver.due(count, false) > 0 ? deriver.derive('storm', (label) => stream(count, label))! : [],
-  );
+  const plans = seeds(30).flatMap((count) => deriver.derive('storm', (label) => stream(count, label)) ?? []);
   const planned = plans.flatMap((plan) => plan.faults);
   expect(plans).toHaveLength(9);
   expect(planned.filter(({ params }) => params['only'] === 'unfinished-sync')).toHaveLength(1);

@@ -59,7 +59,7 @@ export class Hunt {
   constructor(campaign, switches, state, { strategy, seedFrom, pool, fatalRuns }) {
     Object.assign(this, { campaign, switches, state, pool, fatalRuns });
     this.plans = campaign.plans(strategy, seedFrom);
-    for (const [index, lesson] of state.lessons.entries()) this.plans.report(index, lesson);
+    for (const [index, lesson] of state.lessons.entries()) this.plans.report(index, { events: 0, ...lesson });
   }
 
   async run(plan, numbers) {
@@ -70,9 +70,10 @@ export class Hunt {
     }
     const untilEvent = Math.min(EVENTS_MAX, plan.limits.eventsMax);
     try {
-      const { verdict, reached, findings } = (await this.campaign.runPlan(plan, { recording: false, untilEvent }))
-        .result;
-      return { verdict, reached, failure: verdict === 'failed' ? `${findings[0].property} @ ${findings[0].site}` : '' };
+      const { result } = await this.campaign.runPlan(plan, { recording: false, untilEvent });
+      const { verdict, events, reached, findings } = result;
+      const failure = verdict === 'failed' ? `${findings[0].property} @ ${findings[0].site}` : '';
+      return { verdict, events, reached, failure };
     } catch (error) {
       // A campaign reports such a run as crashed, and ends with exit code 70.
       return { verdict: 'inconclusive', reached: [], failure: `crash: ${error.message.slice(0, 60)}` };
@@ -85,10 +86,10 @@ export class Hunt {
     const index = lessons.length;
     const plan = this.plans.plan(index);
     const before = process.cpuUsage();
-    const { verdict, reached, failure } = await this.run(plan, []);
+    const { verdict, events = 0, reached, failure } = await this.run(plan, []);
     const { user, system } = process.cpuUsage(before);
     const suspects = open.filter((n) => this.switches.mayDiffer(n));
-    lessons.push({ verdict, reached, cpuUs: user + system });
+    lessons.push({ verdict, events, reached, cpuUs: user + system });
     this.plans.report(index, lessons[index]);
     for (const n of open) rows[n].plans = index + 1;
     if (failure !== '') return void alarms.push({ failure, plan });

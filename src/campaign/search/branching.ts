@@ -1,6 +1,7 @@
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
 import { FAULT_EPISODE, isCoveragePoint, isPointOfNode } from '../../faults/rare-points.ts';
+import { OF_CLUSTERS, OF_OTHERS, type Share } from '../../faults/search/weights.ts';
 import { pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
@@ -11,11 +12,6 @@ interface Memory {
   readonly stems: readonly { readonly plan: RunPlan; readonly depth: number; readonly marks: Lesson['reached'] }[];
 }
 
-/** A few branches follow each block of seeds. */
-export const BLOCK = 12;
-const BRANCHES = 4;
-/** Until so many seeds every point looks rare. A user's cluster gets far fewer runs, so it does not wait. */
-const FIRST_BRANCH = 64;
 /** Pairs are formed among this many points of a run, the rarest ones. */
 const PAIRED = 8;
 /** Branches of branches, up to this depth. Each adds faults, and a run with too many does little work. */
@@ -48,6 +44,7 @@ interface Place {
 /** A branch repeats an earlier plan up to a point, or a pair of points, that few runs have met, and adds faults there. */
 export class Branching implements Deriver {
   readonly kind = 'branch';
+  readonly share: Share;
   private readonly system: System;
   private readonly places = new Map<string, Place>();
   private readonly points: Place[] = [];
@@ -57,10 +54,7 @@ export class Branching implements Deriver {
 
   constructor(system: System) {
     this.system = system;
-  }
-
-  due(seeds: number): number {
-    return seeds % BLOCK === 0 && (seeds >= FIRST_BRANCH || this.system.learning !== undefined) ? BRANCHES : 0;
+    this.share = (system.learning === undefined ? OF_OTHERS : OF_CLUSTERS).branch;
   }
 
   recall({ visits, stems }: Memory): void {

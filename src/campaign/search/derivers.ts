@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
+import { OF_RETRIES } from '../../faults/search/weights.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { BLOCK, Branching } from './branching.ts';
+import { Branching } from './branching.ts';
 
 export const RETRY = 'retry';
 
@@ -25,7 +26,7 @@ function retries(hasten: NonNullable<System['hasten']>): Deriver {
   const waiting: RunPlan[] = [];
   return {
     kind: RETRY,
-    due: (seeds, isLast) => (isLast ? Infinity : seeds % BLOCK === 0 ? BLOCK : 0),
+    share: OF_RETRIES,
     learn({ reason, derived, plan }) {
       if (reason !== 'vacuous' || derived !== undefined) return;
       const given = plan();

@@ -1,7 +1,10 @@
 import type { Deriver, Outcome } from '../../engine/deriver.ts';
+import { targetsOf } from '../../faults/search/targets.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
-import type { CampaignOrder, Slot } from '../order.ts';
+import { type CampaignOrder, SEED, type Slot } from '../order.ts';
+import { costOf } from './cost.ts';
+import { Scheduler } from './scheduler.ts';
 
 /** A derived run does not depend on the newest runs before it, which may still be under way. */
 const lagAt = (index: number): number => Math.min(4_096, Math.max(3, Math.floor(index / 8)));
@@ -17,8 +20,12 @@ export class Search {
   seeds = 0;
   private readonly order: CampaignOrder;
   private readonly planOfSeed: (seed: number) => RunPlan;
+  private readonly scheduler: Scheduler;
+  private readonly reached = new Set<string>();
   /** The derivers that may still add runs before the next seed. */
-  private turns: { readonly deriver: Deriver; left: number; needsAll: boolean }[] = [];
+  private due: readonly Deriver[] = [];
+  /** After the last seed, a deriver without a limit gives up only when it has learned from every run. */
+  private needsAll = false;
   private readonly unlearned = new Map<number, { readonly slot: Slot; readonly outcome: Outcome }>();
   private learned = 0;
 
@@ -26,29 +33,28 @@ export class Search {
     this.order = order;
     this.planOfSeed = planOfSeed;
     this.derivers = derivers;
+    this.scheduler = new Scheduler(derivers);
   }
 
   get isDone(): boolean {
-    return this.seeds === this.order.total && this.turns.length === 0;
+    return this.seeds === this.order.total && this.due.length === 0;
   }
 
   /** Undefined at the end, and while the next run depends on a result that is missing. */
   next(seedsMax = this.order.total): Slot | undefined {
-    for (let turn = this.turns[0]; turn !== undefined; turn = this.turns[0]) {
-      const needed = Math.max(1, this.count - lagAt(this.count));
-      if (!this.learnBelow(turn.needsAll ? this.count : needed)) return undefined;
-      const slot = this.derive(turn.deriver);
-      turn.needsAll = slot === undefined && turn.left === Infinity && this.learned < this.count;
-      if (turn.needsAll) continue;
-      if (slot === undefined || --turn.left === 0) this.turns.shift();
+    while (this.due.length > 0) {
+      if (!this.learnBelow(this.needsAll ? this.count : Math.max(1, this.count - lagAt(this.count)))) return undefined;
+      const deriver = this.scheduler.choose(this.due);
+      if (deriver === undefined) break;
+      const slot = this.derive(deriver);
+      this.needsAll = slot === undefined && this.isUnlimited(deriver) && this.learned < this.count;
       if (slot !== undefined) return slot;
+      if (this.needsAll) continue;
+      this.scheduler.rest(deriver.kind);
+      this.due = this.due.filter((each) => each !== deriver);
     }
-    if (this.seeds >= seedsMax) return undefined;
-    const slot = { ...this.order.slot(this.seeds++), index: this.count++ };
-    this.turns = this.derivers
-      .map((deriver) => ({ deriver, left: deriver.due(this.seeds, this.seeds === this.order.total), needsAll: false }))
-      .filter(({ left }) => left > 0);
-    return slot;
+    this.due = [];
+    return this.seeds < seedsMax ? this.nextSeed() : undefined;
   }
 
   planOf(slot: Slot): RunPlan {
@@ -56,14 +62,26 @@ export class Search {
   }
 
   /** Results may come in any order. */
-  report(slot: Slot, { verdict, reason, property, reached, isAccepted, plan }: Outcome): void {
-    const outcome = { verdict, reason, property, reached, ...(isAccepted && { isAccepted }), ...(plan && { plan }) };
+  report(slot: Slot, { verdict, reason, property, events, reached, isAccepted, plan }: Outcome): void {
+    const outcome = { verdict, reason, property, events, reached, isAccepted, ...(plan && { plan }) };
     if (this.derivers.length > 0) this.unlearned.set(slot.index, { slot, outcome });
   }
 
   /** Lets the derivers learn from all results up to the first that is missing. No run may be asked for afterwards. */
   finish(): void {
     this.learnBelow(this.count);
+  }
+
+  private nextSeed(): Slot {
+    const slot = { ...this.order.slot(this.seeds++), index: this.count++ };
+    const hasTurn = ({ share }: Deriver): boolean => this.seeds >= share.from && this.seeds % share.every === 0;
+    this.due = this.derivers.filter((deriver) => hasTurn(deriver) || this.isUnlimited(deriver));
+    this.scheduler.begin(SEED);
+    return slot;
+  }
+
+  private isUnlimited({ share }: Deriver): boolean {
+    return share.weight === Infinity && this.seeds === this.order.total;
   }
 
   private derive(deriver: Deriver): Slot | undefined {
@@ -73,6 +91,7 @@ export class Search {
     const key = (first.seed + this.count) >>> 0;
     const plan = deriver.derive(name, (label) => stream(key, label));
     if (plan === null) return undefined;
+    this.scheduler.begin(kind);
     return {
       ...first,
       index: this.count++,
@@ -89,7 +108,10 @@ export class Search {
       const { slot } = run;
       const { plan, ...outcome } = run.outcome;
       const lesson = { ...outcome, derived: slot.derived?.plan.derived, plan: () => plan ?? this.planOf(slot) };
-      for (const deriver of this.derivers) deriver.learn(lesson);
+      const known = this.reached.size;
+      for (const target of targetsOf(outcome)) this.reached.add(target);
+      this.scheduler.charge(slot.derived?.kind ?? SEED, costOf(outcome), this.reached.size - known);
+      for (const deriver of this.derivers) deriver.learn?.(lesson);
     }
     return true;
   }

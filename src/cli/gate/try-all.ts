@@ -95,9 +95,17 @@ class DistinctRuns {
     const gated = await runGated(this.pool, fresh, offset, (first) => this.ledger.hear(first));
     for (const [at, each] of gated.entries()) {
       const isAccepted = this.ledger.add(each);
-      const { plan, verdict, reason, property, reached } = each.result;
+      const { plan, verdict, reason, property, events, reached } = each.result;
       if (systemOf(plan.system).derivers)
-        this.outcomes.set(planHash(planText(fresh[at]!)), { plan, verdict, reason, property, reached, isAccepted });
+        this.outcomes.set(planHash(planText(fresh[at]!)), {
+          plan,
+          verdict,
+          reason,
+          property,
+          events,
+          reached,
+          isAccepted,
+        });
     }
     return gated.map(({ result }) => result);
   }

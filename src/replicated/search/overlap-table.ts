@@ -1,12 +1,12 @@
 /** Counts over a whole search which faults have met which activities, and derives runs for the rarest pairs. */
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
+import { OF_CLUSTERS } from '../../faults/search/weights.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import type { Stream } from '../../sim/random.ts';
 import { markOf, type Overlap } from './overlaps.ts';
 import type { Chooser } from './rounds.ts';
 
-const SEEDS_BETWEEN = 8;
 /** A round that was planned counts a little, so that a pair which cannot come about does not get all of them. */
 const PLANNED = 1 / 2;
 
@@ -15,6 +15,7 @@ type PlanOf = (choose: Chooser, seed: number) => RunPlan;
 export class OverlapTable implements Deriver {
   readonly kind = 'overlap';
   readonly strategy = 'rounds';
+  readonly share = OF_CLUSTERS.overlap;
   /** By mark: the runs in which the pair has met. */
   private readonly counts: Map<string, number>;
   private readonly planOf: PlanOf;
@@ -22,10 +23,6 @@ export class OverlapTable implements Deriver {
   constructor(overlaps: readonly Overlap[], planOf: PlanOf) {
     this.counts = new Map(overlaps.map((overlap) => [markOf(overlap), 0]));
     this.planOf = planOf;
-  }
-
-  due(seeds: number): number {
-    return Number(seeds % SEEDS_BETWEEN === 0);
   }
 
   learn(lesson: Lesson): void {

@@ -1,12 +1,20 @@
 /** The strategies of a system with a workload, and their shares of the seeds. */
 
+import type { Deriver } from '../../engine/deriver.ts';
 import { FaultScript, REACHER } from '../../faults/script.ts';
 import { branch } from '../../faults/search/branch.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
+import { OF_CLUSTERS, SEEDS_OF } from '../../faults/search/weights.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { ROLES } from '../../system/definition/roles.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
-import { ACTION_TIMEOUT, type ClusterSearch, type Ground, type Strategy } from '../../system/planner/strategy.ts';
+import {
+  ACTION_TIMEOUT,
+  type ClusterSearch,
+  type Ground,
+  type PlanOf,
+  type Strategy,
+} from '../../system/planner/strategy.ts';
 import { withLoad } from '../load.ts';
 import { forCluster, withLastingFaults } from '../plans.ts';
 import { actionTimeoutMs, maintenance } from './maintenance.ts';
@@ -15,7 +23,6 @@ import { withReasonToRead } from './read-errors.ts';
 import { Repertoire } from './repertoire.ts';
 import { anyOverlap, type Chooser, overlapsOf, rounds } from './rounds.ts';
 import { seriesOf } from './series.ts';
-import { situationRuns } from './situation-runs.ts';
 import { situationsOf, stormOf } from './situations.ts';
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
@@ -27,23 +34,27 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   if (definition.workload === undefined || moves.kinds.length === 0) return common;
   const repertoire = new Repertoire(ground, moves);
   const { actions, interrupt, interruptSoon } = repertoire;
-  const storm = stormOf(repertoire, 3);
+  const storm = stormOf(repertoire, SEEDS_OF.storm);
   const settings = { [ACTION_TIMEOUT]: actionTimeoutMs(repertoire) };
   const overlaps = overlapsOf(repertoire);
   const inRounds = (choose: Chooser): Strategy =>
-    moves.strategy('rounds', 2, (script) => rounds(script, repertoire, choose), settings);
+    moves.strategy('rounds', SEEDS_OF.rounds, (script) => rounds(script, repertoire, choose), settings);
+  const seeds = actions.length > 0 ? SEEDS_OF.maintenance : SEEDS_OF.maintenanceWithoutActions;
+  const maintaining = moves.strategy('maintenance', seeds, (script) => maintenance(script, repertoire), settings);
   return {
     ...common,
     derivers: (planOf) => [
-      situationRuns(situationsOf(repertoire), planOf),
+      // The seeds of a short search get to only a few situations, so this tries each once.
+      runsOf('storm', situationsOf(repertoire).values(), planOf),
+      ...(actions.length > 0 ? [runsOf('maintenance', forEver(maintaining), planOf)] : []),
       ...(overlaps.length > 0 ? [new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed))] : []),
     ],
     series: seriesOf(repertoire),
     strategies: [
-      moves.strategy('maintenance', actions.length > 0 ? 3 : 1, (script) => maintenance(script, repertoire), settings),
+      maintaining,
       ...(storm ? [storm] : []),
       ...(overlaps.length > 0 ? [inRounds(anyOverlap)] : []),
-      moves.strategy('ordeal', 1, (script) => ordeal(script, repertoire)),
+      moves.strategy('ordeal', SEEDS_OF.ordeal, (script) => ordeal(script, repertoire)),
       moves.mix(actions.map((name) => moves.of(ACTION + name))),
     ],
     branch(plan, point, draw) {
@@ -54,6 +65,17 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
     },
   };
 }
+
+/** A source whose runs take these strategies one after another. */
+function runsOf(kind: keyof typeof OF_CLUSTERS, strategies: Iterator<Strategy, undefined>, planOf: PlanOf): Deriver {
+  const derive: Deriver['derive'] = (_name, drawOf) => {
+    const strategy = strategies.next().value;
+    return strategy === undefined ? null : planOf(strategy, drawOf(kind).int(1, 0x7fff_ffff));
+  };
+  return { kind, strategy: kind, share: OF_CLUSTERS[kind], derive };
+}
+
+const forEver = (value: Strategy): Iterator<Strategy, undefined> => ({ next: () => ({ value }) });
 
 /** Each further fault comes while a node recovers from the last one, or when another has just taken over. */
 function ordeal(script: Script, repertoire: Repertoire): void {

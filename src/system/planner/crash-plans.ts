@@ -1,5 +1,6 @@
 /** The crash points in the plan of a seed. They follow from the seed alone, and crash-table.ts makes the other runs. */
 import { sharedBootOf } from '../../engine/shared-boot.ts';
+import { OF_CLUSTERS, OF_OTHERS, type Share } from '../../faults/search/weights.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
@@ -46,6 +47,11 @@ export class CrashPlans {
     const hitsMax = definition.workload === undefined ? HITS_MAX : HITS_IN_CLUSTER;
     this.hitsMax = this.hasOwnClients ? HITS_WITH_CLIENTS : hitsMax;
     this.areWanted = this.families.length > 0 && (baseline.lastFileCallUs ?? -1) >= this.earliestUs;
+  }
+
+  get share(): Share {
+    if (this.ground.definition.workload !== undefined) return OF_CLUSTERS.crash;
+    return this.hasOwnClients ? OF_OTHERS.crashWithOwnClients : OF_OTHERS.crash;
   }
 
   /** Whether a run may keep syncs from finishing, and follow each with a power loss. */

@@ -1,6 +1,7 @@
 /** The table of the crash points that a search has seen and tried. It derives the runs that go for the open ones. */
 
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
+import { AFTER_LAST_SEED, type Share } from '../../faults/search/weights.ts';
 import { pairOf, partsOfKey, pointsOf, UNDOES_RENAME } from '../../plan/crash-points.ts';
 import type { CrashTablePlan, FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
@@ -20,10 +21,6 @@ const POINTS_MAX = 10_000;
 /** What an I/O error leaves on the disk is random, and shows only after a second fault. So it needs more tries. */
 const TRIES_OF_ERROR = 4;
 const RECENT_SEEDS = 16;
-/** When no point is open, derived runs become rarer, down to one after so many seeds. */
-const SEEDS_BETWEEN_MAX = 8;
-/** Files are seldom where the bugs of a web service are. */
-const FIRST_WITH_OWN_CLIENTS = 64;
 /** An open point is hit within this share of its usual passes, because the hits before it shorten the work. */
 const EARLY_SHARE = 1 / 8;
 /** Most hits of a run are kept for the open points. */
@@ -34,8 +31,6 @@ const POINTS_AGAIN = 12;
 const YIELD_MIN = 3;
 /** A series that has not run yet is taken to lead to so many. */
 const YIELD_UNKNOWN = 16;
-/** A derived run of a cluster costs as much as several seeds. With only other states of the disk left, it follows so many. */
-const SEEDS_BETWEEN_STATES = 2;
 
 /** A run that can be repeated to get to its points. */
 interface Stem {
@@ -78,6 +73,7 @@ interface Errand extends Pick<CrashTablePlan, 'from' | 'takesUnseen' | 'revisits
 
 export class CrashTable implements Deriver {
   readonly kind = 'crash';
+  readonly share: Share;
   private readonly plans: CrashPlans;
   private readonly isExhaustive: boolean;
   private readonly points = new Map<string, Point>();
@@ -97,12 +93,7 @@ export class CrashTable implements Deriver {
     this.plans = plans;
     this.hitsMax = plans.hitsMax;
     this.isExhaustive = isExhaustive;
-  }
-
-  due(seeds: number, isLast: boolean): number {
-    if (this.isExhaustive) return isLast ? Infinity : 0;
-    if (this.plans.hasOwnClients) return Number(seeds >= FIRST_WITH_OWN_CLIENTS && seeds % SEEDS_BETWEEN_MAX === 0);
-    return Number(seeds > 2 && seeds % this.seedsBetween === 0);
+    this.share = isExhaustive ? AFTER_LAST_SEED : plans.share;
   }
 
   learn(lesson: Lesson): void {
@@ -252,15 +243,6 @@ export class CrashTable implements Deriver {
     const ascending = open.toSorted((one, other) => one[1].runs - other[1].runs);
     const byPair = new Map(ascending.map((entry) => [pairOf(entry[0]), entry]));
     return this.inOrder([...byPair.values()].filter(([key]) => !closed.has(pairOf(key))));
-  }
-
-  private get seedsBetween(): number {
-    const open = this.open();
-    if (open.length === 0) return Math.min(SEEDS_BETWEEN_MAX, 1 + (this.usualTries >> 2));
-    const hasFewPairs = this.oneOfEachOpenPair(open).length < this.points.size / 32;
-    return hasFewPairs && this.series.length > 0 && this.series.every(({ hasRun }) => hasRun)
-      ? SEEDS_BETWEEN_STATES
-      : 1;
   }
 
   private get taken(): Entry[] {

@@ -8,6 +8,7 @@ import type { Deriver } from '../../engine/deriver.ts';
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { Generator, System } from '../../engine/system.ts';
 import { weighted } from '../../faults/search/moves.ts';
+import { SEEDS_OF } from '../../faults/search/weights.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
@@ -63,8 +64,6 @@ const PLANNED = [
 const NO_CLUSTER: ClusterSearch = { aim: ({ plan }) => plan, complete: (plan) => plan };
 
 const SWARM = 'swarm';
-/** Against the shares of the strategies for replicated logs, in src/replicated/search/strategies.ts. */
-const SWARM_SHARE = 3;
 
 type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learning' | 'derivers' | 'planningDigest'>;
 
@@ -152,8 +151,7 @@ function searchOf(stage: Stage): StageSearch {
   const uniform: Step = (blank) =>
     aim({ plan: drawPlan(blank, definition, { ...baseline, marks: [] }), unaimed: new Set() });
   const strategies: Strategy[] = [
-    // Only this strategy has the faults that are no moves, such as damage to disks.
-    { name: SWARM, share: moves.areAll ? SWARM_SHARE : 3 * SWARM_SHARE, plan: swarm },
+    { name: SWARM, share: moves.areAll ? SEEDS_OF.swarm : SEEDS_OF.swarmWithOwnFaults, plan: swarm },
     { name: 'uniform', share: 0, plan: uniform },
     ...(ofCluster.strategies ?? (moves.any.length > 0 ? [moves.mix([])] : [])),
   ];

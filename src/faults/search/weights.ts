@@ -1,0 +1,49 @@
+/** All weights of the search. docs/internals/search.md explains them. They are chosen, not fitted. */
+
+/** What a source of derived runs gets of a search. */
+export interface Share {
+  /** Its cost, against `SEED_WEIGHT` for the seeds. With Infinity it has every run that it asks for, also after the last seed. */
+  readonly weight: number;
+  /** It begins after so many seeds. Somebody who asks for fewer wants a quick answer. */
+  readonly from: number;
+  /** Its turn comes after every so many seeds. The search then waits for earlier results, which may idle some workers. */
+  readonly every: number;
+}
+
+export const SEED_WEIGHT = 32;
+
+/** The sources of a system with a workload. */
+export const OF_CLUSTERS = {
+  crash: { weight: 24, from: 3, every: 1 },
+  storm: { weight: 32, from: 4, every: 1 },
+  maintenance: { weight: 8, from: 10, every: 1 },
+  overlap: { weight: 6, from: 8, every: 1 },
+  branch: { weight: 10, from: 12, every: 1 },
+} as const satisfies Record<string, Share>;
+
+/** The sources of the other systems. */
+export const OF_OTHERS = {
+  crash: { weight: 32, from: 3, every: 1 },
+  // Files are seldom where the bugs of a web service are.
+  crashWithOwnClients: { weight: 4, from: 64, every: 8 },
+  // Until so many seeds every coverage point looks rare.
+  branch: { weight: 12, from: 64, every: 12 },
+} as const satisfies Record<string, Share>;
+
+export const OF_RETRIES: Share = { weight: Infinity, from: 12, every: 12 };
+export const AFTER_LAST_SEED: Share = { weight: Infinity, from: Infinity, every: 1 };
+
+/** The source that has lately reached most new targets for its cost has its weight multiplied by this. */
+export const GAIN_MAX = 2;
+
+/** How many seeds of a cluster each strategy gets in turn. */
+export const SEEDS_OF = {
+  swarm: 3,
+  // Only this strategy has damage to disks, and faults of clients.
+  swarmWithOwnFaults: 9,
+  maintenance: 3,
+  maintenanceWithoutActions: 1,
+  storm: 3,
+  rounds: 2,
+  ordeal: 1,
+} as const;
