@@ -2,7 +2,7 @@ import type { FaultPlan, Target, Trigger } from '../plan/plan.ts';
 import type { Stream } from '../sim/random.ts';
 import { MS, type Us } from '../sim/time.ts';
 import type { FaultKindName } from './kind-table.ts';
-import { STRUCK_MARK } from './triggers.ts';
+import { ENDED_MARK, STRUCK_MARK } from './triggers.ts';
 
 export type Moment = Extract<Trigger, { kind: 'on' }>;
 
@@ -18,6 +18,11 @@ export function inLine(index: number): Target {
   return { kind: 'role', role: 'in-line', index };
 }
 
+/** With 0, the voter whose turn is next. With n, the one that had its turn n turns ago. */
+export function inTurn(index: number): Target {
+  return { kind: 'role', role: 'in-turn', index };
+}
+
 /** The next time that a mark is reached once the fault `after` has taken effect. */
 export function next(mark: string, after: string, delayUs: Us = 0, nth = 1): Moment {
   return { kind: 'on', mark, nth, host: -1, delayUs, after };
@@ -26,6 +31,11 @@ export function next(mark: string, after: string, delayUs: Us = 0, nth = 1): Mom
 /** So long after a fault has taken effect. */
 export function following(label: string, delayUs: Us = 0): Moment {
   return { kind: 'on', mark: `${STRUCK_MARK}${label}`, nth: 1, host: -1, delayUs };
+}
+
+/** So long after a lasting fault has ended, whether by its time or by its `endsOn`. */
+export function endOf(label: string, delayUs: Us = 0): Moment {
+  return next(`${ENDED_MARK}${label}`, label, delayUs);
 }
 
 /** Faults that follow one another by state, while a system's generator draws them. `Own` are that system's kinds. */

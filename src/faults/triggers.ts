@@ -4,6 +4,8 @@ import type { FaultPlan } from '../plan/plan.ts';
 export const WRITE_MARK = 'write:';
 /** Begins the name of a trigger's mark that is reached when the fault of that label takes effect: `struck:cut`. */
 export const STRUCK_MARK = 'struck:';
+/** The same for the end of a lasting fault. Only triggers hear of it. */
+export const ENDED_MARK = 'ended:';
 
 type OnState = NonNullable<FaultPlan['endsOn']>;
 

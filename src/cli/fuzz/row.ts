@@ -17,6 +17,7 @@ export const STRATEGY_NAMES = [
   'mix',
   'maintenance',
   'rounds',
+  'walk',
   'crash-points',
   'uniform',
 ] as const;

@@ -16,6 +16,7 @@ export const SEED_WEIGHT = 32;
 export const OF_CLUSTERS = {
   crash: { weight: 24, from: 3, every: 1 },
   storm: { weight: 32, from: 4, every: 1 },
+  walk: { weight: 8, from: 6, every: 1 },
   maintenance: { weight: 8, from: 10, every: 1 },
   overlap: { weight: 6, from: 8, every: 1 },
   branch: { weight: 10, from: 12, every: 1 },
@@ -47,3 +48,13 @@ export const SEEDS_OF = {
   rounds: 2,
   ordeal: 1,
 } as const;
+
+/** One in so many plans of each strategy also walks through the minimal quorums. `series` makes runs for crash points. */
+export const WALKS_ONE_IN: Readonly<Record<string, number>> = {
+  series: 4,
+  swarm: 4,
+  ordeal: 8,
+  maintenance: 8,
+  rounds: 8,
+  storm: 8,
+};

@@ -24,6 +24,7 @@ import { Repertoire } from './repertoire.ts';
 import { anyOverlap, type Chooser, overlapsOf, rounds } from './rounds.ts';
 import { seriesOf } from './series.ts';
 import { situationsOf, stormOf } from './situations.ts';
+import { canWalk, walk, withWalk } from './walk.ts';
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   const { definition, baseline } = ground;
@@ -41,11 +42,14 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
     moves.strategy('rounds', SEEDS_OF.rounds, (script) => rounds(script, repertoire, choose), settings);
   const seeds = actions.length > 0 ? SEEDS_OF.maintenance : SEEDS_OF.maintenanceWithoutActions;
   const maintaining = moves.strategy('maintenance', seeds, (script) => maintenance(script, repertoire), settings);
+  const walking = canWalk(repertoire) ? [moves.strategy('walk', 0, (script) => walk(script, repertoire))] : [];
   return {
     ...common,
+    complete: (plan, strategy) => common.complete(withWalk(plan, strategy, repertoire), strategy),
     derivers: (planOf) => [
       // The seeds of a short search get to only a few situations, so this tries each once.
       runsOf('storm', situationsOf(repertoire).values(), planOf),
+      ...walking.map((strategy) => runsOf('walk', forEver(strategy), planOf)),
       ...(actions.length > 0 ? [runsOf('maintenance', forEver(maintaining), planOf)] : []),
       ...(overlaps.length > 0 ? [new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed))] : []),
     ],
@@ -55,6 +59,7 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
       ...(storm ? [storm] : []),
       ...(overlaps.length > 0 ? [inRounds(anyOverlap)] : []),
       moves.strategy('ordeal', SEEDS_OF.ordeal, (script) => ordeal(script, repertoire)),
+      ...walking,
       moves.mix(actions.map((name) => moves.of(ACTION + name))),
     ],
     branch(plan, point, draw) {

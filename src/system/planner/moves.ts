@@ -106,6 +106,6 @@ export class Moves {
     if (target.kind === 'hosts') return needsNode && !this.nodes.includes(target.hosts[0]!) ? any : target;
     if (target.role === 'reacher') return needsNode ? any : target;
     if (target.role === 'primary' || target.role === 'backup') return this.hasLeader ? target : any;
-    return target.role === 'in-line' || faultKind(kind)?.stops ? target : any;
+    return target.role === 'in-line' || target.role === 'in-turn' || faultKind(kind)?.stops ? target : any;
   }
 }

@@ -157,7 +157,8 @@ function searchOf(stage: Stage): StageSearch {
   ];
   const completed = (strategy: Strategy): Strategy => ({
     ...strategy,
-    plan: (blank, turn) => withServerFaults(withStrikes(complete(strategy.plan(blank, turn)), definition)),
+    plan: (blank, turn) =>
+      withServerFaults(withStrikes(complete(strategy.plan(blank, turn), strategy.name), definition)),
   });
   return {
     strategies: strategies.map(completed),

@@ -41,7 +41,8 @@ export interface Series {
 export interface ClusterSearch {
   /** Aims randomly generated faults at roles and elections. */
   aim(generated: Generated): RunPlan;
-  readonly complete: Step;
+  /** Completes a plan of the strategy with this name. */
+  complete(plan: RunPlan, strategy: string): RunPlan;
   /** Only a system with a workload has these four. */
   readonly series?: readonly Series[];
   derivers?(planOf: PlanOf): Deriver[];
