@@ -40,6 +40,7 @@ export default defineSystem({
       op_number: Number(raft.last_log_index),
     }),
   },
+  logLines: { givesUp: [/Failed to create Raft node.*join/, /Failed to elect leader/] },
   ready: { port: 8080 },
   durationMs: 4_000,
   timeoutMs: 20_000,

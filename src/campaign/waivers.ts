@@ -49,6 +49,8 @@ export interface KeyedFailure {
   /** The signature that earlier versions gave it, if that was another. */
   readonly former?: string;
   readonly formerCircumstance?: string;
+  /** The same crash at the place where it was thrown again, under which earlier versions filed it. */
+  readonly atWrapper?: KeyedFailure;
   /** The losses and crashes between the operations that contradict each other. */
   readonly conditions?: readonly string[];
   readonly finding: Finding;
@@ -101,7 +103,10 @@ function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding)
     ...(circumstance && { circumstance }),
     ...(needs !== undefined && { needs: `${needs}`.split('\n') }),
   };
+  const { wrapperSite, wrapperFunction = '', ...unwrapped } = args;
+  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args: { ...unwrapped, function: wrapperFunction } };
   return {
+    ...(wrapperSite !== undefined && { atWrapper: usersFailure(system, plan, wrapped) }),
     key,
     exact,
     finding,
@@ -140,7 +145,8 @@ export function waiverText(key: FailureKey): string {
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
 export function waives(waiver: FailureKey, failure: Omit<KeyedFailure, 'finding'>): boolean {
-  const { key, exact, former, formerCircumstance, conditions = [] } = failure;
+  const { key, exact, former, formerCircumstance, conditions = [], atWrapper } = failure;
+  if (atWrapper !== undefined && waives(waiver, atWrapper)) return true;
   const circumstances = [key.circumstance, formerCircumstance];
   // A waiver may have been written before a value in it was known as a secret.
   const signature = masked(waiver.signature);

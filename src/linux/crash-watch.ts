@@ -9,8 +9,8 @@ import {
   type Exit,
   exitIn,
   type LastMoment,
-  REPORT,
 } from './last-words.ts';
+import { REPORT } from './runtimes.ts';
 import type { Ending, Surroundings } from './surroundings.ts';
 
 /** What a program has printed, or has been refused, so shortly before its end may be the cause. */

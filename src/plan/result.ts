@@ -13,7 +13,7 @@ export interface Finding {
 const UNSHOWN_ARGS: readonly string[] = ['conditions', 'needs', 'formerCircumstance'];
 
 export function shownArgs(args: Finding['args']): [name: string, value: number | string][] {
-  const unshown = 'circumstance' in args ? UNSHOWN_ARGS : ['formerPrinted'];
+  const unshown = 'circumstance' in args ? UNSHOWN_ARGS : ['formerPrinted', 'wrapperSite', 'wrapperFunction'];
   return Object.entries(args).filter(([name]) => !unshown.includes(name));
 }
 

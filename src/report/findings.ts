@@ -4,7 +4,7 @@ import { type Finding, type InconclusiveReason, LIMIT_REACHED, type RunResult, s
 import { durationText, instantText } from './duration.ts';
 
 /** Without a colon, these names would read as the first word of their values. */
-const SENTENCE_ARGUMENTS = ['pending', 'problem', 'circumstance', 'printed', 'error'];
+const SENTENCE_ARGUMENTS = ['pending', 'problem', 'circumstance', 'printed', 'error', 'hint'];
 
 /** Two systems can use one id for different properties, so the system of the run is asked first. */
 function meaningOf(property: string, system = ''): string | undefined {

@@ -172,7 +172,14 @@ export class ScenarioSubject extends ProgramsSubject {
     this.log(host, line);
   }
 
-  override crashed(host: number, unit: Unit, error: string, code: string, site: string, inFunction?: string): void {
+  override crashed(
+    host: number,
+    unit: Unit,
+    error: string,
+    code: string,
+    site: string,
+    place?: Record<string, string>,
+  ): void {
     this.log(host, site === '' ? error : `${error} (${site})`);
     if (this.mayCrash(host) && code !== ACCIDENT && this.crashes.isPartOfIncident(host, unit)) {
       this.crashes.count(IN_RUNBOOK, error);
@@ -180,7 +187,7 @@ export class ScenarioSubject extends ProgramsSubject {
     }
     const isRepeated = this.clients.includes(host) && unit.lives > 1;
     const hint = '; in a scenario clients start again and again, unless operations.load takes their place';
-    super.crashed(host, unit, isRepeated ? error + hint : error, code, site, inFunction);
+    super.crashed(host, unit, isRepeated ? error + hint : error, code, site, place);
   }
 
   override onStop(machine: Machine, cause: StopCause): void {

@@ -194,12 +194,15 @@ export class LinuxProgram implements Running {
 
   private report(crash: Crash): void {
     const { around, machine } = this.host;
-    const { error, code, frames } = crash;
+    const { error, code, frames, inFunction, wrapper } = crash;
     if (!around.crashes.isHarmless(error) && this.blamesRefusal(crash)) return;
     this.note(`crashes: ${error}`, frames[0] ?? '');
     if (frames.length > 1) this.note(`crashes: in ${frames.join(', called from ')}`, '');
-    const cause = around.crashes.credible(machine.id, code, this.startedUs);
-    around.crashed(machine.id, this.unit, error, cause, frames[0] ?? '', crash.inFunction);
+    const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
+    around.crashed(machine.id, this.unit, error, cause, frames[0] ?? '', {
+      ...(inFunction && { function: inFunction }),
+      ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
+    });
   }
 
   private explain(ending: Ending): void {

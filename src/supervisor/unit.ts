@@ -33,7 +33,7 @@ export interface CrashJudge {
   isHarmless(line: string): boolean;
   signalled(host: number): void;
   /** The errno that a program gives as the reason for its end, or '' if nothing that happened to its host can have caused that. */
-  credible(host: number, code: string, startedUs: Us): string;
+  credible(host: number, code: string, error: string, startedUs: Us): string;
   /** A service has exited with an error code, without a crash and without being told to. */
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us): void;
   exitedOnSignal(exit: Exit): void;
@@ -60,8 +60,15 @@ export interface RunContext {
   print(host: number, line: string): void;
   /** Whether a fault that can keep a host from using the others was in effect at some moment between two times. */
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean;
-  /** What was thrown, its `code`, and where. */
-  crashed(host: number, unit: Unit, error: string, code: string, site: string, inFunction?: string): void;
+  /** What was thrown, its `code`, and where. `place` has further arguments of the finding, such as the function. */
+  crashed(
+    host: number,
+    unit: Unit,
+    error: string,
+    code: string,
+    site: string,
+    place?: Readonly<Record<string, string>>,
+  ): void;
   /** A program has ended with a code other than 0, and nobody had told it to stop. */
   failed(host: number, unit: Unit, code: number): void;
   refused(host: number, what: string, site: string, remedy?: string, diagnosis?: Diagnosis): void;

@@ -66,14 +66,14 @@ it('--strace leaves the letters of a secret as the masking knows them', () => {
   );
 });
 
-it.each(['TimeoutError: timed out', 'RemoteDisconnected: Remote end closed connection without response'])(
-  '%s is an error of a connection',
-  (error) => {
-    expect(crashIn(['Traceback (most recent call last):', error], { code: 1, signal: '', diskError: '' }).code).toBe(
-      'ECONNRESET',
-    );
-  },
-);
+it.each([
+  ['TimeoutError: timed out', 'ETIMEDOUT'],
+  ['RemoteDisconnected: Remote end closed connection without response', 'ECONNRESET'],
+])('%s is an error of a connection', (error, code) => {
+  expect(crashIn(['Traceback (most recent call last):', error], { code: 1, signal: '', diskError: '' }).code).toBe(
+    code,
+  );
+});
 
 it('a crash below a start script fails the run', async () => {
   const db = script(`[ -e once ] && exec sleep infinity; : >once; sh -c 'kill -SEGV $$'; exit $?`);

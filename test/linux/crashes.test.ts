@@ -91,7 +91,12 @@ describe('an exit with an error code, after which the service stays up', () => {
     ['F20260206 10:00:01 log.cc:3] gap', paused, failedWith('gap')],
     ['giving up', paused, PASSED],
     ['FATAL gap; sleep 3', paused, failedWith('gap')],
-    ['FATAL lost the lease', paused, PASSED],
+    ['FATAL lost the lease', paused, failedWith('lease')],
+    ['FATAL lost the lease', { ...paused, logLines: { givesUp: [/lease/] } }, PASSED],
+    ['FATAL lost the lease', { logLines: { givesUp: [/lease/] } }, failedWith('lease')],
+    ['FATAL gap in the joint configuration', paused, failedWith('gap')],
+    ['FATAL gap: connection refused', paused, failedWith('gap')],
+    ['java.lang.NullPointerException; echo exiting', paused, failedWith('exiting')],
     ['FATAL two owners hold the lock', paused, failedWith('two owners')],
     ['FATAL entry 7 differs from that of the quorum', paused, failedWith('differs')],
     ['giving up', { ...paused, failOnCrash: 'any' }, failedWith('giving up')],
@@ -110,7 +115,11 @@ it.each([
     { fault: 'process.pause', host: 'db', atMs: 500, forMs: 1 },
   ];
   const tested = await systemOf(
-    system('sleep 40; echo too little disk space; exit 1', { strikes, durationMs: 45_000 }),
+    system('sleep 40; echo too little disk space; exit 1', {
+      strikes,
+      durationMs: 45_000,
+      logLines: { givesUp: [/space/] },
+    }),
   );
   const { plan } = (await runSeed(tested, 1, false)).result;
   const mark = `struck:${plan.faults[1]!.label}`;
@@ -122,6 +131,7 @@ it.each([
 
 it.each([
   ['FATAL the index is corrupt', failedWith('corrupt')],
+  ['FATAL the index is corrupt, stopping', failedWith('corrupt')],
   ['FATAL http: Server closed', PASSED],
 ])('an exit after SIGTERM with the line %j', async (line, expected) => {
   const strikes = [{ fault: 'process.terminate', host: 'db', atMs: 500 }];
@@ -139,6 +149,7 @@ describe('after a disk error', () => {
     ['echo FATAL cannot save; exit 1', PASSED],
     ['sleep 9; echo panic: no space left on device; exit 2', PASSED],
     ['sleep 9; echo panic: gap; exit 2', failedWith('gap')],
+    ['sleep 9; echo panic: gap since the disk is full; exit 2', failedWith('gap')],
     [RUST_PANIC, failedWith('gap')],
     ['sleep 9; echo panic: database or disk is full; exit 2', PASSED],
     ['echo db got signal 11; echo please report this; exit 2', failedWith('signal 11')],

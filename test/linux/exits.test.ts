@@ -13,7 +13,7 @@ const once = (script: string) => ({
 });
 
 /** `db` connects to `peer` and never to `stranger`. It prints the line and exits after 12 s, in its first life only. */
-function system(line: string, strike: object) {
+function system(line: string, strike: object, givesUp: RegExp[] = []) {
   const script = `sleep 0.5; exec 3<>/dev/tcp/peer/7; sleep 11.5; echo "${line}"; exit 1`;
   return defineSystem({
     root: scratch(),
@@ -24,6 +24,7 @@ function system(line: string, strike: object) {
     },
     faults: [],
     strikes: [strike],
+    logLines: { givesUp },
     durationMs: 14_000,
     requireWork: false,
     finalRestart: false,
@@ -32,6 +33,7 @@ function system(line: string, strike: object) {
 
 const CORRUPT = 'Error: CorruptLog';
 const GONE = 'FATAL peer n2 went away: EOF';
+const DECLARED = [/went away/, /lock was lost/, /FATAL timed out/, /clock went back/];
 
 it.each([
   [CORRUPT, 'process.pause', 'stranger', 11_000, 900, 'failed'],
@@ -44,9 +46,16 @@ it.each([
   [CORRUPT, 'disk.full', 'db', 11_000, 900, 'failed'],
   [CORRUPT, 'process.crash', 'peer', 2_000, 100, 'failed'],
   ['FATAL entry 7 differs from that of the quorum', 'process.crash', 'peer', 11_500, 100, 'failed'],
-  ['FATAL the clock went back', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['FATAL the clock went back', 'process.crash', 'stranger', 11_500, 100, 'failed'],
   ['FATAL block 7 lost', 'process.crash', 'peer', 2_000, 100, 'failed'],
   ['F0101 connection.cc:12] Check failed: sum', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL commit 7 is above op 5 after a timeout', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['FATAL commit 7 is above op 5 last_error=connection reset', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['panic: connection reset left commit 7 above op 5', 'process.crash', 'peer', 11_500, 100, 'failed'],
+  ['panic: connection reset', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['Error: CorruptLog in connection-worker-2', 'process.crash', 'peer', 2_000, 100, 'failed'],
+  ['FATAL read: i/o timeout', 'host.power-loss', 'peer', 2_000, 100, 'passed'],
+  ['panic: lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
   ['FATAL lock was lost', 'process.crash', 'peer', 2_000, 100, 'passed'],
   [GONE, 'process.crash', 'peer', 11_500, 100, 'passed'],
   ['panic: connection reset', 'process.crash', 'peer', 11_500, 100, 'passed'],
@@ -55,9 +64,14 @@ it.each([
   ['giving up', 'process.pause', 'peer', 11_000, 900, 'passed'],
   ['FATAL the clock went back', 'clock.step', 'db', 11_000, 900, 'passed'],
 ])('%j after %s on %s at %i ms for %i ms has %s', async (line, fault, host, atMs, forMs, verdict) => {
-  const outcome = await replay(system(line, { fault, host, atMs, forMs }), 1);
+  const outcome = await replay(system(line, { fault, host, atMs, forMs }, DECLARED), 1);
   expect(outcome.verdict, outcome.reason).toBe(verdict);
   if (verdict === 'failed') expect(outcome.reason).toContain(line);
+});
+
+it('a fatal exit after the loss of a peer fails without a declaration, and names the remedy', async () => {
+  const outcome = await replay(system(GONE, { fault: 'process.crash', host: 'peer', atMs: 11_500, forMs: 100 }), 1);
+  expect(outcome).toMatchObject({ verdict: 'failed', reason: expect.stringContaining('logLines.givesUp') });
 });
 
 it.each([

@@ -130,7 +130,7 @@ export const programsForm = (added: Readonly<Record<string, z.ZodType>>): z.ZodT
     checks: CHECKS,
     outside: z.undefined(),
     failOnCrash: z.enum(['any', 'unexpected', 'none']),
-    logLines: z.strictObject({ fatal: PATTERNS, harmless: PATTERNS, restart: PATTERNS }).partial(),
+    logLines: z.strictObject({ fatal: PATTERNS, harmless: PATTERNS, givesUp: PATTERNS, restart: PATTERNS }).partial(),
     substitutes: z.record(z.string(), ENTRY),
     unsupported: z.enum(['catchable', 'error']),
     settings: z.record(z.string().regex(/^\w+$/), z.array(z.union([WORD, z.number()])).min(1)),

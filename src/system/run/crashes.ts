@@ -24,6 +24,9 @@ const RECOVERY_US_MAX = 15 * SECOND;
 const EXCUSED_LINES_MAX = 50;
 const LINE_LENGTH_MAX = 200;
 
+/** Stands before a fact in the place of a `code`, for a message that is listed under `logLines.givesUp`. */
+const GAVE_UP = 'gave up ';
+
 export const ON_EXCUSED_NODE = 'on a damaged or removed node';
 export const IN_RUNBOOK = 'in the incident of a runbook';
 
@@ -59,8 +62,13 @@ export class Crashes implements CrashJudge {
     return firstMatch(this.logLines?.harmless, line) !== undefined;
   }
 
-  credible(host: number, code: string, startedUs: Us): string {
-    return code !== 'ECONNRESET' || this.disturbances.explainsNetworkError(host, startedUs) ? code : '';
+  credible(host: number, code: string, error: string, startedUs: Us): string {
+    const isOfNetwork = code === 'ECONNRESET' || code === 'ETIMEDOUT';
+    if (isOfNetwork && this.disturbances.explainsNetworkError(host, startedUs, code === 'ETIMEDOUT')) return code;
+    if (code === ACCIDENT || code === 'EIO' || code === 'ENOSPC') return code;
+    const isDeclared = firstMatch(this.logLines?.givesUp, error) !== undefined;
+    const fact = isDeclared ? this.disturbances.factOfGivingUp(host, startedUs) : '';
+    return fact && GAVE_UP + fact;
   }
 
   /** Whether the incident or the operator may have broken this program, as a bad release or a wrong setting does. */
@@ -75,6 +83,7 @@ export class Crashes implements CrashJudge {
     if (this.isHarmless(error)) return 'by logLines.harmless';
     if (this.failOnCrash !== 'unexpected') return this.failOnCrash === 'none' ? 'by failOnCrash' : '';
     if (code === ACCIDENT) return '';
+    if (code.startsWith(GAVE_UP)) return code.slice(GAVE_UP.length);
     // The code of a Linux service already says whether one of its calls has failed, so its words alone do not count.
     const isWatched = unit.isService && unit.image.commands?.argv !== undefined;
     if (code === 'EIO' || code === 'ENOSPC' || (!isWatched && FROM_DISK.test(error))) return 'after a disk error';
@@ -115,8 +124,19 @@ export class Crashes implements CrashJudge {
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
     const excuse = this.excuseOfExit(host, unit, exit, startedUs);
     const args = { on: world.machines[host]!.name, code: exit.code, error: exit.printed, exitedUs: world.nowUs };
-    if (excuse === '') this.unexplained.push({ site: `fatal-exit: ${unit.image.name}`, args });
-    else this.count(excuse, exit.printed);
+    if (excuse !== '') this.count(excuse, exit.printed);
+    else
+      this.unexplained.push({
+        site: `fatal-exit: ${unit.image.name}`,
+        args: { ...args, ...this.hintAt(host, exit, startedUs) },
+      });
+  }
+
+  /** Tells the user where a declaration would have excused an exit. */
+  private hintAt(host: number, { excuse }: Exit, startedUs: Us): Finding['args'] {
+    const fact =
+      excuse === ACCIDENT || this.failOnCrash === 'any' ? '' : this.disturbances.factOfGivingUp(host, startedUs);
+    return fact === '' ? {} : { hint: `it came ${fact}; if that is intended, list its message under logLines.givesUp` };
   }
 
   exitedOnSignal({ code, printed }: Exit): void {
@@ -142,13 +162,13 @@ export class Crashes implements CrashJudge {
   }
 
   private excuseOfExit(host: number, unit: Unit, exit: Exit, startedUs: Us): string {
-    const { isFatal, blames, printed } = exit;
-    const excuse = this.excuseOf(this.credible(host, exit.excuse, startedUs), printed, unit);
+    const { isFatal, printed } = exit;
+    const excuse = this.excuseOf(this.credible(host, exit.excuse, printed, startedUs), printed, unit);
     if (excuse !== '') return excuse;
     if (this.isExcused(host)) return ON_EXCUSED_NODE;
     if (this.failOnCrash === 'any' || exit.excuse === ACCIDENT) return '';
     if (this.engine.plan.operator !== null && this.isPartOfIncident(host, unit)) return IN_RUNBOOK;
-    // No fact explains a fatal error about something that faults do not cause, such as a broken invariant.
-    return isFatal && blames === '' ? '' : this.disturbances.factOf({ host, startedUs, blames });
+    // A fatal error may be a broken invariant, which shows most often right after a fault. Only the user can tell.
+    return isFatal ? '' : this.disturbances.factOf({ host, startedUs });
   }
 }

@@ -2,13 +2,14 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { FaultTraits } from '../../faults/kind.ts';
 import type { Packet } from '../../kernel/packet.ts';
-import type { Blamed } from '../../linux/last-words.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 
-/** A program that names its trouble may give up this long after it, when one of its timeouts is over. */
+/** A timeout may end this long after the trouble. So may a program whose message the user has listed under `givesUp`. */
 const TIMEOUT_US = 30 * SECOND;
+/** A program that dies of a refused or broken connection does so within this time. */
+const BROKEN_US = 5 * SECOND;
 /** Any other exit must follow closely: within a second and four times the duration of the trouble, up to this limit. */
 const AFTERMATH_US_MAX = 10 * SECOND;
 /** A peer that is held up for less than this is only late. */
@@ -35,11 +36,11 @@ interface NotedFault extends Period {
 }
 
 /** One life of a program that has just ended. */
-export interface Life {
+interface Life {
   readonly host: number;
   readonly startedUs: Us;
-  /** What the program itself gives as the reason. */
-  readonly blames: Blamed;
+  /** How long after a trouble it may have ended. By default that depends on the duration of the trouble. */
+  readonly patienceUs?: Us;
 }
 
 export interface Lookups {
@@ -124,33 +125,50 @@ export class Disturbances {
   }
 
   /** Whether a connection of this program, to a client too, can have failed or timed out. */
-  explainsNetworkError(host: number, startedUs: Us): boolean {
+  explainsNetworkError(host: number, startedUs: Us, isTimeout: boolean): boolean {
     if (this.isCalm && !this.isStarting(startedUs)) return false;
-    const life: Life = { host, startedUs, blames: 'peer' };
+    const life: Life = { host, startedUs, patienceUs: isTimeout ? TIMEOUT_US : BROKEN_US };
+    if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return true;
+    const contacts = this.contactsOf(life);
     const wasClosed = (peer: number): boolean => this.follows(life, instant(this.closedUs[this.pairOf(host, peer)]));
-    const hasFailed = this.contactsOf(life).some((peer) => this.hasLost(life, peer) || wasClosed(peer));
-    return hasFailed || this.factOf(life) !== '';
+    if (contacts.some((peer) => this.hasLost(life, peer) || wasClosed(peer))) return true;
+    return (
+      contacts.length > 0 && (this.factOf({ host, startedUs }) !== '' || (isTimeout && this.lacksPeerAtStart(life)))
+    );
   }
 
   /** The fact that explains the exit, in the words of the summary, or ''. */
   factOf(life: Life): string {
-    const { host, startedUs, blames } = life;
+    const { host } = life;
     const own = this.faults.filter((fault) => hits(fault, host));
-    const recent = own.filter((fault) => this.follows(life, this.periodOf(fault)));
-    if (blames === 'space') return recent.some(({ plan }) => FULL_DISK.includes(plan.kind)) ? 'on a full disk' : '';
-    if (recent.some(({ disturbs }) => disturbs === 'progress')) return 'after a pause';
+    if (own.some((fault) => fault.disturbs === 'progress' && this.follows(life, this.periodOf(fault))))
+      return 'after a pause';
     if (own.some((fault) => this.followsClock(life, fault))) return 'after a change of the clock';
-    if (blames === 'clock') return '';
     if (this.follows(life, instant(this.signalledUs[host]))) return AFTER_SIGNAL;
     if (this.follows(life, instant(this.lookups.failedLookupUs[host]))) return LOST_PEER;
+    return !this.isCalm && this.peersOf(life).some((peer) => this.hasLost(life, peer)) ? LOST_PEER : '';
+  }
+
+  /** The same for an end that the user has declared as a reaction to faults. Weaker and older facts explain it too. */
+  factOfGivingUp(host: number, startedUs: Us): string {
+    const life: Life = { host, startedUs, patienceUs: TIMEOUT_US };
+    const fact = this.factOf(life);
+    if (fact !== '') return fact;
+    const recent = this.faults.filter((fault) => hits(fault, host) && this.follows(life, this.periodOf(fault)));
+    if (recent.some(({ plan }) => FULL_DISK.includes(plan.kind))) return 'on a full disk';
     // A node whose name the others cannot look up notices only that they stay away.
-    if (blames === 'peer' && recent.some(({ disturbs }) => disturbs === 'names')) return LOST_PEER;
-    const { world, subject } = this.engine;
-    const peers = this.contactsOf(life).filter((peer) => peer !== host && subject.servers.includes(peer));
-    const hasLostPeer = peers.some((peer) => this.hasLost(life, peer));
-    if (hasLostPeer && !this.isCalm) return LOST_PEER;
-    const lacksPeer = hasLostPeer || peers.some((peer) => this.isStarting(world.machines[peer]!.startedUs));
-    return blames === 'peer' && this.isStarting(startedUs) && lacksPeer ? WITHOUT_PEER : '';
+    if (recent.some(({ disturbs }) => disturbs === 'names')) return LOST_PEER;
+    return this.lacksPeerAtStart(life) ? WITHOUT_PEER : '';
+  }
+
+  private lacksPeerAtStart(life: Life): boolean {
+    const { machines } = this.engine.world;
+    const isAbsent = (peer: number): boolean => this.hasLost(life, peer) || this.isStarting(machines[peer]!.startedUs);
+    return this.isStarting(life.startedUs) && this.peersOf(life).some(isAbsent);
+  }
+
+  private peersOf(life: Life): number[] {
+    return this.contactsOf(life).filter((peer) => peer !== life.host && this.engine.subject.servers.includes(peer));
   }
 
   private get isCalm(): boolean {
@@ -199,18 +217,18 @@ export class Disturbances {
     });
   }
 
-  /** A clock stays wrong for much of a run, so an exit without a reason must follow the jump itself, or its correction. */
+  /** A clock stays wrong for much of a run, so an undeclared exit must follow the jump itself, or its correction. */
   private followsClock(life: Life, fault: NotedFault): boolean {
     if (fault.disturbs !== 'clock') return false;
-    if (life.blames !== '') return this.follows(life, this.periodOf(fault));
+    if (life.patienceUs !== undefined) return this.follows(life, this.periodOf(fault));
     const jumps = [fault.fromUs, fault.untilUs].filter((atUs) => atUs <= this.engine.world.nowUs);
     return jumps.some((atUs) => this.follows(life, { fromUs: atUs - SECOND, untilUs: atUs }));
   }
 
   /** Whether the program has lived in this period, and has ended soon enough after it. */
-  private follows({ startedUs, blames }: Life, { fromUs, untilUs }: Period): boolean {
+  private follows({ startedUs, patienceUs }: Life, { fromUs, untilUs }: Period): boolean {
     if (untilUs < startedUs) return false;
-    const aftermathUs = blames === '' ? Math.min(AFTERMATH_US_MAX, SECOND + 4 * (untilUs - fromUs)) : TIMEOUT_US;
+    const aftermathUs = patienceUs ?? Math.min(AFTERMATH_US_MAX, SECOND + 4 * (untilUs - fromUs));
     return this.engine.world.nowUs <= untilUs + aftermathUs;
   }
 }
