@@ -7,7 +7,7 @@ fault_phase: 10m
 inject:
   - label: followers-down
     fault: host.down
-    target: majority 1
+    target: half 1
     on: {mark: cluster-healthy, after: "{100..700 ms}"}
     for: "{3..5 s}"
   - label: all-apart

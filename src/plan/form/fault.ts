@@ -21,7 +21,17 @@ const target = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('hosts'), hosts: z.array(count) }),
   z.strictObject({
     kind: z.literal('role'),
-    role: z.enum(['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'in-turn', 'reacher', 'majority']),
+    role: z.enum([
+      'primary',
+      'backup',
+      'any-replica',
+      'all-replicas',
+      'in-line',
+      'in-turn',
+      'reacher',
+      'majority',
+      'half',
+    ]),
     index: count,
   }),
 ]);

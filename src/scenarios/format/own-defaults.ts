@@ -55,7 +55,7 @@ function fillReplicated(scenario: Mapping, tolerates: Readonly<Record<string, nu
 function isRole(target: string, system: string): boolean {
   if (/^(any-replica|all-replicas|reacher)$/.test(target)) return true;
   const replicated = replicatedSystem(system);
-  if (replicated === undefined || !/^(primary|backup|majority|in-line)$/.test(target)) return false;
+  if (replicated === undefined || !/^(primary|backup|majority|half|in-line)$/.test(target)) return false;
   const hosts = replicated.hosts({ cluster: replicated.own!.cluster() as RunPlan['cluster'] });
   return replicated.own!.replicated!.caveats.length === 0 || !hosts.some(({ name }) => name === target);
 }

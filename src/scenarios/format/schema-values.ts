@@ -72,7 +72,7 @@ export const params = z
 /** A JavaScript regular expression. */
 export const pattern = z.string().refine(isPattern, { error: 'is not a regular expression' });
 
-const ROLES = ['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher', 'majority'] as const;
+const ROLES = ['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher', 'majority', 'half'] as const;
 
 const NO_TARGET =
   'is neither a role (primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority) nor a list of host numbers such as [0, 2]';
@@ -89,7 +89,7 @@ export const target = z
       z
         .string()
         .regex(
-          /^(primary|any-replica|all-replicas|reacher|(backup|in-line|majority)( \d)?|(all|any) [a-z][a-z0-9.-]*)$/,
+          /^(primary|any-replica|all-replicas|reacher|(backup|in-line|majority|half)( \d)?|(all|any) [a-z][a-z0-9.-]*)$/,
           NO_TARGET,
         ),
       z.array(z.int().min(0)).min(1).max(64),
@@ -97,7 +97,7 @@ export const target = z
     { error: NO_TARGET },
   )
   .describe(
-    'primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority, a group (all standby, any client), or host numbers such as [0, 2]',
+    'primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority, half, a group (all standby, any client), or host numbers such as [0, 2]',
   )
   .transform((value): TargetValue => {
     if (typeof value !== 'string') return { kind: 'hosts', hosts: value };
