@@ -12,6 +12,8 @@ export interface Outcome {
   readonly reached: RunResult['reached'];
   /** All of its failures were accepted when it ran. `countsAsTried` says what that means for its faults. */
   readonly isAccepted?: boolean | undefined;
+  /** Of a failed run. A search that is not told this goes around no failure. */
+  readonly signature?: string | undefined;
   /** Needed only where the run has rewritten its plan. */
   readonly plan?: RunPlan;
 }
@@ -38,6 +40,10 @@ export interface Deriver {
   learn?(lesson: Lesson): void;
   /** The plan of the run with this name. Null ends its turn. */
   derive(name: string, draw: (label: string) => Stream): RunPlan | null;
+  /** May change the plan of any derived run. */
+  amend?(plan: RunPlan, draw: Stream): RunPlan;
+  /** Whether this run has only repeated a failure that amended runs go around. */
+  isRepeat?(lesson: Lesson): boolean;
   /** What the next campaign is to know, as a JSON value. */
   memory?(): unknown;
   /** Gets the memory of an earlier campaign, before any other call. */

@@ -9,7 +9,7 @@ import { CampaignOrder, type Slot } from '../campaign/order.ts';
 import { deriversOf } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
 import { Search } from '../campaign/search/search.ts';
-import { failuresOf, keyText } from '../campaign/waivers.ts';
+import { failuresOf, keyText, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { configOf } from '../engine/systems/defined.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
@@ -112,6 +112,7 @@ class Exploration {
   private readonly isTest: boolean;
   private readonly jobs = new Jobs();
   private hasComparedJobs = false;
+  private isOwnOrder = false;
   private shownMs = 0;
   private races: RaceSearch | undefined;
 
@@ -210,7 +211,7 @@ class Exploration {
       if (isOver()) return;
       const result = await this.resultOf(plan, ofWorker);
       const isAccepted = result.verdict === 'failed' && this.accepted.coversAll(failuresOf(system, result));
-      search.report(slot, { ...result, isAccepted });
+      search.report(slot, { ...result, isAccepted, signature: narrowSignatureOf(result) });
       tally.add(result, slot.derived?.kind, isAccepted);
       await this.hear(slot, result);
       if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
@@ -249,7 +250,10 @@ class Exploration {
 
   private async hear({ seed, derived }: Slot, result: RunResult): Promise<void> {
     const { tally, budget } = this;
-    const source = derived ? { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.runs - 1}` } : { seed };
+    // Once a search without a last seed goes around a failure, a range of seeds no longer gives the same runs.
+    this.isOwnOrder ||= budget.seeds === Infinity && result.plan.avoids !== undefined;
+    const range = this.isOwnOrder ? {} : { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.runs - 1}` };
+    const source = derived ? range : { seed };
     if (result.verdict === 'failed') await this.findings.add(result, source, this.all);
     await this.hearSignals();
     if (!this.mustStop) await this.pause(`${tally.runs}${ofLimit(budget.seeds)} seeds`);

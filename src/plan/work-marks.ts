@@ -17,11 +17,13 @@ export type Counted =
   | 'point'
   | 'tried'
   | 'overlap'
+  | 'avoided'
   | 'total';
 
 export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;
 
 export const SYSTEM_CALLS = workMark('total', 'system calls');
+export const LAST_RESTARTS = workMark('total', 'last restarts');
 
 /** Such a mark is no coverage point. */
 export const isWorkMark = (mark: string): boolean => mark.startsWith(WORK);

@@ -78,6 +78,8 @@ export interface Exercised {
   readonly overlaps?: { readonly pairs: number; readonly actions: number; readonly disturbedActions: number };
   /** The runs that ended in an accepted failure before their data was read back. Absent if there was none. */
   readonly cutShort?: number;
+  /** What derived runs have left out so as not to repeat a known failure. Absent if they have left out nothing. */
+  readonly avoided?: readonly { readonly failure: string; readonly what: string; readonly runs: number }[];
   /** The same in short, as the terminal shows it. */
   readonly lines: readonly string[];
 }
@@ -128,7 +130,12 @@ export class ExerciseSum {
     const crashPoints = this.points.result();
     const pairs = this.after(workMark('overlap', '')).length;
     const overlaps = { pairs, actions: total('actions'), disturbedActions: total('disturbed actions') };
+    const avoided = this.after(workMark('avoided', '')).map(([name, runs]) => {
+      const cut = name.lastIndexOf('\n');
+      return { failure: name.slice(0, cut), what: name.slice(cut + 1), runs };
+    });
     const counts = {
+      ...(avoided.length > 0 && { avoided }),
       ...(pairs + overlaps.actions > 0 && { overlaps }),
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       ...this.readBack.result(),
@@ -243,6 +250,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...overlapLines(exercised),
     ...crashPointLines(exercised.crashPoints, most),
     ...cutShortLines(exercised),
+    ...avoidedLines(exercised, some),
     ...excusedLines(exercised),
   ];
 }
@@ -257,6 +265,17 @@ function cutShortLines({ cutShort, runs }: Pick<Exercised, 'cutShort' | 'runs'>)
   if (cutShort === undefined) return [];
   const what = `${cutShort} of ${countText(runs, 'run')} ended in an accepted failure before the last checks`;
   return [`Cut short: ${what}, so no crash point, overlap or member counts as tried in them`];
+}
+
+function avoidedLines(
+  { avoided = [] }: Pick<Exercised, 'avoided'>,
+  some: (items: readonly string[]) => string,
+): string[] {
+  const mostFirst = avoided.toSorted((one, other) => other.runs - one.runs);
+  return [...Map.groupBy(mostFirst, ({ failure }) => failure)].map(([failure, list]) => {
+    const items = list.map(({ what, runs }) => `${what} in ${countText(runs, 'run')}`);
+    return `Left out, to go around ${failure}: ${some(items)}`;
+  });
 }
 
 function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {

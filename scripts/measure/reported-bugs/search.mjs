@@ -1,6 +1,5 @@
 // One search of reported-bugs.mjs, in a process of its own. Its times include the start and the run without faults.
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { isDeepStrictEqual } from 'node:util';
 import { cpuSeconds } from '../cpu-seconds.mjs';
 import { built } from './built.mjs';
 import { factsOf, matches } from './causes.mjs';
@@ -12,6 +11,8 @@ const { runHere, systemOf } = await built('explore/seeds');
 const { CampaignOrder } = await built('campaign/order');
 const { deriversOf } = await built('campaign/search/derivers');
 const { Search } = await built('campaign/search/search');
+const { narrowSignatureOf } = await built('campaign/waivers');
+const { strategyOfSeed } = await built('engine/systems/generators');
 const { triedText } = await built('report/crash-points');
 const { ExerciseSum } = await built('report/exercised');
 
@@ -23,17 +24,11 @@ const order = new CampaignOrder([{}], task.firstSeed, Infinity);
 const derivers = task.strategy === undefined ? deriversOf(system) : [];
 const search = new Search(order, strategyOf(task.strategy ?? 'portfolio', { system }), derivers);
 
-/** The plans of `storm` also depend on their turn, so they are those that no strategy gives for the seed alone. */
-function strategyBehind(seed) {
-  const gives = ({ name, draw }) => name !== 'portfolio' && isDeepStrictEqual(draw(seed), system.draw(seed));
-  return system.generators.find(gives)?.name ?? 'storm';
-}
-
 async function nextRun() {
   const slot = search.next();
   const run = await runHere(system, search.planOf(slot), false);
-  search.report(slot, run.result);
-  return { ...run, origin: slot.derived?.kind ?? task.strategy ?? strategyBehind(slot.seed) };
+  search.report(slot, { ...run.result, signature: narrowSignatureOf(run.result) });
+  return { ...run, origin: slot.derived?.kind ?? strategyOfSeed(system, task.strategy ?? 'portfolio', slot.seed) };
 }
 
 function keep(plan, { logs }, name) {

@@ -1,5 +1,5 @@
 import type { Deriver } from '../../engine/deriver.ts';
-import { GAIN_MAX, SEED_WEIGHT } from '../../faults/search/weights.ts';
+import { GAIN_MAX, REPEAT_FACTOR, SEED_WEIGHT } from '../../faults/search/weights.ts';
 import { SEED } from '../order.ts';
 
 /** What a run still counts for in the recent yield of its source, after each further run. */
@@ -15,6 +15,8 @@ interface Account {
   used: number;
   runs: number;
   cost: number;
+  /** The same, with the surcharges for repeated failures. */
+  charged: number;
   underWay: number;
   recentTargets: number;
   recentCost: number;
@@ -50,10 +52,12 @@ export class Scheduler {
     this.accounts.get(source)!.isResting = true;
   }
 
-  charge(source: string, runCost: number, newTargets: number): void {
+  charge(source: string, runCost: number, newTargets: number, isRepeat: boolean): void {
     const account = this.accounts.get(source)!;
-    const cost = Math.max(1, runCost, COST_MIN * this.usualCostOf(this.seeds));
-    account.used += cost / this.weightOf(account);
+    const cost = Math.max(1, runCost, COST_MIN * this.seedCost);
+    const charged = isRepeat ? REPEAT_FACTOR * cost : cost;
+    account.used += charged / this.weightOf(account);
+    account.charged += charged;
     account.underWay--;
     account.runs++;
     account.cost += cost;
@@ -62,7 +66,7 @@ export class Scheduler {
   }
 
   private open(source: string, weight: number): Account {
-    const counts = { used: 0, runs: 0, cost: 0, underWay: 0, recentTargets: 0, recentCost: 0 };
+    const counts = { used: 0, runs: 0, cost: 0, charged: 0, underWay: 0, recentTargets: 0, recentCost: 0 };
     this.accounts.set(source, { weight, isResting: true, ...counts });
     return this.accounts.get(source)!;
   }
@@ -72,27 +76,27 @@ export class Scheduler {
     const { seeds } = this;
     const account = this.accounts.get(kind)!;
     if (!account.isResting || share.weight === Infinity) return;
-    const claim = (share.every * this.usualCostOf(seeds)) / this.weightOf(seeds);
+    const claim = (share.every * this.usualChargeOf(seeds)) / this.weightOf(seeds);
     account.used += Math.max(0, this.usageOf(seeds) - claim - this.usageOf(account));
     account.isResting = false;
   }
 
-  /** The runs that are under way count with the usual cost of their source. */
+  /** The runs that are under way count with the usual charge of their source. */
   private usageOf(account: Account): number {
-    return account.used + (account.underWay * this.usualCostOf(account)) / this.weightOf(account);
+    return account.used + (account.underWay * this.usualChargeOf(account)) / this.weightOf(account);
   }
 
-  private usualCostOf(account: Account): number {
-    const { cost, runs } = account.runs > 0 ? account : this.seeds;
-    return runs > 0 ? cost / runs : 0;
+  private usualChargeOf({ charged, runs }: Account): number {
+    return runs > 0 ? charged / runs : this.seedCost;
+  }
+
+  private get seedCost(): number {
+    return this.seeds.cost / (this.seeds.runs || 1);
   }
 
   private weightOf(account: Account): number {
     // The yields fade for ever, so one new target for a hundred seeds is the least that earns the whole gain.
-    const best = Math.max(
-      ...Array.from(this.accounts.values(), yieldOf),
-      1 / (100 * this.usualCostOf(this.seeds) || 1),
-    );
+    const best = Math.max(...Array.from(this.accounts.values(), yieldOf), 1 / (100 * this.seedCost || 1));
     return account.weight * (1 + ((GAIN_MAX - 1) * yieldOf(account)) / best);
   }
 }

@@ -9,6 +9,9 @@ import { Scheduler } from './scheduler.ts';
 /** A derived run does not depend on the newest runs before it, which may still be under way. */
 const lagAt = (index: number): number => Math.min(4_096, Math.max(3, Math.floor(index / 8)));
 
+/** A search with more seeds ends with its time. */
+const SEEDS_OF_RANGE_MAX = 1_000_000_000;
+
 /**
  * The runs of `explore`, `fuzz` and `gate`: the seeds in their order, with derived runs between them. The run at an index
  * depends only on the results at a fixed set of lower indexes, so the number of workers changes nothing.
@@ -62,8 +65,8 @@ export class Search {
   }
 
   /** Results may come in any order. */
-  report(slot: Slot, { verdict, reason, property, events, reached, isAccepted, plan }: Outcome): void {
-    const outcome = { verdict, reason, property, events, reached, isAccepted, ...(plan && { plan }) };
+  report(slot: Slot, { verdict, reason, property, events, reached, isAccepted, signature, plan }: Outcome): void {
+    const outcome = { verdict, reason, property, events, reached, isAccepted, signature, ...(plan && { plan }) };
     if (this.derivers.length > 0) this.unlearned.set(slot.index, { slot, outcome });
   }
 
@@ -89,8 +92,9 @@ export class Search {
     const first = this.order.slot(0);
     const name = `${kind}-${this.count}`;
     const key = (first.seed + this.count) >>> 0;
-    const plan = deriver.derive(name, (label) => stream(key, label));
-    if (plan === null) return undefined;
+    const made = deriver.derive(name, (label) => stream(key, label));
+    if (made === null) return undefined;
+    const plan = this.derivers.reduce((each, other) => other.amend?.(each, stream(key, 'amend')) ?? each, made);
     this.scheduler.begin(kind);
     return {
       ...first,
@@ -108,10 +112,13 @@ export class Search {
       const { slot } = run;
       const { plan, ...outcome } = run.outcome;
       const lesson = { ...outcome, derived: slot.derived?.plan.derived, plan: () => plan ?? this.planOf(slot) };
+      for (const deriver of this.derivers) deriver.learn?.(lesson);
       const known = this.reached.size;
       for (const target of targetsOf(outcome)) this.reached.add(target);
-      this.scheduler.charge(slot.derived?.kind ?? SEED, costOf(outcome), this.reached.size - known);
-      for (const deriver of this.derivers) deriver.learn?.(lesson);
+      // A search that ends with its last seed runs all of them anyway, and would only take longer.
+      const mayYield = slot.derived ? 'avoids' in slot.derived.plan : this.order.total > SEEDS_OF_RANGE_MAX;
+      const isRepeat = mayYield && this.derivers.some((deriver) => deriver.isRepeat?.(lesson));
+      this.scheduler.charge(slot.derived?.kind ?? SEED, costOf(outcome), this.reached.size - known, isRepeat);
     }
     return true;
   }

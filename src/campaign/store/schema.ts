@@ -132,7 +132,6 @@ CREATE TABLE source (
   idx INTEGER NOT NULL,
   name TEXT NOT NULL,
   strategy TEXT NOT NULL,
-  avoided TEXT NOT NULL DEFAULT '',
   PRIMARY KEY (campaign, idx)
 ) STRICT, WITHOUT ROWID;`;
 
@@ -151,7 +150,7 @@ const SEEN_AS: readonly string[] = [
   '',
   'CREATE TEMP VIEW binaries AS SELECT NULL AS campaign, NULL AS json WHERE false;',
   'CREATE TEMP VIEW explained AS SELECT NULL AS campaign, NULL AS idx, NULL AS packed WHERE false;',
-  'CREATE TEMP VIEW source (campaign, idx, name, strategy, avoided) AS SELECT 0, 0, 0, 0, 0 WHERE false;',
+  'CREATE TEMP VIEW source (campaign, idx, name, strategy) AS SELECT 0, 0, 0, 0 WHERE false;',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

@@ -20,6 +20,7 @@ export const OF_CLUSTERS = {
   maintenance: { weight: 8, from: 10, every: 1 },
   overlap: { weight: 6, from: 8, every: 1 },
   branch: { weight: 10, from: 12, every: 1 },
+  around: { weight: 24, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
 
 /** The sources of the other systems. */
@@ -36,6 +37,11 @@ export const AFTER_LAST_SEED: Share = { weight: Infinity, from: Infinity, every:
 
 /** The source that has lately reached most new targets for its cost has its weight multiplied by this. */
 export const GAIN_MAX = 2;
+
+/** A run that repeats a failure which others go around is charged this many times. */
+export const REPEAT_FACTOR = 12;
+/** One in so many derived runs leaves nothing out. */
+export const GOES_THERE_ONE_IN = 32;
 
 /** How many seeds of a cluster each strategy gets in turn. */
 export const SEEDS_OF = {

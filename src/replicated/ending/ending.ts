@@ -1,5 +1,6 @@
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
 import { marksOfReadBack } from '../../plan/read-back.ts';
+import { LAST_RESTARTS } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
@@ -63,7 +64,9 @@ export class Ending {
     if (scene === undefined) return;
     const trustedFromUs = engine.nemesis.firstFiredUs < 0 && engine.plan.operator === null ? 0 : scene.sinceUs;
     this.collectAll(scene, new DataDuty(scene), trustedFromUs, definition.finalRestart === false);
-    if (definition.finalRestart !== false) members.freeze(states?.has('commit_number') === true);
+    if (definition.finalRestart === false) return;
+    members.freeze(states?.has('commit_number') === true);
+    if (engine.running) engine.world.marks.set(LAST_RESTARTS, 1);
   }
 
   afterRestart(): void {

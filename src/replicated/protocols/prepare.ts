@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { IO_MARK } from '../../faults/rare-points.ts';
+import { asPlanned } from '../../plan/avoided.ts';
 import { type Process, SimulatorBug } from '../../sim/api.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -125,7 +126,8 @@ export async function prepareProtocol(name: string, given: Protocol): Promise<Sy
   checkForm('defineProtocol', formOf(callable, clusterKeys(callable, callable)), given);
   checkForm('defineProtocol', clusterRules(false), given);
   const protocol = withWorkloadHosts(given);
-  const build: Builder<ProtocolSubject> = (engine, options) => new ProtocolSubject(engine, options, protocol);
+  const build: Builder<ProtocolSubject> = (engine, options) =>
+    new ProtocolSubject(engine, options, asPlanned(protocol, engine.plan));
   const runnable = { id: name, definition: protocol, build, replication: REPLICATION };
   const run = await runBaseline(runnable);
   return systemFrom(runnable, learnedFrom(run, [protocol.atEnd, ...run.subject.code()]), 'messages');

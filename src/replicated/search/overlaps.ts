@@ -44,6 +44,8 @@ export class Overlaps {
     this.engine = engine;
     this.clients = clients;
     this.states = states;
+    // Summaries say what their runs have left out, beside what they have tried.
+    for (const { words, failure } of engine.plan.avoids ?? []) this.count(workMark('avoided', `${failure}\n${words}`));
     engine.nemesis.fireListeners.push((fault, hosts) => this.onFault(fault, hosts));
     engine.nemesis.endListeners.push((fault) => this.onEnd(fault));
   }

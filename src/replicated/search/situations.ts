@@ -1,6 +1,6 @@
 /**
  * Situations in which replicated logs have often failed, and which random faults seldom bring about. The nodes, the times
- * and the kinds of faults are random. docs/internals/strategies.md lists them.
+ * and the kinds of faults are random. docs/internals/search.md lists them.
  */
 
 import { EVERYBODY, following, inLine, next, REACHER } from '../../faults/script.ts';

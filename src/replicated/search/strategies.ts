@@ -17,6 +17,7 @@ import {
 } from '../../system/planner/strategy.ts';
 import { withLoad } from '../load.ts';
 import { forCluster, withLastingFaults } from '../plans.ts';
+import { GoingAround } from './going-around.ts';
 import { actionTimeoutMs, maintenance } from './maintenance.ts';
 import { OverlapTable } from './overlap-table.ts';
 import { withReasonToRead } from './read-errors.ts';
@@ -46,12 +47,13 @@ export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
   return {
     ...common,
     complete: (plan, strategy) => common.complete(withWalk(plan, strategy, repertoire), strategy),
-    derivers: (planOf) => [
+    derivers: (planOf, planOfSeed) => [
       // The seeds of a short search get to only a few situations, so this tries each once.
       runsOf('storm', situationsOf(repertoire).values(), planOf),
       ...walking.map((strategy) => runsOf('walk', forEver(strategy), planOf)),
       ...(actions.length > 0 ? [runsOf('maintenance', forEver(maintaining), planOf)] : []),
       ...(overlaps.length > 0 ? [new OverlapTable(overlaps, (choose, seed) => planOf(inRounds(choose), seed))] : []),
+      new GoingAround(repertoire, planOfSeed),
     ],
     series: seriesOf(repertoire),
     strategies: [

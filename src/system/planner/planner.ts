@@ -104,7 +104,10 @@ export function plannerOf(planning: Planning): Planner {
     ...named,
     ...(crashPlans.areWanted ? [exhaustive] : []),
   ];
-  const derivers = (): Deriver[] => [...(crashPlans.areWanted ? [tableOf(false)] : []), ...ofCluster(derivedPlan)];
+  const derivers = (): Deriver[] => [
+    ...(crashPlans.areWanted ? [tableOf(false)] : []),
+    ...ofCluster(derivedPlan, draw),
+  ];
   const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
     hastened(plan, (sharedBootOf(plan) ? sharedBoot!.stage : planning).baseline);
@@ -166,7 +169,7 @@ function searchOf(stage: Stage): StageSearch {
       ...each,
       strategy: (rounds, isFirst) => completed(each.strategy(rounds, isFirst)),
     })),
-    derivers: (planOf) => derivers?.((strategy, seed) => planOf(completed(strategy), seed)) ?? [],
+    derivers: (planOf, draw) => derivers?.((strategy, seed) => planOf(completed(strategy), seed), draw) ?? [],
     branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
   };
 }

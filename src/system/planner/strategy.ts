@@ -45,7 +45,7 @@ export interface ClusterSearch {
   complete(plan: RunPlan, strategy: string): RunPlan;
   /** Only a system with a workload has these four. */
   readonly series?: readonly Series[];
-  derivers?(planOf: PlanOf): Deriver[];
+  derivers?(planOf: PlanOf, planOfSeed: System['draw']): Deriver[];
   readonly strategies?: readonly Strategy[];
   readonly branch?: NonNullable<System['branch']>;
 }

@@ -2,6 +2,7 @@ import type { System } from '../../engine/system.ts';
 import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
+import { asPlanned } from '../../plan/avoided.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { checkForm } from '../definition/form.ts';
@@ -43,7 +44,7 @@ export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 export function runnableOf(parts: Parts, replication?: Replication): Runnable<ProgramsSubject> {
   const build: Builder<ProgramsSubject> = (engine, options, baseline) =>
-    new ProgramsSubject(engine, options, parts, baseline);
+    new ProgramsSubject(engine, options, { ...parts, definition: asPlanned(parts.definition, engine.plan) }, baseline);
   return { id: parts.name, definition: parts.general, build, replication };
 }
 

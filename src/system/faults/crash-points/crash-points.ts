@@ -3,6 +3,7 @@ import type { Engine } from '../../../engine/engine.ts';
 import type { Outcome, Strike } from '../../../faults/strike.ts';
 import type { CallInProgress, CallMoment, CallVisit } from '../../../kernel/call-watcher.ts';
 import type { Thread } from '../../../linux/tasks/tasks.ts';
+import { avoidsPoint } from '../../../plan/avoided.ts';
 import { isAtSite, keyDuring, pointKey, SWEEP } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { type Counted, workMark } from '../../../plan/work-marks.ts';
@@ -194,14 +195,15 @@ export class CrashPoints {
     if (!isThere || nth < strike.number('nth') || this.record.mustWait(fault, this.engine.plan)) return false;
     // In a shrunk plan, or with another build, this pass may be a write that cannot tear or that needs no room.
     const offer = pass.offers.find((each) => isRecordOf(each.fault, fault));
-    if (offer === undefined && !canRepeat(fault, pass.call)) return false;
+    if (offer === undefined ? !canRepeat(fault, pass.call) : avoidsPoint(this.engine.plan, offer.point)) return false;
     this.hit(armed, pass, offer, { kind: fault.kind, params: { ...fault.params, nth } });
     return true;
   }
 
   private sweeps(armed: Armed, pass: Pass, nth: number): boolean {
-    const { call, site, offers } = pass;
-    const { world, nemesis } = this.engine;
+    const { call, site } = pass;
+    const { plan, world, nemesis } = this.engine;
+    const offers = pass.offers.filter(({ point }) => !avoidsPoint(plan, point));
     const offer = world.nowUs > this.choosesUntilUs ? undefined : armed.sweep!.choose(call, offers);
     if (offer === undefined) return false;
     if (nemesis.hasStopped) this.choosesUntilUs = Math.min(this.choosesUntilUs, world.nowUs + LATE_HITS_US);

@@ -1,0 +1,87 @@
+/** Keeps known failures from ending most runs, so that they hide no other. */
+import type { Deriver, Lesson } from '../../engine/deriver.ts';
+import { FaultScript, LASTING_LABEL } from '../../faults/script.ts';
+import { GOES_THERE_ONE_IN, OF_CLUSTERS } from '../../faults/search/weights.ts';
+import { awaitedLabel } from '../../faults/triggers.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import type { Stream } from '../../sim/random.ts';
+import { SECOND } from '../../sim/time.ts';
+import { USUAL_FAULTS } from '../../system/definition/definition.ts';
+import { ACTION } from '../../system/definition/hosts.ts';
+import { hitsOf } from '../../system/faults/fault-kinds.ts';
+import { KnownFailures } from './known-failures.ts';
+import type { Repertoire } from './repertoire.ts';
+
+/** A seed keeps its plan. So this source runs the plans of further seeds, which like all derived runs may be amended. */
+export class GoingAround implements Deriver {
+  readonly kind = 'around';
+  readonly strategy = 'portfolio';
+  readonly share = OF_CLUSTERS.around;
+  private readonly repertoire: Repertoire;
+  private readonly planOfSeed: (seed: number) => RunPlan;
+  private readonly known: KnownFailures;
+  /** The kinds of faults that take effect whatever the nodes do. */
+  private readonly sure: readonly string[];
+
+  constructor(repertoire: Repertoire, planOfSeed: (seed: number) => RunPlan) {
+    const { faults = USUAL_FAULTS, strikes = [] } = repertoire.ground.definition;
+    this.repertoire = repertoire;
+    this.planOfSeed = planOfSeed;
+    this.sure = repertoire.moves.kinds.filter((kind) => hitsOf(kind) === 'always');
+    const isNeeded = (kind: string): boolean =>
+      strikes.some(({ fault }) => fault === kind) || this.sure.every((each) => each === kind);
+    this.known = new KnownFailures(faults.filter((kind) => !isNeeded(kind)));
+  }
+
+  learn(lesson: Lesson): void {
+    this.known.learn(lesson);
+  }
+
+  isRepeat({ verdict, signature }: Lesson): boolean {
+    return verdict === 'failed' && this.known.avoided().some(({ failure }) => failure === signature);
+  }
+
+  derive(_name: string, drawOf: (label: string) => Stream): RunPlan | null {
+    return this.known.avoided().length === 0 ? null : this.planOfSeed(drawOf('around').int(1, 0x7fff_ffff));
+  }
+
+  amend({ avoids: _ofEarlierRun, ...plan }: RunPlan, draw: Stream): RunPlan {
+    const all = this.known.avoided();
+    if (all.length === 0 || draw.chance(1, GOES_THERE_ONE_IN)) return plan;
+    const others = this.sure.filter((kind) => !all.some(({ key }) => key === kind));
+    // A run without any fault would prove nothing.
+    const left = others.length > 0 ? others : draw.shuffle(this.sure).slice(0, 1);
+    const avoids = all.filter(({ key }) => !left.includes(key));
+    const script = new FaultScript<string>(draw);
+    script.faults.push(...avoids.reduce((faults, { key }) => this.without(faults, key, left, draw), plan.faults));
+    const isSure = ({ kind, trigger, label }: FaultPlan): boolean =>
+      left.includes(kind) && awaitedLabel(trigger) === '' && !label.startsWith(LASTING_LABEL);
+    if (left.length === 0 || script.faults.some(isSure)) return { ...plan, faults: script.faults, avoids };
+    this.repertoire.hit(script, left, this.repertoire.early(script), this.repertoire.anyVoter(script));
+    const added = { ...script.faults.pop()!, label: `in-place-${draw.int(0, 0x7fff_ffff).toString(36)}` };
+    return { ...plan, faults: [...script.faults, added], avoids };
+  }
+
+  /** A similar fault takes the place of each one of this kind, so that those which wait for it still come. */
+  private without(faults: RunPlan['faults'], kind: string, left: readonly string[], draw: Stream): RunPlan['faults'] {
+    const { repertoire } = this;
+    if (!faults.some((fault) => fault.kind === kind)) return faults;
+    const group = [repertoire.endings, repertoire.absences].find((kinds) => kinds.includes(kind)) ?? [];
+    const similar = left.filter((each) => group.includes(each));
+    const other = kind.startsWith(ACTION) ? 'load.idle' : draw.pick(similar.length > 0 ? similar : left);
+    const replaced = faults.flatMap((fault) => {
+      if (fault.kind !== kind) return [fault];
+      if (fault.label.startsWith(LASTING_LABEL)) return [];
+      const script = new FaultScript<string>(draw);
+      const isOnNodes =
+        fault.target.kind === 'role' || fault.target.hosts.every((host) => repertoire.moves.nodes.includes(host));
+      const target = isOnNodes ? fault.target : repertoire.anyVoter(script);
+      if (other === 'load.idle') repertoire.idle(script, fault.trigger, 1);
+      else repertoire.hit(script, [other], fault.trigger, target, fault.durationUs || SECOND);
+      const made = script.faults[0]!;
+      return [{ ...made, label: fault.label, ...(made.durationUs > 0 && fault.endsOn && { endsOn: fault.endsOn }) }];
+    });
+    // Labels end with the kind, also where a trigger names them.
+    return JSON.parse(JSON.stringify(replaced).replaceAll(`-${kind}"`, `-${other}"`));
+  }
+}

@@ -1,0 +1,95 @@
+/** Finds out what the runs of a known failure share, so that later runs can leave that out. */
+import type { Lesson } from '../../engine/deriver.ts';
+import { ANY_SITE, keysOfPoint, LAST_RESTART_KEY } from '../../plan/avoided.ts';
+import { POINT_FAULTS, type PointFault, pointsOf } from '../../plan/crash-points.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { LAST_RESTARTS } from '../../plan/work-marks.ts';
+
+export type Avoided = NonNullable<RunPlan['avoids']>[number];
+
+/** Leaving something out costs more than it saves, unless this share of the runs that had it ended in the failure. */
+const SHARE_MIN = 1 / 5;
+/** One symptom may have several causes. */
+const CAUSES_MAX = 4;
+/** Two runs for crash points share many sites by chance. Each is cheap to leave out, until further runs tell them apart. */
+const SITES_MAX = 16;
+
+const FAMILY_WORDS: Readonly<Record<string, string>> = { kill: 'a kill', power: 'a power loss', torn: 'a torn write' };
+
+interface Failure {
+  /** What each of its runs had. */
+  readonly runs: ReadonlySet<string>[];
+  isAccepted: boolean;
+}
+
+const isOfSite = (key: string): boolean => key.includes(' ') && !key.startsWith(ANY_SITE);
+
+export class KnownFailures {
+  private readonly kinds: readonly string[];
+  private readonly failures = new Map<string, Failure>();
+  /** How many runs have had each thing that can be left out. */
+  private readonly runs = new Map<string, number>();
+  private readonly sites = new Map<string, string>();
+
+  /** `kinds` are the kinds of faults that a plan can do without. */
+  constructor(kinds: readonly string[]) {
+    this.kinds = kinds;
+  }
+
+  learn(lesson: Lesson): void {
+    const { verdict, signature = '', isAccepted = false } = lesson;
+    if (verdict === 'inconclusive') return;
+    const { sites, hit } = pointsOf(lesson);
+    const marks = new Map(lesson.reached);
+    // The narrow ones come first, and so win a tie.
+    const keys = new Set([
+      ...[0, 1, 2].flatMap((width) => [...hit.keys()].map((point) => keysOfPoint(point)[width]!)),
+      ...this.kinds.filter((kind) => marks.has(`fault:${kind}`)),
+      ...(marks.has(LAST_RESTARTS) ? [LAST_RESTART_KEY] : []),
+    ]);
+    for (const [id, words] of sites) this.sites.set(id, words);
+    for (const key of keys) this.runs.set(key, (this.runs.get(key) ?? 0) + 1);
+    if (verdict !== 'failed' || signature === '') return;
+    const failure = this.failures.get(signature) ?? { runs: [], isAccepted };
+    failure.runs.push(keys);
+    this.failures.set(signature, failure);
+  }
+
+  /** It is worked out anew each time, so a wrong guess goes when the failure comes without it. */
+  avoided(): Avoided[] {
+    return [...this.failures].flatMap(([signature, failure]) =>
+      this.causesOf(failure).map((key) => ({ key, words: this.wordsOf(key), failure: signature })),
+    );
+  }
+
+  /** Takes what best explains the failed runs, and then the same for those that are left. */
+  private causesOf({ runs, isAccepted }: Failure): string[] {
+    const causes: string[] = [];
+    let left = runs;
+    for (let count = 0; count < CAUSES_MAX; count++) {
+      const candidates = [
+        ...Map.groupBy(
+          left.flatMap((keys) => [...keys]),
+          (key) => key,
+        ),
+      ]
+        .map(([key, { length }]) => ({ key, failed: length, share: length / this.runs.get(key)! }))
+        .filter(({ failed, share }) => failed >= (isAccepted ? 1 : 2) && share >= SHARE_MIN)
+        .map(({ key, failed, share }) => ({ key, score: failed * share }));
+      const [best] = candidates.sort((one, other) => other.score - one.score);
+      if (best === undefined) break;
+      const equals = candidates.filter(({ key, score }) => score === best.score && isOfSite(key));
+      causes.push(...new Set([best, ...equals.slice(0, SITES_MAX)].map(({ key }) => key)));
+      left = left.filter((keys) => !causes.some((key) => keys.has(key)));
+    }
+    return causes;
+  }
+
+  private wordsOf(key: string): string {
+    if (key === LAST_RESTART_KEY) return 'the last restart';
+    const [site = '', fault] = key.split(' ');
+    if (fault === undefined) return key;
+    const words = FAMILY_WORDS[fault] ?? POINT_FAULTS[fault as PointFault];
+    return site === ANY_SITE ? `any crash point with ${words}` : `${words} at ${this.sites.get(site)}`;
+  }
+}
