@@ -1,6 +1,7 @@
-// Measures on a generated store whether an accepted bug hides another.
+// Measures on a generated store whether an accepted bug hides another, and whether an edit that keeps a bug passes as its fix.
 //
 //   node scripts/measure/buggy-store.mjs pairs FOLDER [--seeds 1..200] [--firedrill CHECKOUT] [--processes]
+//   node scripts/measure/buggy-store.mjs edits FOLDER --seeds 1..120
 //
 // It prints a line of JSON for each seed, and then the count of each outcome. It exits with 1 if an outcome is WRONG.
 // FOLDER keeps the projects, each with the output of its commands in commands.log. It also keeps the results, so a second
@@ -10,10 +11,11 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Commands } from './buggy-store/commands.mjs';
+import { Edits } from './buggy-store/edits.mjs';
 import { Pairs } from './buggy-store/pairs.mjs';
 import { cpuSeconds } from './cpu-seconds.mjs';
 
-const TESTS = { pairs: Pairs };
+const TESTS = { pairs: Pairs, edits: Edits };
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,

@@ -40,7 +40,7 @@ export async function runCorpus(
     if (failed !== undefined) outcome = 'broken';
     if (tested.others.some(isLost)) outcome = 'lost';
     const instead = own !== undefined && failed === own ? insteadOfPassing(own) : document.text;
-    const shown = failed ?? other;
+    const shown = failed ?? tested.open ?? other;
     verdicts.push({
       name,
       expect: entry.expect,

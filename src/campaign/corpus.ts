@@ -10,8 +10,8 @@ import { readPlan } from '../plan/plan-file.ts';
 import { planText } from '../plan/read.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 import { activeConfig } from './active-config.ts';
+import type { StoredFailure } from './retest/experiments.ts';
 import { MEASUREMENT, type Measurement } from './retest/measure.ts';
-import type { StoredFailure } from './retest/retest.ts';
 import { failureSignature } from './signature.ts';
 
 /** Version of the entry's own form; the plan in it has its own. */

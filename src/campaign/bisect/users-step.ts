@@ -4,12 +4,14 @@ import { join, resolve } from 'node:path';
 import { masked } from '../../plan/secrets/masking.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { runPlan } from '../../scenarios/run.ts';
+import { Accepted } from '../accepted.ts';
 import { readBundle } from '../bundles/bundle.ts';
 import { addSystems, readConfig } from '../config.ts';
 import { type Measurement, measure } from '../retest/measure.ts';
-import { retest } from '../retest/retest.ts';
+import { retest, retestText } from '../retest/retest.ts';
 import { endOf, oneByOne } from '../retest/runner.ts';
 import { soughtIn } from '../retest/sought.ts';
+import type { KeyedFailure } from '../waivers.ts';
 import { git, STEP } from './bisect.ts';
 import { buildProject, cleanProject, type UsersProject } from './project.ts';
 
@@ -31,6 +33,8 @@ export interface TestedCommit {
   /** The numbers of the variations that had the failure. The bundle's own plan has the number 0. */
   readonly failing: readonly number[];
   readonly signature: string | undefined;
+  /** The text of a retest that was inconclusive. */
+  readonly doubt?: string;
   /** Only the bad revision has it. */
   readonly measured?: Measurement;
 }
@@ -43,16 +47,19 @@ export function readTested(file: string): TestedCommit[] {
 async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<Omit<TestedCommit, 'commit'>> {
   const bundle = readBundle(step.bundle);
   const sought = bad?.measured?.sought ?? soughtIn(bundle);
-  const runner = { ...oneByOne(runPlan), runs: step.runsMax, forMs: step.forMs };
+  // An older commit lacks the entries that were accepted since.
+  const accepted = await Accepted.read(resolve(step.project.repository, step.project.config));
+  const isAccepted = (failure: KeyedFailure): boolean => accepted.waiverOf(failure) !== undefined;
+  const runner = { ...oneByOne(runPlan), runs: step.runsMax, forMs: step.forMs, isAccepted };
   const endsAtMs = endOf(runner);
-  const { runs, passed, others, failure } = await retest(
-    { plan: bundle.plan, sought, measured: bad?.measured },
-    runner,
-  );
+  const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
+  const { answer, runs, passed, nearby, others, failure } = tested;
   const counts = { runs, passed, signature: sought.signature };
-  // Too few passes do not skip a commit. They make the result of the whole search unsure.
-  if (failure === undefined)
-    return { outcome: passed >= Math.max(1, others.length) ? 'passes' : 'skip', ...counts, failing: [] };
+  if (failure === undefined) {
+    // A doubt does not skip a commit. It makes the result of the whole search unsure.
+    const outcome = passed > 0 && passed + nearby >= others.length ? 'passes' : 'skip';
+    return { outcome, ...counts, failing: [], ...(answer !== 'passes' && { doubt: retestText(tested) }) };
+  }
   if (bad !== undefined) return { outcome: 'fails', ...counts, failing: [failure.number] };
   const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner, endsAtMs);
   const { signature } = measured.sought;
@@ -78,9 +85,9 @@ export async function searchCommit(tree: string, step: UsersStep): Promise<numbe
       say('is skipped, because it does not build');
       return STEP.skip;
     }
-    const { outcome, failing, runs, passed } = await testCommit(tree, step);
+    const { outcome, failing, runs, passed, doubt } = await testCommit(tree, step);
     const counts = `${failing.length} of ${runs} runs had the failure, and ${passed} passed`;
-    say(`${outcome === 'skip' ? 'is skipped' : outcome}: ${counts}`);
+    say(`${outcome === 'skip' ? 'is skipped' : outcome}: ${doubt ?? counts}`);
     return STEP[outcome];
   } catch (error) {
     if (!isUserError(error)) throw error;

@@ -2,7 +2,7 @@
 import { pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { readSiteWords } from '../../plan/site-words.ts';
+import { isUnderFunctionsOf, readSiteWords } from '../../plan/site-words.ts';
 
 /** The words of sites, by their ids. */
 export type Sites = Readonly<Record<string, string>>;
@@ -38,6 +38,24 @@ export function movedSites({ faults }: Pick<RunPlan, 'faults'>, former: Sites, p
     }
   }
   return moved;
+}
+
+/** All sites of the present build that can have the calls of a stored site, or some of them. */
+export function possibleSites(stored: string, former: Sites, present: Sites): string[] {
+  const formerWords = former[stored];
+  if (formerWords === undefined) return stored in present ? [stored] : [];
+  const { call, functions, followsCall } = readSiteWords(formerWords);
+  const isGone = !(stored in present);
+  return Object.keys(present).filter((id) => {
+    const words = present[id]!;
+    const isNew = !(id in former);
+    if (id === stored) return true;
+    if (followsCall || functions.length === 0) return (isGone || isNew) && likeness(formerWords, words, isNew) > 0;
+    // A call that has moved into its caller, or into a helper, may share a site that both builds have.
+    const isNested = isUnderFunctionsOf(formerWords, words) || isUnderFunctionsOf(words, formerWords);
+    const mayBeRenamed = isGone && isNew && readSiteWords(words).call === call;
+    return isNested || mayBeRenamed || likeness(formerWords, words, isNew) > 0;
+  });
 }
 
 export function atMovedSites(plan: RunPlan, moved: ReadonlyMap<string, string>): RunPlan {

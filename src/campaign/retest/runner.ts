@@ -1,6 +1,7 @@
 /** How a command makes the runs of a retest, and for how long. */
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import type { KeyedFailure } from '../waivers.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
 
 const LIMIT_MS = 15 * 60_000;
@@ -19,6 +20,8 @@ export interface Runner extends Limits {
   readonly execute: Execute;
   /** How many plans can run at once. The answers do not depend on it. */
   readonly width: number;
+  /** The default asks the project's file of accepted failures. */
+  readonly isAccepted?: (failure: KeyedFailure) => boolean;
   say?(progress: string): void;
 }
 

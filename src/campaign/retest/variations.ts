@@ -36,10 +36,11 @@ export function variationOf(plan: RunPlan, number: number): RunPlan {
 /** Whether a retest has made this plan from `stem`. */
 export function isVariationOf(plan: RunPlan, stem: RunPlan): boolean {
   const number = /^variation-(\d+)$/.exec(plan.derived ?? '')?.[1];
-  const labelsOf = ({ system, faults }: RunPlan): string => [system, ...faults.map(({ label }) => label)].join();
-  return (
-    number !== undefined && variationOf(stem, Number(number)).seed === plan.seed && labelsOf(plan) === labelsOf(stem)
-  );
+  const isWithin = (one: RunPlan, other: RunPlan): boolean =>
+    one.faults.every(({ label }) => other.faults.some((each) => each.label === label));
+  // A rewrite adds faults or removes some.
+  const isRelated = plan.system === stem.system && (isWithin(plan, stem) || isWithin(stem, plan));
+  return number !== undefined && variationOf(stem, Number(number)).seed === plan.seed && isRelated;
 }
 
 export interface Rewrite {

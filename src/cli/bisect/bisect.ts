@@ -13,6 +13,7 @@ import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type Certainty, certaintyLines, certaintyOf, type ProjectOptions, projectOf } from './users.ts';
 
+/** Up to half of them try the neighbourhood of the stored crash points. */
 const RUNS_DEFAULT = 30;
 
 export interface BisectCommandOptions extends ProjectOptions {

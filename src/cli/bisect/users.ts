@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import type { UsersProject } from '../../campaign/bisect/project.ts';
 import type { TestedCommit } from '../../campaign/bisect/users-step.ts';
 import { findConfig } from '../../campaign/config.ts';
-import { MISS_CHANCE_MAX, missChance } from '../../campaign/retest/retest.ts';
+import { MISS_CHANCE_MAX, missChance } from '../../campaign/retest/chance.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 /** `init` writes this script for the workflows of CI. */
@@ -46,10 +46,13 @@ export function projectOf(
 const fewestPasses = (tested: readonly TestedCommit[]): number =>
   Math.min(...tested.flatMap(({ outcome, passed }) => (outcome === 'passes' ? [passed] : [])));
 
+const doubted = (tested: readonly TestedCommit[]): TestedCommit[] =>
+  tested.filter(({ outcome, doubt }) => outcome === 'passes' && doubt !== undefined);
+
 export function certaintyOf(tested: readonly TestedCommit[]): Certainty {
   const chance = missChance(tested[0]!, fewestPasses(tested));
   return {
-    isSure: chance <= MISS_CHANCE_MAX,
+    isSure: chance <= MISS_CHANCE_MAX && doubted(tested).length === 0,
     missChance: chance,
     tested: tested.map(({ measured: _, ...counts }) => counts),
   };
@@ -58,9 +61,13 @@ export function certaintyOf(tested: readonly TestedCommit[]): Certainty {
 export function certaintyLines({ isSure, missChance: chance, tested }: Certainty): string[] {
   const { failing, runs } = tested[0]!;
   const percent = chance < 0.01 ? 'below 1 %' : `about ${Math.round(chance * 100)} %`;
+  const advice = chance > MISS_CHANCE_MAX ? ' Raise --runs.' : '';
   return [
     `At the bad revision ${failing.length} of ${runs} runs had the failure. Each good commit passed at least ${fewestPasses(tested)} runs.`,
     `A commit that fails as often would pass those with a probability of ${percent}.`,
-    ...(isSure ? [] : ['So this result is NOT sure, and the bug may be older. Raise --runs.']),
+    ...doubted(tested).map(
+      ({ commit, doubt }) => `${commit.slice(0, 12)} was taken as good, but its retest is ${doubt}.`,
+    ),
+    ...(isSure ? [] : [`So this result is NOT sure, and the bug may be older.${advice}`]),
   ];
 }

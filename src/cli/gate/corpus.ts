@@ -1,9 +1,10 @@
-/** A gate retests the stored failures of the systems that it has run. */
-import { storedFailure } from '../../campaign/corpus.ts';
+/** A gate retests the stored failures of the systems that it has run, and names the other entries of the corpus. */
+import { type CorpusEntry, type KeptEntry, storedFailure } from '../../campaign/corpus.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
 import { onRelease, UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
 import type { Pool } from '../../campaign/pool.ts';
 import { isRetested, retest, retestText } from '../../campaign/retest/retest.ts';
+import { type KeyedFailure, waives } from '../../campaign/waivers.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import type { GateInputs } from './inputs.ts';
@@ -15,8 +16,19 @@ export interface GatedCorpus {
   readonly failing: RunPlan[];
 }
 
+/** Why the gate leaves an entry out, or '' if it retests it. */
+function omissionOf({ expect, plan }: CorpusEntry, systems: ReadonlySet<string>): string {
+  if (!systems.has(plan.system)) return `because the gate has no run of ${plan.system}`;
+  return expect === 'passes' && isRetested(plan) ? '' : 'because only corpus run replays such plans';
+}
+
+function omissionLine(omission: string, entries: readonly KeptEntry[]): string {
+  const names = entries.map(({ name }) => name).join(', ');
+  return `not retested, ${omission}: corpus ${entries.length === 1 ? 'entry' : 'entries'} ${names}`;
+}
+
 export async function retestCorpus(
-  { corpus, upgrade, policy }: GateInputs,
+  { corpus, upgrade, policy, acceptedFailures }: GateInputs,
   systems: ReadonlySet<string>,
   pool: Pool,
   width: number,
@@ -27,17 +39,20 @@ export async function retestCorpus(
       : plan;
   const execute = async (plans: readonly RunPlan[], endsAtMs?: number) =>
     (await pool.run(plans.map(onCandidate), endsAtMs)).map(({ result }) => result);
+  const isAccepted = (failure: KeyedFailure): boolean =>
+    acceptedFailures.waiverOf(failure) !== undefined || policy.waivers.some((waiver) => waives(waiver, failure));
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
   const gated: GatedCorpus = { lines: [], reasons: [], failing: [] };
-  for (const { name, entry } of corpus) {
-    if (entry.expect !== 'passes' || !systems.has(entry.plan.system) || !isRetested(entry.plan)) continue;
+  const groups = Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
+  for (const { name, entry } of groups.get('') ?? []) {
     checkPlanNames(entry.plan, `${name}: plan`);
-    const tested = await retest(storedFailure(entry), { execute, width, forMs });
+    const tested = await retest(storedFailure(entry), { execute, width, forMs, isAccepted });
     const text = `corpus entry ${name}: ${retestText(tested)}`;
     if (tested.answer === 'passes' || tested.answer === 'fails') gated.lines.push(text);
     else gated.reasons.push({ rule: 'verdict-not-allowed', text, replay: null });
     gated.failing.push(...tested.others.map(({ plan }) => plan));
     if (tested.failure !== undefined) gated.failing.push(tested.failure.result.plan);
   }
+  for (const [omission, entries] of groups) if (omission !== '') gated.lines.push(omissionLine(omission, entries));
   return gated;
 }

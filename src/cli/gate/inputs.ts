@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { Accepted } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { type KeptEntry, readCorpus, usualCorpus } from '../../campaign/corpus.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
 import type { Upgrade } from '../../campaign/gate/upgrade-plans.ts';
-import { allSystems, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { allSystems, FIRST_SYSTEM_ID, systemIds } from '../../cluster/registry/registry.ts';
 import { readText } from '../../plan/input/text.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
@@ -59,14 +60,29 @@ export async function readGateInputs(
 }
 
 function corpusOf({ corpus }: GatePolicy, file: string): KeptEntry[] {
-  if (corpus === false || activeConfig() === undefined) return [];
+  if (corpus === false || (corpus === undefined && activeConfig() === undefined)) return [];
   if (corpus !== undefined && !existsSync(corpus))
     throw new UserError(
       `${file}: corpus: there is no folder ${corpus}`,
       'name it from the working folder, or remove the key',
     );
+  const folder = corpus ?? usualCorpus();
+  const entries = entriesIn(folder, file);
+  // After a system has been renamed, its stored failures would never be retested again.
+  const stray = entries.find(({ entry }) => !systemIds().includes(entry.plan.system));
+  if (stray === undefined) return entries;
+  throw (
+    activeConfig()?.problem ??
+    new UserError(
+      `${join(folder, stray.name)}: plan: system: the config has no system ${stray.entry.plan.system}`,
+      `if you have renamed the system, change "system" and "scenario" in that file; or name another folder under corpus in ${file}`,
+    )
+  );
+}
+
+function entriesIn(folder: string, file: string): KeptEntry[] {
   try {
-    return readCorpus(corpus ?? usualCorpus(), true);
+    return readCorpus(folder, true);
   } catch (error) {
     if (!isUserError(error)) throw error;
     throw new UserError(error.message, `if that folder is not firedrill's, write "corpus: false" in ${file}`);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { missChance } from '../../../src/campaign/retest/retest.ts';
+import { missChance } from '../../../src/campaign/retest/chance.ts';
 import { canaryLines } from '../../../src/cli/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
 import { userProject } from '../../support/user-project.ts';
