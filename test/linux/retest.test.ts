@@ -47,13 +47,13 @@ async function buildOf(binary: string) {
 
 it('a measured failure outlasts an edit, and is gone after its fix', { timeout: 300_000 }, async () => {
   const faulty = await buildOf('faulty');
-  const failed = await faulty.firstRun(({ verdict }) => verdict === 'failed');
+  const failed = await faulty.firstRun(({ verdict, plan }) => verdict === 'failed' && !plan.faults.some(isAtSite));
   const { measurement: measured } = await measure(failed, sought, { ...faulty, runs: 4 });
   const stored = { plan: failed.plan, sought, measured };
   expect((await retest(stored, await buildOf('edited'))).answer).toBe('fails');
   const fixed = await buildOf('fixed');
-  expect(retestText(await retest(stored, fixed))).toMatch(
-    /^it reached the trigger in \d+ runs and failed in none, where \d of 4 failed before$/,
+  expect(retestText(await retest(stored, { ...fixed, runs: 12 }))).toMatch(
+    /^it reached the trigger in \d+ runs and failed in none, where \d of 4 failed before(;.* passed too)?$/,
   );
   const tooRare = { ...stored, measured: { ...measured, runs: 20, failing: [1] } };
   expect((await retest(tooRare, { ...fixed, runs: 2 })).answer).toBe('unsure');
@@ -62,7 +62,7 @@ it('a measured failure outlasts an edit, and is gone after its fix', { timeout: 
 it('a build that lacks the site of a crash is not called fixed', async () => {
   const fixed = await buildOf('fixed');
   const { plan } = await fixed.firstRun((result) => result.plan.faults.some(isAtSite));
-  expect((await retest({ plan, sought }, { ...fixed, runs: 1 })).answer).toBe('passes');
+  expect((await retest({ plan, sought }, { ...fixed, runs: 1 })).passed).toBe(1);
   expect((await retest({ plan, sought }, { ...(await buildOf('renamed')), runs: 3 })).answer).toBe('not-reached');
 });
 
@@ -81,8 +81,11 @@ it('a site without functions is found again after a fix that adds a sync', async
   const plan = { ...first.plan, faults: [hit] };
   const [failed] = await faulty.execute([plan]);
   const { measurement: measured } = await measure(failed!, sought, { ...faulty, runs: 3 });
-  const tested = await retest({ plan, sought, measured }, { ...(await buildOf('strippedFix')), runs: 4 });
-  expect([tested.answer, tested.movedTo]).toEqual(['passes', ['write of *.log, after the fsync of *.log']]);
+  const tested = await retest({ plan, sought, measured }, { ...(await buildOf('strippedFix')), runs: 24 });
+  expect([tested.answer, tested.movedTo], retestText(tested)).toEqual([
+    'passes',
+    ['write of *.log, after the fsync of *.log'],
+  ]);
 });
 
 it('each rewrite gives a plan that a correct store passes, and the added faults take effect', async () => {

@@ -2,9 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { entryText } from '../../../src/campaign/corpus.ts';
 import { missChance } from '../../../src/campaign/retest/chance.ts';
 import { canaryLines } from '../../../src/cli/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
+import { samplePlan } from '../../support/sample-plan.ts';
+import { scratch } from '../../support/scratch.ts';
 import { userProject } from '../../support/user-project.ts';
 import { needs } from '../kit.ts';
 
@@ -66,6 +69,20 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
     'log: /app/recover.sh on a: changed',
     'log: /app/server.sh on b: changed',
   ]);
+});
+
+it('a gate names the corpus entries that it leaves out, and rejects one of an unknown system', async () => {
+  const corpus = scratch();
+  const folder = gatedProject(`drawn: {system: log, seeds: 1}\ncorpus: ${corpus}`);
+  const head = { version: 1, expect: 'passes', note: 'known', property: 'INV-RECOVERS', site: '', needs: [] } as const;
+  const keep = (system: string) =>
+    writeFileSync(join(corpus, `${system}.json`), entryText({ ...head, plan: samplePlan({ system }) }));
+  keep('other');
+  const line = 'not retested, because the gate has no run of other: corpus entry other.json';
+  expect(await gateIn(folder)).toMatchObject({ code: 0, out: expect.stringContaining(line) });
+  keep('renamed');
+  const error = expect.stringMatching(/renamed\.json: plan: system: the config has no system renamed/);
+  expect(await gateIn(folder)).toMatchObject({ code: 64, err: error });
 });
 
 it('a canary that cannot start is not found', async () => {

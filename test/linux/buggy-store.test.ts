@@ -1,0 +1,34 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { scratch } from '../support/scratch.ts';
+import { sweep } from '../support/sweep.ts';
+import { needs } from './kit.ts';
+
+const SCRIPT = join(import.meta.dirname, '../../scripts/measure/buggy-store.mjs');
+const TIME = { timeout: sweep(600_000, 7_200_000) };
+
+/** The outcome of each seed. */
+function outcomes(test: string, seeds: string): string[] {
+  const words = [SCRIPT, test, scratch(), '--seeds', seeds];
+  const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
+  expect(stderr).toBe('');
+  const rows = stdout.trim().split('\n').slice(0, -1);
+  return rows.map((row) => JSON.parse(row).outcome);
+}
+
+const wrongOf = (all: readonly string[]): string[] => all.filter((outcome) => outcome.startsWith('WRONG'));
+const shareOf = (all: readonly string[], wanted: RegExp): number =>
+  all.filter((outcome) => wanted.test(outcome)).length / all.length;
+
+describe('after an edit', () => {
+  needs();
+
+  it('a stored failure passes only if the edit is a fix', TIME, () => {
+    // In the sample, the last edit gives each of two writes a function of its own.
+    const all = outcomes('edits', sweep('6..9', '1..120'));
+    expect(wrongOf(all)).toEqual([]);
+    const fixes = all.filter((outcome) => outcome.startsWith('fix'));
+    expect(shareOf(fixes, /^fix passes$/)).toBeGreaterThanOrEqual(0.9);
+  });
+});

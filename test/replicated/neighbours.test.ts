@@ -1,0 +1,126 @@
+import { afterEach, describe, expect, it } from 'vitest';
+import type { TestedCommit } from '../../src/campaign/bisect/users-step.ts';
+import type { StoredFailure } from '../../src/campaign/retest/experiments.ts';
+import type { Sites } from '../../src/campaign/retest/moved-sites.ts';
+import { retest, retestText } from '../../src/campaign/retest/retest.ts';
+import type { Runner } from '../../src/campaign/retest/runner.ts';
+import { certaintyLines, certaintyOf } from '../../src/cli/bisect/users.ts';
+import { register } from '../../src/engine/systems/known.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import { isAtSite, pointKey } from '../../src/plan/crash-points.ts';
+import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import type { RunResult } from '../../src/plan/result.ts';
+import { workMark } from '../../src/plan/work-marks.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { storeSystem } from './stores.ts';
+
+const CRASH = 'INV-NO-EXCEPTION';
+const PUT = 'write of data in put < serve';
+const FORMER = { old: PUT, caller: 'write of data in serve', other: 'write of data in compact < timer' };
+
+afterEach(() => register());
+
+/** The property that fails after a kill at this pass of this site, if any. */
+type Failure = (site: string, nth: number, plan: RunPlan) => string | false;
+
+/** A crash at the second pass of the site `old`, and a later build that has these sites and passes each 20 times. */
+async function retested(sites: Sites, failure: Failure, more: Partial<Runner> = {}) {
+  const system = await systemOf(storeSystem({ kind: 'key-value' }, ''));
+  register(system);
+  const { result: sample } = await runOn(system, { ...system.draw(1), faults: [] }, { recording: false });
+  const hit: FaultPlan = {
+    label: 'hit',
+    kind: 'process.crash-in-call',
+    trigger: { kind: 'at', atUs: 0 },
+    target: { kind: 'hosts', hosts: [0] },
+    durationUs: 0,
+    params: { site: 'old', nth: 2, when: 'before' },
+  };
+  const plan = { ...sample.plan, faults: [hit] };
+  const sought = { property: CRASH };
+  const rate = { runs: 7, failing: [1, 2, 3, 4, 5, 6, 7] };
+  const measured = { ...rate, sought, plan, sites: FORMER, trigger: [`${hit.kind} at old`] };
+  const reached = Object.entries(sites).flatMap(([id, words]) => [
+    [workMark('site', `${id} ${words}`), 20],
+    [workMark('point', pointKey(id, 'kill')), 20],
+  ]);
+  const run = (each: RunPlan): RunResult => {
+    const { site, nth } = each.faults.find(isAtSite)!.params;
+    const isHit = `${site}` in sites;
+    const property = isHit && failure(`${site}`, Number(nth), each);
+    const failed = property && { verdict: 'failed', property, findings: [{ property, site: 'x', atUs: 0, args: {} }] };
+    return { ...sample, plan: each, reached, faultsFired: isHit ? ['hit'] : [], ...failed } as RunResult;
+  };
+  const stored: StoredFailure = { plan, sought, measured };
+  return retest(stored, { execute: async (plans) => plans.map(run), width: 1, ...more });
+}
+
+const crashAt =
+  (wanted: string, period: number, pass: number): Failure =>
+  (site, nth) =>
+    site === wanted && nth % period === pass % period && CRASH;
+
+describe('a retest finds a bug that an edit has kept', () => {
+  const split = { a: 'write of data in save_key < put < serve', b: 'write of data in save_count < put < serve' };
+
+  it.each<[string, Sites, Failure]>([
+    ['after an added write', FORMER, crashAt('old', 3, 3)],
+    ['after five added writes', FORMER, crashAt('old', 7, 7)],
+    ['after a removed write', FORMER, crashAt('old', 20, 1)],
+    ['in the second of two new functions', split, crashAt('b', 1, 1)],
+    ['in a helper, although the old site is still there', { ...FORMER, b: split.b }, crashAt('b', 2, 1)],
+    ['in a caller that had a site before', { caller: FORMER.caller }, crashAt('caller', 3, 3)],
+    ['after all functions were renamed', { a: 'write of data in store < handle' }, crashAt('a', 2, 2)],
+    ['if it now needs repeated faults', FORMER, (_site, _nth, { faults }) => faults.length > 3 && CRASH],
+  ])('%s', async (_, sites, failure) => {
+    const tested = await retested(sites, failure);
+    expect(tested.answer).toBe('fails');
+    expect(await retested(sites, failure, { width: 5 })).toMatchObject({ runs: tested.runs, answer: 'fails' });
+  });
+
+  it('and lets a fix pass, without a hit in unrelated code', async () => {
+    const tested = await retested({ ...split, other: FORMER.other }, crashAt('other', 1, 1));
+    expect(retestText(tested)).toMatch(/^it reached the trigger in 10 runs .* \d+ runs with changed faults passed too/);
+  });
+
+  it('or names the site for which its runs were too few', async () => {
+    const tested = await retested(split, crashAt('b', 20, 3), { runs: 6 });
+    expect([tested.answer, tested.runs]).toEqual(['unsure', 6]);
+    expect(retestText(tested)).toContain('too few runs passed at the write of data in save_');
+  });
+});
+
+describe('another failure', () => {
+  const lossAt =
+    (pass: number): Failure =>
+    (_, nth) =>
+      nth === pass && 'INV-WORKLOAD';
+  const rareLoss: Failure = (_site, _nth, { derived }) => derived === 'variation-3' && 'INV-WORKLOAD';
+
+  it('prevents a pass, whatever its property', async () => {
+    const tested = await retested(FORMER, rareLoss);
+    expect([tested.answer, retestText(tested)]).toEqual(['unsure', expect.stringContaining('which is not accepted')]);
+  });
+
+  it('does not if it is accepted, unless it ends every run at some pass', async () => {
+    const isAccepted = () => true;
+    expect((await retested(FORMER, rareLoss, { isAccepted })).answer).toBe('passes');
+    expect(await retested(FORMER, lossAt(3), { isAccepted })).toMatchObject({ answer: 'unsure', unchecked: PUT });
+  });
+});
+
+it('bisect is not sure of a good commit whose retest was inconclusive', () => {
+  const bad: TestedCommit = {
+    commit: 'b',
+    outcome: 'fails',
+    runs: 7,
+    passed: 0,
+    failing: [1, 2, 3, 4, 5],
+    signature: '',
+  };
+  const good: TestedCommit = { ...bad, commit: 'g', outcome: 'passes', passed: 20, failing: [] };
+  expect(certaintyOf([bad, good]).isSure).toBe(true);
+  const doubted = certaintyOf([bad, { ...good, doubt: 'inconclusive: why' }]);
+  expect(doubted.isSure).toBe(false);
+  expect(certaintyLines(doubted)).toContain('g was taken as good, but its retest is inconclusive: why.');
+});
