@@ -12,6 +12,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
+import { keyDigestsOf } from '../system/definition/identity.ts';
 import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
 import { programsOf } from '../system/definition/programs-form.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
@@ -106,7 +107,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
       faultKinds,
       rules,
       values: valuesOf(definition),
-      digests: (tag) => digestsOf(prepared, tag),
+      digests: (tag) => ({ ...digestsOf(prepared, tag), ...keyDigestsOf(prepared.definition, tag) }),
       filesRead: fileReaderOf(prepared),
       releases: [...new Set([...prepared.releases.values()].flatMap((byTag) => [...byTag.keys()]))],
       startWallMs: startMsOf(definition),

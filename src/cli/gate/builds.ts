@@ -1,9 +1,11 @@
 /** Ties an attestation to the binaries, code and settings that ran. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { releasePlan, type Upgrade } from '../../campaign/gate/upgrade-plans.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
+import { KEY_PART } from '../../plan/attested-keys.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { Engine } from '../engine.ts';
@@ -56,6 +58,9 @@ export class Builds {
   }
 }
 
+const isKey = (name: string): boolean => name.startsWith(KEY_PART);
+const programsOf = ({ parts }: Build): [string, string][] => Object.entries(parts).filter(([name]) => !isKey(name));
+
 /** To be called before other runs in this process, which may load further files. */
 export async function buildsOf(upgrade: Upgrade | null, engine: Engine): Promise<Builds> {
   const builds: Build[] = [];
@@ -64,7 +69,7 @@ export async function buildsOf(upgrade: Upgrade | null, engine: Engine): Promise
   if (upgrade === null) return new Builds(builds);
   const { system, from, to } = upgrade;
   const last = await buildOf(system, 'last', from, engine);
-  if (builds.some((each) => each.system === system.id && isDeepStrictEqual(each.parts, last.parts)))
+  if (builds.some((each) => each.system === system.id && isDeepStrictEqual(programsOf(each), programsOf(last))))
     throw new UserError(`the releases ${from} and ${to} are the same build`, 'correct operations.releases');
   return new Builds([...builds, last]);
 }
@@ -85,7 +90,10 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
   const ofParts = Object.keys({ ...parts, ...now.parts })
     .filter((name) => parts[name] !== now.parts[name] && !ofFiles.some(({ path }) => path === name))
     .map((name) => `${name}: ${name in parts ? (name in now.parts ? 'changed' : 'no longer used') : 'new'}`);
-  return [...ofFiles.map(({ text }) => text), ...ofParts].map((text) => `${id}: ${text}`);
+  const ofPrograms = [...ofFiles.map(({ text }) => text), ...ofParts.filter((text) => !isKey(text))];
+  // A changed program mostly has a changed key too. An earlier release recorded no keys.
+  const areKeysTold = ofPrograms.length === 0 && Object.keys(parts).some(isKey);
+  return (areKeysTold ? ofParts : ofPrograms).map((text) => `${id}: ${text}`);
 }
 
 /** `gate --verify`: whether an attestation is that of a gate that passed on the build which the config names now. */
@@ -103,6 +111,9 @@ export async function verify(file: string, json: boolean, out: CommandOutput, en
   const lines = [
     `${file} ${holds ? 'holds' : 'does NOT hold'} for this build of ${covered.join(', ')}`,
     ...problems,
+    ...(builds.every(({ parts }) => Object.keys(parts).some(isKey))
+      ? []
+      : ['it is of an earlier release, which did not record all keys of the definition']),
     ...notCovered.map((id) => `it says nothing about ${id}, ${why(id)}`),
   ].map((line) => plainText(line));
   out.stdout(
