@@ -9,6 +9,7 @@ import { ownCommit } from '../../campaign/commit.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
+import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { campaignName } from '../../campaign/resume.ts';
 import { rowOf } from '../../campaign/run-row.ts';
 import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
@@ -29,6 +30,7 @@ import { painter } from '../../report/paint.ts';
 import type { RaceSearch } from '../../system/results.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import type { Engine } from '../engine.ts';
+import { withLoggedErrors } from '../logged-errors.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { FuzzBundles } from './bundles.ts';
 import { campaignOf, type OpenCampaign } from './campaign.ts';
@@ -161,7 +163,7 @@ async function runAndReport(
   const total = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
   const meter = new FuzzMeter(store, record.id, triage, total, startedMs, endsMs);
   try {
-    const setting = { options, out, store, interrupt, bundles, meter, endsMs, accepted };
+    const setting = { options, out, store, interrupt, bundles, meter, endsMs, accepted, logged: new LoggedErrorSum() };
     const races = await runRaces(campaign, setting);
     if (races !== undefined) store.setRaces(record.id, reportLines(races));
     const end = await run(campaign, workers, setting);
@@ -172,7 +174,10 @@ async function runAndReport(
     const compared = openEnd && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
     const exercised = new ExerciseSum();
     const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
-    const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, (row) => exercised.add(row));
+    const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, (row) => {
+      exercised.add(row);
+      setting.logged.add(row);
+    });
     const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record), own: engine };
     return fuzzReport({
       record,
@@ -186,7 +191,7 @@ async function runAndReport(
       lost: oddRuns(store, record.id, summary.lost, bundles),
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
-      exercised: exercised.result(),
+      exercised: withLoggedErrors(exercised.result(), setting.logged, options.reports, engine.versions),
       excusedBundles: bundles.excused,
       ...(races && { races }),
       firstRunErrors: systemOf(record.spec.system).firstRun?.errors ?? [],
@@ -213,6 +218,7 @@ interface Session {
   readonly interrupt: Interrupt;
   readonly bundles: FuzzBundles;
   readonly meter: FuzzMeter;
+  readonly logged: LoggedErrorSum;
   readonly endsMs: number;
   readonly accepted: Accepted;
 }
@@ -270,6 +276,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       onRun: (row, found) => {
         meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);
+        session.logged.offer(found.result);
       },
     });
     const end = await coordinator.run();

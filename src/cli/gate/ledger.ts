@@ -6,6 +6,7 @@ import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import { appliesTo, baselineOf, isWaived } from '../../campaign/gate/rules.ts';
 import { SystemSums } from '../../campaign/gate/system-sums.ts';
 import { UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
+import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { signatureOf } from '../../campaign/signature.ts';
@@ -23,6 +24,7 @@ import { isWorkMark } from '../../plan/work-marks.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.ts';
 import type { InterruptedFailures } from '../interrupted-failures.ts';
+import { withLoggedErrors } from '../logged-errors.ts';
 import { ReportAssembly } from '../report/assemble.ts';
 import { againOf, type ReportContext } from '../report/context.ts';
 import { checksEndMs, explainBundled } from '../report/explained.ts';
@@ -59,6 +61,7 @@ export class GateLedger {
   private readonly assumed = new Set<string>();
   private readonly systems = new SystemSums();
   private readonly exercised = new ExerciseSum();
+  private readonly logged = new LoggedErrorSum();
   private readonly drawn: readonly System[];
   private readonly context: ReportContext;
   /** All waivers, and those among them that come from the file of accepted failures. */
@@ -113,6 +116,8 @@ export class GateLedger {
     if (result.verdict !== 'inconclusive') this.judged.add(plan.system);
     this.hashes.push(planHash(JSON.stringify(plan)));
     if (result.verdict === 'passed') this.notePass(result);
+    this.logged.add(result);
+    this.logged.offer(result);
     const isAccepted = !run.expected && isWaived(this.waivers, run);
     this.systems.add(result, isAccepted);
     this.exercised.add({ ...result, isAccepted });
@@ -209,7 +214,9 @@ export class GateLedger {
     const ids = [...new Set([...this.drawn.map(({ id }) => id), ...this.tried])];
     const errorsOf = (id: string) =>
       (systemOf(id).firstRun?.errors ?? []).map((line) => (ids.length > 1 ? `${id}: ${line}` : line));
-    return { exercised: this.exercised.result(), firstRunErrors: ids.flatMap(errorsOf) };
+    const { reports, engine } = this.context;
+    const { lines } = withLoggedErrors(this.exercised.result(), this.logged, reports, engine.versions);
+    return { exercised: { ...this.exercised.result(), lines }, firstRunErrors: ids.flatMap(errorsOf) };
   }
 
   attested(): Pick<Attestation, 'plans' | 'suppressed' | 'baseline' | 'runsBySystem' | 'restsOn'> {

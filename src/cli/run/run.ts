@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { signatureOf } from '../../campaign/signature.ts';
@@ -101,6 +102,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
   }
   report(judged, divergences, { json: options.json, isBrief, course }, out);
+  if (!options.json) for (const line of loggedLines(runs, options, engine)) out.stdout(`${line}\n`);
   if (isBrief) {
     const { writeOwnReport } = await import('../report/of-runs.ts');
     const about = { name: 'run', title: `runs of ${scenarios.size} scenarios`, source: 'firedrill run' };
@@ -111,6 +113,15 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   await addAccounts(judged, engine, out);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   return exitOf(judged, divergences ?? [], problem !== null);
+}
+
+function loggedLines(runs: readonly PoolRun[], { reports }: RunCommandOptions, { versions }: Engine): string[] {
+  const logged = new LoggedErrorSum();
+  for (const { result } of runs) {
+    logged.add(result);
+    logged.offer(result);
+  }
+  return logged.report(reports, (path, result) => writeBundle(path, bundleOf(result, versions))).lines;
 }
 
 /** An account costs a further run, so only the first bundle of each failure of a user's system gets one. */

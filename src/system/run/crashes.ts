@@ -11,6 +11,7 @@ import type { Kernel } from '../../supervisor/kernel.ts';
 import type { CrashJudge, Unit } from '../../supervisor/unit.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { AFTER_SIGNAL, Disturbances, type Lookups, WITHOUT_PEER } from './disturbances.ts';
+import { LoggedErrors } from './logged-errors.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
 const COMES_BACK_US = 60 * SECOND;
@@ -41,6 +42,7 @@ export class Crashes implements CrashJudge {
   /** How long the latest recovery of each service ran before it failed. */
   private readonly recoveryUs = new Map<Unit, Us>();
   private readonly excusedLines = new Set<string>();
+  private logged: LoggedErrors | undefined;
   private readonly engine: Engine;
   private readonly failOnCrash: NonNullable<SystemDefinition['failOnCrash']>;
   private readonly isExcused: (host: number) => boolean;
@@ -108,6 +110,8 @@ export class Crashes implements CrashJudge {
 
   /** Checks a line that a service has printed. */
   printed(host: number, line: string, kernel: Kernel | undefined): void {
+    this.logged ??= new LoggedErrors(this.engine.world.marks);
+    this.logged.hear(host, line, (text) => this.isHarmless(text));
     if (this.logLines === undefined) return;
     const [plain, error] = [withoutColours(line), readableLine(line)];
     if (firstMatch(this.logLines.restart, plain) ?? firstMatch(this.logLines.restart, error))

@@ -1,0 +1,15 @@
+import { bundleOf, writeBundle } from '../campaign/bundles/bundle.ts';
+import type { Versions } from '../campaign/bundles/versions.ts';
+import type { LoggedError, LoggedErrorSum } from '../campaign/logged-errors.ts';
+import type { Exercised } from '../report/exercised.ts';
+
+/** Saves a bundle for each error that passed runs have logged, and adds them to the summary. */
+export function withLoggedErrors(
+  exercised: Exercised,
+  logged: LoggedErrorSum,
+  reports: string,
+  versions: Versions,
+): Exercised & { readonly loggedErrors?: readonly LoggedError[] } {
+  const { list, lines } = logged.report(reports, (path, result) => writeBundle(path, bundleOf(result, versions)));
+  return list.length === 0 ? exercised : { ...exercised, lines: [...exercised.lines, ...lines], loggedErrors: list };
+}
