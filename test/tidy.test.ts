@@ -14,6 +14,7 @@ import { glossaryFindings } from './tidy/glossary.ts';
 import { cycles, deadFiles, eagerImports, fileCycles, layerCycles } from './tidy/graph.ts';
 import { importsOf } from './tidy/imports.ts';
 import { LAYERS, layerFindings } from './tidy/layers.ts';
+import { outputFindings } from './tidy/outputs.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
 import { reachedFindings } from './tidy/reached.ts';
 import { citingTexts, missingFiles, pageText, REFERENCES, unexplained } from './tidy/references.ts';
@@ -143,8 +144,9 @@ describe('shape', () => {
     expect(show([...fileLengths(all), ...functionLengths(all, RATCHETS)])).toEqual([]);
   });
 
-  it('nothing is left over, switched off or misnamed', () => {
+  it('nothing is left over, switched off, misnamed or written without masking', () => {
     expect(show([...all.flatMap(leftovers), ...all.flatMap(namesAndExports)])).toEqual([]);
+    expect(show(ours.flatMap(outputFindings))).toEqual([]);
   });
 
   it('no file is dead', () => {

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import { readText } from '../plan/input/text.ts';
-import { refuseOddPlace, writeWhole } from '../plan/input/write-file.ts';
+import { refuseOddPlace, writeUnmasked } from '../plan/input/write-file.ts';
 import { readForm } from '../plan/input/yaml.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 import { WAIVER, type Waiver, waiverText } from './waivers.ts';
@@ -36,7 +36,7 @@ export function addWaiver(file: string, waiver: Waiver): boolean {
     for (const [name, value] of Object.entries(waiver)) document.setIn(['waivers', at, name], value);
   }
   try {
-    writeWhole(file, document.toString({ lineWidth: 0 }));
+    writeUnmasked(file, document.toString({ lineWidth: 0 }));
   } catch (error) {
     throw new UserError(`cannot write ${file}: ${systemReason(error)}`, 'free or unlock the folder, and try again');
   }

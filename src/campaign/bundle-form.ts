@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import { maskedBesidePlan } from '../plan/secrets/leaving.ts';
 import type { Project } from './project.ts';
 import type { FailureKey } from './waivers.ts';
 
@@ -49,7 +50,8 @@ export function bundleContent(
 }
 
 /** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */
-export function bundleText(content: BundleContent): string {
+export function bundleText(given: BundleContent): string {
+  const content = maskedBesidePlan(given);
   return `${JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 1)}\n`;
 }
 

@@ -27,15 +27,17 @@ export class LoggedErrorSum {
   private readonly firsts = new Map<string, RunResult>();
   private passed = 0;
 
-  add({ verdict, reached }: { readonly verdict: string; readonly reached: RunResult['reached'] }): void {
-    if (verdict !== 'passed') return;
+  /** Returns the run, for the next sum. */
+  add<Run extends { readonly verdict: string; readonly reached: RunResult['reached'] }>(run: Run): Run {
+    if (run.verdict !== 'passed') return run;
     this.passed++;
-    for (const [mark, count] of reached) {
+    for (const [mark, count] of run.reached) {
       const logged = loggedIn(mark);
       if (logged === undefined) continue;
       const before = this.counts.get(mark) ?? { count: 0, runs: 0 };
       this.counts.set(mark, { ...logged, count: before.count + count, runs: before.runs + 1 });
     }
+    return run;
   }
 
   /** Keeps the run for a bundle, if it is the first with one of its lines. */

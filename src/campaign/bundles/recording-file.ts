@@ -4,11 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { gunzipSync, gzipSync } from 'node:zlib';
+import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { attempt } from '../../plan/attempt.ts';
-import { writeWhole } from '../../plan/input/write-file.ts';
-import { maskedData } from '../../plan/secrets/masking.ts';
+import { packedJson } from '../../plan/input/packed-json.ts';
+import { writeUnmasked } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import { type Part, type PartName, RECORDING_PARTS } from './recording-form.ts';
@@ -49,7 +49,7 @@ function packed(part: object): Buffer | undefined {
   // The text of a very long run can exceed the longest string that Node has.
   const text = attempt(() => JSON.stringify(part), undefined);
   const fits = text !== undefined && Buffer.byteLength(text) <= PART_BYTES_MAX;
-  const bytes = fits ? gzipSync(text, { level: GZIP_LEVEL }) : undefined;
+  const bytes = fits ? packedJson(text, GZIP_LEVEL) : undefined;
   if (bytes !== undefined && bytes.length <= PACKED_BYTES_MAX) return bytes;
   const { items = [], leftOut = 0 } = part as { items?: unknown[]; leftOut?: number };
   if (items.length < 2) return undefined;
@@ -60,7 +60,7 @@ function packed(part: object): Buffer | undefined {
 /** The content of a recording's file, with all secrets masked. */
 export function recordingBytes({ hash, events }: Run, given: Readonly<Record<PartName, object>>): Uint8Array {
   const kept = Object.entries(given).flatMap(([name, part]) => {
-    const bytes = packed(maskedData(part));
+    const bytes = packed(part);
     return bytes === undefined ? [] : [{ name, bytes }];
   });
   const parts = kept.map(({ name, bytes }) => [name, bytes.length]);
@@ -75,7 +75,7 @@ export function keepRecording(bundle: string, run: Run, content: Uint8Array | un
   if (content !== undefined) {
     // A link or a pipe of that name is replaced, and not written through.
     rmSync(path, { force: true });
-    writeWhole(path, content);
+    writeUnmasked(path, content);
   } else if (
     statSync(path, { throwIfNoEntry: false })?.isFile() &&
     !attempt(() => new RecordingFile(bundle, run), false)

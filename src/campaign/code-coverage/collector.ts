@@ -6,7 +6,7 @@ import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CompiledScript, System } from '../../engine/system.ts';
-import { writeWhole } from '../../plan/input/write-file.ts';
+import { writeUnmasked } from '../../plan/input/write-file.ts';
 import { type Probe, probesOf } from './probes.ts';
 
 /** By real file: each probe's line there, its kind of handler, and how often it was reached. */
@@ -43,7 +43,7 @@ export class Collector {
       const ranges = functions.flatMap((each) => each.ranges);
       for (const probe of this.probesFor(script, compiled === undefined)) probe.count += countAt(ranges, probe.offset);
     }
-    writeWhole(this.file, JSON.stringify(Object.fromEntries(this.probes)));
+    writeUnmasked(this.file, JSON.stringify(Object.fromEntries(this.probes)));
   }
 
   /** The state machines of `defineProtocol` are loaded by Node itself, which keeps all positions when it strips types. */

@@ -1,7 +1,7 @@
 /** In a worker: the places of binaries that its runs have reached. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeWhole } from '../../plan/input/write-file.ts';
+import { writeUnmasked } from '../../plan/input/write-file.ts';
 
 /** Names the folder in which each worker leaves a file, with a {@link RunNews} on each line. */
 export const FOLDER_VARIABLE = 'FIREDRILL_BINARY_COVERAGE';
@@ -29,7 +29,7 @@ export function collectReached(): (traceHash: string) => void {
       binary.reported = binary.places.size;
     }
     // Pieces of JaCoCo's format can simply be joined.
-    if (jacocoData.size > 0) writeWhole(join(folder, `${traceHash}.exec`), Buffer.concat([...jacocoData.values()]));
+    if (jacocoData.size > 0) writeUnmasked(join(folder, `${traceHash}.exec`), Buffer.concat([...jacocoData.values()]));
     jacocoData.clear();
     const news: RunNews = { atMs: Date.now(), traceHash, places };
     appendFileSync(join(folder, `${process.pid}.jsonl`), `${JSON.stringify(news)}\n`);

@@ -168,16 +168,13 @@ async function runAndReport(
     if (races !== undefined) store.setRaces(record.id, reportLines(races));
     const end = await run(campaign, workers, setting);
     const session = meter.session(performance.now());
-    const openEnd = record.spec.seedTo < 0;
     const interrupted = interrupt.signal.aborted || end.isAbandoned === true;
     store.setState(record.id, interrupted ? 'interrupted' : 'finished');
-    const compared = openEnd && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
+    const compared = record.spec.seedTo < 0 && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
     const exercised = new ExerciseSum();
     const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
-    const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, (row) => {
-      exercised.add(row);
-      setting.logged.add(row);
-    });
+    const count = (row: RunRow): unknown => exercised.add(setting.logged.add(row));
+    const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, count);
     const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record), own: engine };
     return fuzzReport({
       record,

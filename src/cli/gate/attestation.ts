@@ -5,6 +5,7 @@ import type { GateReason } from '../../campaign/gate/rules.ts';
 import type { FilesRead } from '../../engine/system.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { readText } from '../../plan/input/text.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
@@ -100,7 +101,7 @@ export function sha256(text: string): string {
 
 /** The text of an attestation: one spelling, with the hash at its end. */
 export function attestationText(content: Omit<Attestation, 'format' | 'version' | 'note'>): string {
-  const whole = { format: 'firedrill-attestation', version: ATTESTATION_VERSION, note: NOTE, ...content };
+  const whole = { format: 'firedrill-attestation', version: ATTESTATION_VERSION, note: NOTE, ...maskedData(content) };
   return `${JSON.stringify({ ...whole, sha256: sha256(JSON.stringify(whole)) }, null, 1)}\n`;
 }
 

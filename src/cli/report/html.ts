@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { packedJson } from '../../plan/input/packed-json.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 
@@ -58,7 +58,7 @@ function withoutOneDetail(model: ReportModel, shown: ReportModel): ReportModel |
 
 /** Nothing of the report can become markup: its data are base64, the few words outside them character references. */
 function pageOf(model: ReportModel, { script, style, chartStyle }: PageParts): string {
-  const data = gzipSync(JSON.stringify(model)).toString('base64');
+  const data = packedJson(JSON.stringify(model)).toString('base64');
   const policy = [
     "default-src 'none'",
     `script-src ${hashOf(script)}`,

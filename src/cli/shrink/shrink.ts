@@ -13,7 +13,7 @@ import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
-import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
+import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
 import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { Account } from '../../report/account.ts';
@@ -156,7 +156,7 @@ function keep(
     `Run it: ${firedrill()} run ${targetWords(path)}`,
   ]);
   try {
-    writeWhole(path, text);
+    writeUnmasked(path, text);
   } catch (error) {
     throw new UserError(`cannot write the scenario ${path}: ${systemReason(error)}`, 'name a file that can be written');
   }

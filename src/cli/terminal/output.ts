@@ -5,7 +5,7 @@ import { EXIT, worstExit } from '../exit-codes.ts';
 
 /**
  * What a text is: `plain` may hold anything from files and commands, of which nothing may give orders to a terminal or a CI service;
- * `painted` has the colours of `painter` beside; a `document` goes out as it is, for a program.
+ * `painted` has the colours of `painter` beside; a `document` is for a program, and only its secrets are changed.
  */
 export type TextKind = 'plain' | 'painted' | 'document';
 
@@ -31,8 +31,8 @@ export function columnsOf({ columns }: CommandOutput): number {
 
 /** A text as it may stand on a terminal and in a log. */
 export function printable(text: string, kind: TextKind = 'plain'): string {
-  if (kind === 'document') return text;
   const safe = maskedDocument(text);
+  if (kind === 'document') return safe;
   return withoutOrders(kind === 'painted' ? plainPainted(safe) : plainText(safe));
 }
 

@@ -1,14 +1,20 @@
 import { chmodSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attempt } from '../attempt.ts';
+import { leaving } from '../secrets/leaving.ts';
 import { systemReason, UserError } from '../user-error.ts';
+
+/** Writes a file in one step, with its secrets masked. */
+export function writeWhole(path: string, text: string): void {
+  writeUnmasked(path, leaving(text));
+}
 
 /**
  * Writes a file in one step: under another name first, so that no reader and no full disk ever leaves half of one, and
  * what was there before stays until the new text is whole. A pipe or a device is written to as it is. Throws what the
  * file system says.
  */
-export function writeWhole(path: string, text: string | Uint8Array): void {
+export function writeUnmasked(path: string, text: string | Uint8Array): void {
   const place = ordinaryPlace(path);
   if (place === null) {
     writeFileSync(path, text);

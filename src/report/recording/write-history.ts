@@ -6,7 +6,6 @@ import { HISTORY_FORMAT, HISTORY_VERSION } from '../../engine/histories/formats/
 import type { History } from '../../engine/system.ts';
 import { writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { maskedDocument } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { RunOptions, RunOutcome } from '../../scenarios/run.ts';
 import { historyEdn } from './history-edn.ts';
@@ -26,7 +25,7 @@ export async function runAndWriteHistory(
     ? historyEdn(history.operations())
     : historyText(history, plan, outcome.result.traceHash);
   try {
-    writeWhole(path, maskedDocument(text));
+    writeWhole(path, text);
   } catch (error) {
     throw new UserError(`cannot write the history ${path}: ${systemReason(error)}`, 'name a file that can be written');
   }

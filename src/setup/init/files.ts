@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { lstatSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { jsonOf } from '../../races/journeys/journey.ts';
 import type { InitOptions } from './answers.ts';
@@ -68,7 +68,7 @@ export class Files {
       if (!mayWrite(path)) return;
       makeFolder(dirname(path));
       if (!exists(path)) writeFileSync(path, text, { flag: 'wx' });
-      else if (readFileSync(path, 'utf8') !== text) writeWhole(path, text);
+      else if (readFileSync(path, 'utf8') !== text) writeUnmasked(path, text);
       this.now.set(path, text);
     } catch (error) {
       throw new UserError(

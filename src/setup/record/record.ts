@@ -3,7 +3,7 @@ import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import { readText } from '../../plan/input/text.ts';
-import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { isFile, Package } from '../init/project.ts';
 import { capture } from './capture.ts';
@@ -216,7 +216,7 @@ function write({ config, folder, files }: Converted): void {
       writeFileSync(join(unfinished, name), content, { mode: name === SECRETS_FILE ? 0o600 : 0o666 });
     if (config.before !== undefined) writeFileSync(join(unfinished, OLD_CONFIG_FILE), config.before);
     renameSync(unfinished, folder);
-    writeWhole(config.file, config.after);
+    writeUnmasked(config.file, config.after);
   } catch (error) {
     rmSync(unfinished, { recursive: true, force: true });
     throw new UserError(

@@ -1,0 +1,33 @@
+/** The last step of every text that is written to a file or a database, or printed. test/tidy/outputs.ts lists the exceptions. */
+import { attempt } from '../attempt.ts';
+import { hasSecrets, MASK, masked, maskedData, maskedDocument } from './masking.ts';
+
+const MARKUP = /^<(\?xml|!doctype)/i;
+/** A page's code is ours, and its data was masked before it was packed. */
+const CODE = /(<script\b.*?<\/script>|<style\b.*?<\/style>)/s;
+
+/** A plan must stay as it is, or it would give another run. */
+export function maskedBesidePlan<Content extends object>(content: Content): Content {
+  if ('faults' in content && 'seed' in content && 'cluster' in content) return content;
+  return { ...maskedData(content), ...('plan' in content && { plan: content.plan }) };
+}
+
+function maskedMarkup(text: string): string {
+  const escaped = (part: string): string => masked(part).replace(MASK, (mask) => `&lt;${mask.slice(1, -1)}&gt;`);
+  return text
+    .split(CODE)
+    .map((part, at) => (at % 2 === 0 ? escaped(part) : part))
+    .join('');
+}
+
+/** The text without secrets. JSON, XML and HTML stay valid. */
+export function leaving(text: string): string {
+  if (!hasSecrets()) return text;
+  if (MARKUP.test(text)) return maskedMarkup(text);
+  const safe = maskedDocument(text);
+  const content: object | null = safe !== text && text.startsWith('{') ? attempt(() => JSON.parse(text), null) : null;
+  if (content === null) return safe;
+  const kept = maskedBesidePlan(content);
+  if (JSON.stringify(kept) === JSON.stringify(content)) return text;
+  return 'plan' in content ? `${JSON.stringify(kept, null, 1)}\n` : safe;
+}

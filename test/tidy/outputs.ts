@@ -1,0 +1,56 @@
+/** Secrets are masked on the way out, so only the files listed here may write, print or compress by themselves. */
+import { at, type Finding, type Source, walk } from './source.ts';
+
+const WRITERS =
+  /^(writeUnmasked|writeFile(Sync)?|appendFile(Sync)?|createWriteStream|writev?Sync|copyFile(Sync)?|cp(Sync)?|(gzip|deflate(Raw)?|\w+Compress)(Sync)?|create(Gzip|Deflate))$/;
+const WRITING_MODULES = /^node:(fs|zlib)|\/write-file\.ts$/;
+
+/** By the reason, the beginnings of their paths below `src`. */
+const ALLOWED: Readonly<Record<string, readonly string[]>> = {
+  'the ways out, which mask': ['plan/input/write-file.ts', 'plan/input/packed-json.ts', 'cli/terminal/output.ts'],
+  'they mask what they print or pack, and may run without a command': [
+    'cli/main.ts',
+    'explore/exploration.ts',
+    'campaign/bisect/',
+    'campaign/bundles/recording-file.ts',
+    'campaign/store/campaign-store.ts',
+  ],
+  'plans and masked results, for workers': ['campaign/bullmq/job.ts'],
+  'they print only our own words': ['campaign/run-progress.ts', 'system/programs/tracer.ts'],
+  "the user's own files, and plans, which must work as they are": [
+    'campaign/accepted-file.ts',
+    'cli/bisect/bisect.ts',
+    'cli/runbook/runbook.ts',
+    'cli/shrink/shrink.ts',
+    'setup/',
+  ],
+  'the documented exports': ['cli/replay/export-files.ts', 'linux/debugging/core-file.ts'],
+  'the memory and disks of programs and servers': ['linux/', 'servers/', 'system/databases/mysql-reader.ts'],
+  'caches of code and images, and counters of coverage': [
+    'campaign/code-coverage/',
+    'containers/images/',
+    'node/',
+    'scenarios/selection/prebuilt.ts',
+  ],
+  'programs that run on simulated hosts': ['assembly/bench/buyer.ts', 'replicated/adapters/'],
+};
+
+export function outputFindings(source: Source): Finding[] {
+  const allowed = Object.values(ALLOWED).flat();
+  if (allowed.some((start) => source.path.startsWith(`src/${start}`))) return [];
+  const findings: Finding[] = [];
+  const refuse = (node: { start: number }, what: string): void =>
+    void findings.push(
+      at(source, node, 'output', `${what} masks no secret; use writeWhole, packedJson or CommandOutput`),
+    );
+  walk(source.program, (node) => {
+    if (node.type === 'ImportDeclaration' && WRITING_MODULES.test(node.source.value))
+      for (const each of node.specifiers) {
+        const name = each.type === 'ImportSpecifier' && each.imported.type === 'Identifier' ? each.imported.name : '';
+        if (name === '' || WRITERS.test(name)) refuse(each, name || node.source.value);
+      }
+    const text = node.type === 'CallExpression' ? source.text.slice(node.callee.start, node.callee.end) : '';
+    if (/^(console\.\w+|process\.std(out|err)\.write)$/.test(text)) refuse(node, text);
+  });
+  return findings;
+}
