@@ -113,7 +113,12 @@ function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us
   subject.comeUp();
   // A service that fails at once needs a moment to show it.
   engine.advance(Math.max(SECOND, subject.bootUs));
-  const isUp = engine.advanceUntil(() => pending() === '', LOOK_US, subject.bootUs + subject.restUsMax);
+  const untilUs = subject.bootUs + subject.restUsMax;
+  const isUp = engine.advanceUntil(() => pending() === '', LOOK_US, untilUs);
+  // Without operations only an open port shows anything, and a JVM takes its time to open one.
+  const hasPort = (): boolean =>
+    subject.servers.some((id) => subject.installations[id]!.kernel?.sockets.listeningAddresses.length);
+  if (isUp && parts.definition.workload === undefined) engine.advanceUntil(hasPort, LOOK_US, untilUs);
   const atUs = world.nowUs;
   if (isUp && engine.advance(atUs + forUs)) clusterOf(world).clients?.check();
   const problem = engine.running ? (isUp ? subject.pending(subject.servers) : pending()) : failureOf(engine, subject);

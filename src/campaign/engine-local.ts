@@ -1,7 +1,7 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { CampaignEngine, RangeJob, RangeSource } from './engine.ts';
 import { plansOf } from './expand.ts';
-import { Pool, type PoolOptions, type PoolRun } from './pool.ts';
+import { Pool, type PoolOptions, type PoolRun, WITHDRAWN } from './pool.ts';
 import { DEFAULT_NAMES } from './strategy.ts';
 
 /** Expands a range; tests and the command hand in one that knows other scenarios. */
@@ -22,10 +22,18 @@ export class LocalEngine implements CampaignEngine {
     this.expand = options.expand ?? plansOf;
   }
 
-  async run({ source, count, priority }: RangeJob): Promise<readonly PoolRun[]> {
+  async run({ source, count, priority, explain }: RangeJob): Promise<readonly PoolRun[]> {
     const plans = await this.expand(source, count);
     const coverage = source.kind === 'plans' || DEFAULT_NAMES.includes(source.strategy);
-    return Promise.all(plans.map((plan) => this.pool.runOne(plan, { coverage, slim: true }, priority === 'retest')));
+    const runs = plans.map((plan) => this.pool.runOne(plan, { coverage, slim: true, explain }, priority === 'retest'));
+    return Promise.all(runs).catch((error: unknown) => {
+      if (error === WITHDRAWN) return [];
+      throw error;
+    });
+  }
+
+  withdraw(): void {
+    this.pool.withdraw();
   }
 
   async close(): Promise<void> {

@@ -1,5 +1,6 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { PoolRun } from './pool.ts';
+import type { ExplainRequest } from './worker-protocol.ts';
 
 /**
  * What a range of runs is made from. `seeds` is expanded by whoever runs it (`expand.ts`), so that a job is a few
@@ -25,6 +26,8 @@ export interface RangeJob {
   readonly count: number;
   readonly source: RangeSource;
   readonly priority: 'retest' | 'rest';
+  /** Of a second run. Only workers of this machine heed it. */
+  readonly explain?: ExplainRequest;
 }
 
 /** What executes ranges: child processes of this machine, or workers behind a queue. */

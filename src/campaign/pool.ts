@@ -24,7 +24,11 @@ export interface PoolOptions extends WorkerOptions {
 /** A lost run is tried again alone, with this many times the watchdog's time (R28). */
 const ALONE_FACTOR = 10;
 
+/** What a run rejects with that was withdrawn before it began. */
+export const WITHDRAWN = new Error('the run was withdrawn');
+
 interface Task {
+  readonly isUrgent: boolean;
   readonly plan: RunPlan;
   readonly request: RunRequest;
   readonly settle: (run: PoolRun) => void;
@@ -81,11 +85,19 @@ export class Pool {
   /** Rejects with a `UserError` for a plan that the engine refuses. An urgent run goes before those that wait. */
   runOne(plan: RunPlan, how: Omit<RunRequest, 'planJson'> = {}, isUrgent = false): Promise<PoolRun> {
     return new Promise((settle, fail) => {
-      const task = { plan, request: { ...how, planJson: JSON.stringify(plan) }, settle, fail };
+      const task = { plan, isUrgent, request: { ...how, planJson: JSON.stringify(plan) }, settle, fail };
       if (isUrgent) this.waiting.unshift(task);
       else this.waiting.push(task);
       this.handOut();
     });
+  }
+
+  /** Takes back the runs that wait for a worker, except the urgent ones. */
+  withdraw(): void {
+    for (const task of this.waiting.splice(0)) {
+      if (task.isUrgent) this.waiting.push(task);
+      else task.fail(WITHDRAWN);
+    }
   }
 
   /** Ends the workers, also those that still compute. Runs that have no result then never get one. */

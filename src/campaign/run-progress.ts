@@ -2,7 +2,8 @@
 
 import { writeSync } from 'node:fs';
 import type { Engine } from '../engine/engine.ts';
-import { runName } from '../plan/run-name.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { SECOND } from '../sim/time.ts';
 
 const PREFIX = 'still running ';
@@ -34,8 +35,13 @@ export function hearRunProgress(printed: string): boolean {
   return line !== undefined;
 }
 
+/** For a worker that makes several runs before it answers. Each may be too short to report, and together they would seem to hang. */
+export function reportFurtherRun(plan: RunPlan): void {
+  listener?.(`${PREFIX}${runTitle(plan)}, to explain a failure`);
+}
+
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
-  const run = plan.faults.length === 0 ? `${plan.system} without faults` : `${plan.scenario}, ${runName(plan)}`;
+  const run = plan.faults.length === 0 ? `${plan.system} without faults` : runTitle(plan);
   // Crash points add faults during a run, so the plan does not say how many there will be.
   const fired = nemesis.fired.length;
   const faults = plan.faults.length === 0 ? '' : `, ${fired} ${fired === 1 ? 'fault' : 'faults'} injected`;

@@ -14,6 +14,8 @@ export interface PoolRun {
   /** The plan that was asked for, if the run has rewritten it. */
   readonly sent?: RunPlan;
   readonly files?: FilesRead;
+  /** The answer to `RunRequest.explain`. */
+  readonly explained?: unknown;
 }
 
 export interface WorkerOptions {
@@ -122,6 +124,7 @@ function judge(answer: RunAnswer, plan: RunPlan): Try {
         ...(answer.plan && { sent: plan }),
         wallMs: answer.wallMs,
         ...(answer.files && { files: answer.files }),
+        ...(answer.explained !== undefined && { explained: answer.explained }),
       },
     };
   return answer.user ? { kind: 'refused', text: answer.text } : { kind: 'lost', reason: 'crashed', text: answer.text };

@@ -23,6 +23,26 @@ export interface RunRequest {
   readonly slim?: boolean;
   /** Asks for the files of this release that the worker's runs have read so far. */
   readonly filesOf?: string | undefined;
+  /** Asks for the explanation of a failure too. A worker that cannot give one only runs the plan. */
+  readonly explain?: ExplainRequest | undefined;
+}
+
+export interface ExplainRequest {
+  /** Of the first run. A second run that differs is not explained. */
+  readonly traceHash: string;
+  readonly versions: { readonly firedrill: string; readonly node: string };
+  /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
+  readonly allowedMs: number;
+  readonly endsAtMs?: number;
+}
+
+type Explainer = (plan: RunPlan, request: ExplainRequest) => Promise<{ result: RunResult; explained?: unknown }>;
+
+let explainer: Explainer | undefined;
+
+/** For the entry of a worker that may load the layers above this one. */
+export function explainWith(explain: Explainer): void {
+  explainer = explain;
 }
 
 /** A result without its plan, which the parent has. */
@@ -37,6 +57,7 @@ export type RunAnswer =
       readonly plan?: RunPlan;
       readonly wallMs: number;
       readonly files?: FilesRead;
+      readonly explained?: unknown;
     }
   /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
   | { readonly kind: 'threw'; readonly user: boolean; readonly text: string };
@@ -65,7 +86,9 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
     const runPlan = await loaded;
     const plan = JSON.parse(planJson) as RunPlan;
     const startedMs = performance.now();
-    const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false, mustStop, ...until });
+    const how = { recording: false, coverage: coverage ?? false, mustStop, ...until };
+    const { result, explained }: Awaited<ReturnType<Explainer>> =
+      request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
     const wallMs = Math.round(performance.now() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
     const rewritten = result.plan !== plan && { plan: result.plan };
@@ -75,6 +98,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
       result: slim === true ? slimmed(result) : planless(result),
       wallMs,
       ...read,
+      explained,
     };
   } catch (error) {
     const user = isUserError(error);

@@ -6,6 +6,8 @@ import type { ScenarioPages } from './explain/scenario-pages.ts';
 /** Everything that a command needs from the layers below; loaded when a command first asks for it. */
 export interface Engine {
   readonly versions: Versions;
+  /** When the command began, by `performance.now()`. */
+  readonly beganMs?: number;
   /** Entry of a worker process. */
   readonly worker: URL;
   /** Wall time after which a run in a worker is killed and repeated alone. */

@@ -2,16 +2,20 @@ import { bundleOf, bundlePath, writeBundle } from '../campaign/bundles/bundle.ts
 import type { Versions } from '../campaign/bundles/versions.ts';
 import { firedrill } from '../campaign/project.ts';
 import { signatureOf } from '../campaign/signature.ts';
+import { isBuiltIn } from '../engine/systems/known.ts';
+import { attempt } from '../plan/attempt.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { countText } from '../report/explain/words.ts';
 import { EXIT } from './exit-codes.ts';
+import { foundText } from './found-failure.ts';
 import type { TextOutput } from './terminal/output.ts';
 import { targetWords } from './terminal/shell-word.ts';
 
 /**
- * The unexpected failures of a command that reports only at its end. If Ctrl-C or SIGTERM comes first, they are named and
+ * The unexpected failures of a command that reports only at its end. The first of each kind is printed and saved at once.
+ * If Ctrl-C or SIGTERM comes first, they are named and
  * saved, and the exit code is 1. Without a failure, the signals end the process as they always do.
  */
 export class InterruptedFailures {
@@ -33,6 +37,14 @@ export class InterruptedFailures {
     const first = this.firsts.get(name) ?? { result, runs: 0 };
     first.runs++;
     this.firsts.set(name, first);
+    // The runs of a model are over before anybody waits for them.
+    if (first.runs === 1 && !isBuiltIn(result.plan.system))
+      this.out.stderr(
+        foundText(
+          result,
+          attempt(() => this.save(result), null),
+        ),
+      );
   }
 
   /** The command has made its own report. */
@@ -51,11 +63,15 @@ export class InterruptedFailures {
     process.exit(EXIT.unexpected);
   };
 
+  private save(result: RunResult): string {
+    const path = bundlePath(this.reports, result);
+    writeBundle(path, bundleOf(result, this.versions));
+    return path;
+  }
+
   private saved(result: RunResult): string {
     try {
-      const path = bundlePath(this.reports, result);
-      writeBundle(path, bundleOf(result, this.versions));
-      return `${firedrill()} replay ${targetWords(path)}`;
+      return `${firedrill()} replay ${targetWords(this.save(result))}`;
     } catch (error) {
       if (!isUserError(error)) throw error;
       return error.message;

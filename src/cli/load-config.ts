@@ -5,13 +5,16 @@ import { type ActiveConfig, setActiveConfig } from '../campaign/active-config.ts
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
-import { register, systemIds } from '../cluster/registry/registry.ts';
+import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import type { BaselineUse } from '../engine/systems/defined.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
 const NEEDING: readonly string[] = ['run', 'fuzz', 'explore', 'boot'];
+
+/** These go on with many runs after the one without faults, so they say at once if that has failed. */
+const SEARCHING: readonly string[] = ['run', 'fuzz', 'explore', 'gate', 'drill'];
 
 /** A gate vouches for a build, so it trusts nothing that an earlier process has left. */
 const BASELINE_USE: Readonly<Record<string, BaselineUse>> = {
@@ -50,6 +53,7 @@ export async function loadConfig(
         BASELINE_USE[command],
       );
     setActiveConfig(config);
+    if (SEARCHING.includes(command)) await tellFailedFirstRuns(tell);
   } catch (error) {
     if (!isFound || !isUserError(error)) throw error;
     const culprit = /^(.+?\.(?:http|rest|sql|env\.json)):\d/.exec(error.message)?.[1];
@@ -61,6 +65,13 @@ export async function loadConfig(
     tell(`warning: ${hint}:\n${error.message}`);
     register();
     setActiveConfig({ ...config, problem: error });
+  }
+}
+
+async function tellFailedFirstRuns(tell: (text: string) => void): Promise<void> {
+  for (const system of addedSystems().filter(({ firstRun }) => firstRun?.hasFailed)) {
+    const text = (await import('./found-failure.ts')).failedFirstRunText(system);
+    if (text !== undefined) tell(text);
   }
 }
 

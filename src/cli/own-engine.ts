@@ -1,35 +1,19 @@
-import { randomInt } from 'node:crypto';
 import type { Versions } from '../campaign/bundles/versions.ts';
-import { workerEntry } from '../campaign/pool.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
-import { SEED_MAX } from '../scenarios/selection/select.ts';
-import type { Shelf } from '../scenarios/selection/shelf.ts';
-import type { Engine } from './engine.ts';
-import type { ScenarioPages } from './explain/scenario-pages.ts';
+import { engineWith } from './engine-parts.ts';
 
-/** A run that takes longer is killed and repeated alone (R21). No honest run of ours takes a tenth of it. */
-const WATCHDOG_MS = 120_000;
+/** Compiled in `dist`, as written under a test. */
+function workerEntry(): URL {
+  const entry = new URL('./worker-entry.ts', import.meta.url);
+  if (import.meta.url.endsWith('.js')) entry.pathname = entry.pathname.replace(/\.ts$/, '.js');
+  return entry;
+}
 
-/** The engine of the real command: each part is loaded when a command asks for it. */
+/** The engine of the real command. */
 export function ownEngine(
   versions: Versions,
-  places: ScenarioPlaces = {},
-  tell: (text: string) => void = () => {},
-): Engine & { pages(): Promise<ScenarioPages> } {
-  let read: Promise<Shelf> | undefined;
-  const shelf = () =>
-    (read ??= import('../scenarios/selection/shelf.ts').then(({ readShelf }) => readShelf(places, tell)));
-  return {
-    versions,
-    worker: workerEntry(),
-    watchdogMs: WATCHDOG_MS,
-    source: async () =>
-      (await import('../scenarios/selection/own-scenarios.ts')).ownScenarios(
-        await shelf(),
-        places.folder !== undefined,
-      ),
-    pages: async () => (await import('./explain/scenario-pages.ts')).ownPages(await shelf()),
-    runPlan: async () => (await import('../scenarios/run.ts')).runPlan,
-    entropy: () => randomInt(SEED_MAX + 1),
-  };
+  places?: ScenarioPlaces,
+  tell?: (text: string) => void,
+): ReturnType<typeof engineWith> {
+  return engineWith(workerEntry(), versions, places, tell);
 }

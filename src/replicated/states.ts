@@ -155,9 +155,9 @@ export class NodeStates {
   look(node: Machine): Look | null {
     const state = !this.nodes.includes(node) && node.isUp ? {} : this.current.get(node.name);
     if (state === undefined) return null;
-    const { role = 'node', term = 0, commit_number: settled = 0, op_number: held = 0 } = state;
-    const look = { leads: role === 'leader', role, term, held, settled };
-    return role === 'candidate' ? { ...look, phase: 'view-change', status: 'election' } : { ...look, phase: 'normal' };
+    const { role = '-', term = 0, commit_number: settled = 0, op_number: held = 0 } = state;
+    const phase = role === 'candidate' ? 'view-change' : 'normal';
+    return { phase, leads: role === 'leader', role, term, held, settled };
   }
 
   /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */

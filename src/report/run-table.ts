@@ -1,4 +1,4 @@
-import { runName } from '../plan/run-name.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { foundRuns } from './class-sums.ts';
 import { classText } from './class-words.ts';
 import { conclusionText } from './conclusion.ts';
@@ -132,7 +132,7 @@ function explainedRun({ result, again }: JudgedRun, paint: Painter): string[] {
   // These lines hold what commands printed, and may be coloured beside.
   const words = plainText(explanation(result));
   const verdict = result.verdict === 'inconclusive' ? paint.doubtful(result.verdict) : paint.bad(result.verdict);
-  const lines = [`${plan.scenario} ${plan.variant} ${runName(plan)}: ${verdict}${declared}`];
+  const lines = [`${runTitle(plan)}: ${verdict}${declared}`];
   if (findings.length === 0 && words !== '') lines.push(`  ${words}`);
   lines.push(
     ...findings.slice(0, FINDINGS_MAX).map((finding) => `  ${plainText(findingText(finding, hostNames(result.plan)))}`),

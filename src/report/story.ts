@@ -2,7 +2,7 @@ import Table from 'cli-table3';
 import type { PlanDecision } from '../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
-import { runName } from '../plan/run-name.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { durationText } from './duration.ts';
 import { type Explanation, explanationLines } from './explanation.ts';
 
@@ -83,7 +83,7 @@ export function storyText(story: Story, hostName: (host: number) => string): str
 }
 
 function headLine({ scenario, variant, seed, derived, mutant }: RunPlan): string {
-  return `${scenario} ${variant} ${runName({ seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}, shrunk:`;
+  return `${runTitle({ scenario, variant, seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}, shrunk:`;
 }
 
 function countsTable({ original, minimal }: Story): string {

@@ -69,7 +69,7 @@ describe('firedrill report', () => {
     expect(detail.trace.messages.some(({ kind }) => kind === 'prepareOk')).toBe(true);
     expect(detail.trace.records.length).toBeLessThanOrEqual(2_000);
     const chrome = JSON.parse(await shown(path, { format: 'perfetto' })) as { otherData: { run: string } };
-    expect(chrome.otherData.run).toBe('swarm swarm seed 3');
+    expect(chrome.otherData.run).toBe('random faults, seed 3');
     expect(await shown(path, { format: 'shiviz' })).toMatch(/^\S+ \{"/);
   });
 

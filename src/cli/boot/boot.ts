@@ -91,15 +91,31 @@ function hostLines({
   ];
 }
 
-function summaryLines(name: string, { problem, atUs, operations, states, hosts, unsupported }: Booted): string[] {
+const onlyPorts = (host: HostDiagnosis): HostDiagnosis => ({ ...host, lastErrors: [], failedConnections: {} });
+
+/** Running programs show little. Without an operation that has succeeded, it takes an open port. */
+function isShownUp({ problem, operations, hosts }: Booted): boolean {
+  return (
+    problem === '' && (operations.length > 0 || hosts.some(({ isService, listens }) => isService && listens.length > 0))
+  );
+}
+
+function verdictLine(name: string, booted: Booted): string {
+  const time = `${seconds(booted.atUs)} s of simulated time`;
+  if (booted.problem !== '') return `${name} did not come up: ${booted.problem}`;
+  if (isShownUp(booted)) return `${name} is up after ${time}.`;
+  return `Nothing shows that ${name} works: after ${time}, no service listens on a TCP port, and no operation was tried.`;
+}
+
+function summaryLines(name: string, booted: Booted): string[] {
+  const { problem, operations, states, hosts, unsupported } = booted;
+  const shown = problem !== '' || !isShownUp(booted) ? hosts : operations.length > 0 ? [] : hosts.map(onlyPorts);
   return [
-    ...(problem === '' ? [] : hosts.flatMap(hostLines)),
+    ...shown.flatMap(hostLines),
     ...unsupported.map(({ site, what }) => `${site} got an error for ${what}, which is not simulated`),
     ...Object.entries(states).map(([node, state]) => `${node} reports ${JSON.stringify(state)}`),
     ...operations,
-    problem === ''
-      ? `${name} is up after ${seconds(atUs)} s of simulated time.`
-      : `${name} did not come up: ${problem}`,
+    verdictLine(name, booted),
   ];
 }
 
@@ -120,7 +136,7 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
     out[options.json ? 'stderr' : 'stdout'](text);
   };
   const booted = await bootOnce(name, { ...definition, timeoutMs }, options.forUs, print);
-  const up = booted.problem === '';
+  const up = isShownUp(booted);
   if (options.json) out.stdout(`${JSON.stringify({ version: 1, system: name, up, ...booted }, null, 2)}\n`);
   else out.stdout(`${width > 0 ? '\n' : ''}${summaryLines(name, booted).join('\n')}\n`);
   if (skipsAdapter)
@@ -128,5 +144,6 @@ export async function boot(options: BootOptions, out: CommandOutput): Promise<nu
   else if (template !== undefined && !up)
     out.stderr(`${template} is still as init wrote it, so it may not reach your nodes. Fill it in, and boot again.\n`);
   if (booted.isBadInput) return EXIT.usage;
-  return up ? EXIT.expected : EXIT.unexpected;
+  if (booted.problem !== '') return EXIT.unexpected;
+  return up ? EXIT.expected : EXIT.inconclusive;
 }

@@ -18,7 +18,8 @@ export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }>
     ['$0 boot', 'see whether the cluster comes up'],
     ['$0 boot --quiet --timeout 10s', 'see only what is wrong after ten seconds'],
   ],
-  notes: 'The exit code is 1 if the system does not come up, and 64 for a broken adapter.',
+  notes:
+    'The exit code is 1 if the system does not come up, 2 if it runs without an open port or a successful operation, and 64 for a broken adapter.',
   read: (values) => ({
     name: 'boot',
     options: {

@@ -4,6 +4,7 @@ import { performance } from 'node:perf_hooks';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool } from '../../campaign/pool.ts';
 import type { Drill } from '../../plan/drilled.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
@@ -121,6 +122,15 @@ class Session {
     const startedMs = performance.now();
     let [runs, toldMs] = [0, startedMs];
     out.stderr(`drilling ${entry.id}\n`);
+    const endsAtMs = Date.now() + options.wallMsMax;
+    const run = async (plans: readonly RunPlan[], untilMs?: number): Promise<RunResult[]> => {
+      runs += plans.length;
+      if (performance.now() - toldMs > SILENT_MS_MAX) {
+        toldMs = performance.now();
+        out.stderr(`drilling ${entry.id}: ${runs} runs\n`);
+      }
+      return (await this.pool.run(plans, untilMs)).map(({ result }) => result);
+    };
     const { drill: done, unchanged } = await drillProcedure({
       title: entry.title,
       seeds: options.seeds,
@@ -129,14 +139,8 @@ class Session {
       batch: this.jobs === 1 ? 1 : 2 * this.jobs,
       planOf: (seed) => this.source.plan(entry.id, 'safe', seed),
       keep: (result) => this.keep(result),
-      runPlans: async (plans) => {
-        runs += plans.length;
-        if (performance.now() - toldMs > SILENT_MS_MAX) {
-          toldMs = performance.now();
-          out.stderr(`drilling ${entry.id}: ${runs} runs\n`);
-        }
-        return (await this.pool.run(plans)).map(({ result }) => result);
-      },
+      runPlans: (plans) => run(plans),
+      runInTime: (plans) => run(plans, Number.isFinite(endsAtMs) ? endsAtMs : undefined),
     });
     this.drills.push(done);
     for (const result of unchanged) {

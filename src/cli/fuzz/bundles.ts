@@ -48,7 +48,12 @@ export class FuzzBundles {
     if (verdict === 'passed') this.keepExcused(result);
     if (verdict !== 'failed' || expected || this.seen.has(signature)) return;
     this.seen.add(signature);
-    this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
+    this.save(result);
+  }
+
+  /** Returns the path; null if the folder takes no bundle. */
+  save(result: RunResult): string | null {
+    return this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
   }
 
   keep(bundle: BundleContent, recording?: Uint8Array): void {

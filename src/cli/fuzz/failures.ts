@@ -1,12 +1,15 @@
+import { GRACE_MS } from '../../campaign/coordinator.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { derivedName } from '../../campaign/run-row.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { Triage } from '../../campaign/triage.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
+import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import type { Engine } from '../engine.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../report/explained.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -20,6 +23,8 @@ export interface Again {
   readonly campaign: string;
   /** Explains failures in this process. */
   readonly own: Engine;
+  /** The end of the campaign's time, by `performance.now()`. */
+  readonly endsMs?: number;
 }
 
 /** Signatures that get a bundle of their first failure; more than this many are one bug seen in many ways. */
@@ -61,7 +66,8 @@ export async function reportedSignatures(
   return reported;
 }
 
-/** Explains the runs that a report shows in full, and stores that. An interrupted campaign makes no further run. */
+/** Explains the runs that a report shows in full, and stores that. Most have been explained by their second run. A campaign that
+ * is interrupted or out of time makes no further run. */
 async function explainFirst(
   store: CampaignStore,
   id: number,
@@ -76,12 +82,17 @@ async function explainFirst(
   for (const { signature, firstIndex } of worstFirst.slice(0, DETAILS_MAX)) {
     const index = undeclared.get(signature) ?? firstIndex;
     const { verdict, planJson, traceHash } = store.runs(id, index, index)[0]!;
-    if (verdict !== 'failed' || again.engine === null) continue;
+    if (verdict !== 'failed') continue;
+    const plan = JSON.parse(planJson) as RunPlan;
+    // A run cannot be cut off here, and one of Linux programs may take a minute.
+    const lastMs = (again.endsMs ?? Infinity) + (isRecorded(plan) ? 0 : GRACE_MS);
+    const mayRun = again.engine !== null && performance.now() < lastMs;
     const explained =
       store.explained<Explained>(id, index) ??
-      (await explainAgain(JSON.parse(planJson), { traceHash, bundle: null }, again.own, untilMs).catch(
-        ignoreUserError,
-      ));
+      (mayRun &&
+        (await explainAgain(plan, { traceHash, bundle: null }, again.own, Math.min(untilMs, lastMs)).catch(
+          ignoreUserError,
+        )));
     if (!explained) continue;
     store.setExplained(id, index, { detail: explained.detail, bundle: explained.bundle });
     all.set(signature, explained);

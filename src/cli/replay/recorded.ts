@@ -1,7 +1,7 @@
 /** `replay` without a run: it shows a bundle's recording, or else the little that the bundle itself has kept. */
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { readIntact } from '../../campaign/bundles/bundle.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { isAccount } from '../../report/account.ts';
 import { explanationLines } from '../../report/explanation.ts';
 import { type Painter, painter } from '../../report/paint.ts';
@@ -79,8 +79,7 @@ export function showRecording(saved: SavedRun, options: ReplayOptions, out: Comm
   return saved.summary.account.isExpected ? EXIT.expected : EXIT.unexpected;
 }
 
-const titleOf = ({ plan, expected }: BundleContent): string =>
-  plainText(`${plan.scenario} ${plan.variant} ${runName(plan)}: ${expected.verdict}`);
+const titleOf = ({ plan, expected }: BundleContent): string => plainText(`${runTitle(plan)}: ${expected.verdict}`);
 
 function bodyLines({ bundle, summary }: SavedRun, { logs, systemCalls, trace }: Shown, paint: Painter): string[] {
   const title = titleOf(bundle);

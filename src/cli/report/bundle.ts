@@ -6,7 +6,7 @@ import { completeSystem } from '../../campaign/config.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { isExpected } from '../../plan/expected.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { isAccount } from '../../report/account.ts';
@@ -43,10 +43,9 @@ export async function bundleModel(
   const run = runOfBundle(path, traced);
   const assembly = new ReportAssembly(context);
   assembly.add(run);
-  const { scenario, variant, seed, derived } = bundle.plan;
   const parts = {
     kind: 'bundle',
-    title: `${scenario} ${variant} ${runName({ seed, derived })}`,
+    title: runTitle(bundle.plan),
     source: path,
     mutants,
     shown: run.signature === '' ? await checkedDetail(traced, run, context) : null,
@@ -118,7 +117,7 @@ export async function keptModel(
   };
   const assembly = new ReportAssembly(context, isAlone ? `Subject: the programs of ${system}` : undefined);
   assembly.add(run);
-  const title = `${scenario} ${variant} ${runName(plan)}`;
+  const title = runTitle(plan);
   const parts = { kind: 'bundle', title, source: path, mutants, problems: isAlone ? [NOT_RUN] : [] } as const;
   const model = await assembly.model(parts, async () => ({ ...NO_TRACE, run, explanation }));
   return {

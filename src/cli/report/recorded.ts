@@ -2,7 +2,7 @@
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
@@ -43,7 +43,7 @@ export async function recordedModel(
   };
   const assembly = new ReportAssembly(context, subject);
   assembly.add(run);
-  const title = `${run.scenario} ${run.variant} ${runName(bundle.plan)}`;
+  const title = runTitle(bundle.plan);
   const model = await assembly.model({ kind: 'bundle', title, source: path, mutants }, async () => ({
     run,
     ...detail,

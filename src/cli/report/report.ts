@@ -1,6 +1,6 @@
 import { basename, extname, join } from 'node:path';
 import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
@@ -96,7 +96,7 @@ async function traceText(options: ReportOptions, source: ReportContext | SavedRu
     return (await import('../../report/export/shiviz.ts')).shivizReport(window.trace);
   }
   const { plan } = result;
-  const about = { subject, run: `${plan.scenario} ${plan.variant} ${runName(plan)}`, bundle: options.what };
+  const about = { subject, run: runTitle(plan), bundle: options.what };
   return (await import('../../report/export/perfetto.ts')).perfettoReport(trace, about);
 }
 

@@ -8,10 +8,9 @@ import { firedrill } from '../../campaign/project.ts';
 import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Finding } from '../../plan/result.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { mainFinding, type Recorded } from '../../report/explain/explain.ts';
-import { explainChecked } from '../../report/explain/needless.ts';
 import { shareOf } from '../../report/explain/odds.ts';
 import { findOdds } from '../../report/explain/why.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
@@ -23,7 +22,7 @@ import { accountOf } from '../../system/explain/account.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
-import { recordingFor } from '../report/explained.ts';
+import { explainWithin, recordingFor } from '../report/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -61,8 +60,9 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     );
   }
   const { odds, runs } = await search(recorded, finding, given, out, engine);
+  const untilMs = (engine.beganMs ?? performance.now()) + given.secondsMax * 1_000;
   const saved = save(path, result.traceHash, odds, out);
-  const explanation = (await explainChecked(system, recorded, await engine.runPlan(), odds))!;
+  const explanation = (await explainWithin(recorded, await engine.runPlan(), untilMs, odds))!;
   if (saved !== null && parted.length === 0 && hasRecording(path)) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, accountOf(system, recorded, explanation), engine);
@@ -73,7 +73,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
     out.stdout(`${JSON.stringify({ bundle: path, scenario, variant, seed, runs, saved, explanation }, null, 2)}\n`);
   } else {
     const lines = [
-      `${scenario} ${variant} ${runName(bundle.plan)}: failed`,
+      `${runTitle(bundle.plan)}: failed`,
       ...explanationLines(explanation, painter(out.colour)),
       '',
       ...curveLines(odds, runs).map(plainText),
@@ -95,11 +95,14 @@ async function search(
 ): Promise<{ odds: Odds; runs: number }> {
   const progress = await progressOn(out, json);
   const failure = failureAt(finding);
-  const beganMs = performance.now();
+  const runPlan = await engine.runPlan();
+  const { beganMs = performance.now() } = engine;
+  const isOver = (): boolean => performance.now() - beganMs >= secondsMax * 1_000;
   let runs = 0;
   try {
     const odds = await findOdds(systemOf(recorded.result.plan.system), recorded, finding, {
-      run: await engine.runPlan(),
+      run: (plan, how) => runPlan(plan, { ...how, mustStop: isOver }),
+      isOver,
       failsAlike: (result) => result.verdict === 'failed' && findingOf(result, failure) !== null,
       async mayGoOn(hasResult) {
         progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });

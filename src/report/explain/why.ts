@@ -23,6 +23,8 @@ import { cut } from './words.ts';
 import { mutantActs } from './world-moments.ts';
 
 export interface WhyTools {
+  /** Whether the time is over. The run that it has cut off counts for nothing. */
+  isOver?(): boolean;
   run(plan: RunPlan, options: RunOptions): Promise<RunOutcome>;
   /** Whether a continuation ended in the failure that is explained. */
   failsAlike(result: RunResult): boolean;
@@ -61,6 +63,7 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
       let hash: string | undefined;
       const next = continuation(plan, fired, atUs, variant, (atFork) => (hash = atFork), originUs);
       const { result } = await tools.run(next.plan, { recording: false, stopAt, pauses: next.pauses });
+      if (tools.isOver?.()) return null;
       if (hash !== hashes.get(atUs)) discarded++;
       else [runs, failures] = [runs + 1, failures + Number(tools.failsAlike(result))];
     }

@@ -1,4 +1,4 @@
-import { runName } from '../../plan/run-name.ts';
+import { runName, runTitle } from '../../plan/run-name.ts';
 import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
@@ -83,7 +83,7 @@ function oddAnnotation({
   const message = verdict === 'passed' ? 'passed, although it is expected to fail' : explanation;
   return {
     level: 'error',
-    title: `${scenario} ${variant} ${runName({ seed, derived })}: ${reason === '' ? verdict : reason}`,
+    title: `${runTitle({ scenario, variant, seed, derived })}: ${reason === '' ? verdict : reason}`,
     message: [message, ...(replay === '' ? [] : [replay])].join('\n'),
   };
 }

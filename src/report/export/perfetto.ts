@@ -114,6 +114,9 @@ function roleName(state: TraceModel['states'][number] | undefined, head = 'view'
   if (state === undefined) return '';
   const { status, isPrimary, view } = state;
   if (status === 'down') return 'down';
+  // A user's node has no status, and may report no term.
+  if (state.doing === '-')
+    return [state.role === '-' ? 'up' : state.role, head && `${head} ${view}`].filter(Boolean).join(', ');
   return status === 'normal' ? `${isPrimary ? 'primary' : 'backup'}, ${head} ${view}` : `${status}, ${head} ${view}`;
 }
 
@@ -121,9 +124,9 @@ function counterEvents({ states, heads }: TraceModel): ChromeEvent[] {
   return states.flatMap(({ host, atUs, view, op, commit }): ChromeEvent[] => {
     const own = { ph: 'C', pid: pidOf(host), tid: 0, ts: atUs } as const;
     return [
-      { ...own, name: `${heads?.commit ?? 'commit'} number`, args: { commit } },
-      { ...own, name: `${heads?.op ?? 'op'} number`, args: { op } },
-      { ...own, name: heads?.view ?? 'view', args: { view } },
+      ...(heads?.commit === '' ? [] : [{ ...own, name: `${heads?.commit ?? 'commit'} number`, args: { commit } }]),
+      ...(heads?.op === '' ? [] : [{ ...own, name: `${heads?.op ?? 'op'} number`, args: { op } }]),
+      ...(heads?.view === '' ? [] : [{ ...own, name: heads?.view ?? 'view', args: { view } }]),
     ];
   });
 }

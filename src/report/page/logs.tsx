@@ -10,6 +10,20 @@ interface Names {
   readonly view: string;
 }
 
+/** A user's node also lacks a state while it runs and has not reported one. Its spans tell that from being down. */
+function isDown({ spans }: TraceModel, { status, host, atUs }: TraceState, untilUs: number): boolean {
+  const nowUs = untilUs < 0 ? Infinity : untilUs;
+  const last = spans.findLast(
+    (span) => span.host === host && span.fromUs >= atUs && span.fromUs <= nowUs && ['down', 'view'].includes(span.kind),
+  );
+  return status === 'down' && last?.name !== 'no state';
+}
+
+function statusText(trace: TraceModel, state: TraceState, untilUs: number): string {
+  if (state.status === 'down') return isDown(trace, state, untilUs) ? 'down' : 'no state';
+  return state.doing === '-' ? 'up' : (state.doing ?? state.status);
+}
+
 /** How each server stood at the cursor, in the system's own words. Numbers that it does not have are left out. */
 export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number }) {
   const last = new Map<number, TraceState>();
@@ -23,11 +37,12 @@ export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number 
   const isReplicated = trace.servers !== 'services';
   const title = `${isReplicated ? 'Replicas' : 'Services'}${untilUs < 0 ? '' : ` at ${momentOf(untilUs)}`}`;
   if (rows.length === 0) return null;
-  if (numbers.length === 0) {
+  const hasRoles = trace.states.some(({ role }) => role === 'leader' || role === 'follower');
+  if (numbers.length === 0 && !hasRoles) {
     return (
       <Section title={title}>
         <p class="states">
-          {rows.map(({ name, state }) => `${name} is ${state.status === 'down' ? 'down' : 'up'}`).join(', ')}
+          {rows.map(({ name, state }) => `${name} is ${isDown(trace, state, untilUs) ? 'down' : 'up'}`).join(', ')}
         </p>
       </Section>
     );
@@ -40,11 +55,9 @@ export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number 
             <tr key={name} class={state.status}>
               <td>{name}</td>
               <td>{state.status === 'down' ? '' : (state.role ?? (state.isPrimary ? 'primary' : 'backup'))}</td>
-              <td>{state.status === 'down' ? 'down' : (state.doing ?? state.status)}</td>
+              <td>{statusText(trace, state, untilUs)}</td>
               {numbers.map((key) => (
-                <td key={key}>
-                  {numbers.every((each) => state[each] === 0) && !isReplicated ? '' : grouped(state[key])}
-                </td>
+                <td key={key}>{state.doing === '-' && state[key] === 0 ? '' : grouped(state[key])}</td>
               ))}
             </tr>
           ))}

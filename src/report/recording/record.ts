@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { explainChecked } from '../explain/needless.ts';
 import { explanation } from '../findings.ts';
 import { showsOutputFirst } from '../program-line.ts';
@@ -68,7 +68,6 @@ function rowsOfKind(chunks: readonly Chunk[], kind: number): number[] {
 }
 
 /** A plan in a few words. */
-export function titleOf({ scenario, variant, seed, derived, mutant }: RunPlan): string {
-  const drawn = scenario === variant ? scenario : `${scenario} ${variant}`;
-  return `${drawn} ${runName({ seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}`;
+export function titleOf(plan: RunPlan): string {
+  return `${runTitle(plan)}${plan.mutant === null ? '' : `, mutant ${plan.mutant}`}`;
 }

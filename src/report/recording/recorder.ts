@@ -147,6 +147,7 @@ export class Recorder implements Watcher {
       const more = step();
       const { kind, host } = world.queue;
       if (kind === EVENT.control || kind === EVENT.start) this.acted = true;
+      else if (this.made.layout.parts.isReported) sampler.hostAndServers(host);
       else sampler.host(host);
       if (this.acted || this.made.writer.hasRows) this.close();
       return more;

@@ -1,9 +1,9 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { Column } from '../../engine/look.ts';
+import type { Column, Look } from '../../engine/look.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Link } from '../../sim/network/link.ts';
 import type { StateLayout } from '../tui/recording/layout.ts';
-import { FLAG, LINK_WORDS, PROCESS_WORDS } from '../tui/recording/words.ts';
+import { FLAG, LINK_WORDS, NO_STATE, PROCESS_WORDS } from '../tui/recording/words.ts';
 import type { RecordingWriter } from '../tui/recording/writer.ts';
 import { columnsOf } from './parts.ts';
 
@@ -56,13 +56,19 @@ export class StateSampler {
     this.links();
   }
 
+  /** The state of a user's node is often read in an event of another host, such as that of its adapter. */
+  hostAndServers(host: number): void {
+    this.host(host);
+    for (let server = 0; server < this.layout.parts.serverCount; server++) if (server !== host) this.standing(server);
+  }
+
   /** One more request of a client is of unknown outcome. */
   unknown(host: number): void {
     const cell = this.layout.client(host - this.layout.parts.serverCount, 'unknown');
     this.writer.set(cell, this.writer.get(cell) + 1);
   }
 
-  private server(host: number): void {
+  private standing(host: number): void {
     const { layout, writer, engine } = this;
     const machine = engine.world.machines[host] as Machine;
     if (machine.incarnation > 0) layout.parts.unused?.delete(host);
@@ -70,7 +76,7 @@ export class StateSampler {
     const base = layout.server(host, 'process');
     writer.set(base, PROCESS_WORDS.indexOf(processWord(machine)));
     writer.set(base + 1, this.word(look === null ? '-' : (look.role ?? (look.leads ? 'primary' : 'backup'))));
-    writer.set(base + 2, this.word(look?.status ?? look?.phase ?? (machine.isUp ? 'starting' : '-')));
+    writer.set(base + 2, this.word(this.statusOf(machine, look)));
     writer.set(base + 3, this.word(look?.phase ?? '-'));
     if (look !== null) {
       writer.set(base + 4, look.term);
@@ -81,12 +87,23 @@ export class StateSampler {
         writer.flag(FLAG.commit);
       }
     }
+  }
+
+  private server(host: number): void {
+    const { layout, writer } = this;
+    this.standing(host);
     const looks = this.looks[host] as number;
     this.looks[host] = looks + 1;
     for (const [index, column] of this.columns.entries()) {
       const value = looks % (column.everyEvents ?? 1) === 0 ? column.read(host) : null;
       if (value !== null) writer.set(layout.column(host, index), value);
     }
+  }
+
+  /** A user's node reports no status, so the views say only whether it has reported its state. */
+  private statusOf({ isUp }: Machine, look: Look | null): string {
+    if (!this.layout.parts.isReported) return look?.status ?? look?.phase ?? (isUp ? 'starting' : '-');
+    return isUp && look === null ? NO_STATE : '-';
   }
 
   private word(word: string): number {

@@ -213,7 +213,9 @@ function stateSpans(states: readonly TraceState[], virtualUs: number, heads?: He
   for (const { host, atUs, status, view, isPrimary, role = 'primary' } of states) {
     const kind = status === 'down' ? 'down' : 'view';
     const detail = isPrimary && status === 'normal' ? role : '';
-    const name = status === 'down' ? 'down' : `${heads?.view || 'view'} ${view}${detail === '' ? '' : `, ${detail}`}`;
+    // Nodes that report no term have only their role to show.
+    const parts = heads?.view === '' ? [role === '-' ? 'up' : role] : [`${heads?.view ?? 'view'} ${view}`, detail];
+    const name = status === 'down' ? 'down' : parts.filter((part) => part !== '').join(', ');
     const before = openOf.get(host);
     if (before !== undefined && before.name === name) continue;
     if (before !== undefined) spans.push({ ...before, toUs: atUs });

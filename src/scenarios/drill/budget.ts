@@ -9,6 +9,8 @@ export interface DrillLimits {
   timeUsed(): number;
   /** How many plans the workers take at once. */
   readonly batch: number;
+  /** Runs plans, and cuts them off when the time is over. Such a run is inconclusive. */
+  readonly runInTime?: RunPlans;
 }
 
 /** Runs the plans of one drill and counts them against its limits. */
@@ -32,6 +34,12 @@ export class DrillBudget {
   all(plans: readonly RunPlan[]): Promise<readonly RunResult[]> {
     this.runs += plans.length;
     return this.runPlans(plans);
+  }
+
+  /** For runs from which nothing is concluded if they are inconclusive. */
+  inTime(plans: readonly RunPlan[]): Promise<readonly RunResult[]> {
+    this.runs += plans.length;
+    return (this.limits.runInTime ?? this.runPlans)(plans);
   }
 
   async one(plan: RunPlan): Promise<RunResult> {

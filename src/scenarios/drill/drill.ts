@@ -72,10 +72,11 @@ async function vary(
   while (open.length > 0) {
     if (!maySearch()) return false;
     const batch = open.splice(0, budget.batch).filter((variation) => !evidence.isSettled(variation));
-    const results = await budget.all(batch.map((variation) => variation.apply(procedure)));
+    const results = await budget.inTime(batch.map((variation) => variation.apply(procedure)));
     for (const [index, variation] of batch.entries()) {
       if (!evidence.isSettled(variation)) await evidence.weigh(variation, passed, results[index]!);
     }
+    if (!maySearch() && results.some(({ reason }) => reason === 'out-of-budget')) return false;
   }
   return true;
 }

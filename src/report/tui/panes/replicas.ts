@@ -75,13 +75,15 @@ function replicaLine(
   const statusTone: Tone = status === 'normal' || status === 'standby' ? 'good' : status === '-' ? 'quiet' : 'warn';
   // What a dead process last was says nothing about what it would be now; its numbers are kept for comparison.
   const numbers: Tone = process === 'up' ? 'plain' : 'quiet';
+  const numberOf = (name: (typeof NUMBERS)[number][0]): string =>
+    layout.parts.isReported && role === '-' && value(name) === 0 ? '-' : String(value(name));
   if (!wide) {
-    const where = process !== 'up' ? '-' : leads ? role.toUpperCase() : status;
+    const where = process !== 'up' ? '-' : leads ? role.toUpperCase() : status === '-' ? role : status;
     return [
       first,
       { text: cell(process, 9), tone: processTone },
       { text: cell(where, 11), tone: leads ? 'title' : statusTone },
-      { text: shortNumbers(layout, (number) => String(value(number))), tone: numbers },
+      { text: shortNumbers(layout, numberOf), tone: numbers },
     ];
   }
   return [
@@ -93,7 +95,7 @@ function replicaLine(
     },
     { text: cell(status, 12), tone: statusTone },
     ...numbersOf(layout).map(([number, cells]) => ({
-      text: cell(String(value(number)), cells, 'right'),
+      text: cell(numberOf(number), cells, 'right'),
       tone: numbers,
     })),
     ...layout.parts.columns.map(({ width, unit, warnAbove = Infinity }, column) => {

@@ -13,6 +13,8 @@ export interface RecordedParts {
   readonly columns: readonly Omit<Column, 'read'>[];
   /** What the cells `role`, `status` and `phase` index: `-`, then words in the order in which they were first seen. */
   readonly words: string[];
+  /** The servers are a user's programs, of which only what they report is known. */
+  readonly isReported?: boolean;
   readonly serverCount: number;
   /** Spare servers on which nothing has run in all of the recording. */
   readonly unused?: Set<number>;

@@ -45,3 +45,6 @@ export const FLAG = {
   /** The highest commit number of all replicas rose. */
   commit: 2,
 } as const;
+
+/** The status of a user's node that runs, and has not reported its state. */
+export const NO_STATE = 'no state';
