@@ -2,9 +2,12 @@
 
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import type { System } from '../engine/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { realFilesOf, type SeenTree } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { maskedBesidePlan } from '../plan/secrets/leaving.ts';
+import { tiesOf } from '../plan/tied.ts';
 import type { Project } from './project.ts';
 import type { FailureKey } from './waivers.ts';
 
@@ -28,6 +31,10 @@ export interface BundleContent {
   readonly node: string;
   /** Of a system with Linux programs: `System.environment`. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** Why another machine may give another run. Absent if there is no such reason. */
+  readonly tiedToMachine?: readonly string[];
+  /** What Linux programs have seen of the real files, in this run and in those before it. */
+  readonly files?: readonly SeenTree[];
   readonly plan: RunPlan;
   readonly expected: BundleExpected;
   /** The failure for which `explore` wrote it, as `firedrill accept` records it. */
@@ -38,15 +45,14 @@ export interface BundleContent {
   readonly account?: unknown;
 }
 
-export function bundleContent(
-  result: RunResult,
-  firedrill: string,
-  node: string,
-  environment?: BundleContent['environment'],
-): BundleContent {
+export function bundleContent(result: RunResult, firedrill: string, node: string, system?: System): BundleContent {
   const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
   const expected = { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
-  return { version: BUNDLE_VERSION, firedrill, node, ...(environment && { environment }), plan, expected };
+  const [environment, realFiles] = [system?.environment, realFilesOf(system)];
+  const ties = environment ? tiesOf(result) : [];
+  const machine = { ...(environment && { environment }), ...(ties.length > 0 && { tiedToMachine: ties }) };
+  const files = environment && realFiles && { files: realFiles.seen() };
+  return { version: BUNDLE_VERSION, firedrill, node, ...machine, plan, expected, ...files };
 }
 
 /** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */

@@ -1,6 +1,7 @@
 import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
+import { differingCallLines } from './differing-call.ts';
 import { planHash, REHEARSED } from './expand.ts';
 import { SEED, type Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
@@ -53,7 +54,7 @@ export function rowOf(slot: Omit<Slot, 'derived'>, origin: string, run: PoolRun,
     coverage: result.coverage ?? [],
     reached: result.reached,
     planJson: kept ? planJson : '',
-    detail: drifts ? differenceText(result, second.result) : detailText(judged),
+    detail: drifts ? differenceText(run, second) : detailText(judged),
   };
 }
 
@@ -81,7 +82,7 @@ function detailText({ verdict, findings, pending, certificates }: RunResult): st
   });
 }
 
-function differenceText(first: RunResult, second: RunResult): string {
+function differenceText(first: PoolRun, second: PoolRun): string {
   const outcome = ({ traceHash, events, verdict, reason, property }: RunResult): object => ({
     traceHash,
     events,
@@ -89,5 +90,9 @@ function differenceText(first: RunResult, second: RunResult): string {
     reason,
     property,
   });
-  return JSON.stringify({ first: outcome(first), second: outcome(second) });
+  return JSON.stringify({
+    first: outcome(first.result),
+    second: outcome(second.result),
+    calls: differingCallLines(first, second),
+  });
 }

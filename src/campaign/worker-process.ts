@@ -1,7 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import type { FilesRead } from '../engine/system.ts';
+import { findSystem } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { realFilesOf } from '../plan/real-files.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
+import type { PackedCalls } from './differing-call.ts';
 import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
 import { hearRunProgress } from './run-progress.ts';
 import { workerFlags } from './worker-flags.ts';
@@ -16,6 +19,7 @@ export interface PoolRun {
   readonly files?: FilesRead;
   /** The answer to `RunRequest.explain`. */
   readonly explained?: unknown;
+  readonly calls?: PackedCalls;
 }
 
 export interface WorkerOptions {
@@ -116,6 +120,7 @@ export class Worker {
 }
 
 function judge(answer: RunAnswer, plan: RunPlan): Try {
+  if (answer.kind === 'done' && answer.fileUses) realFilesOf(findSystem(plan.system))?.add(answer.fileUses);
   if (answer.kind === 'done')
     return {
       kind: 'done',
@@ -125,6 +130,7 @@ function judge(answer: RunAnswer, plan: RunPlan): Try {
         wallMs: answer.wallMs,
         ...(answer.files && { files: answer.files }),
         ...(answer.explained !== undefined && { explained: answer.explained }),
+        ...(answer.calls && { calls: answer.calls }),
       },
     };
   return answer.user ? { kind: 'refused', text: answer.text } : { kind: 'lost', reason: 'crashed', text: answer.text };

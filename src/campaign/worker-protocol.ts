@@ -2,9 +2,11 @@ import { performance } from 'node:perf_hooks';
 import type { FilesRead } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { type FileUse, realFilesOf } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { runPlan } from '../scenarios/run.ts';
+import { type PackedCalls, packedCalls } from './differing-call.ts';
 import { endWithParent } from './parent-watch.ts';
 
 /** Runs one plan; as a type, so that nothing is loaded for it and tests can hand in another. */
@@ -58,6 +60,9 @@ export type RunAnswer =
       readonly wallMs: number;
       readonly files?: FilesRead;
       readonly explained?: unknown;
+      readonly calls?: PackedCalls;
+      /** What this run has done with real files that no earlier run of the worker has. */
+      readonly fileUses?: readonly FileUse[];
     }
   /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
   | { readonly kind: 'threw'; readonly user: boolean; readonly text: string };
@@ -87,7 +92,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
     const plan = JSON.parse(planJson) as RunPlan;
     const startedMs = performance.now();
     const how = { recording: false, coverage: coverage ?? false, mustStop, ...until };
-    const { result, explained }: Awaited<ReturnType<Explainer>> =
+    const { result, explained, calls }: Awaited<ReturnType<Explainer>> =
       request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
     const wallMs = Math.round(performance.now() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
@@ -99,6 +104,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
       wallMs,
       ...read,
       explained,
+      ...(calls && { ...packedCalls({ calls }), fileUses: realFilesOf(systemOf(plan.system))?.takeNew() ?? [] }),
     };
   } catch (error) {
     const user = isUserError(error);

@@ -55,8 +55,7 @@ async function start(
   showRunProgress(tell);
   const { loadConfig } = await import('./load-config.ts');
   const run = async (): Promise<number> => {
-    const add =
-      command.name === 'replay' ? (await import('./replay/one-run.ts')).adderFor(command.options.bundle) : undefined;
+    const add = command.name === 'replay' ? (await import('./replay/one-run.ts')).adderFor(command.options) : undefined;
     await loadConfig(command.name, places, tell, add).catch(async (error) => {
       const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
       if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);

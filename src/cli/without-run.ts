@@ -1,7 +1,9 @@
 /** Decides, before the config is loaded, which of `replay`, `tui` and `report` can do without it. */
+
 import { existsSync } from 'node:fs';
 import { activeConfig } from '../campaign/active-config.ts';
 import { hasRecording } from '../campaign/bundles/recording-file.ts';
+import { DamagedPack } from '../campaign/pack/pack.ts';
 import { attempt } from '../plan/attempt.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { recordingBeside } from '../report/recording/load.ts';
@@ -44,6 +46,8 @@ export async function orWhatWasKept(
   try {
     return await run();
   } catch (error) {
+    const damage = [error, activeConfig()?.problem].find((each) => each instanceof DamagedPack);
+    if (damage !== undefined) throw damage;
     const isMistyped = config !== undefined && !existsSync(config);
     if (command.name !== 'replay' || !isUserError(error) || needsRun(command.options) || isMistyped) throw error;
     const options = { ...command.options, bundle: bundleOf(command) };

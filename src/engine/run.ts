@@ -3,6 +3,7 @@ import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
 import { LIMIT_REACHED } from '../plan/result.ts';
 import { hasSecrets, masked, maskedData } from '../plan/secrets/masking.ts';
 import { withoutAlerts } from '../plan/without.ts';
+import type { CallResults } from '../sim/call-results.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
@@ -40,6 +41,8 @@ export interface RunOutcome {
   readonly records: readonly TraceRecord[];
   /** Chance decisions that differed from their defaults, in their order; only where they were asked for or listed. */
   readonly decisions?: readonly TakenDecision[];
+  /** Only of a run with Linux programs. */
+  readonly calls?: { readonly results: CallResults; readonly hosts: readonly string[] };
   /** Operations that clients began. */
   readonly invoked?: number;
   /** The run had to begin again, so an observer has heard its beginning twice. The next run of the plan will not. */
@@ -75,8 +78,14 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     records: engine.world.trace.records,
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,
+    ...callsOf(engine),
   });
   return { subject: engine.subject, outcome: () => withoutSecrets(outcome()) };
+}
+
+function callsOf({ world }: Engine): Pick<RunOutcome, 'calls'> {
+  const results = world.callResults;
+  return results.rows.length === 0 ? {} : { calls: { results, hosts: world.machines.map(({ name }) => name) } };
 }
 
 /** The plan stays as it is, because it must run again. Records keep their identity, by which explanations find them. */

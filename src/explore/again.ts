@@ -6,10 +6,12 @@ import { buildWith } from '../campaign/bullmq/build.ts';
 import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
 import { keepRecording } from '../campaign/bundles/recording-file.ts';
 import { findConfig } from '../campaign/config.ts';
+import { fillPack, packFolderOf } from '../campaign/pack/pack.ts';
 import { firedrill, projectOf, variablesOf } from '../campaign/project.ts';
 import { type FailureKey, failuresOf, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
+import { realFilesOf } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { systemReason } from '../plan/user-error.ts';
@@ -125,5 +127,7 @@ function writeBundle(
   const { version } = JSON.parse(readFileSync(`${import.meta.dirname}/../../package.json`, 'utf8'));
   const built = `${version}+${buildWith(version, system.digest).build}`;
   makeFolder(dirname(path));
-  writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system.environment), ...more }));
+  writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system), ...more }));
+  const files = system.environment && realFilesOf(system);
+  if (files) fillPack(packFolderOf(path), files);
 }

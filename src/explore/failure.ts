@@ -1,7 +1,7 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
 
 import { setImmediate } from 'node:timers/promises';
-import { differingCallLines } from '../campaign/differing-call.ts';
+import { differenceInReruns } from '../campaign/differing-call.ts';
 import { failureAt } from '../campaign/shrink/failure.ts';
 import type { Attempt } from '../campaign/shrink/search.ts';
 import { type Shrunk, shrink } from '../campaign/shrink/shrink.ts';
@@ -139,7 +139,7 @@ async function notRepeatable(system: System, { plan }: RunResult, who: string): 
   if (system.environment === undefined)
     return new NotRepeatable(`${problem}: does a check or a process keep something between runs?`);
   return new NotRepeatable(
-    [`${problem}.`, ...(await differingCallLines((how) => runOn(system, plan, how)))].join('\n'),
+    [`${problem}.`, ...(await differenceInReruns(async () => runOn(system, plan, { recording: false })))].join('\n'),
   );
 }
 

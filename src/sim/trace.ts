@@ -145,6 +145,11 @@ export class Trace {
     this.fold(atUs, RECORD.crash, -1, events, 0, 0);
   }
 
+  /** Half of the hash. */
+  get word(): number {
+    return this.lane0;
+  }
+
   /** The hash as 16 hexadecimal digits. */
   hash(): string {
     return wordText(this.lane0) + wordText(this.lane1);

@@ -1,4 +1,5 @@
 import type { DiskOp, LogLevel, Message, ProcessAssertion, ProcessFactory } from './api.ts';
+import { CallResults } from './call-results.ts';
 import type { ClockOptions } from './clock.ts';
 import { EVENT, type WorldCore } from './core.ts';
 import type { Decisions } from './decisions.ts';
@@ -89,6 +90,7 @@ export class World implements WorldCore {
   onFault: ((label: string) => void) | null;
   /** Hears of each system call of a Linux program when it has ended, as a line of text. */
   onSystemCall: ((host: number, line: string) => void) | null = null;
+  readonly callResults = new CallResults();
   /** A readable text of a message, for recorded traces. */
   describe: (message: Message) => string;
   private tieStem: number;

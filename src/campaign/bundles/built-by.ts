@@ -6,7 +6,9 @@ import type { Versions } from './versions.ts';
 
 type Written = Pick<Versions, 'firedrill'> &
   Partial<Versions> &
-  Pick<BundleContent, 'environment' | 'project'> & { readonly plan?: { readonly system: string } };
+  Pick<BundleContent, 'environment' | 'project' | 'files' | 'tiedToMachine'> & {
+    readonly plan?: { readonly system: string };
+  };
 
 /**
  * Who ran something, as bundles and campaigns name it: the version and, as its build, a digest of the sources. Two
@@ -54,12 +56,13 @@ export function environmentOf(system: string | undefined): BundleContent['enviro
 }
 
 /** A sentence for each binary, library or part of the machine that differs from those on which a bundle was written. */
-export function environmentChanges({ environment: before, plan }: Written): string[] {
+export function environmentChanges({ environment: before, plan, files }: Written): string[] {
   const now = environmentOf(plan?.system) ?? {};
   const short = (value: string): string => `${value}`.replace(/^(sha256:.{12}).*/, '$1');
   return Object.keys(before ? { ...before, ...now } : {}).flatMap((name) => {
     const [was, is] = [before![name], now[name]];
-    if (was === is) return [];
+    // A bundle without a list of files did not name the loader.
+    if (was === is || (files === undefined && was === undefined && /\/ld-[^/]*\.so/.test(name))) return [];
     if (was === undefined) return [`${name} is loaded now, and was not when the bundle was written`];
     if (is === undefined) return [`${name} was loaded when the bundle was written, and is not now`];
     return [
@@ -68,8 +71,8 @@ export function environmentChanges({ environment: before, plan }: Written): stri
   });
 }
 
-/** What to say of a bundle that does not reproduce. */
-export function changedSince(bundle: Written & Versions, own: Versions): string {
+/** What to say of a bundle that does not reproduce. `hasOtherFiles` says that a file which its run has read has changed. */
+export function changedSince(bundle: Written & Versions, own: Versions, hasOtherFiles = false): string {
   const { firedrill, node, plan } = bundle;
   const isOwnCode = firedrill.startsWith(`${own.firedrill}+${buildWith(own.firedrill, undefined).build}.`);
   if (isOwnCode && isOtherNode(bundle, own)) {
@@ -79,8 +82,7 @@ export function changedSince(bundle: Written & Versions, own: Versions): string 
   const change = variablesChange(bundle.project);
   if (change !== undefined) return `${change}, so this is another run`;
   if (environmentChanges(bundle).length > 0) return 'the binaries or the machine differ, so this is another run';
-  if (isOwnCode && bundle.environment !== undefined)
-    return `the binaries are the same, but the definition of ${plan?.system} or a file that its programs read has changed; installing a package can change such files in /etc`;
+  if (hasOtherFiles) return "a file that the bundle's run has read is not the same here";
   if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
   return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;
 }

@@ -7,12 +7,14 @@ import { readText } from '../../plan/input/text.ts';
 import { makeFolder, refuseOddPlace, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
+import { realFilesOf } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../scenarios/selection/plan-files.ts';
 import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
+import { fillPack, packFolderOf } from '../pack/pack.ts';
 import { projectOf, variablesChange } from '../project.ts';
-import { builtBy, environmentOf } from './built-by.ts';
+import { builtBy } from './built-by.ts';
 import { keepRecording, recordingPath } from './recording-file.ts';
 import type { Versions } from './versions.ts';
 
@@ -26,8 +28,9 @@ export {
 /** What a bundle says of a run. */
 export function bundleOf(result: RunResult, versions: Versions): BundleContent {
   const { system } = result.plan;
-  const content = bundleContent(result, builtBy(versions, system), versions.node, environmentOf(system));
-  return addedSystems().some(({ id }) => id === system) ? { ...content, project: projectOf() } : content;
+  const own = addedSystems().find(({ id }) => id === system);
+  const content = bundleContent(result, builtBy(versions, system), versions.node, own);
+  return own ? { ...content, project: projectOf() } : content;
 }
 
 /** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */
@@ -35,11 +38,13 @@ export function checkBundlePlace(path: string): void {
   refuseOddPlace(path, 'the bundle', 'name a new file, or a file that may be replaced');
 }
 
-/** Writes a bundle and its recording, each whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
+/** Writes a bundle, its recording and its pack, each file whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
 export function writeBundle(path: string, content: BundleContent, recording?: Uint8Array): void {
   checkBundlePlace(path);
   writeForUser(path, 'bundle', () => writeWhole(path, bundleText(content)));
   writeRecording(path, content, recording);
+  const files = content.files && realFilesOf(addedSystems().find(({ id }) => id === content.plan.system));
+  if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
 }
 
 export function writeRecording(bundle: string, { expected }: BundleContent, recording: Uint8Array | undefined): void {

@@ -21,6 +21,8 @@ export interface GateRun {
   /** From the first fault to each alert that had to fire and did. */
   readonly alerts: readonly { readonly id: string; readonly severity: string; readonly afterUs: number }[];
   readonly again: string;
+  /** Of a run of Linux programs that ended differently the second time: the first differing system call, in words. */
+  readonly difference?: string;
   readonly readBack?: ReadBack | undefined;
   /** Of a failure in a runbook or a rule file: `FILE:LINE: what is wrong`. */
   readonly placed?: string;

@@ -71,7 +71,8 @@ function name({ scenario, variant, profile, seed, derived }: GateRun): string {
 function lostRuns({ runs }: GateEvidence): GateReason[] {
   return runs.flatMap((run) => {
     if (run.reason === 'nondeterminism') {
-      return [reason('nondeterminism', `${name(run)} ended differently when it was run again`, run.again)];
+      const where = run.difference ? `. ${run.difference}` : '';
+      return [reason('nondeterminism', `${name(run)} ended differently when it was run again${where}`, run.again)];
     }
     const lost = run.reason === 'crashed' || run.reason === 'hung';
     return lost ? [reason('lost-run', `${name(run)} ${run.reason}: it says nothing about the system`, run.again)] : [];

@@ -1,9 +1,11 @@
 import { dirname } from 'node:path';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { covers } from '../../campaign/signature.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
 import { summaryLines } from '../../races/summary.ts';
 import { durationText } from '../../report/duration.ts';
@@ -147,10 +149,20 @@ function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): s
   return [
     paint.bad(`${what}:`),
     ...runs.map(({ scenario, variant, seed, derived, reason, detail, again }) => {
-      const line = `  ${scenario} ${variant} ${runName({ seed, derived })}: ${reason} ${plainText(firstCharacters(detail))}`;
+      const line = `  ${scenario} ${variant} ${runName({ seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(firstCharacters(detail))}`;
       return again === null ? line : `${line}\n    again: ${again}`;
     }),
   ];
+}
+
+/** `detail` is as src/campaign/run-row.ts stores it. */
+function differenceText(detail: string): string {
+  const { first, second, calls = [] } = JSON.parse(detail);
+  const outcome = ({ verdict, traceHash, events }: RunResult): string =>
+    `${verdict} (hash ${traceHash}, ${events} events)`;
+  return [`- the first run ended as ${outcome(first)}, and the second as ${outcome(second)}`, ...calls]
+    .map(plainText)
+    .join('\n    ');
 }
 
 const DETAIL_CHARACTERS = 200;

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { activeConfig } from '../../campaign/active-config.ts';
+import { differingCallLines } from '../../campaign/differing-call.ts';
 import type { GateRun, RequiredGroup } from '../../campaign/gate/evidence.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgrade-plans.ts';
@@ -188,7 +189,8 @@ export async function runGated(
   return first.map((run, index) => gatedRun(run, again.get(index) ?? null));
 }
 
-export function gatedRun({ result, wallMs }: PoolRun, second: PoolRun | null): GatedRun {
+export function gatedRun(first: PoolRun, second: PoolRun | null): GatedRun {
+  const { result, wallMs } = first;
   const drifts = second !== null && !sameOutcome(result, second.result);
   const judged: RunResult = drifts
     ? { ...result, verdict: 'inconclusive', property: '', pending: 'it ended differently when it was run again' }
@@ -209,6 +211,11 @@ export function gatedRun({ result, wallMs }: PoolRun, second: PoolRun | null): G
     recoveryUs: alertToRecoveryUs,
     alerts: alertTimes(judged),
     again: againOf(plan),
+    ...(drifts && {
+      difference: differingCallLines(first, second)
+        .map((line) => line.trim())
+        .join(' '),
+    }),
     ...placedFinding(judged),
   };
   return { result: judged, replayed: result, run, wallMs };

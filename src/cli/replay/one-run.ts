@@ -1,13 +1,25 @@
 /** The replay of a Linux cluster puts the run without faults off. It needs that run only to say why it differs from its bundle. */
+
 import { type BundleContent, readIntact } from '../../campaign/bundles/bundle.ts';
 import { addSystems } from '../../campaign/config.ts';
+import { DamagedPack } from '../../campaign/pack/pack.ts';
 import type { System } from '../../engine/system.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
 import { register } from '../../engine/systems/known.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
+import type { ReplayOptions } from './options.ts';
+import { hadRealAdapter, MachineFiles } from './pack.ts';
 
+interface Preparation {
+  readonly systems: readonly Defined[];
+  readonly bundle: Partial<BundleContent>;
+  readonly files: MachineFiles;
+}
+
+let preparation: Preparation | undefined;
 const unfinished = new WeakMap<System, Defined>();
 
 /** A path such as /app/lib/libstore.so exists only on the simulated hosts. There is no digest if they disagree. */
@@ -19,9 +31,10 @@ function digestOnHosts({ own }: System, path: string): string | undefined {
   return digests.size === 1 ? [...digests][0] : undefined;
 }
 
-async function withoutFirstRun(systems: readonly Defined[], bundle: string): Promise<System | undefined> {
-  const path = bundleOrNewest(bundle, 'reports', { stderr() {} });
-  const { plan, environment } = readIntact(path).content as Partial<BundleContent>;
+async function withoutFirstRun(
+  systems: readonly Defined[],
+  { plan, environment }: Partial<BundleContent>,
+): Promise<System | undefined> {
   const defined = systems.find(({ name }) => name === plan?.system);
   const definition = defined && definitionOf(defined);
   if (!environment || definition === undefined) return undefined;
@@ -29,7 +42,7 @@ async function withoutFirstRun(systems: readonly Defined[], bundle: string): Pro
   const { preparePrograms } = await import('../../assembly/prepare.ts');
   const { digestOf } = await import('../../system/programs/commands.ts');
   const system = await preparePrograms(defined!.name, definition, 'none', {
-    hasRealAdapter: Object.hasOwn(environment, process.execPath),
+    hasRealAdapter: hadRealAdapter(environment),
   });
   // Only the executables are known so far. The libraries are looked for where the bundle's run has found them.
   const isSame = (name: string): boolean =>
@@ -40,20 +53,50 @@ async function withoutFirstRun(systems: readonly Defined[], bundle: string): Pro
   return unchanged;
 }
 
-export function adderFor(bundle: string): typeof addSystems {
+/** The usual way to prepare the system reports the same error in its place. */
+function ignoreForNow(error: unknown): undefined {
+  if (!isUserError(error) || error instanceof DamagedPack) throw error;
+}
+
+/** A system on a pack is prepared apart, because a definition remembers its system, and other commands must not get that one. */
+async function addWhole(systems: readonly Defined[], id: string | undefined): Promise<void> {
+  const files = machineFiles();
+  if (!files.isOnPack) return addSystems(systems);
+  const { preparePrograms } = await import('../../assembly/prepare.ts');
+  const definition = definitionOf(systems.find(({ name }) => name === id)!)!;
+  register(await files.around(() => preparePrograms(id!, definition, 'kept')));
+}
+
+async function add({ systems, bundle, files }: Preparation): Promise<void> {
+  const system = await files.around(() => withoutFirstRun(systems, bundle).catch(ignoreForNow));
+  if (system === undefined) await addWhole(systems, bundle.plan?.system);
+  else register(system);
+}
+
+export function adderFor(options: ReplayOptions): typeof addSystems {
+  preparation = undefined;
   return async (systems) => {
-    // The usual way reports the same error in its place.
-    const system = await withoutFirstRun(systems, bundle).catch((error) => {
-      if (!isUserError(error)) throw error;
-    });
-    if (system === undefined) await addSystems(systems);
-    else register(system);
+    const path = attempt(() => bundleOrNewest(options.bundle, 'reports', { stderr() {} }), '');
+    const bundle: Partial<BundleContent> = attempt(() => readIntact(path).content, {});
+    const defined = systems.find(({ name }) => name === bundle.plan?.system);
+    preparation = { systems, bundle, files: new MachineFiles() };
+    if (defined !== undefined) await preparation.files.compare(path, bundle, defined, options).catch(ignoreForNow);
+    await add(preparation);
   };
+}
+
+export const machineFiles = (): MachineFiles => preparation?.files ?? new MachineFiles();
+
+/** Prepares the system anew, with the files of this machine. */
+export async function leavePack(): Promise<void> {
+  machineFiles().isOnPack = false;
+  register();
+  await add(preparation!);
 }
 
 export const lacksFirstRun = (system: System): boolean => unfinished.has(system);
 
 export async function addWithFirstRun(system: System): Promise<void> {
   register();
-  await addSystems([unfinished.get(system)!]);
+  await addWhole([unfinished.get(system)!], system.id);
 }

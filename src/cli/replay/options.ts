@@ -5,6 +5,8 @@ export interface ReplayOptions extends InspectOptions, PartOptions {
   readonly bundle: string;
   /** Runs the plan and explains it anew, whether or not the bundle has a recording. */
   readonly rerun?: boolean;
+  /** True runs only the programs of the pack, and false only those of this machine. */
+  readonly pack?: boolean;
   /** Shows records around the failure in place of the explanation. */
   readonly raw?: boolean;
   /** Shows the system calls of Linux programs in place of the explanation. */

@@ -1,4 +1,3 @@
-import { environmentOf } from '../../campaign/bundles/built-by.ts';
 import {
   differences,
   divergenceWindow,
@@ -29,10 +28,11 @@ export async function findDivergences(
     if (what.length === 0) continue;
     const { plan } = left;
     const runPlan = await engine.runPlan();
-    const parted = found.length < TRACED_MAX ? await firstDivergentRecords(plan, runPlan) : undefined;
-    const hasCalls = found.length < TRACED_MAX && environmentOf(plan.system) !== undefined;
+    const calls = differingCallLines(first[index]!, second[index]!);
+    const isTraced = found.length < TRACED_MAX && calls.length === 0;
+    const parted = isTraced ? await firstDivergentRecords(plan, runPlan) : undefined;
     found.push({
-      ...(hasCalls && { calls: await differingCallLines((how) => runPlan(plan, how)) }),
+      ...(calls.length > 0 && { calls }),
       scenario: plan.scenario,
       variant: plan.variant,
       seed: plan.seed,

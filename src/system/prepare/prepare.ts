@@ -5,6 +5,7 @@ import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { asPlanned } from '../../plan/avoided.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
+import { folderOfDefinition } from '../definition/defined.ts';
 import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
@@ -25,6 +26,7 @@ import { withDiskSettings, withFileSystem } from '../programs/file-system.ts';
 import { givenFiles } from '../programs/files.ts';
 import { environmentOf, Images } from '../programs/images.ts';
 import { launchesOf } from '../programs/launches.ts';
+import { SystemFiles } from '../programs/real-files.ts';
 import { watchdog } from '../programs/runaway.ts';
 import type { EmbeddedDatabase } from '../run/parts.ts';
 import { ProgramsSubject } from '../run/programs-subject.ts';
@@ -75,11 +77,13 @@ export async function partsFor(
   additions.check(general);
   const { online } = watchdog();
   const images = new Images(definition);
+  const realFiles = new SystemFiles(folderOfDefinition(whole));
   const compiled = async (program: AnyProgram): Promise<Compiled> => {
     const image = await images.of(program);
     const { argv, container } = image.commands ?? {};
     const own = { given: givenFiles(program, container?.placeOf), image };
     const upgrade = await images.ofUpgrade(program);
+    for (const each of [image, upgrade]) realFiles.include(each?.commands);
     const databases = await embedded.filesOf(program, own, definition);
     return { ...program, ...own, ...(argv && { command: argv }), defined: program, upgrade, databases };
   };
@@ -92,7 +96,7 @@ export async function partsFor(
   const hosts: readonly (readonly Compiled[])[] = outside?.served(programs) ?? programs;
   const servers = await prepareServers(definition);
   await online;
-  return { name, definition, general, outside, images, compiled, programs, hosts, servers, embedded };
+  return { name, definition, general, outside, images, realFiles, compiled, programs, hosts, servers, embedded };
 }
 
 export interface LearnedOfPrograms extends Learned {
@@ -135,6 +139,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
     {
       ...withSources(system, hosts, runnable.replication),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
+      realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
       binaries: binariesFor(definition, hosts, system.firstRun !== undefined),

@@ -42,7 +42,7 @@ const SOURCE = `
       const paused = new Promise((resolve) => session.once('Debugger.paused', resolve));
       const [{ params }] = await Promise.all([paused, ...methods.map((method) => session.post(method))]);
       clearInterval(timer);
-      return params.callFrames.map(({ location: at }) => [urls.get(at.scriptId) ?? '', at.lineNumber + 1, at.columnNumber + 1]);
+      return params.callFrames.map(({ location: at, functionName }) => [urls.get(at.scriptId) ?? '', at.lineNumber + 1, at.columnNumber + 1, functionName]);
     };
     let frames = await stackAfter('Debugger.enable', 'Debugger.pause');
     const isInTurn = () => shared[${RUN}] === run && shared[${HOST}] >= 0;
@@ -60,8 +60,9 @@ const SOURCE = `
   }
 
   const isOfProgram = ([url]) => !/^(node:|firedrill:|$)/.test(url) && !url.startsWith(ours);
-  // Compiling a module may take long, and is not the program's doing.
-  const isCompiling = ([url]) => /\\/(src|dist)\\/node\\/loading\\/(translate|typescript)\\.[jt]s$/.test(url);
+  // Compiling a module and making a context may take long, and are not the program's doing.
+  const isCompiling = ([url, , , name]) =>
+    /\\/(src|dist)\\/node\\/loading\\/(translate|typescript)\\.[jt]s$/.test(url) || (name === 'Realm' && url.startsWith(ours));
 
   (async () => {
     for (let run = 0, turn = 0, sinceMs = -1, grownMax = 0, hasWarned = false, grownBefore = 0; ; ) {

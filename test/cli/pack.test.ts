@@ -1,0 +1,176 @@
+/** The real files that a bundle lists, the pack beside it, and what a replay says when it differs. */
+import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { deflateRawSync } from 'node:zlib';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { differingCallLines, packedCalls } from '../../src/campaign/differing-call.ts';
+import { isPackable } from '../../src/campaign/pack/packable.ts';
+import { register } from '../../src/cluster/registry/registry.ts';
+import { declareSecret } from '../../src/plan/secrets/masking.ts';
+import { CallResults } from '../../src/sim/call-results.ts';
+import { compiled, needs } from '../linux/kit.ts';
+import { firedrill } from '../support/firedrill.ts';
+import { scratch } from '../support/scratch.ts';
+
+const original = compiled({});
+const SECRET = 'Zq81xKp02LmWv77';
+const KEY = `-----BEGIN PRIVATE KEY-----\n${'MIIEvQIBADANBgkqhkiG9w0BAQEFAASC'.repeat(2)}\n`;
+// It reads `late` only after a restart, so the run without faults does not show that file.
+const NODE = `int answer(void);
+  int main(void) {
+    char text[99];
+    read(open("settings", 0), text, sizeof text);
+    if (access("started", 0) == 0) { open("late", 0); if (answer()) abort(); }
+    creat("started", 0644);
+    sync();
+    pause();
+  }`;
+const DEFINITION = {
+  faults: [],
+  finalRestart: false,
+  requireWork: false,
+  services: { n1: { command: ['./node'] } },
+  strikes: [{ fault: 'process.crash', host: 'n1', atMs: 600 }],
+  durationMs: 2_000,
+};
+
+function buildLibrary(folder, answer) {
+  writeFileSync(join(folder, 'answer.c'), `int answer(void) { return ${answer}; }`);
+  execFileSync('cc', ['-shared', '-fPIC', '-o', 'libanswer.so', 'answer.c'], { cwd: folder });
+}
+
+const configIn = (folder) => ['--config', join(folder, 'firedrill.config.mjs')];
+const bundleIn = (folder) => globSync(join(folder, 'reports/runs/*.json'))[0];
+const packedIn = (folder, file) =>
+  join(folder, 'reports/runs/pack', hash('sha256', readFileSync(join(original, file))));
+
+/** As a checkout with CI's reports would be. */
+function elsewhere() {
+  const folder = scratch();
+  cpSync(original, folder, { recursive: true });
+  return folder;
+}
+
+const replayIn = (folder, ...words) => firedrill('replay', bundleIn(folder), ...words, ...configIn(folder));
+
+afterAll(() => register());
+
+describe.skipIf(!needs())('a pack', () => {
+  beforeAll(async () => {
+    const library = JSON.stringify(join(import.meta.dirname, '../../src/library/node.ts'));
+    const config = `import { defineSystem } from ${library}; export default defineSystem(${JSON.stringify(DEFINITION)});`;
+    const files = { 'firedrill.config.mjs': config, 'node.c': NODE, settings: 'a = 1', late: 'b' };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(original, name), text);
+    buildLibrary(original, 1);
+    execFileSync('cc', ['-w', '-o', 'node', 'node.c', '-L.', '-lanswer', '-Wl,-rpath,/app'], { cwd: original });
+    const words = ['--seeds', '1', '--jobs', '1', '--reports', join(original, 'reports'), ...configIn(original)];
+    const { out, err } = await firedrill('run', ...words, '--bundle');
+    expect(bundleIn(original), out + err).toBeDefined();
+  });
+
+  it('holds the programs and libraries among the files that the bundle lists', () => {
+    const [{ files }] = JSON.parse(readFileSync(bundleIn(original), 'utf8')).files;
+    const isPacked = (path) => existsSync(join(dirname(bundleIn(original)), 'pack', files[path].digest.slice(7)));
+    const ofSystem = Object.keys(files).filter((path) => /\/(libc\.so\.6|ld-linux-x86-64\.so\.2)$/.test(path));
+    expect(ofSystem.map(isPacked)).toEqual([true, true]);
+    const ofProject = ['node', 'libanswer.so', 'settings', 'late'].map((name) => `/app/${name}`);
+    expect(ofProject.map(isPacked)).toEqual([true, true, false, false]);
+  });
+
+  it('replays a failure where its programs were never built', async () => {
+    const folder = elsewhere();
+    for (const name of ['node', 'libanswer.so']) rmSync(join(folder, name));
+    const { code, out, err } = await replayIn(folder);
+    expect([code, out], err).toEqual([1, expect.stringMatching(/^reproduced: hash/m)]);
+    expect(err).toContain('Replaying a pack runs its programs');
+  });
+
+  it('does not hide a fix', async () => {
+    const folder = elsewhere();
+    buildLibrary(folder, 0);
+    const both = await replayIn(folder, '--runs', '1');
+    expect(both.out).toMatch(/^reproduced with the bundle's own programs.*: passed\n.*ENDS OTHERWISE NOW/s);
+    expect(both.err).toMatch(/first differ at system call \d+:\n {2}recording: .*\n {2}replay: /);
+    const packed = JSON.parse((await replayIn(folder, '--pack', '--json')).out);
+    expect(packed).toMatchObject({ reproduced: true, fromPack: ['/app/libanswer.so'] });
+    const own = JSON.parse((await replayIn(folder, '--no-pack', '--json', '--runs', '1')).out);
+    expect([own.verdict, own.onPack]).toEqual(['passed', undefined]);
+  });
+
+  it('is refused when a file in it is damaged', async () => {
+    const folder = elsewhere();
+    rmSync(join(folder, 'node'));
+    writeFileSync(packedIn(folder, 'node'), 'other bytes');
+    const { code, err } = await replayIn(folder);
+    expect([code, err]).toEqual([64, expect.stringContaining('this copy of /app/node in the pack is damaged')]);
+  });
+
+  it('names the file that it lacks as the cause of another run', async () => {
+    const folder = elsewhere();
+    writeFileSync(join(folder, 'settings'), 'a = 1000');
+    const { code, out, err } = await replayIn(folder, '--runs', '1');
+    expect(err).toContain("/app/settings, which the bundle's run has read, has other contents here");
+    expect(err).toMatch(/recording: .* read\(\d<\/app\/settings>, "a = 1"/);
+    expect([code, out]).toEqual([1, expect.not.stringContaining('nondeterminism')]);
+  });
+});
+
+function zipOf(name, text) {
+  const [data, header, entry, end] = [deflateRawSync(text), Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22)];
+  header.write('PK\x03\x04');
+  entry.write('PK\x01\x02');
+  entry.writeUInt16LE(8, 10);
+  entry.writeUInt32LE(data.length, 20);
+  entry.writeUInt16LE(name.length, 28);
+  end.write('PK\x05\x06');
+  end.writeUInt32LE(header.length + data.length, 16);
+  return Buffer.concat([header, data, entry, Buffer.from(name), end]);
+}
+
+it.each([
+  [true, '/app/server', '\x7fELF code that names -----BEGIN PRIVATE KEY-----\0'],
+  [false, '/app/server', `\x7fELF ${KEY}`],
+  [false, '/app/server', `\x7fELF ${SECRET}`],
+  [true, '/app/lib/a.jar', zipOf('A.class', 'code')],
+  [false, '/app/lib/a.jar', zipOf('application.yaml', `login: ${SECRET}`)],
+  [false, '/app/lib/a.jar', zipOf('lib/b.jar', zipOf('server.p12', 'x'))],
+  [false, '/app/lib/a.jar', 'PK\x03\x04 cut off'],
+  [true, '/app/start.sh', '#!/bin/sh\nexec server --password "$PASSWORD"'],
+  [false, '/app/start.sh', '#!/bin/sh\nPASSWORD=hunter2000 exec server'],
+  [false, '/app/server.conf', 'port = 1'],
+  [true, '/usr/share/zoneinfo/UTC', 'TZif'],
+  [false, '/usr/share/server/tls.pem', KEY],
+  [false, '/usr/share/server/key.der', Buffer.from('308204be020100300d06', 'hex')],
+  [false, '/etc/server/server.conf', 'port = 1'],
+  [false, '/opt/server/conf/users.conf', 'admin hunter2000'],
+])('a pack takes a file (%s): %s, case %#', (expected, path, bytes) => {
+  declareSecret('API_KEY', SECRET);
+  expect(isPackable(path, Buffer.from(bytes))).toBe(expected);
+});
+
+describe('two runs', () => {
+  function runWith(...calls) {
+    const results = new CallResults();
+    results.nameOf = () => 'read';
+    for (const [at, [result, hashBefore = 0]] of calls.entries())
+      results.add(1_000 * (at + 1), 1, 7, 0, result, hashBefore);
+    return { result: { reached: [] }, ...packedCalls({ calls: { results, hosts: ['n1', 'n2'] } }) };
+  }
+
+  it('are told apart at their first differing call', () => {
+    expect(differingCallLines(runWith([1], [40], [3]), runWith([1], [-11], [4]))).toEqual([
+      'The two runs first differ at system call 2:',
+      '  first run: at 0.002000 s, thread 7 of n2 calls read, which returns 40',
+      '  second run: at 0.002000 s, thread 7 of n2 calls read, which fails with EAGAIN',
+    ]);
+    expect(differingCallLines(runWith([1]), runWith([1], [2]))[1]).toBe('  first run: has ended');
+  });
+
+  it('are told apart where only their bytes differ', () => {
+    expect(differingCallLines(runWith([1], [2, 5]), runWith([1], [2, 6]))[0]).toMatch(
+      /call 2, which has the same result/,
+    );
+  });
+});
