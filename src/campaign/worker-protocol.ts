@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import type { RunOutcome } from '../engine/run.ts';
 import type { FilesRead } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
@@ -38,7 +39,10 @@ export interface ExplainRequest {
   readonly endsAtMs?: number;
 }
 
-type Explainer = (plan: RunPlan, request: ExplainRequest) => Promise<{ result: RunResult; explained?: unknown }>;
+type Explainer = (
+  plan: RunPlan,
+  request: ExplainRequest,
+) => Promise<Pick<RunOutcome, 'result' | 'calls'> & { explained?: unknown }>;
 
 let explainer: Explainer | undefined;
 

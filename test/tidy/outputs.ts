@@ -16,6 +16,8 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'campaign/store/campaign-store.ts',
   ],
   'plans and masked results, for workers': ['campaign/bullmq/job.ts'],
+  'a pack takes no file with a secret': ['campaign/pack/pack.ts'],
+  'the numbers of system calls, for workers': ['campaign/differing-call.ts'],
   'they print only our own words': ['campaign/run-progress.ts', 'system/programs/tracer.ts'],
   "the user's own files, and plans, which must work as they are": [
     'campaign/accepted-file.ts',

@@ -1,10 +1,11 @@
 // Runs seed 1 of the config in the present folder, and writes its bundle with a pack to reports/runs, whatever the verdict.
 import { readFileSync } from 'node:fs';
-import { bundleOf, writeBundle } from '../../../dist/campaign/bundles/bundle.js';
-import { addSystems, findConfig, readConfig } from '../../../dist/campaign/config.js';
-import { systemOf } from '../../../dist/engine/systems/known.js';
-import { runSeed } from '../../../dist/explore/seeds.js';
 
+const built = (path) => import(new URL(`../../../dist/${path}.js`, import.meta.url));
+const { bundleOf, writeBundle } = await built('campaign/bundles/bundle');
+const { addSystems, findConfig, readConfig } = await built('campaign/config');
+const { systemOf } = await built('engine/systems/known');
+const { runSeed } = await built('explore/seeds');
 const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
 const [defined] = await readConfig(findConfig());
 await addSystems([defined]);

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { attempt } from '../../plan/attempt.ts';
-import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
 import type { RealFiles } from '../../plan/real-files.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { isPackable } from './packable.ts';
@@ -35,7 +35,7 @@ export function fillPack(folder: string, files: RealFiles): void {
     const bytes = attempt(() => readFileSync(real), undefined);
     if (bytes !== undefined && digestOf(bytes) === digest && isPackable(path, bytes)) {
       makeFolder(folder);
-      writeWhole(place, bytes);
+      writeUnmasked(place, bytes);
     } else refused.add(digest);
   }
 }

@@ -4,8 +4,8 @@ import { needSystem } from '../../campaign/config.ts';
 import { workerEntry } from '../../campaign/pool.ts';
 import { reportFurtherRun } from '../../campaign/run-progress.ts';
 import type { ExplainRequest, RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { RunResult } from '../../plan/result.ts';
 import { runPlan } from '../../scenarios/run.ts';
 import { engineWith } from '../engine-parts.ts';
 import { type Explained, explainAgain } from '../report/explained.ts';
@@ -20,23 +20,23 @@ export interface SentExplanation extends Explained {
 export async function explainingRun(
   plan: RunPlan,
   { traceHash, versions, allowedMs, endsAtMs = Infinity }: ExplainRequest,
-): Promise<{ readonly result: RunResult; readonly explained?: SentExplanation }> {
+): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation }> {
   await needSystem(plan.system);
   const file = process.env['FIREDRILL_CONFIG'];
   if (file !== undefined) setActiveConfig({ file, isFound: true });
-  let result: RunResult | undefined;
+  let second: RunOutcome | undefined;
   let endedMs = 0;
   const untilMs = performance.now() + Math.min(allowedMs, endsAtMs - Date.now());
   const run: RunPlanFunction = async (each, options) => {
     reportFurtherRun(each);
     const outcome = await runPlan(each, options);
     // Only the checks of the explanation have a limit of time.
-    if (options.mustStop === undefined) [result, endedMs] = [outcome.result, performance.now()];
+    if (options.mustStop === undefined) [second, endedMs] = [outcome, performance.now()];
     return outcome;
   };
   const engine = { ...engineWith(workerEntry(), versions), runPlan: async () => run };
   const explained = await explainAgain(plan, { traceHash, bundle: null }, engine, untilMs);
-  if (explained === null) return { result: result! };
+  if (explained === null) return second!;
   const recording = explained.recording && Buffer.from(explained.recording).toString('base64');
-  return { result: result!, explained: { ...explained, recording, checksMs: performance.now() - endedMs } };
+  return { ...second!, explained: { ...explained, recording, checksMs: performance.now() - endedMs } };
 }

@@ -56,7 +56,7 @@ const WITHOUT_ASKING: readonly Pattern[] = [
 const FOLLOWING_BYTES = 128;
 const PREFIX_BYTES_MAX = 2;
 /** Decoding that begins inside an instruction finds the true boundaries after a few instructions. */
-const [LEADS, INSTRUCTIONS_TO_SETTLE] = [[64, 63, 62, 61, 60, 59, 58], 4];
+const LEADS = [64, 63, 62, 61, 60, 59, 58, 57, 56, 55, 54];
 const [TRAIL_BYTES, INSTRUCTION_BYTES_MAX] = [24, 15];
 /** Compilers hardly write these, but a third of all random bytes decode to one of them or to nothing. */
 const ODD =
@@ -92,10 +92,10 @@ function reaches(code: Buffer, at: number, { matches }: Pattern, isLenient = fal
 function looksLikeCode(code: Buffer, at: number): boolean {
   const { Mnemonic, Register, FlowControl } = iced();
   const inputs = [Register.EAX, Register.RAX, Register.ECX, Register.RCX];
-  let [count, isOrdinary, setsInput] = [0, true, false];
+  let [isOrdinary, setsInput] = [true, false];
   decode(code, (instruction, offset) => {
     const name = Mnemonic[instruction.mnemonic]!;
-    if (++count > INSTRUCTIONS_TO_SETTLE && (instruction.isInvalid || ODD.test(name))) isOrdinary = false;
+    if (instruction.isInvalid || ODD.test(name)) isOrdinary = false;
     if (offset < at && /^(Mov|Xor|Lea)/.test(name) && inputs.includes(instruction.op0Register)) setsInput = true;
     const leaves = [FlowControl.Return, FlowControl.UnconditionalBranch].includes(instruction.flowControl);
     return isOrdinary && offset < at + TRAIL_BYTES && !(offset > at && leaves);
@@ -105,12 +105,11 @@ function looksLikeCode(code: Buffer, at: number): boolean {
 
 /** For code whose functions are not known. A wrong guess would change a table, so most of several decodings must agree. */
 function seemsToBegin(code: Buffer, at: number, pattern: Pattern): boolean {
-  const agreeing = LEADS.filter((wanted) => {
-    const lead = Math.min(wanted, at);
-    const part = code.subarray(at - lead, at + TRAIL_BYTES + 2 * INSTRUCTION_BYTES_MAX);
-    return reaches(part, lead, pattern, true) && looksLikeCode(part, lead);
-  });
-  return agreeing.length > LEADS.length / 2;
+  const parts = LEADS.map((wanted) => Math.min(wanted, at)).map(
+    (lead) => [code.subarray(at - lead, at + TRAIL_BYTES + 2 * INSTRUCTION_BYTES_MAX), lead] as const,
+  );
+  const agreeing = parts.filter(([part, lead]) => reaches(part, lead, pattern, true));
+  return agreeing.length > LEADS.length / 2 && agreeing.some(([part, lead]) => looksLikeCode(part, lead));
 }
 
 type FunctionStart = (address: number) => number | undefined;
