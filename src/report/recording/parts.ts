@@ -15,7 +15,7 @@ export function partsOf(engine: Engine): RecordedParts {
     heads: system.heads ?? subject.screen?.heads ?? { term: '', held: '', settled: '' },
     columns: columnsOf(engine).map(({ read: _, ...column }) => column),
     words: ['-'],
-    isReported: system.launches !== undefined,
+    isReported: system.launches !== undefined || system.heads !== undefined,
     serverCount: servers.length,
     unused: new Set(servers.filter((host) => !subject.servers.includes(host) || subject.isSpare?.(host))),
     clientCount: hosts.filter(({ role }) => role === 'client').length,
