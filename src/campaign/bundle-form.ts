@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { System } from '../engine/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { realFilesOf, type SeenTree } from '../plan/real-files.ts';
+import type { SeenTree } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { maskedBesidePlan } from '../plan/secrets/leaving.ts';
 import { tiesOf } from '../plan/tied.ts';
@@ -48,7 +48,7 @@ export interface BundleContent {
 export function bundleContent(result: RunResult, firedrill: string, node: string, system?: System): BundleContent {
   const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
   const expected = { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
-  const [environment, realFiles] = [system?.environment, realFilesOf(system)];
+  const { environment, realFiles } = system ?? {};
   const ties = environment ? tiesOf(result) : [];
   const machine = { ...(environment && { environment }), ...(ties.length > 0 && { tiedToMachine: ties }) };
   const files = environment && realFiles && { files: realFiles.seen() };

@@ -2,7 +2,6 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { FilesRead } from '../engine/system.ts';
 import { findSystem } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { realFilesOf } from '../plan/real-files.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import type { PackedCalls } from './differing-call.ts';
 import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
@@ -120,7 +119,7 @@ export class Worker {
 }
 
 function judge(answer: RunAnswer, plan: RunPlan): Try {
-  if (answer.kind === 'done' && answer.fileUses) realFilesOf(findSystem(plan.system))?.add(answer.fileUses);
+  if (answer.kind === 'done' && answer.fileUses) findSystem(plan.system)?.realFiles?.add(answer.fileUses);
   if (answer.kind === 'done')
     return {
       kind: 'done',

@@ -3,7 +3,7 @@ import type { RunOutcome } from '../engine/run.ts';
 import type { FilesRead } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { type FileUse, realFilesOf } from '../plan/real-files.ts';
+import type { FileUse } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { runPlan } from '../scenarios/run.ts';
@@ -108,7 +108,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
       wallMs,
       ...read,
       explained,
-      ...(calls && { ...packedCalls({ calls }), fileUses: realFilesOf(systemOf(plan.system))?.takeNew() ?? [] }),
+      ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan.system).realFiles?.takeNew() ?? [] }),
     };
   } catch (error) {
     const user = isUserError(error);

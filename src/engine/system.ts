@@ -4,6 +4,7 @@ import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
 import type { UserBinary } from '../plan/own-code.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import type { RealFiles } from '../plan/real-files.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
@@ -49,6 +50,8 @@ export interface System {
   readonly digest?: string;
   /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** What its Linux programs have seen of the real files. */
+  readonly realFiles?: RealFiles;
   launches?(plan: RunPlan): readonly Launch[];
   readonly firstRun?: FirstRun;
   /** Whether `atEnd` may change variables of the config. In a further job, such a change would be lost. */

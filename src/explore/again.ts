@@ -11,7 +11,6 @@ import { firedrill, projectOf, variablesOf } from '../campaign/project.ts';
 import { type FailureKey, failuresOf, keyText } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
-import { realFilesOf } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { shellWord } from '../plan/shell-word.ts';
 import { systemReason } from '../plan/user-error.ts';
@@ -128,6 +127,6 @@ function writeBundle(
   const built = `${version}+${buildWith(version, system.digest).build}`;
   makeFolder(dirname(path));
   writeWhole(path, bundleText({ ...bundleContent(result, built, process.version, system), ...more }));
-  const files = system.environment && realFilesOf(system);
+  const files = system.environment && system.realFiles;
   if (files) fillPack(packFolderOf(path), files);
 }

@@ -35,6 +35,3 @@ export interface RealFiles {
   /** The real paths of the files that have been read outside images, by their digests. */
   contents(): Map<string, { readonly path: string; readonly real: string }>;
 }
-
-/** Of a user's system. */
-export const realFilesOf = (system: object | undefined): RealFiles | undefined => Object(system).realFiles;

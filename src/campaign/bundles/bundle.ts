@@ -7,7 +7,6 @@ import { readText } from '../../plan/input/text.ts';
 import { makeFolder, refuseOddPlace, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
-import { realFilesOf } from '../../plan/real-files.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../scenarios/selection/plan-files.ts';
@@ -43,7 +42,7 @@ export function writeBundle(path: string, content: BundleContent, recording?: Ui
   checkBundlePlace(path);
   writeForUser(path, 'bundle', () => writeWhole(path, bundleText(content)));
   writeRecording(path, content, recording);
-  const files = content.files && realFilesOf(addedSystems().find(({ id }) => id === content.plan.system));
+  const files = content.files && addedSystems().find(({ id }) => id === content.plan.system)?.realFiles;
   if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
 }
 

@@ -139,7 +139,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
     {
       ...withSources(system, hosts, runnable.replication),
       ...environmentOf(hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade])),
-      ...{ realFiles: parts.realFiles },
+      realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
       binaries: binariesFor(definition, hosts, system.firstRun !== undefined),
