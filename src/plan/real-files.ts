@@ -35,3 +35,6 @@ export interface RealFiles {
   /** The real paths of the files that have been read outside images, by their digests. */
   contents(): Map<string, { readonly path: string; readonly real: string }>;
 }
+
+/** Earlier releases left the dynamic loader to Linux, so their bundles and attestations do not list it. */
+export const isLoader = (path: string): boolean => /\/ld-[^/]*\.so[.\d]*$/.test(path);

@@ -1,4 +1,5 @@
 import { addedSystems, usualSystemId } from '../../cluster/registry/registry.ts';
+import { isLoader } from '../../plan/real-files.ts';
 import { buildWith } from '../bullmq/build.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import { variablesChange } from '../project.ts';
@@ -61,8 +62,7 @@ export function environmentChanges({ environment: before, plan, files }: Written
   const short = (value: string): string => `${value}`.replace(/^(sha256:.{12}).*/, '$1');
   return Object.keys(before ? { ...before, ...now } : {}).flatMap((name) => {
     const [was, is] = [before![name], now[name]];
-    // A bundle without a list of files did not name the loader.
-    if (was === is || (files === undefined && was === undefined && /\/ld-[^/]*\.so/.test(name))) return [];
+    if (was === is || (files === undefined && was === undefined && isLoader(name))) return [];
     if (was === undefined) return [`${name} is loaded now, and was not when the bundle was written`];
     if (is === undefined) return [`${name} was loaded when the bundle was written, and is not now`];
     return [

@@ -6,6 +6,7 @@ import { releasePlan, type Upgrade } from '../../campaign/gate/upgrade-plans.ts'
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { FilesRead, System } from '../../engine/system.ts';
 import { KEY_PART } from '../../plan/attested-keys.ts';
+import { isLoader } from '../../plan/real-files.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { Engine } from '../engine.ts';
@@ -79,20 +80,26 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
   if (system === undefined)
     throw activeConfig()?.problem ?? new UserError(`there is no system ${id}`, 'name its config with --config');
   const now = await buildOf(system, 'candidate', release, engine);
+  const hasKeys = Object.keys(parts).some(isKey);
+  const isUnrecorded = (path: string): boolean => !hasKeys && !(path in parts) && isLoader(path);
   const ofFiles = Object.entries(system.own!.filesRead(release, files)).flatMap(([host, digests]) =>
     Object.entries(digests).flatMap(([path, digest]) => {
       // An earlier release recorded one digest for each path, and only for Linux services.
       const was = files === undefined ? (parts[path] ?? digest) : files[host]?.[path];
       const change = was === undefined || was === 'missing' ? 'new' : digest === 'missing' ? digest : 'changed';
-      return was === digest ? [] : [{ path, text: `${path} on ${host}: ${change}` }];
+      return was === digest || (was === undefined && isUnrecorded(path))
+        ? []
+        : [{ path, text: `${path} on ${host}: ${change}` }];
     }),
   );
   const ofParts = Object.keys({ ...parts, ...now.parts })
-    .filter((name) => parts[name] !== now.parts[name] && !ofFiles.some(({ path }) => path === name))
+    .filter(
+      (name) => parts[name] !== now.parts[name] && !isUnrecorded(name) && !ofFiles.some(({ path }) => path === name),
+    )
     .map((name) => `${name}: ${name in parts ? (name in now.parts ? 'changed' : 'no longer used') : 'new'}`);
   const ofPrograms = [...ofFiles.map(({ text }) => text), ...ofParts.filter((text) => !isKey(text))];
   // A changed program mostly has a changed key too. An earlier release recorded no keys.
-  const areKeysTold = ofPrograms.length === 0 && Object.keys(parts).some(isKey);
+  const areKeysTold = ofPrograms.length === 0 && hasKeys;
   return (areKeysTold ? ofParts : ofPrograms).map((text) => `${id}: ${text}`);
 }
 
