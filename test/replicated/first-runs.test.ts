@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { SEED } from '../../src/campaign/order.ts';
+import { strategyOfSeed } from '../../src/engine/systems/generators.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import { defineSystem } from '../../src/library/node.ts';
+import type { RunPlan } from '../../src/plan/plan.ts';
+import { searchOf } from '../campaign/searches.ts';
+import { program } from '../node/programs.ts';
+
+const entry = new URL('../fixtures/replicated/compacting-store.mjs', import.meta.url);
+const ADAPTER = `const call = async (path) => (await fetch('http://a/' + path)).json();
+  export const add = ({ value }) => call('add/' + value), list = () => call('list');
+  export const actions = { compact: () => call('compact') };`;
+
+function faultsOf({ faults }: RunPlan): string {
+  const walks = faults.some(({ target }) => target.kind === 'role' && target.role === 'in-turn');
+  const counts = [...Map.groupBy(faults, ({ kind }) => kind)].map(([kind, { length }]) => `${length} ${kind}`);
+  return `${counts.join(', ')}${walks ? ' (walks)' : ''}`;
+}
+
+/** The results are made up, so that only a change of the search changes the file. */
+function outcomeOf({ faults, crashTable }: RunPlan, index: number) {
+  const point = `site${index % 5} kill`;
+  const marks = [`seen:line ${index % 7}`, `work:point ${point}`, ...(crashTable ? [`work:tried ${point}`] : [])];
+  const reached = marks.map((mark) => [mark, 2] as const);
+  return { verdict: 'passed', reason: '', property: '', events: 2_000 + 100 * faults.length, reached };
+}
+
+it('the first 40 runs of a small cluster are those of first-runs.txt', async () => {
+  const system = await systemOf(
+    defineSystem({
+      services: { a: entry, b: entry, c: entry },
+      workload: { kind: 'set', adapter: program(ADAPTER), clients: 1, burstMax: 8 },
+      faults: ['process.crash', 'host.power-loss', 'net.partition', 'process.pause', 'action.compact'],
+      http: 'portable',
+      durationMs: 2_000,
+    }),
+  );
+  const search = searchOf(system, 1, 1_000);
+  const lines = Array.from({ length: 40 }, () => {
+    const slot = search.next()!;
+    const plan = search.planOf(slot);
+    search.report(slot, outcomeOf(plan, slot.index));
+    const strategy = slot.derived?.strategy ?? strategyOfSeed(system, 'portfolio', slot.seed);
+    return `${(plan.derived ?? `${SEED} ${slot.seed}`).padEnd(16)}${(strategy || '-').padEnd(13)}${faultsOf(plan)}\n`;
+  });
+  await expect(lines.join('')).toMatchFileSnapshot('first-runs.txt');
+});
