@@ -1,4 +1,5 @@
 /** Gathers what the programs of a system have seen of the real files, also in the runs of other processes. */
+import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
 import type { Commands } from '../../linux/surroundings.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
@@ -68,9 +69,9 @@ export class SystemFiles implements RealFiles {
 
   include(commands: Commands | undefined): void {
     if (commands === undefined) return;
-    const key = JSON.stringify(
-      origins.has(commands.tree) ? [this.nameOf(commands), commands.mounts] : commands.launching,
-    );
+    const parts = origins.has(commands.tree) ? [this.nameOf(commands), commands.mounts] : commands.launching;
+    // The settings of a container may hold secrets, and the key travels between processes.
+    const key = hash('sha256', JSON.stringify(parts));
     if (!this.groups.has(key)) this.groups.set(key, new Group());
     this.groups.get(key)!.all.push(commands);
   }
