@@ -120,7 +120,7 @@ const PARTS = {
   /** A gate on the build of each bug, with its stored failure. */
   accepted(bug) {
     const file = project.path('firedrill.accepted.yaml');
-    const command = `accept ${bundleOf(bug)} --reason ${bug.name}`;
+    const command = `accept ${bundleOf(bug)} --reason ${bug.name} --force`;
     const { output } = project.step(`${round}-accept-${bug.name}`, bug.plant, command);
     rmSync(file, { force: true });
     for (const gated of BUGS) {

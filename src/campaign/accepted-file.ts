@@ -1,11 +1,14 @@
 /** Reads and extends `firedrill.accepted.yaml`. */
+
 import { existsSync } from 'node:fs';
 import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
+import type { Diagnostic } from '../plan/input/diagnostics.ts';
 import { readText } from '../plan/input/text.ts';
 import { refuseOddPlace, writeUnmasked } from '../plan/input/write-file.ts';
 import { readForm } from '../plan/input/yaml.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
+import { widthOf } from './identity/width.ts';
 import { WAIVER, type Waiver, waiverText } from './waivers.ts';
 
 const WHAT = 'list of accepted failures';
@@ -18,6 +21,17 @@ version: 1
 
 export function readWaivers(file: string): Waiver[] {
   return readForm(readText(file, WHAT), file, FORM).value.waivers ?? [];
+}
+
+/** A warning for each entry that may hide other bugs. The file is a list of accepted failures, or a valid policy. */
+export function wideEntriesIn(file: string): Diagnostic[] {
+  const { value, located } = readForm(readText(file, WHAT), file, z.object({ waivers: FORM.shape.waivers }));
+  return (value.waivers ?? []).flatMap((waiver, at) => {
+    const width = widthOf(waiver);
+    return width
+      ? [located.at(['waivers', at], `the entry is not specific: it covers ${width.covers}`, width.remedy)]
+      : [];
+  });
 }
 
 /** Keeps the user's comments. An entry for the same failure is updated, and then the result is false. */

@@ -13,7 +13,7 @@ export function waiverOfRow(accepted: Accepted, row: RunRow): Waiver | undefined
 }
 
 /** The failures of a stored run that its scenario does not declare. */
-function failuresOfRow(row: RunRow): KeyedFailure[] {
+export function failuresOfRow(row: RunRow): KeyedFailure[] {
   if (row.verdict !== 'failed' || row.expected || row.planJson === '') return [];
   const plan = JSON.parse(row.planJson) as RunPlan;
   const { findings } = JSON.parse(row.detail) as { findings: Finding[] };

@@ -1,12 +1,15 @@
 /** Known failures. A gate's policy and the file of accepted failures both list them in this form. */
+
 import { z } from 'zod';
 import type { System } from '../engine/system.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
+import { neededFilesOf } from '../plan/losses.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, RunResult } from '../plan/result.ts';
 import { MASK, masked } from '../plan/secrets/masking.ts';
-import { isUnderFunctionsOf } from '../plan/site-words.ts';
+import { bareName, isUnderFunctionsOf } from '../plan/site-words.ts';
+import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
 import { covers, failureSignature, signatureOf } from './signature.ts';
 
 /** A day that the calendar has. */
@@ -29,8 +32,15 @@ export const WAIVER = z.strictObject({
   code: WORDS.optional().describe('only a failure at a source line with this text'),
   function: WORDS.optional().describe('only a crash in this function'),
   detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
+  stack: WORDS.optional().describe('only a crash or exit in these functions, of which the innermost comes first'),
+  exit: z.int().optional().describe('only an exit with this code'),
+  message: WORDS.optional().describe(
+    'only a failure with this whole line, in which # stands for times, numbers and ids',
+  ),
+  lines: z.array(WORDS).optional().describe('only a crash or exit that comes with all of these lines'),
   circumstance: WORDS.optional().describe('only a failure across such a restart, or with this error in a log'),
   needs: z.array(WORDS).optional().describe('only a failure across all of these losses and crashes'),
+  files: z.array(WORDS).optional().describe('the files that a run must be spared to pass'),
   owner: WORDS.optional(),
   reason: WORDS,
   expires: DAY.optional(),
@@ -53,7 +63,25 @@ export interface KeyedFailure {
   readonly atWrapper?: KeyedFailure;
   /** The losses and crashes between the operations that contradict each other. */
   readonly conditions?: readonly string[];
+  /** What an entry with a `detail` is compared with, if the key has a `message` in its place. */
+  readonly formerDetail?: string;
+  readonly origin?: Origin;
+  /** The sources of a binary may be missing where it is tested. */
+  readonly lacksSource?: boolean;
   readonly finding: Finding;
+}
+
+/** What an entry is compared with. */
+export type Matched = Omit<KeyedFailure, 'finding'>;
+
+/** For a failure of which only the key is known. */
+export function matchedOf(key: FailureKey): Matched {
+  const origin = {
+    message: key.message ?? '',
+    lines: key.lines ?? [],
+    stack: (key.stack ?? key.function)?.split(' < ') ?? [],
+  };
+  return { key, exact: key.signature, conditions: key.needs ?? [], origin };
 }
 
 /** A failed run, or what a campaign has stored of one. */
@@ -64,6 +92,9 @@ export interface FailedRun {
 }
 
 const SOURCE_PLACE = /([^\s:(]+\.(?:[cm]?[jt]sx?|http)):(\d+)/g;
+const NATIVE_PLACE = /([^\s:]+\.\w+):(\d+)$/;
+/** Node words these errors itself, and puts only data into their quotes and brackets. */
+const OF_RUNTIME = /^(Type|Range|Reference|Syntax|Assertion)Error\b|^\w+ \[ERR_/;
 const LINE_NUMBER = /:\d+$/;
 const TEXT_MAX = 120;
 
@@ -80,7 +111,8 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
     const failure = isOurs
       ? { key: { scenario: plan.scenario, signature: exact }, exact, finding }
       : usersFailure(system, plan, finding);
-    if (!failures.has(keyText(failure.key))) failures.set(keyText(failure.key), failure);
+    const name = JSON.stringify([failure.key, finding.args['conditions']]);
+    if (!failures.has(name)) failures.set(name, failure);
   }
   return [...failures.values()];
 }
@@ -88,9 +120,17 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
 function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
   const { property, site, args } = finding;
   const exact = failureSignature(property, site);
-  const code = codeAt(system, plan, finding);
+  const origin = originOf(
+    finding,
+    system.hosts(plan).map(({ name }) => name),
+  );
+  const ofScript = codeAt(system, plan, finding);
+  const code = ofScript || nativeCodeAt(finding, origin);
   const inFunction = functionOf(finding);
   const detail = detailOf(finding);
+  const { stack, ...said } = keysOf(origin);
+  const isWhole = ofScript !== '' && (detail === said.message || OF_RUNTIME.test(detail));
+  const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
   const formerCircumstance = formerCircumstanceOf(finding);
   const { needs, conditions }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
@@ -99,9 +139,13 @@ function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding)
     signature: (inFunction === '' ? exact : exact.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1').trim(),
     ...(code && { code }),
     ...(inFunction && { function: inFunction }),
-    ...(detail && { detail }),
+    ...(stack && stack !== inFunction && { stack }),
+    ...(site.startsWith('fatal-exit: ') && typeof args['code'] === 'number' && { exit: args['code'] }),
+    ...(detail && (isWhole || property !== 'INV-NO-EXCEPTION') && { detail }),
+    ...(!isWhole && said),
     ...(circumstance && { circumstance }),
     ...(needs !== undefined && { needs: `${needs}`.split('\n') }),
+    ...(files.length > 0 && { files }),
   };
   const { wrapperSite, wrapperFunction = '', ...unwrapped } = args;
   const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args: { ...unwrapped, function: wrapperFunction } };
@@ -110,6 +154,9 @@ function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding)
     key,
     exact,
     finding,
+    origin,
+    formerDetail: detail,
+    lacksSource: inFunction !== '' && code === '',
     ...(args['formerSite'] !== undefined && { former: failureSignature(property, `${args['formerSite']}`) }),
     ...(formerCircumstance !== undefined && { formerCircumstance }),
     ...(conditions !== undefined && { conditions: `${conditions}`.split('\n') }),
@@ -132,7 +179,9 @@ const narrowed = (signature: string, circumstance = ''): string =>
   circumstance === '' ? signature : `${signature}: ${circumstance}`;
 
 /** The key in one line, without its `needs`, which differ between the runs of one bug until these are shrunk. */
-export function keyText({ signature, code, function: inFunction, detail, circumstance }: FailureKey): string {
+export function keyText(key: FailureKey): string {
+  const { signature, code, stack: inFunction = key.function, circumstance } = key;
+  const detail = [key.detail, key.message, ...(key.lines ?? [])].filter(Boolean).join('; ') || undefined;
   const place = inFunction === undefined ? signature : `${signature} in ${inFunction}`;
   const symptom = `${place}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
   return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;
@@ -144,7 +193,7 @@ export function waiverText(key: FailureKey): string {
 }
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
-export function waives(waiver: FailureKey, failure: Omit<KeyedFailure, 'finding'>): boolean {
+export function waives(waiver: FailureKey, failure: Matched): boolean {
   const { key, exact, former, formerCircumstance, conditions = [], atWrapper } = failure;
   if (atWrapper !== undefined && waives(waiver, atWrapper)) return true;
   const circumstances = [key.circumstance, formerCircumstance];
@@ -158,8 +207,22 @@ export function waives(waiver: FailureKey, failure: Omit<KeyedFailure, 'finding'
     (waiver.circumstance === undefined || circumstances.includes(waiver.circumstance)) &&
     (waiver.function === undefined || waiver.function === key.function) &&
     (waiver.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(need, each))) &&
-    (waiver.code === undefined || unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
-    (waiver.detail === undefined || masked(waiver.detail).replace(MASK, '#') === key.detail)
+    hasOrigin(waiver, failure) &&
+    (waiver.code === undefined ||
+      failure.lacksSource === true ||
+      unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
+    (waiver.detail === undefined || withoutSecrets(waiver.detail) === (key.detail ?? failure.formerDetail))
+  );
+}
+
+const withoutSecrets = (text: string): string => masked(text).replace(MASK, '#');
+
+function hasOrigin({ stack, exit, message, lines = [] }: FailureKey, { key, origin }: Matched): boolean {
+  return (
+    (exit === undefined || exit === key.exit) &&
+    (message === undefined || withoutSecrets(message) === origin?.message) &&
+    lines.every((line) => origin?.lines.includes(withoutSecrets(line))) &&
+    (stack === undefined || `${origin?.stack.join(' < ')} < `.startsWith(`${stack} < `))
   );
 }
 
@@ -174,12 +237,24 @@ function codeAt(system: System, plan: FailedRun['plan'], { site, args }: Finding
   const host = system.hosts(plan).findIndex(({ name }) => name === args['on']);
   const texts = [...site.matchAll(SOURCE_PLACE)].flatMap(([, file, line]) => {
     const lines = system.narrator?.source?.(host, file!)?.split('\n', Number(line)) ?? [];
-    const text = lines[Number(line) - 1]?.trim() ?? '';
-    if (text === '') return [];
-    const nth = lines.filter((each) => unformatted(each.trim()) === unformatted(text)).length;
-    return [`${text.slice(0, TEXT_MAX).trim()}${nth === 1 ? '' : ` [${nth}]`}`];
+    return lines.length === Number(line) ? lastLineText(lines) || [] : [];
   });
   return texts.join(' | ');
+}
+
+function lastLineText(lines: readonly string[]): string {
+  const text = lines.at(-1)?.trim() ?? '';
+  const nth = lines.filter((each) => unformatted(each.trim()) === unformatted(text)).length;
+  return text && `${text.slice(0, TEXT_MAX).trim()}${nth === 1 ? '' : ` [${nth}]`}`;
+}
+
+/** The same for the crash of a binary, where equal lines are counted only within the function. */
+function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): string {
+  const [, file, line] = NATIVE_PLACE.exec(String(args['crashLine'] ?? site)) ?? [];
+  if (file === undefined || name === undefined || !args['function'] || LIKE_HELPER.test(name)) return '';
+  const lines = sourceOfBinary(file)?.split('\n', Number(line)) ?? [];
+  const begin = lines.findLastIndex((each) => each.includes(`${bareName(name)}(`));
+  return lines.length === Number(line) ? masked(lastLineText(lines.slice(Math.max(0, begin)))) : '';
 }
 
 /** Tells apart two bugs with one symptom. A waiver without it stands for them all. */

@@ -9,6 +9,7 @@ import { CampaignOrder, type Slot } from '../campaign/order.ts';
 import { deriversOf } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
 import { Search } from '../campaign/search/search.ts';
+import { sparedRuns } from '../campaign/spared-runs.ts';
 import { failuresOf, keyText, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { configOf } from '../engine/systems/defined.ts';
@@ -201,7 +202,8 @@ class Exploration {
       firstSeed,
       firstSeed + seeds - 1,
     );
-    const search = new Search(order, (seed) => planOfSeed(system, seed), isReplay ? [] : deriversOf(system));
+    const derivers = isReplay ? [] : [...deriversOf(system), ...sparedRuns(this.accepted.waivers)];
+    const search = new Search(order, (seed) => planOfSeed(system, seed), derivers);
     const fromMs = this.elapsedMs;
     const isOver = (): boolean => this.mustStop || (tally.runs > 0 && this.elapsedMs >= timeMs);
     const interrupt = new Promise((done) => this.watcher.signal?.addEventListener('abort', done));

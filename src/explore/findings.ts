@@ -37,7 +37,9 @@ export class Findings {
     const isKnown = (each: KeyedFailure): boolean =>
       this.found.has(keyText(each.key)) || !!this.accepted.waiverOf(each);
     if (source.isFirstRun && failures.every(isKnown)) return;
-    const open = this.accepted.sift(failures);
+    const open = [...Map.groupBy(this.accepted.sift(failures), ({ key }) => keyText(key)).values()].map(
+      ([first]) => first!,
+    );
     if (open.length === 0) this.acceptedRuns++;
     for (const failure of all ? open : open.slice(0, 1)) {
       const name = keyText(failure.key);

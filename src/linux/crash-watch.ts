@@ -1,5 +1,7 @@
 import type { CodeStack } from '../sim/events.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
+import { ownFunctions, printedFunctions } from './crashed-function.ts';
+import { linesAround } from './last-lines.ts';
 import {
   ACCIDENT,
   CRASH_SIGNALS,
@@ -10,13 +12,14 @@ import {
   exitIn,
   type LastMoment,
 } from './last-words.ts';
-import { REPORT } from './runtimes.ts';
+import { REPORT, TRACEBACK } from './runtimes.ts';
 import type { Ending, Surroundings } from './surroundings.ts';
 
 /** What a program has printed, or has been refused, so shortly before its end may be the cause. */
 const RECENT_US = SECOND;
 /** Go prints the stacks of all goroutines after some panics. */
 const RECENT_LINES_MAX = 20_000;
+const FUNCTIONS_MAX = 10;
 /** A thread gets so long to print its message and its stack. */
 const REPORT_US = 100 * MS;
 /** A server that stops in order after a disk error needs some seconds for that. */
@@ -25,6 +28,13 @@ const STOP_US = 5 * SECOND;
 const ABORT_US = 10 * MS;
 /** Rust and UBSan report an error without a stack, and no signal need follow. */
 const REPORT_WITHOUT_STACK = /\bpanicked at |:\d+: runtime error: /;
+
+function originArgs(functions: readonly string[], lines: readonly string[]): Record<string, string> {
+  return {
+    ...(functions.length > 0 && { crashStack: functions.slice(0, FUNCTIONS_MAX).join('\n') }),
+    ...(lines.length > 0 && { linesAround: lines.join('\n') }),
+  };
+}
 
 /** Follows one life of a program, and notices its crashes, also those of a thread or a child that it survives. */
 export class CrashWatch {
@@ -36,7 +46,8 @@ export class CrashWatch {
   private readonly printed: { readonly atUs: Us; readonly line: string }[] = [];
   private readonly refusals = new Map<string, { readonly atUs: Us; readonly isProbe: boolean }>();
   private diskError = { errno: '', atUs: -Infinity };
-  private stack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
+  private stack: { readonly atUs: Us; readonly names: readonly string[]; readonly source: string } | undefined;
+  private exitStack: { readonly atUs: Us; readonly names: readonly string[] } | undefined;
   /** A crash whose report may not be complete. */
   private open: { readonly atUs: Us; signal: string; isHarmful?: boolean } | undefined;
 
@@ -61,7 +72,34 @@ export class CrashWatch {
   /** The running thread may be crashing. The first stack counts, because a handler often raises its signal again. */
   keepStack(): void {
     if (this.recentStack.length > 0) return;
-    this.stack = { atUs: this.nowUs, names: this.runningStack().map(({ name }) => name) };
+    const frames = this.runningStack();
+    this.stack = { atUs: this.nowUs, names: frames.map(({ name }) => name), source: frames[0]?.source ?? '' };
+  }
+
+  /** The running thread exits with an error code. A script that has started it may then do so too, without a stack. */
+  keepExitStack(): void {
+    const names = this.runningStack().map(({ name }) => name);
+    if (names.length > 0) this.exitStack = { atUs: this.nowUs, names };
+  }
+
+  /** The arguments of a finding that tell this crash from others in the same function, or in a shared helper. */
+  originOfCrash({ code, frames, functions }: Crash): Record<string, string> {
+    const { printed, crashedUs } = this;
+    const report = printed.findIndex(({ atUs, line }) => atUs >= crashedUs - RECENT_US && REPORT.test(line));
+    const start = report >= 0 ? report : printed.findLastIndex(({ line }) => TRACEBACK.test(line));
+    // Nothing announces an accident, so the lines before it are there by chance.
+    const lines = code === ACCIDENT ? [] : linesAround(printed, start < 0 ? printed.length : start, crashedUs, true);
+    const crashLine = frames.length === 0 && this.recentStack.length > 0 ? this.stack!.source : '';
+    return { ...originArgs(functions, lines), ...(crashLine && { crashLine }) };
+  }
+
+  originOfExit(exit: Exit): Record<string, string> {
+    const { printed, exitStack, nowUs } = this;
+    const at = printed.findLastIndex(({ line }) => line === exit.printed);
+    const logged = at < 0 ? [] : printedFunctions(printed.slice(at + 1).map(({ line }) => line));
+    const unwound = exitStack !== undefined && exitStack.atUs >= nowUs - RECENT_US ? exitStack.names : [];
+    const lines = at < 0 ? [] : linesAround(printed, at, nowUs, false);
+    return originArgs(ownFunctions(logged.length > 0 ? logged : unwound), lines);
   }
 
   onChildKilled(signal: string): void {

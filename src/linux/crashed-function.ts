@@ -30,6 +30,19 @@ export function printedFunctions(report: readonly string[]): string[] {
   });
 }
 
+/** The program's own functions on a stack, under names that are the same in each build. */
+export function ownFunctions(stack: readonly string[]): string[] {
+  return stack
+    .filter((name) => !LIBRARIES.some((pattern) => pattern.test(name)))
+    .map((name) => name.replace(NUMBERED, ''));
+}
+
+/** After some errors Go prints all goroutines, of which only the first has crashed. */
+export function firstStackIn(report: readonly string[]): readonly string[] {
+  const starts = report.flatMap((line, at) => (/^goroutine \d+ /.test(line) ? [at] : []));
+  return report.slice(0, starts[1]);
+}
+
 /** `stack` begins with the innermost function. The result is '' if it is empty. */
 export function crashedFunction(stack: readonly string[]): string {
   const names = stack.map((name) => name.replace(NUMBERED, ''));

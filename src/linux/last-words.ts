@@ -1,5 +1,5 @@
 /** Reads from the last lines of a program whether it has crashed, as opposed to having exited with an error of its own. */
-import { crashedFunction, printedFunctions } from './crashed-function.ts';
+import { crashedFunction, firstStackIn, ownFunctions, printedFunctions } from './crashed-function.ts';
 import { passedOnIn, STOPPED } from './passed-on-errors.ts';
 import {
   framesIn,
@@ -56,6 +56,8 @@ interface CrashPlace {
   readonly frames: readonly string[];
   /** '' if it is not known. */
   readonly inFunction: string;
+  /** All functions on its stack. The innermost comes first. */
+  readonly functions: readonly string[];
 }
 
 export interface Crash extends CrashPlace {
@@ -98,7 +100,8 @@ function errorOf(report: readonly string[], signal: string, isPython: boolean): 
 function placeOf(stack: readonly string[], { stack: unwound = [] }: LastMoment): CrashPlace {
   const printed = printedFunctions(stack);
   const inFunction = crashedFunction(printed.length > 0 ? printed : unwound);
-  return { frames: framesIn(stack).slice(0, FRAMES_SHOWN), inFunction };
+  const functions = ownFunctions(printed.length > 0 ? printedFunctions(firstStackIn(stack)) : unwound);
+  return { frames: framesIn(stack).slice(0, FRAMES_SHOWN), inFunction, functions };
 }
 
 export function crashIn(lines: readonly string[], ending: LastMoment): Crash | undefined {

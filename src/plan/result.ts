@@ -10,10 +10,20 @@ export interface Finding {
 }
 
 /** These only serve to match a finding of a workload with accepted failures. */
-const UNSHOWN_ARGS: readonly string[] = ['conditions', 'needs', 'formerCircumstance'];
+const UNSHOWN_ARGS: readonly string[] = ['conditions', 'needs', 'causes', 'files', 'formerCircumstance'];
+/** The same for a crash, an exit or a stall. */
+const UNSHOWN_ORIGIN: readonly string[] = [
+  'formerPrinted',
+  'wrapperSite',
+  'wrapperFunction',
+  'crashStack',
+  'crashLine',
+  'linesAround',
+  'lastWords',
+];
 
 export function shownArgs(args: Finding['args']): [name: string, value: number | string][] {
-  const unshown = 'circumstance' in args ? UNSHOWN_ARGS : ['formerPrinted', 'wrapperSite', 'wrapperFunction'];
+  const unshown = 'circumstance' in args ? UNSHOWN_ARGS : UNSHOWN_ORIGIN;
   return Object.entries(args).filter(([name]) => !unshown.includes(name));
 }
 

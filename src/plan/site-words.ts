@@ -11,10 +11,13 @@ export interface SiteWords {
 
 const AFTER = ', after the ';
 
+/** A function without its package and type. */
+export const bareName = (name: string): string => name.split(/\.(?=[\w(])|::/).at(-1)!;
+
 export function readSiteWords(words: string): SiteWords {
   const [own = '', before] = words.split(AFTER);
   const [call = '', stack] = own.split(/ in (?!.* in )/);
-  const functions = stack?.split(' < ').map((name) => name.split(/\.(?=[\w(])|::/).at(-1)!) ?? [];
+  const functions = stack?.split(' < ').map(bareName) ?? [];
   return { call, functions, followsCall: before !== undefined };
 }
 

@@ -201,6 +201,7 @@ export class LinuxProgram implements Running {
     const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
     around.crashed(machine.id, this.unit, error, cause, frames[0] ?? '', {
       ...(inFunction && { function: inFunction }),
+      ...this.watch.originOfCrash(crash),
       ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),
     });
   }
@@ -224,7 +225,7 @@ export class LinuxProgram implements Running {
       );
     // Many programs pass SIGTERM on in their exit code.
     else if (unit.isService && (!this.wasSignalled || isSeparate))
-      around.crashes.exited(machine.id, unit, exit, this.startedUs);
+      around.crashes.exited(machine.id, unit, exit, this.startedUs, watch.originOfExit(exit));
     else if (unit.isService && ending.signal === '') around.crashes.exitedOnSignal(exit);
   }
 

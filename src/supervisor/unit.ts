@@ -35,7 +35,7 @@ export interface CrashJudge {
   /** The errno that a program gives as the reason for its end, or '' if nothing that happened to its host can have caused that. */
   credible(host: number, code: string, error: string, startedUs: Us): string;
   /** A service has exited with an error code, without a crash and without being told to. */
-  exited(host: number, unit: Unit, exit: Exit, startedUs: Us): void;
+  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin?: Readonly<Record<string, string>>): void;
   exitedOnSignal(exit: Exit): void;
 }
 

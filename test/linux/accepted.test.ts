@@ -38,7 +38,7 @@ it('one reason why a service stays down hides no other, unless its entry names n
   const known = await failureWith('Caused by: java.io.IOException: epoch 1 is too old');
   const same = await failureWith('Caused by: java.io.IOException: epoch 4 is too old');
   const other = await failureWith('no snapshot was found');
-  const { circumstance: _, ...earlier } = known.key;
+  const { circumstance: _, message: _message, lines: _lines, ...earlier } = known.key;
   expect(known.key.signature).toBe('INV-RECOVERS @ service-stays-down');
   expect([waives(known.key, same), waives(known.key, other), waives(earlier, other)]).toEqual([true, false, true]);
   expect(other.row).not.toBe(known.row);
@@ -51,7 +51,7 @@ describe('a crash is known by its function', () => {
   it('so that one segmentation fault hides no other, unless its entry names no function', async () => {
     const known = await crashOf('first', 'print_statistics');
     const other = await crashOf('first', 'replay_log');
-    const { function: name, ...earlier } = known.key;
+    const { function: name, stack: _, ...earlier } = known.key;
     expect([name, other.key.function]).toEqual(['print_statistics', 'replay_log']);
     expect([waives(known.key, other), waives(earlier, other)]).toEqual([false, true]);
     expect([known, other].map((each) => waives({ ...earlier, signature: known.row }, each))).toEqual([true, false]);

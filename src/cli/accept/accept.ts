@@ -1,33 +1,57 @@
 import { Accepted, todayInUtc } from '../../campaign/accepted.ts';
 import { addWaiver } from '../../campaign/accepted-file.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
-import { failureIn } from '../../campaign/bundles/accept.ts';
+import { coverageLines, type Width, widthOf } from '../../campaign/identity/width.ts';
 import { isDay, waiverText } from '../../campaign/waivers.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { countText } from '../../report/explain/words.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { failureIn } from './failure.ts';
+import { compare, comparisonLines } from './others.ts';
 
 export interface AcceptOptions {
   readonly bundle: string;
   readonly reason: string;
   readonly owner: string | undefined;
   readonly expires: string | undefined;
+  readonly db: string | undefined;
+  readonly force: boolean;
   readonly json: boolean;
 }
 
+const COVERS_OTHERS: Width = {
+  covers: 'other failures of the search, which look like other bugs',
+  remedy: 'give these failures different messages or functions',
+};
+
 export async function accept(options: AcceptOptions, out: CommandOutput, engine: Engine): Promise<number> {
-  const { bundle, reason, owner, expires, json } = options;
+  const { bundle, reason, owner, expires, db, force, json } = options;
   if (expires !== undefined && (!isDay(expires) || expires < todayInUtc()))
     throw new UserError(`--expires ${expires} is not today or a later day`, 'write it as YYYY-MM-DD');
   const accepted = await Accepted.read(activeConfig()?.file);
   const { file } = accepted;
-  const key = await failureIn(bundle, accepted, () => engine.runPlan());
+  const { failure, others } = await failureIn(bundle, accepted, () => engine.runPlan());
+  const { key } = failure;
+  const comparison = await compare(key, failure, bundle, db);
+  const width = widthOf(key) ?? (comparison.alsoCovered.length > 0 ? COVERS_OTHERS : undefined);
+  const covers = coverageLines(key);
+  const shown = `${[...covers, ...comparisonLines(comparison)].join('\n')}\n`;
+  if (json) out.stderr(shown);
+  else out.stdout(shown);
+  if (width !== undefined && !force)
+    throw new UserError(
+      `the entry is not specific, and was not written: it covers ${width.covers}`,
+      `${width.remedy}; or add --force to accept all of that`,
+    );
   const waiver = { ...key, reason, ...(owner && { owner }), ...(expires && { expires }) };
   const added = addWaiver(file, waiver);
-  if (json) out.stdout(`${JSON.stringify({ version: 1, file, added, waiver }, null, 2)}\n`);
+  const document = { version: 1, file, added, waiver, covers, comparison, wide: width?.covers ?? null };
+  if (json) out.stdout(`${JSON.stringify(document, null, 2)}\n`);
   else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${waiverText(key)}\n`);
-  if ((key.needs?.length ?? 0) > 1)
-    out.stderr('The entry covers only runs with all of its `needs`. Remove those that the bug does not need.\n');
+  if (width !== undefined) out.stderr(`firedrill: warning: the entry is not specific: it covers ${width.covers}\n`);
+  if (others > 0)
+    out.stderr(`This run has ${countText(others, 'further failure')}. Each \`accept\` of its bundle adds one.\n`);
   return EXIT.expected;
 }

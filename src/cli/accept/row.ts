@@ -1,5 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
-import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { AcceptOptions } from './accept.ts';
 
 export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOptions }> = {
@@ -11,18 +11,22 @@ export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOpti
     value('reason', 'why the failure is accepted (required)'),
     value('owner', 'who answers for it'),
     value('expires', 'the last day on which it is accepted, such as 2027-03-31'),
+    value('db', 'the campaigns whose failures the entry is tested against (default: those beside the bundle)'),
+    flag('force', 'write the entry even if it is not specific'),
     JSON_FLAG,
   ],
   examples: [['$0 accept reports/runs/b.json --reason "the view counter is approximate"', 'accept one failure']],
   notes: [
     'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. An entry holds no line',
     'number and no seed, so it survives unrelated edits. To take it back, remove it from the file.',
+    'The command first shows what the entry covers. It exits with 64 if nothing tells the failure from other bugs.',
   ].join(' '),
   read(values) {
     const reason = text(values, 'reason')?.trim() ?? '';
     if (reason === '') throw new UserError('accept needs a reason', 'say why with --reason TEXT');
     const [owner, expires] = [text(values, 'owner')?.trim(), text(values, 'expires')];
     const bundle = text(values, 'bundle') ?? '';
-    return { name: 'accept', options: { bundle, reason, owner, expires, json: isSet(values, 'json') } };
+    const [db, force, json] = [text(values, 'db'), isSet(values, 'force'), isSet(values, 'json')];
+    return { name: 'accept', options: { bundle, reason, owner, expires, db, force, json } };
   },
 };

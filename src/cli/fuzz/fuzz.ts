@@ -252,7 +252,9 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
   const { strategy, unrestricted, profile } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
   const system = drawnSystemOf(campaign);
-  const { search, remember } = beginSearch(campaign, store, (line) => out.stderr(`firedrill: ${line}\n`));
+  const { search, remember } = beginSearch(campaign, store, accepted.waivers, (line) =>
+    out.stderr(`firedrill: ${line}\n`),
+  );
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),

@@ -1,8 +1,11 @@
 import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
 import { Search } from '../../campaign/search/search.ts';
+import { sparedRuns } from '../../campaign/spared-runs.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
+import type { Waiver } from '../../campaign/waivers.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { OpenCampaign } from './campaign.ts';
 
@@ -10,6 +13,7 @@ import type { OpenCampaign } from './campaign.ts';
 export function beginSearch(
   { record: { id, spec }, order }: OpenCampaign,
   store: CampaignStore,
+  waivers: readonly Waiver[],
   say: (line: string) => void,
 ): { readonly search: Search; remember(): void } {
   const { strategy, unrestricted } = spec;
@@ -18,7 +22,9 @@ export function beginSearch(
   if (note !== undefined) say(note);
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
   const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
-  const search = new Search(order, (seed) => strategyOf(strategy, { system, unrestricted, profile })(seed), derivers);
+  const spared = spec.variants.includes('swarm') ? sparedRuns(waivers) : [];
+  const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
+  const search = new Search(order, planOf, [...derivers, ...spared]);
   const digest = system.learning ?? system.planningDigest;
   const lasting = derivers.filter(({ kind }) => kind !== 'branch' || system.learning !== undefined);
   if (digest === undefined || lasting.length === 0 || unrestricted) return { search, remember: () => search.finish() };

@@ -88,6 +88,8 @@ export interface Attestation {
   }[];
   /** Entries of `firedrill.accepted.yaml` that no run had. */
   readonly acceptedButAbsent?: readonly string[];
+  /** A warning for each waiver or accepted failure that may hide other bugs. */
+  readonly wideWaivers?: readonly string[];
   readonly baseline: GateBaseline;
   readonly startedAt: string;
   readonly wallSeconds: number;

@@ -303,6 +303,7 @@ function gateText(
     ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
+    ...(attestation.wideWaivers ?? []).map((warning) => `warning: ${warning}`),
     ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),
     ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),
     ...(attestation.code ?? []).map(({ system, digest }) => `the code of ${system} has the digest ${digest}`),

@@ -6,6 +6,7 @@ import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import { appliesTo, baselineOf, isWaived } from '../../campaign/gate/rules.ts';
 import { SystemSums } from '../../campaign/gate/system-sums.ts';
 import { UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
+import { wideWaivers } from '../../campaign/gate/wide-waivers.ts';
 import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
@@ -231,7 +232,7 @@ export class GateLedger {
   }
 
   /** Waivers that were used, with the number of their runs, and accepted failures that no run of their scenario had. */
-  waived(): Pick<Attestation, 'waived' | 'acceptedButAbsent'> {
+  waived(): Pick<Attestation, 'waived' | 'acceptedButAbsent' | 'wideWaivers'> {
     const runsOf = (waiver: Waiver): number =>
       this.runs.filter((run) => !run.expected && appliesTo(waiver, run)).length;
     const waived = this.waivers.flatMap((waiver) => {
@@ -241,7 +242,12 @@ export class GateLedger {
     const absent = this.accepted.filter(
       (waiver) => runsOf(waiver) === 0 && this.runs.some(({ scenario }) => scenario === waiver.scenario),
     );
-    return { waived, ...(absent.length > 0 && { acceptedButAbsent: absent.map(keyText) }) };
+    const wide = wideWaivers(this.waivers, this.runs);
+    return {
+      waived,
+      ...(wide.length > 0 && { wideWaivers: wide }),
+      ...(absent.length > 0 && { acceptedButAbsent: absent.map(keyText) }),
+    };
   }
 
   totals(): ReportTotals {

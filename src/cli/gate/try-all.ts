@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { planHash } from '../../campaign/expand.ts';
 import { Pool } from '../../campaign/pool.ts';
+import { SPARED, sparedPlan } from '../../campaign/spared-runs.ts';
 import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { addedSystems, systemOf } from '../../cluster/registry/registry.ts';
 import type { Outcome } from '../../engine/deriver.ts';
@@ -93,9 +94,12 @@ class DistinctRuns {
       this.seen.add(hash);
     }
     const gated = await runGated(this.pool, fresh, offset, (first) => this.ledger.hear(first));
+    const spared: RunPlan[] = [];
     for (const [at, each] of gated.entries()) {
       const isAccepted = this.ledger.add(each);
       const { plan, verdict, reason, property, events, reached } = each.result;
+      const again = sparedPlan(this.ledger.waivers, { isAccepted, property }, () => plan);
+      if (again !== undefined) spared.push({ ...again, derived: `${SPARED}-${offset + at}` });
       if (systemOf(plan.system).derivers)
         this.outcomes.set(planHash(planText(fresh[at]!)), {
           plan,
@@ -107,6 +111,7 @@ class DistinctRuns {
           isAccepted,
         });
     }
+    if (spared.length > 0) await this.run(spared);
     return gated.map(({ result }) => result);
   }
 

@@ -1,5 +1,6 @@
 /** `firedrill lint`: reads files with the readers of the commands that use them, and tells what those would refuse. */
 
+import { readWaivers, wideEntriesIn } from '../../campaign/accepted-file.ts';
 import { readBundle } from '../../campaign/bundles/bundle.ts';
 import { readConfig } from '../../campaign/gate/config.ts';
 import { readPolicy } from '../../campaign/gate/read-policy.ts';
@@ -96,9 +97,10 @@ async function read(
     plan: () => readPlanFile(file),
     bundle: () => readBundle(file),
     history: () => readHistoryFile(file),
+    accepted: () => readWaivers(file),
   };
   await readers[kind]();
-  return [];
+  return kind === 'accepted' || kind === 'policy' ? wideEntriesIn(file) : [];
 }
 
 function lintedText({ file, kind, mistakes, warnings }: Linted): string {

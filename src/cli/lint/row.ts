@@ -6,14 +6,17 @@ export const LINT: Row<{ readonly name: 'lint'; readonly options: LintOptions }>
   name: 'lint',
   usage: 'lint <files..>',
   summary: 'report every error in these files, without running them',
-  positionals: [['files', 'scenarios, alert rules, policies, configurations, plans, bundles or histories']],
+  positionals: [
+    ['files', 'scenarios, alert rules, policies, accepted failures, configurations, plans, bundles or histories'],
+  ],
   options: [
     value('kind', 'the kind of the files (default: recognised by their keys)', FILE_KINDS),
     SCENARIOS_OPTION,
     JSON_FLAG,
   ],
   examples: [['$0 lint drills/*.yaml gate.yaml', 'print each error with its place and a remedy']],
-  notes: 'The exit code is 0 or 64. A valid alert rule that firedrill cannot evaluate causes a warning.',
+  notes:
+    'The exit code is 0 or 64. A valid alert rule that firedrill cannot evaluate causes a warning, and so does an accepted failure that is not specific.',
   read: (values) => ({
     name: 'lint',
     options: {

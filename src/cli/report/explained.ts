@@ -1,3 +1,6 @@
+import { Accepted } from '../../campaign/accepted.ts';
+import { withOpenFirst } from '../../campaign/accepted-runs.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -88,7 +91,14 @@ export async function explainAgain(
   const traced = await traceRun(plan, runPlan);
   if (traced.result.traceHash !== traceHash) return null;
   const system = systemOf(plan.system);
-  const explanation = await explainWithin(traced.recorded, runPlan, untilMs, savedOdds(bundle, traceHash));
+  const accepted = await Accepted.read(activeConfig()?.file);
+  const result = withOpenFirst(traced.recorded.result, (each) => accepted.waiverOf(each) !== undefined);
+  const explanation = await explainWithin(
+    { ...traced.recorded, result },
+    runPlan,
+    untilMs,
+    savedOdds(bundle, traceHash),
+  );
   const account = accountOf(system, traced.recorded, explanation);
   return {
     detail: maskedData(detailOf(traced, explanation)),

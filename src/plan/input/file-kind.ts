@@ -1,4 +1,13 @@
-export const FILE_KINDS = ['scenario', 'rules', 'policy', 'configuration', 'plan', 'bundle', 'history'] as const;
+export const FILE_KINDS = [
+  'scenario',
+  'rules',
+  'policy',
+  'configuration',
+  'plan',
+  'bundle',
+  'history',
+  'accepted',
+] as const;
 export type FileKind = (typeof FILE_KINDS)[number];
 
 /** In the order in which they are tried: a bundle holds a plan, and a plan may hold the text of rules. */
@@ -8,7 +17,10 @@ const SIGNS: readonly (readonly [FileKind, RegExp])[] = [
   ['plan', /^\s*\{[\s\S]*"(startWallMs|faultPhaseUs|workload)"\s*:/],
   ['rules', keys('groups')],
   ['scenario', keys('inject|covers|must_reach|diagnose|plan')],
-  ['policy', keys('rehearsals|drawn|waivers|canaries')],
+  ['policy', keys('rehearsals|drawn|canaries')],
+  // Every policy has a name.
+  ['accepted', /^(?!(.*\n)?name *:)(.*\n)?waivers *:/s],
+  ['policy', keys('waivers')],
   ['configuration', keys('cluster-size|[a-z-]+-ms|fsync|queue-depth')],
   ['history', /:invoke\b/],
   ['scenario', /^(id|system):/im],

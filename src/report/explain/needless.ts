@@ -3,6 +3,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Explanation, Odds } from '../explanation.ts';
 import { explain, explainRun, failedRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
+import { withNeededFiles } from './needed-files.ts';
 import { checkKinds, type Run } from './needed-kinds.ts';
 import { notesOnExt4 } from './on-ext4.ts';
 
@@ -25,14 +26,16 @@ async function explainWithNeededFaults(
   // The faults of a scenario are its incident, and the built-in models have too many for a few runs to decide.
   const isChecked = system.digest !== undefined && plan.alerts === null;
   if (finding === undefined || verdict !== 'failed' || !isChecked) return explainRun(system, recorded, odds);
-  if (system.hasWorkload)
+  if (system.hasWorkload) {
+    const tested = (await withNeededFiles(plan, finding, run).catch(ignoreUserError)) ?? finding;
     return explain(
       system,
       recorded,
-      finding,
+      tested,
       odds,
       await checkKinds(system, failedRun(system, recorded, finding), run, false),
     );
+  }
   const failsWith = async (isKept: (fault: FaultPlan) => boolean): Promise<boolean> => {
     const { result } = await run({ ...plan, faults: plan.faults.filter(isKept) }, { recording: false });
     return result.findings.some(({ property, site }) => property === finding.property && site === finding.site);

@@ -11,6 +11,7 @@ import type { Kernel } from '../../supervisor/kernel.ts';
 import type { CrashJudge, Unit } from '../../supervisor/unit.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { AFTER_SIGNAL, Disturbances, type Lookups, WITHOUT_PEER } from './disturbances.ts';
+import type { Exits } from './exits.ts';
 import { LoggedErrors } from './logged-errors.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
@@ -38,7 +39,7 @@ const firstMatch = (patterns: readonly RegExp[] | undefined, line: string): RegE
 export class Crashes implements CrashJudge {
   private readonly logLines: SystemDefinition['logLines'];
   readonly disturbances: Disturbances;
-  private readonly unexplained: Pick<Finding, 'site' | 'args'>[] = [];
+  private readonly exits: Exits;
   /** How long the latest recovery of each service ran before it failed. */
   private readonly recoveryUs = new Map<Unit, Us>();
   private readonly excusedLines = new Set<string>();
@@ -48,7 +49,14 @@ export class Crashes implements CrashJudge {
   private readonly isExcused: (host: number) => boolean;
 
   /** `isExcused` says whether a host is damaged or no member at this moment. */
-  constructor(engine: Engine, definition: SystemDefinition, lookups: Lookups, isExcused: Crashes['isExcused']) {
+  constructor(
+    engine: Engine,
+    definition: SystemDefinition,
+    lookups: Lookups,
+    exits: Exits,
+    isExcused: Crashes['isExcused'],
+  ) {
+    this.exits = exits;
     this.logLines = definition.logLines;
     this.engine = engine;
     this.failOnCrash = definition.failOnCrash ?? 'unexpected';
@@ -122,7 +130,7 @@ export class Crashes implements CrashJudge {
     this.engine.report('INV-NO-EXCEPTION', `fatal-line: ${pattern.source}`, { on, line: error });
   }
 
-  exited(host: number, unit: Unit, exit: Exit, startedUs: Us): void {
+  exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args'] = {}): void {
     const { world } = this.engine;
     const livedUs = world.nowUs - startedUs;
     this.recoveryUs.set(unit, unit.lives > 1 && livedUs < RECOVERY_US_MAX ? livedUs : 0);
@@ -130,10 +138,12 @@ export class Crashes implements CrashJudge {
     const args = { on: world.machines[host]!.name, code: exit.code, error: exit.printed, exitedUs: world.nowUs };
     if (excuse !== '') this.count(excuse, exit.printed);
     else
-      this.unexplained.push({
-        site: `fatal-exit: ${unit.image.name}`,
-        args: { ...args, ...this.hintAt(host, exit, startedUs) },
+      this.exits.addUnexplained(`fatal-exit: ${unit.image.name}`, {
+        ...args,
+        ...this.hintAt(host, exit, startedUs),
+        ...origin,
       });
+    this.exits.note(host, exit.printed, origin);
   }
 
   /** Tells the user where a declaration would have excused an exit. */
@@ -156,13 +166,6 @@ export class Crashes implements CrashJudge {
   /** A time well past that at which its last recovery failed, or 0 if none has. */
   recoveryBoundUs(unit: Unit): Us {
     return Math.min(2 * (this.recoveryUs.get(unit) ?? 0), Math.floor(this.engine.subject.restUsMax / 2));
-  }
-
-  /** Exits are reported when the services are back, because a service that stays down is the graver finding. */
-  reportExits(): boolean {
-    for (const { site, args } of this.unexplained.splice(0))
-      if (this.engine.running) this.engine.report('INV-NO-EXCEPTION', site, args);
-    return this.engine.running;
   }
 
   private excuseOfExit(host: number, unit: Unit, exit: Exit, startedUs: Us): string {

@@ -11,6 +11,7 @@ import type { Definition, Fail, Outcome, World } from '../definition/definition.
 import { lastErrorIn } from '../explain/last-error.ts';
 import { noteAnomaly } from '../explain/notes.ts';
 import { sightingsOf } from '../faults/sightings.ts';
+import { Exits } from './exits.ts';
 import { Exposure } from './exposure.ts';
 
 /** Real time for an async `atEnd`. It is below the time after which a campaign takes a worker for hung. */
@@ -25,6 +26,7 @@ export class Evidence {
   readonly attempts: Attempt<unknown>[] = [];
   readonly nodes = new Map<string, NodeState>();
   readonly exposure = new Exposure();
+  readonly exits: Exits;
   isUndecided = false;
   /** Why the run cannot go on, and has no verdict. */
   mistake: UserError | null = null;
@@ -38,6 +40,7 @@ export class Evidence {
 
   constructor(engine: Engine) {
     this.engine = engine;
+    this.exits = new Exits(engine);
   }
 
   print(host: number, line: string, starts = 0): void {
@@ -58,7 +61,11 @@ export class Evidence {
     const printed = lastErrorIn(log.slice([...(this.firstLines[host]?.values() ?? [])].at(-2)));
     // Earlier versions looked at older starts too, and users have accepted failures by that.
     const formerPrinted = lastErrorIn(log);
-    return { ...(printed && { printed }), ...(formerPrinted && formerPrinted !== printed && { formerPrinted }) };
+    return {
+      ...this.exits.latestOf(host),
+      ...(printed && { printed }),
+      ...(formerPrinted && formerPrinted !== printed && { formerPrinted }),
+    };
   }
 
   invoke(host: number, input: unknown): (output: unknown) => void {

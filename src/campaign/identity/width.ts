@@ -1,0 +1,85 @@
+/** Says how much an entry covers. This decides no verdict: it serves `accept`, and the warnings of `lint` and the gate. */
+import { ACROSS_POWER_LOSS, ACROSS_RESTART, CLEAN_POWER_LOSS, WITHOUT_RESTART } from '../../plan/losses.ts';
+import { saysWhy } from '../../plan/messages.ts';
+import { listText } from '../../report/explain/words.ts';
+import type { FailureKey } from '../waivers.ts';
+import { LIKE_HELPER } from './origin.ts';
+
+/** Checks of ours that bugs of every kind fail. */
+const GENERAL_STALL =
+  /^(service-stays-down|client-does-not-end|no-progress|quorum-makes-no-progress|no-final-read|node-does-not-answer|nodes converge|not-healthy|\S+ exits with \d+)$/;
+const GENERAL_ANOMALY = /^(not linearizable|lost|replicas differ)$/;
+
+export interface Width {
+  /** Completes "it covers". */
+  readonly covers: string;
+  readonly remedy: string;
+}
+
+function hasOrigin({ stack, function: name, code, detail, message, lines }: FailureKey, isStall: boolean): boolean {
+  const functions = (stack ?? name)?.split(' < ') ?? [];
+  const said = [message, isStall ? undefined : detail, ...(lines ?? [])];
+  return (
+    code !== undefined || functions.some((each) => !LIKE_HELPER.test(each)) || said.some((each) => saysWhy(each ?? ''))
+  );
+}
+
+function ofCrash(key: FailureKey, site: string): Width | undefined {
+  const [, kind, place = ''] = /^(crash|fatal-exit|fatal-line)(?: at |: |$)(.*)/.exec(site) ?? [];
+  // A campaign's name for a crash may end in its line or function.
+  if (kind === undefined || (kind === 'crash' && place.includes(':')) || hasOrigin(key, false)) return undefined;
+  if (kind === 'fatal-line') return { covers: 'every line that this pattern matches', remedy: 'add its `message`' };
+  return {
+    covers: `every ${kind === 'crash' ? 'crash' : 'fatal exit'} of ${place || 'any program'} that looks like this one`,
+    remedy: 'build the program with -g, or let it print why it stops',
+  };
+}
+
+function ofStall(key: FailureKey, site: string): Width | undefined {
+  const printed = /^printing (.*)/.exec(key.circumstance ?? '')?.[1] ?? '';
+  if (!GENERAL_STALL.test(site) || saysWhy(printed) || hasOrigin(key, true)) return undefined;
+  return { covers: `every bug that ends in ${site}`, remedy: 'let the node print an error that says why it is stuck' };
+}
+
+function ofWorkload({ circumstance: given, needs = [] }: FailureKey, site: string): Width | undefined {
+  const [name = '', circumstance = given] = site.split(': ');
+  if (needs.some((need) => need !== CLEAN_POWER_LOSS) || /\bwatch\b/.test(name)) return undefined;
+  const isAcross = circumstance === ACROSS_POWER_LOSS || circumstance === ACROSS_RESTART;
+  if (circumstance !== undefined && !isAcross && !(circumstance === WITHOUT_RESTART && GENERAL_ANOMALY.test(name)))
+    return undefined;
+  return {
+    covers: `every bug that shows as "${name}"${circumstance === undefined ? '' : ` ${circumstance}`}`,
+    remedy: 'accept a bundle in which a crash point or a lost write causes it, if a search finds one',
+  };
+}
+
+/** Undefined unless the entry has nothing that tells its bug from others with the same symptom. */
+export function widthOf(key: FailureKey): Width | undefined {
+  const [property, site = ''] = key.signature.split(' @ ');
+  if (property === 'INV-NO-EXCEPTION') return ofCrash(key, site);
+  if (property === 'INV-RECOVERS') return ofStall(key, site);
+  return property === 'INV-WORKLOAD' ? ofWorkload(key, site) : undefined;
+}
+
+/** What a failure must have to be covered, a line for each key. */
+export function coverageLines(key: FailureKey): string[] {
+  const { scenario, signature, stack = key.function, code, message = key.detail, exit, lines = [], needs = [] } = key;
+  const conditions = [
+    stack && `is in ${stack}`,
+    code && `is at the line \`${code}\``,
+    exit !== undefined && `has the exit code ${exit}`,
+    message && `has the message "${message}"${message.includes('#') ? ', with any number or id for #' : ''}`,
+    ...lines.map((line) => `comes with the line "${line}"`),
+    key.circumstance && `comes ${key.circumstance}`,
+    ...needs.map((need) => `comes with ${need}`),
+  ].filter((each) => typeof each === 'string');
+  const isSymptom = signature.startsWith('INV-WORKLOAD @ ') && key.files === undefined;
+  return [
+    `The entry covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
+    ...conditions.map((each) => `  ${each}`),
+    ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${listText(key.files)}.`]),
+    ...(isSymptom
+      ? ['The entry does not name a cause, so it also covers another bug that shows in the same way.']
+      : []),
+  ];
+}

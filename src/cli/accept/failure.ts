@@ -1,0 +1,65 @@
+/** Which failure a bundle stands for. */
+import type { Accepted } from '../../campaign/accepted.ts';
+import { readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
+import {
+  FAILURE_KEY,
+  type FailureKey,
+  failuresOf,
+  type KeyedFailure,
+  type Matched,
+  matchedOf,
+  waives,
+} from '../../campaign/waivers.ts';
+import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
+import { withNeededFiles } from '../../report/explain/needed-files.ts';
+
+interface Chosen {
+  readonly failure: Matched;
+  /** How many further failures of the run are not accepted. */
+  readonly others: number;
+}
+
+/** For these, a replay may show more than a bundle says. */
+const REPLAYED = /^INV-(WORKLOAD|NO-EXCEPTION|RECOVERS) /;
+
+/**
+ * `explore` names the failure in its bundles, because the system of a test cannot be loaded by a command. Where a run has
+ * several failures and its bundle names none, the first that is not accepted yet is meant.
+ */
+export async function failureIn(
+  path: string,
+  accepted: Accepted,
+  runPlan: () => Promise<RunPlanFunction>,
+): Promise<Chosen> {
+  const { data: named } = FAILURE_KEY.safeParse(readIntact(path).content['failure']);
+  if (named === undefined) return replayed(path, accepted, await runPlan());
+  const isReplayed = REPLAYED.test(named.signature) && named.files === undefined;
+  const again = isReplayed ? await replayed(path, accepted, await runPlan(), named).catch(ignoreUserError) : undefined;
+  return again ?? { failure: matchedOf(named), others: 0 };
+}
+
+async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, named?: FailureKey): Promise<Chosen> {
+  const { plan, expected } = readBundle(path);
+  if (expected.verdict !== 'failed')
+    throw new UserError(`${path}: nothing failed in this run`, 'name the bundle of a failure');
+  const { result } = await run(plan, { recording: false });
+  const system = systemOf(plan.system);
+  const isSame = result.verdict === 'failed' && result.property === expected.property;
+  const failures = isSame ? failuresOf(system, result) : [];
+  const open = failures.filter((each) => accepted.waiverOf(each) === undefined);
+  const isNamed = (each: KeyedFailure): boolean => waives({ ...named!, needs: [] }, each);
+  const meant =
+    named === undefined
+      ? (open[0] ?? failures[0])
+      : (failures.find((each) => waives(named, each)) ?? failures.find(isNamed));
+  if (meant === undefined)
+    throw new UserError(
+      `${path}: the run no longer fails with ${expected.property}`,
+      'search again, and accept the bundle of a failure that the present code has',
+    );
+  const finding = await withNeededFiles(result.plan, meant.finding, run);
+  const [failure = meant] = finding === meant.finding ? [] : failuresOf(system, { ...result, findings: [finding] });
+  return { failure, others: open.filter((each) => !waives(failure.key, each)).length };
+}

@@ -1,0 +1,94 @@
+/** Tests a new entry against the other failures that a search has stored beside its bundle. */
+import { existsSync, globSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { failuresOfRow } from '../../campaign/accepted-runs.ts';
+import { readIntact } from '../../campaign/bundles/bundle.ts';
+import { FAILURE_KEY, type FailureKey, keyText, type Matched, matchedOf, waives } from '../../campaign/waivers.ts';
+import { findSystem } from '../../engine/systems/known.ts';
+import { isUserError } from '../../plan/user-error.ts';
+import { countText } from '../../report/explain/words.ts';
+
+const CHUNK = 1_024;
+const SHOWN_MAX = 5;
+
+export interface Comparison {
+  /** Where the other failures come from; '' if there are none. */
+  readonly source: string;
+  readonly failures: number;
+  readonly covered: number;
+  /** The failures that the entry covers, although something tells them from its own. */
+  readonly alsoCovered: readonly string[];
+  readonly notCovered: readonly string[];
+}
+
+async function ofCampaign(db: string, scenario: string): Promise<{ name: string; failures: Matched[] } | undefined> {
+  const { CampaignStore, FIRST_INDEX } = await import('../../campaign/store/campaign-store.ts');
+  const store = CampaignStore.read(db);
+  try {
+    const record = store
+      .campaigns()
+      .findLast(({ id, spec }) => spec.scenarios.includes(scenario) && store.totals(id).failed > 0);
+    if (record === undefined || findSystem(record.spec.system) === undefined) return undefined;
+    const last = [...store.storedIndexes(record.id)].reduce((most, index) => Math.max(most, index), 0);
+    const failures: Matched[] = [];
+    for (let from = FIRST_INDEX; from <= last; from += CHUNK)
+      failures.push(...store.runs(record.id, from, from + CHUNK - 1).flatMap(failuresOfRow));
+    return { name: `campaign ${record.id} of ${db}`, failures };
+  } finally {
+    store.close();
+  }
+}
+
+/** `explore` keeps no database, but names the failure in each of its bundles. */
+function ofBundles(bundle: string): Matched[] {
+  const others = globSync('*.json', { cwd: dirname(bundle) }).map((name) => join(dirname(bundle), name));
+  return others.sort().flatMap((path) => {
+    try {
+      const { data } = FAILURE_KEY.safeParse(readIntact(path).content['failure']);
+      return data === undefined || resolve(path) === resolve(bundle) ? [] : [matchedOf(data)];
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      return [];
+    }
+  });
+}
+
+/** `db` is the database that the user has named. The default is the one beside the folder of the bundle. */
+export async function compare(
+  key: FailureKey,
+  own: Matched,
+  bundle: string,
+  db: string | undefined,
+): Promise<Comparison> {
+  const path = db ?? [join(dirname(bundle), '..', 'campaigns.db'), 'reports/campaigns.db'].find(existsSync);
+  const campaign = path === undefined ? undefined : await ofCampaign(path, key.scenario);
+  const bundled = ofBundles(bundle);
+  const all = [...(campaign?.failures ?? []), ...bundled].filter((each) => each.key.scenario === key.scenario);
+  const covered = all.filter((each) => waives(key, each));
+  // Lines move between builds, so they tell failures apart only in a campaign that has this one's line too.
+  const hasOwnLine = campaign?.failures.some(({ exact }) => exact === own.exact) === true;
+  const nameOf = (each: Matched): string =>
+    keyText(hasOwnLine && !bundled.includes(each) ? { ...each.key, signature: each.exact } : each.key);
+  const isOwn = (each: Matched): boolean => [nameOf(own), keyText(own.key)].includes(nameOf(each));
+  const sources = [campaign?.name, bundled.length > 0 && `the other bundles in ${dirname(bundle)}`];
+  return {
+    source: all.length === 0 ? '' : sources.filter(Boolean).join(' and '),
+    failures: all.length,
+    covered: covered.length,
+    alsoCovered: [...new Set(covered.filter((each) => !isOwn(each)).map(nameOf))],
+    notCovered: [...new Set(all.filter((each) => !covered.includes(each)).map(({ key }) => keyText(key)))],
+  };
+}
+
+export function comparisonLines({ source, failures, covered, alsoCovered, notCovered }: Comparison): string[] {
+  if (source === '') return ['There is no other failure of a search to test it against.'];
+  const some = (head: string, names: readonly string[]): string[] => [
+    ...names.slice(0, SHOWN_MAX).map((name) => `  ${head}: ${name}`),
+    ...(names.length > SHOWN_MAX ? [`  ${head}: ${names.length - SHOWN_MAX} more`] : []),
+  ];
+  return [
+    `It covers ${covered} of ${countText(failures, 'failure')} in ${source}.`,
+    ...some('also covered', alsoCovered),
+    ...some('not covered in every run', notCovered),
+  ];
+}

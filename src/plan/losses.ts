@@ -1,0 +1,36 @@
+/** What a finding of a workload says about the files that power losses have changed, and plans that spare some of them. */
+import type { RunPlan } from './plan.ts';
+import type { Finding } from './result.ts';
+
+/** What lies between two operations that contradict each other. Stored entries have these words, so they must not change. */
+export const ACROSS_POWER_LOSS = 'across a power loss';
+export const ACROSS_RESTART = 'across a restart';
+export const WITHOUT_RESTART = 'without a restart';
+export const CLEAN_POWER_LOSS = 'a power loss that undoes nothing';
+
+/** The possible causes of lost data, each as the `needs` of an accepted failure. */
+export interface Causes {
+  /** By the kind of file, such as `wal/*.log`. */
+  readonly files: Readonly<Record<string, readonly string[]>>;
+  /** The crash points that were hit. */
+  readonly hits: readonly string[];
+}
+
+export function causesOf({ property, args }: Finding): Causes | undefined {
+  return property === 'INV-WORKLOAD' && args['causes'] !== undefined ? JSON.parse(`${args['causes']}`) : undefined;
+}
+
+/** The kinds of files whose loss the failure needs, which may be none. Undefined if no run has tested that. */
+export function neededFilesOf({ property, args }: Finding): string[] | undefined {
+  return property === 'INV-WORKLOAD' && args['files'] !== undefined ? listIn(args['files']) : undefined;
+}
+
+/** Settings of a plan. Power losses leave these kinds of files whole, or keep as much of their data as the file system can. */
+export const SPARES = 'spares';
+export const SPARES_DATA = 'sparesData';
+
+export const listIn = (lines: string | number | undefined): string[] => (lines ? `${lines}`.split('\n') : []);
+
+export function sparing(plan: RunPlan, files: readonly string[], setting: string): RunPlan {
+  return { ...plan, settings: { ...plan.settings, [setting]: files.join('\n') } };
+}

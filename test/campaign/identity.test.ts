@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest';
+import { widthOf } from '../../src/campaign/identity/width.ts';
+import { type FailureKey, failuresOf, waives } from '../../src/campaign/waivers.ts';
+import type { System } from '../../src/engine/system.ts';
+import type { RunPlan } from '../../src/plan/plan.ts';
+import type { Finding } from '../../src/plan/result.ts';
+import { firedrill } from '../support/firedrill.ts';
+import { userProject } from '../support/user-project.ts';
+
+const system = { id: 'app', hosts: () => [] } as unknown as System;
+const plan = { scenario: 'app-swarm' } as RunPlan;
+
+function failureOf(property: string, site: string, args: Finding['args']) {
+  return failuresOf(system, { plan, property, findings: [{ property, site, atUs: 0, args }] })[0]!;
+}
+
+const STYLES: Record<string, (second: number, message: string) => string> = {
+  plain: (_, message) => message,
+  timestamped: (second, message) => `2026-02-06T10:00:${second}.000Z [FATAL] store: ${message}`,
+  logfmt: (second, message) =>
+    `time="2026-02-06T10:00:${second}Z" level=fatal caller=a/b/c.go:1 part=store msg="${message}"`,
+  JSON: (second, message) => JSON.stringify({ level: 'fatal', ts: second, text: message }),
+  klog: (second, message) => `F0206 10:00:${second}.123456 ${second} store.go:${second}] "${message}"`,
+  log4j: (second, message) => `2026-02-06 10:00:${second},000 FATAL [pool-${second}] [o.a.Store] - ${message}`,
+};
+
+describe.each(Object.entries(STYLES))('with %s lines', (_, style) => {
+  it.each([
+    ['an exit', 'INV-NO-EXCEPTION', 'fatal-exit: db', 'error'],
+    ['a fatal line', 'INV-NO-EXCEPTION', 'fatal-line: .', 'line'],
+    ['a service that stays down', 'INV-RECOVERS', 'service-stays-down', 'lastWords'],
+  ])('%s is known by its message, and not by its numbers', (_, property, site, name) => {
+    const failure = (second: number, message: string) => failureOf(property, site, { [name]: style(second, message) });
+    const { key } = failure(10, 'cannot register metric 7');
+    const others = [failure(42, 'cannot register metric 815'), failure(10, 'entry 7 is missing')];
+    expect([widthOf(key), ...others.map((each) => waives(key, each))]).toEqual([undefined, true, false]);
+  });
+});
+
+it('a stored entry keeps its meaning, and is called wide', () => {
+  const stored = { scenario: 'app-swarm', signature: 'INV-NO-EXCEPTION @ fatal-exit: db', detail: '#:#:#' };
+  const error = STYLES['timestamped']!(10, 'anything');
+  expect(waives(stored, failureOf('INV-NO-EXCEPTION', 'fatal-exit: db', { error }))).toBe(true);
+  expect(widthOf(stored)?.covers).toContain('every fatal exit of db');
+});
+
+it.each<[string, Partial<FailureKey>, boolean]>([
+  ['INV-NO-EXCEPTION @ crash at db', { message: 'SIGABRT' }, true],
+  ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line' }, true],
+  ['INV-NO-EXCEPTION @ crash at db', { function: 'log_line', stack: 'log_line < compact' }, false],
+  ['INV-RECOVERS @ no-progress', { circumstance: 'without a printed error' }, true],
+  ['INV-RECOVERS @ no-progress', { circumstance: 'printing ERROR no snapshot' }, false],
+  ['INV-WORKLOAD @ lost', { circumstance: 'across a restart' }, true],
+  ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to wal'], files: ['wal'] }, false],
+  ['INV-AT-END @ charged twice', {}, false],
+])('%s with %j is wide: %s', (signature, more, isWide) => {
+  expect(widthOf({ scenario: 'app-swarm', signature, ...more }) !== undefined).toBe(isWide);
+});
+
+it('lint warns about a wide entry, and fails nothing', async () => {
+  const text = 'version: 1\nwaivers:\n  - {scenario: a, signature: "INV-WORKLOAD @ lost", reason: known}\n';
+  const { code, out } = await firedrill('lint', `${userProject({ 'a.yaml': text })}/a.yaml`, '--no-config');
+  expect([code, out]).toEqual([
+    0,
+    expect.stringMatching(/a\.yaml:3:.*warning: the entry is not specific.*\(accepted\)/s),
+  ]);
+});

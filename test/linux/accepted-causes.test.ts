@@ -1,0 +1,59 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { runSeed, systemOf } from '../../src/explore/seeds.ts';
+import { defineSystem } from '../../src/library/node.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { userProject } from '../support/user-project.ts';
+import { compiled } from './kit.ts';
+
+const root = compiled({
+  stops: ['-g', 'stops.c'],
+  stripped: ['-s', 'stops.c'],
+  adapter: ['kv-adapter.c'],
+  diary: ['-DSKIPS=8', '-DDIARY', 'kv.c'],
+});
+
+const SHORT = { faults: [], durationMs: 300, requireWork: false } as const;
+
+async function failuresWith(...command: string[]) {
+  const db = { command, tools: ['./stops', 'sleep'] };
+  const system = await systemOf(defineSystem({ root, services: { db }, ...SHORT }));
+  return failuresOf(system, (await runSeed(system, 1, false)).result);
+}
+
+it.each([
+  ['abort', 'count ', 'replay '],
+  ['segfault', 'count ', 'replay '],
+  ['abort', 'count counter', 'count checksum'],
+  ['exit', 'count counter', 'count checksum'],
+])('a shared helper that ends in %s does not make "%s" cover "%s"', async (way, ...bugs) => {
+  const failureOf = async ([caller, message]: string[]) => (await failuresWith('./stops', caller!, way, message!))[0]!;
+  const [known, other] = [await failureOf(bugs[0].split(' ')), await failureOf(bugs[1].split(' '))];
+  expect([waives(known.key, known), waives(known.key, other)]).toEqual([true, false]);
+});
+
+it('a crash does not spare the exits before it', async () => {
+  const script = `for why in one two; do [ -e $why ] || { : > $why; echo "FATAL reason $why"; exit 1; }; done; kill -SEGV $$`;
+  const messages = (await failuresWith('bash', '-c', script)).map(({ key }) => key.message);
+  expect(messages).toEqual(['SIGSEGV', 'FATAL reason one', 'FATAL reason two']);
+});
+
+it('accept refuses an entry that nothing distinguishes, and the gate warns if the user insists', () => {
+  const definition = { services: { db: { command: ['./stripped', 'count', 'abort', ''] } }, ...SHORT };
+  const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
+  const cwd = userProject({ 'firedrill.config.js': config });
+  cpSync(join(root, 'stripped'), join(cwd, 'stripped'));
+  writeFileSync(join(cwd, 'gate.yaml'), 'version: 1\nname: x\ndrawn: { seeds: 1 }\n');
+  const bundle = /firedrill replay (\S+)/.exec(firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').out)![1]!;
+  expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x')).toMatchObject({
+    code: 64,
+    out: expect.stringMatching(/The entry covers every failure .*It covers \d+ of \d+ failures? in campaign 1/s),
+    err: expect.stringContaining('not specific'),
+  });
+  expect(() => readFileSync(join(cwd, 'firedrill.accepted.yaml'))).toThrow('ENOENT');
+  expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x', '--force').code).toBe(0);
+  const gate = firedrillIn(cwd, 'gate', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
+  expect(gate.out).toMatch(/warning: the entry .* is not specific/s);
+});
