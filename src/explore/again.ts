@@ -50,7 +50,8 @@ export class SavedFailure {
     if (this.path === null) return;
     // A smaller run says better what the failure needs.
     const same = failuresOf(this.system, result).find(({ key }) => keyText(key) === keyText(this.key));
-    const isNarrower = same?.key.needs?.every((need) => this.key.needs?.includes(need));
+    const isNarrower =
+      same?.key.files !== undefined || same?.key.needs?.every((need) => this.key.needs?.includes(need));
     try {
       writeBundle(this.path, this.system, result, {
         failure: isNarrower ? same!.key : this.key,

@@ -12,6 +12,7 @@ import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
 import { explain, failedRun } from '../report/explain/explain.ts';
+import { withNeededFiles } from '../report/explain/needed-files.ts';
 import { checkKinds, type Run, runUntil } from '../report/explain/needed-kinds.ts';
 import { notesOnExt4 } from '../report/explain/on-ext4.ts';
 import { countText } from '../report/explain/words.ts';
@@ -104,11 +105,13 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     ? await checkKinds(system, failedRun(system, recorded, finding), run, shrunk.ended === 'done')
     : undefined;
   const shown = check?.smaller ?? { recorded, finding };
-  const explanation = explain(system, shown.recorded, shown.finding, undefined, check);
+  const smallest = shown.recorded.result;
+  const tested = (await withNeededFiles(smallest.plan, shown.finding, run).catch(ignoreUserError)) ?? shown.finding;
+  const explanation = explain(system, shown.recorded, tested, undefined, check);
   const notes = await notesOnExt4(shown.recorded, shown.finding, run);
   const account = accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] });
-  saved.write(shown.recorded.result, account, runs.recordingOf(shown.recorded.result, account));
-  const [before, after] = [result.plan.faults.length, shown.recorded.result.plan.faults.length];
+  saved.write({ ...smallest, findings: [tested, ...smallest.findings] }, account, runs.recordingOf(smallest, account));
+  const [before, after] = [result.plan.faults.length, smallest.plan.faults.length];
   const lines = [
     plan.trial === undefined ? `${who} fails: ${headline(shown.finding)}` : finding.site,
     ...explanationLines(explanation),

@@ -1,6 +1,7 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
 
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
+import { ACROSS_POWER_LOSS, ACROSS_RESTART, WITHOUT_RESTART } from '../plan/losses.ts';
 import type { Finding } from '../plan/result.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
@@ -9,8 +10,6 @@ import { USUAL_FAULTS } from '../system/definition/definition.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import { Conditions } from './conditions.ts';
 
-const ACROSS_POWER_LOSS = 'across a power loss';
-const WITHOUT_RESTART = 'without a restart';
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
 
@@ -105,6 +104,6 @@ export class Circumstances {
     if (action !== undefined) return { circumstance: `across a restart ${when} ${action}`, ...conditions };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
     const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };
-    return { circumstance: 'across a restart', ...former, ...conditions };
+    return { circumstance: ACROSS_RESTART, ...former, ...conditions };
   }
 }

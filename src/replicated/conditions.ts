@@ -1,7 +1,8 @@
 /** What restarts did to the nodes' files, in words that stay the same in another build. Accepted failures are known by these. */
 import type { Engine } from '../engine/engine.ts';
 import { isAtSite, pointsOf } from '../plan/crash-points.ts';
-import { readSiteWords } from '../plan/site-words.ts';
+import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
+import type { Undone } from '../sim/disk/undone.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import { kindOfFile } from '../system/faults/crash-points/sites.ts';
@@ -10,11 +11,22 @@ import { type UnsyncedWrite, UnsyncedWrites } from '../system/faults/crash-point
 /** The outer callers of a site change with edits that have nothing to do with it. */
 const CALLERS_KEPT = 3;
 
+/** Users have stored these words in their entries, so they must not follow a rewording of the explanations. */
+const STORED_WORDS: Readonly<Record<Undone['change'], string>> = {
+  write: 'the loss of a write to',
+  creation: 'the loss of the creation of',
+  removal: 'the loss of the removal of',
+  rename: 'the loss of the rename of',
+  truncation: 'the loss of the truncation of',
+  growth: 'the loss of the new size of',
+  reservation: 'the loss of a reservation of',
+  hole: 'the loss of a hole of',
+};
+
 interface Loss {
   readonly atUs: Us;
   readonly host: number;
-  /** In the words of the disk, such as `a part of a write to /app/log`. */
-  readonly text: string;
+  readonly undone: Undone;
   readonly writes: readonly UnsyncedWrite[];
 }
 
@@ -23,6 +35,18 @@ interface Operation {
   readonly callUs: Us;
   readonly returnUs: Us | null;
 }
+
+interface Condition {
+  /** Empty for a condition that is no loss. */
+  readonly file: string;
+  readonly text: string;
+  /** The same with fewer callers. */
+  readonly need: string;
+}
+
+const plain = (text: string, file = ''): Condition => ({ file, text, need: text });
+const distinct = (texts: readonly string[]): string[] => [...new Set(texts)].sort();
+const needsOf = (conditions: readonly Condition[]): string[] => distinct(conditions.map(({ need }) => need));
 
 export class Conditions {
   private readonly engine: Engine;
@@ -36,7 +60,7 @@ export class Conditions {
     this.engine = engine;
     this.unsynced = new UnsyncedWrites(world);
     this.hostNames = new Set(nodes.length > 1 ? nodes.map(({ name }) => name) : []);
-    for (const { disk, id } of nodes) disk.watchLosses((text) => this.noteLoss(id, text));
+    for (const { disk, id } of nodes) disk.watchLosses((undone) => this.noteLoss(id, undone));
     nemesis.fireListeners.push((fault) => {
       if (!isAtSite(fault)) return;
       const isCrash = nemesis.kindOf(fault).stops !== undefined;
@@ -45,47 +69,64 @@ export class Conditions {
   }
 
   /**
-   * `conditions` has all that happened from an operation on, one in each line. `needs` has those by which its loss is known.
-   * A missing sync shows in a crash at any site, so crashes count there only if no data was lost.
+   * `conditions` has all that happened from an operation on, one in each line. `needs` has those that most likely lost it,
+   * until further runs have tested the `causes`. A missing sync shows in a crash at any site, so crashes count there only
+   * if no data was lost.
    */
-  between(lost: Operation, untilUs: Us, powerLossesUs: readonly Us[]): { conditions?: string; needs?: string } {
+  between(lost: Operation, untilUs: Us, powerLossesUs: readonly Us[]): Record<string, string> {
     const isWithin = ({ atUs }: { readonly atUs: Us }): boolean => atUs >= lost.callUs && atUs <= untilUs;
     const losses = this.losses.filter(isWithin);
     const writers = losses.flatMap((loss) => this.writersOf(loss, lost));
-    const { sites } = pointsOf({ reached: this.engine.world.marks });
-    const hits = this.hits
-      .filter(isWithin)
-      .map(({ site, isCrash }) => `${isCrash ? 'a crash' : 'an error'} at the ${sites.get(site) ?? site}`);
+    const changes = losses.map(({ undone }) => this.conditionOf(undone));
+    const hits = this.hitsAmong(this.hits.filter(isWithin));
     const hasClean = writers.length === 0 && powerLossesUs.some((atUs) => !losses.some((loss) => loss.atUs === atUs));
-    const files = losses.map(({ text }) => this.lossText(text));
-    const groups = [writers, files, hits, hasClean ? ['a power loss that undoes nothing'] : []];
-    const needs = groups.find((group) => group.length > 0)?.map((text) => text.split(' < ', CALLERS_KEPT).join(' < '));
-    return needs === undefined ? {} : { conditions: linesOf(groups.flat()), needs: linesOf(needs) };
+    const groups = [writers, changes, hits, hasClean ? [plain(CLEAN_POWER_LOSS)] : []];
+    const needs = groups.find((group) => group.length > 0);
+    if (needs === undefined) return {};
+    const byFile = [...Map.groupBy(changes, ({ file }) => file)].map(([file, own]) => {
+      const ownWriters = writers.filter((each) => each.file === file);
+      return [file, needsOf(ownWriters.length > 0 ? ownWriters : own)];
+    });
+    const causes: Causes = { files: Object.fromEntries(byFile), hits: needsOf(hits) };
+    return {
+      conditions: distinct(groups.flat().map(({ text }) => text)).join('\n'),
+      needs: needsOf(needs).join('\n'),
+      ...(changes.length > 0 && { causes: JSON.stringify(causes) }),
+    };
+  }
+
+  private hitsAmong(hits: Conditions['hits']): Condition[] {
+    const { sites } = pointsOf({ reached: this.engine.world.marks });
+    return hits.map(({ site, isCrash }) => {
+      const text = `${isCrash ? 'a crash' : 'an error'} at the ${sites.get(site) ?? site}`;
+      return { file: '', text, need: text.split(' < ', CALLERS_KEPT).join(' < ') };
+    });
   }
 
   /** The unsynced writes that were made during the operation. A read makes none, and then all earlier ones count. */
-  private writersOf({ text, writes }: Loss, { callUs, returnUs }: Operation): string[] {
+  private writersOf({ undone, writes }: Loss, { callUs, returnUs }: Operation): Condition[] {
     const earlier = writes.filter(({ atUs }) => atUs <= (returnUs ?? Infinity));
     const during = earlier.filter(({ atUs }) => atUs >= callUs);
     const sites = new Set((during.length > 0 ? during : earlier).map(({ site }) => site));
-    const stacks = [...sites].map(({ words }) => readSiteWords(words).functions.join(' < '));
-    return stacks.filter((stack) => stack !== '').map((stack) => `${this.lossText(text)} in ${stack}`);
+    const { file, text } = this.conditionOf(undone);
+    const inside = (functions: readonly string[]): string => `${text} in ${functions.join(' < ')}`;
+    return [...sites]
+      .filter(({ functions }) => functions.length > 0)
+      .map(({ functions }) => ({ file, text: inside(functions), need: inside(functions.slice(0, CALLERS_KEPT)) }));
   }
 
-  private noteLoss(host: number, text: string): void {
-    const { world } = this.engine;
+  private noteLoss(host: number, undone: Undone): void {
+    const { nowUs } = this.engine.world;
+    const { change, path } = undone;
     const last = this.losses.at(-1);
-    if (last?.atUs === world.nowUs && last.host === host && last.text === text) return;
-    const path = /a write to (.+)/.exec(text)?.[1];
-    const writes = path === undefined ? [] : this.unsynced.take(host, path);
-    this.losses.push({ atUs: world.nowUs, host, text, writes });
+    const isAgain = last?.atUs === nowUs && last.host === host && last.undone.path === path;
+    if (isAgain && change === 'write' && last.undone.change === change) return;
+    this.losses.push({ atUs: nowUs, host, undone, writes: change === 'write' ? this.unsynced.take(host, path) : [] });
   }
 
   /** How much of a write is lost differs between the runs of one bug. */
-  private lossText(text: string): string {
-    const whole = text.replace(/^(a part|the end) of /, '');
-    return `the loss of ${whole.replace(/(?<= )\/\S*/g, (path) => kindOfFile(path, this.hostNames))}`;
+  private conditionOf({ change, path, to }: Undone): Condition {
+    const kinds = [path, ...(to === undefined ? [] : [to])].map((each) => kindOfFile(each, this.hostNames));
+    return plain(`${STORED_WORDS[change]} ${kinds.join(' to ')}`, kinds.at(-1));
   }
 }
-
-const linesOf = (texts: readonly string[]): string => [...new Set(texts)].sort().join('\n');

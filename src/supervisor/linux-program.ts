@@ -74,6 +74,7 @@ export class LinuxProgram implements Running {
       onDiskError: (errno) => this.watch.onDiskError(errno),
       onChildKilled: (signal) => this.watch.onChildKilled(signal),
       onCrashSignal: () => this.watch.keepStack(),
+      onErrorExit: () => this.watch.keepExitStack(),
       onAssertion: (line) => takeAssertion(this.host, this.name, line),
       onEnd: (ending) => this.end(ending),
     });

@@ -51,6 +51,7 @@ it.each<[string, Partial<FailureKey>, boolean]>([
   ['INV-RECOVERS @ no-progress', { circumstance: 'without a printed error' }, true],
   ['INV-RECOVERS @ no-progress', { circumstance: 'printing ERROR no snapshot' }, false],
   ['INV-WORKLOAD @ lost', { circumstance: 'across a restart' }, true],
+  ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to LOG'] }, true],
   ['INV-WORKLOAD @ lost', { needs: ['the loss of a write to wal'], files: ['wal'] }, false],
   ['INV-AT-END @ charged twice', {}, false],
 ])('%s with %j is wide: %s', (signature, more, isWide) => {

@@ -1,12 +1,17 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { sparedPlan } from '../../src/campaign/spared-runs.ts';
 import { failuresOf, waives } from '../../src/campaign/waivers.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
+import { explain } from '../../src/report/explain/explain.ts';
+import { withNeededFiles } from '../../src/report/explain/needed-files.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 import { compiled } from './kit.ts';
+import { kvStore } from './kv-store.ts';
 
 const root = compiled({
   stops: ['-g', 'stops.c'],
@@ -26,6 +31,7 @@ async function failuresWith(...command: string[]) {
 it.each([
   ['abort', 'count ', 'replay '],
   ['segfault', 'count ', 'replay '],
+  ['exit', 'count ', 'replay '],
   ['abort', 'count counter', 'count checksum'],
   ['exit', 'count counter', 'count checksum'],
 ])('a shared helper that ends in %s does not make "%s" cover "%s"', async (way, ...bugs) => {
@@ -38,6 +44,29 @@ it('a crash does not spare the exits before it', async () => {
   const script = `for why in one two; do [ -e $why ] || { : > $why; echo "FATAL reason $why"; exit 1; }; done; kill -SEGV $$`;
   const messages = (await failuresWith('bash', '-c', script)).map(({ key }) => key.message);
   expect(messages).toEqual(['SIGSEGV', 'FATAL reason one', 'FATAL reason two']);
+});
+
+it('a lost write is tied to the file that a run must be spared, and the headline names it', async () => {
+  const system = await systemOf(defineSystem(kvStore(root, 'diary')));
+  const drawn = system.draw(1);
+  const plan = { ...drawn, faults: [], settings: { ...drawn.settings, unsynced: 'lost' } };
+  const recorded = await runOn(system, plan, { recording: true });
+  const [guessed] = recorded.result.findings;
+  expect(guessed!.args['needs']).toContain('to LOG');
+  const finding = await withNeededFiles(plan, guessed!, (each, how) => runOn(system, each, how));
+  const { key } = failuresOf(system, { ...recorded.result, findings: [finding] })[0]!;
+  expect([key.files, key.needs]).toEqual([['*.log'], ['the loss of a write to *.log in append < main']]);
+  expect(explain(system, recorded, finding).headline).toContain('a write to 1.log');
+  // An entry for another file leaves the failure to the run that spares it.
+  const verdictWith = async (files: string[]) => {
+    const spared = sparedPlan(
+      [{ ...key, files, reason: '' }],
+      { isAccepted: true, property: 'INV-WORKLOAD' },
+      () => plan,
+    );
+    return (await runOn(system, spared!, { recording: false })).result.verdict;
+  };
+  expect([await verdictWith(['*.log']), await verdictWith(['LOG'])]).toEqual(['passed', 'failed']);
 });
 
 it('accept refuses an entry that nothing distinguishes, and the gate warns if the user insists', () => {

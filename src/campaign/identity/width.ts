@@ -41,8 +41,13 @@ function ofStall(key: FailureKey, site: string): Width | undefined {
   return { covers: `every bug that ends in ${site}`, remedy: 'let the node print an error that says why it is stuck' };
 }
 
-function ofWorkload({ circumstance: given, needs = [] }: FailureKey, site: string): Width | undefined {
+function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site: string): Width | undefined {
   const [name = '', circumstance = given] = site.split(': ');
+  if (files === undefined && needs.some((need) => need.startsWith('the loss of ')))
+    return {
+      covers: 'every run that loses these writes, and no run has shown that the failure needs them',
+      remedy: 'remove the entry, and accept a bundle of the failure again',
+    };
   if (needs.some((need) => need !== CLEAN_POWER_LOSS) || /\bwatch\b/.test(name)) return undefined;
   const isAcross = circumstance === ACROSS_POWER_LOSS || circumstance === ACROSS_RESTART;
   if (circumstance !== undefined && !isAcross && !(circumstance === WITHOUT_RESTART && GENERAL_ANOMALY.test(name)))

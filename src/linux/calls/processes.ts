@@ -143,6 +143,7 @@ function setsid({ process }: Caller): number {
 
 function exit_group(caller: Caller, code: number): ReturnType<typeof exit> {
   reportExitInHandler(caller.thread);
+  if (code !== 0) caller.process.job.launch.onErrorExit?.();
   return exit(caller, code, true);
 }
 

@@ -2,6 +2,7 @@ import type { WorldCore } from '../core.ts';
 import type { FaultClass } from '../ledger.ts';
 import type { DiskOptions } from './options.ts';
 import { SectorPool } from './sector-pool.ts';
+import type { Undone } from './undone.ts';
 
 /** Unit in which a sector tears (R3): what old drives wrote atomically. */
 export const TEAR_UNIT_BYTES = 512;
@@ -15,8 +16,8 @@ export class DiskContext {
   readonly pool: SectorPool;
   /** Called when an injected fault really hit something; may be called several times for one label. */
   onFault: ((label: string) => void) | null;
-  /** Hears in words what a power loss takes, for explanations. */
-  onLoss: ((what: string) => void) | null = null;
+  /** Hears what a power loss takes. */
+  onLoss: ((what: Undone) => void) | null = null;
   /**
    * The atlas (R1) is asked before a fault of class B or C hits; false keeps the disk healthy. `sector` is -1 where the
    * whole file or request is meant.

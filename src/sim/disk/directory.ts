@@ -2,6 +2,7 @@ import type { DiskContext } from './context.ts';
 import { clearDamage } from './device.ts';
 import { DiskFile } from './file.ts';
 import type { Sector, SyncScope } from './sector.ts';
+import type { Undone } from './undone.ts';
 
 /** The names and sizes of a disk's files. The models have a {@link Directory}, and hosts with programs a `Journal`. */
 export interface Metadata {
@@ -198,7 +199,7 @@ export class Directory implements Metadata {
     for (let index = 0; index < survivors; index++) this.commit(operations[index]!);
     for (let index = operations.length - 1; index >= survivors; index--) {
       const operation = operations[index]!;
-      this.context.onLoss?.(operationText(operation));
+      this.context.onLoss?.(undoneBy(operation));
       if (operation.cut !== null) operation.file.restoreSectors(operation.cutFrom, operation.cut);
     }
     this.cached.clear();
@@ -247,8 +248,8 @@ function touches(operation: PendingOperation, name: string): boolean {
   return operation.name === name || operation.to === name;
 }
 
-function operationText({ kind, name, to, cut }: PendingOperation): string {
-  if (kind === 'rename') return `the rename of ${name} to ${to}`;
-  if (kind === 'resize') return cut === null ? `a write to ${name}` : `the truncation of ${name}`;
-  return `the ${kind === 'create' ? 'creation' : 'removal'} of ${name}`;
+function undoneBy({ kind, name: path, to, cut }: PendingOperation): Undone {
+  if (kind === 'rename') return { change: 'rename', path, to };
+  if (kind === 'resize') return { change: cut === null ? 'write' : 'truncation', path };
+  return { change: kind === 'create' ? 'creation' : 'removal', path };
 }

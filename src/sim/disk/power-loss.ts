@@ -119,7 +119,8 @@ function decide(
     fate = decisions.sector(core.nowUs, 'power-loss', label, host, file.name, sector.index, version, fate);
     fate = possibleFate?.(sector, fate, version) ?? fate;
   }
-  if (fate !== 'written') context.onLoss?.(`${fate === 'torn' ? 'a part of ' : ''}a write to ${file.name}`);
+  if (fate !== 'written')
+    context.onLoss?.({ change: 'write', path: file.name, ...(fate === 'torn' && { lacks: 'part' }) });
   if (fate === 'written') commitBytes(context, file, sector, buffer, low, high, exact);
   else if (fate === 'torn' && lostLow < lostHigh) {
     const durable = openDurable(context, file, sector);

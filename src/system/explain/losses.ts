@@ -1,13 +1,16 @@
 /** What power losses have undone. Most of it is harmless, so the files that a program then looked for come first. */
+
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { HOME } from '../../kernel/calls.ts';
 import { levelOf } from '../../plan/line-kinds.ts';
+import { neededFilesOf } from '../../plan/losses.ts';
 import { listText } from '../../report/explain/words.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { kindOfFile } from '../faults/crash-points/sites.ts';
 import { LAST_RESTART, lossNotes } from './notes.ts';
 import { outageBegin } from './outage.ts';
-import { suspectFromUs } from './restart.ts';
+import { suspectFromUs, suspectRestart } from './restart.ts';
 import type { ProgramLine } from './story.ts';
 
 const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
@@ -24,6 +27,7 @@ export interface Loss {
   readonly isMentioned: boolean;
 }
 
+const fileIn = (text: string): string => text.replace(/^.* (of|to) /, '');
 const briefPath = (path: string): string => path.replace(/^(\/[^/]+){3,}\/(?=[^/]+\/[^/]+\/?$)/, '');
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, '');
 
@@ -54,15 +58,23 @@ function unsurvived(run: FailedRun, lines: readonly ProgramLine[]): ReturnType<t
   });
 }
 
+/** Further runs may have shown which files the failure needs. */
+function mayBeNeeded(run: FailedRun, file: string): boolean {
+  const needed = neededFilesOf(run.finding) ?? [];
+  const hostNames = Array.from({ length: run.plan.cluster.replicaCount }, (_, host) => run.nameOf(host));
+  const kinds = [hostNames, []].map((names) => kindOfFile(posix.resolve(HOME, file), new Set(names)));
+  return needed.length === 0 || kinds.some((kind) => needed.includes(kind));
+}
+
 /** The likeliest cause comes first. A folder says nothing that the files in it do not. */
 export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] {
-  const notes = unsurvived(run, lines);
+  const notes = unsurvived(run, lines).filter(({ text }) => mayBeNeeded(run, fileIn(text)));
   if (notes.length === 0) return [];
   const distinct = new Map(notes.map((note) => [`${note.host} ${note.atUs} ${note.text}`, note]));
   const reads = Map.groupBy(lines, pathRead);
   const errors = lines.filter(({ text }) => text.startsWith('prints ') && levelOf(text) !== 'other');
   const losses = [...distinct.values()].map((note): Loss => {
-    const file = note.text.replace(/^.* (of|to) /, '');
+    const file = fileIn(note.text);
     const isLater = ({ place }: ProgramLine): boolean => place > note.place;
     const lookup = reads
       .get(posix.resolve(HOME, file))
@@ -125,6 +137,14 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
   return [...undone, ...lookups];
 }
 
+/** The losses that further runs have shown the failure to need. Without such runs, those of the node that the steps blame. */
+function blamedAmong(run: FailedRun, losses: readonly Loss[]): readonly Loss[] {
+  const needed = neededFilesOf(run.finding);
+  if (needed !== undefined) return needed.length === 0 ? [] : losses;
+  const restart = suspectRestart(run, []);
+  return restart === undefined ? losses : losses.filter(({ host }) => host === restart.host);
+}
+
 /** How a headline names the last restart at `place`, if it has lost data or the failed check had passed before it. */
 export function lastRestartCause(run: FailedRun, place: number, all: readonly Loss[]): string | undefined {
   const { text } = run.records[place]!;
@@ -134,6 +154,7 @@ export function lastRestartCause(run: FailedRun, place: number, all: readonly Lo
     return undefined;
   const losses = all.filter((loss) => loss.place > place);
   const what = `the ${text.includes('lose power') ? 'power loss' : 'restart'} at the end of the run`;
-  if (losses.length > 0) return soughtIn(run, all).length > 0 ? what : `${what}, which undid ${lossText(losses, 1)}`;
+  const blamed = soughtIn(run, all).length > 0 ? [] : blamedAmong(run, losses);
+  if (losses.length > 0) return blamed.length === 0 ? what : `${what}, which undid ${lossText(blamed, 1)}`;
   return property === 'INV-WORKLOAD' || site === 'service-stays-down' ? what : undefined;
 }

@@ -1,6 +1,6 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
-import type { Finding } from '../../plan/result.ts';
+import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { withCode } from './code-moments.ts';
 import { endingMoments } from './ending-moments.ts';
@@ -152,7 +152,14 @@ function numberClues({ args }: Finding): RegExp[] {
 
 /** Words of the finding that few lines have, such as the id of an order. */
 function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[], hasNumber: boolean): Set<string> {
-  const { on: _on, at: _at, pending: _pending, assumes: _assumes, waitedUs: _waitedUs, ...own } = args;
+  const {
+    on: _on,
+    at: _at,
+    pending: _pending,
+    assumes: _assumes,
+    waitedUs: _waitedUs,
+    ...own
+  } = Object.fromEntries(shownArgs(args));
   const values = Object.values(own)
     .join(' ')
     .replace(/"\w+":/g, ' ');

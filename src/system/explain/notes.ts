@@ -1,10 +1,12 @@
 /** Notes that a recorded run leaves for its explanation, and the steps that they become. */
+
 import { type Attempt, type Course, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { type FailedRun, leaveNote, type Moment } from '../../engine/narrator.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { LOSS } from '../../report/explain/on-ext4.ts';
 import { secondsText } from '../../report/explanation.ts';
+import { undoneText } from '../../sim/disk/undone.ts';
 import type { OperationEvent, OutcomeEvent } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { mixString } from '../../sim/mix.ts';
@@ -69,7 +71,8 @@ function tagIn({ finding, records }: FailedRun): number {
 
 /** Lets a host's disk say what each power loss takes. */
 export function noteLosses(world: World, { disk, id }: Machine): void {
-  if (world.trace.recording) disk.watchLosses((what) => leaveNote(world, LOSS + what.replaceAll(' /app/', ' '), id));
+  if (world.trace.recording)
+    disk.watchLosses((what) => leaveNote(world, LOSS + undoneText(what).replaceAll(' /app/', ' '), id));
 }
 
 export const lossNotes = (run: FailedRun) => notesOf(run, LOSS);

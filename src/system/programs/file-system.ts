@@ -3,11 +3,13 @@
 import type { Engine } from '../../engine/engine.ts';
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
+import { listIn, SPARES, SPARES_DATA } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { type DiskRules, FILE_SYSTEMS } from '../../sim/disk/journal/file-systems.ts';
 import { stream } from '../../sim/random.ts';
 import type { World } from '../../sim/world.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
+import { kindOfFile } from '../faults/crash-points/sites.ts';
 
 type Settings = NonNullable<RunPlan['settings']>;
 
@@ -35,6 +37,8 @@ function defaultsOf(definition: SystemDefinition): Settings {
     keepsReservations: 0,
     writeBack: 1,
     outcome: 0,
+    [SPARES]: '',
+    [SPARES_DATA]: '',
   };
   return { ...usual, ...namedIn(definition) };
 }
@@ -81,6 +85,17 @@ function rulesOf({ fileSystem, metadata, unsynced, keepsReservations, writeBack,
   };
 }
 
+function sparedBy(settings: Settings, { services }: SystemDefinition): Pick<DiskRules, 'spares' | 'sparesData'> {
+  const [hostNames, none] = [new Set(Object.keys(services)), new Set<string>()];
+  const [whole, data] = [listIn(settings[SPARES]), listIn(settings[SPARES_DATA])];
+  // The name of a host stays in the kind of a file if the cluster has only one node.
+  const among =
+    (kinds: readonly string[]) =>
+    (path: string): boolean =>
+      [hostNames, none].some((names) => kinds.includes(kindOfFile(path, names)));
+  return { ...(whole.length > 0 && { spares: among(whole) }), ...(data.length > 0 && { sparesData: among(data) }) };
+}
+
 export function writesBack(plan: RunPlan, definition: SystemDefinition): boolean {
   return { ...defaultsOf(definition), ...plan.settings }['writeBack'] !== 0;
 }
@@ -91,7 +106,8 @@ export function formatDisks(engine: Engine, world: World, definition: SystemDefi
   const bootUs = sharedBootOf(engine.plan)?.untilUs ?? -1;
   let ofPlan: DiskRules | undefined;
   // A snapshot of a shared boot goes on with many plans, so the plan is read only after the boot.
+  const planned = (settings: Settings): DiskRules => ({ ...rulesOf(settings), ...sparedBy(settings, definition) });
   const rules = (): DiskRules =>
-    world.nowUs <= bootUs ? ofBoot : (ofPlan ??= rulesOf({ ...defaults, ...engine.plan.settings }));
+    world.nowUs <= bootUs ? ofBoot : (ofPlan ??= planned({ ...defaults, ...engine.plan.settings }));
   for (const { disk } of world.machines) disk.format(rules);
 }

@@ -1,12 +1,13 @@
 import type { Us } from '../../time.ts';
 import type { DiskFile } from '../file.ts';
 import type { Sector } from '../sector.ts';
+import type { Undone } from '../undone.ts';
 
 /** One atomic entry of the journal. */
 export interface Entry {
   readonly file: DiskFile;
-  /** Such as `the removal of /app/log`, or '' if its loss is not worth telling. */
-  readonly text: string;
+  /** Absent if its loss is not worth telling. */
+  readonly what?: Undone;
   /** The names that come or go. A folder's name ends in a slash. */
   readonly names: readonly string[];
   /** The pages that it has taken out of the file. */

@@ -83,7 +83,7 @@ export function lossOfTear(journal: Journal, lacks: TornPart, draw: (most: numbe
 }
 
 function unsyncedChanges(journal: Journal): (Change | Write)[] {
-  const changes = journal.pending.filter((change) => change.text !== '' && !journal.isOverdue(change));
+  const changes = journal.pending.filter((change) => change.what !== undefined && !journal.isOverdue(change));
   return [...changes, ...unsyncedWrites(journal)].sort((one, other) => other.sequence - one.sequence);
 }
 

@@ -39,7 +39,7 @@ export class Contents {
     const { sizeFollowsData, flushesCutPage, raisesSizeEarly, isOrdered } = journal.rules();
     if (fromBytes > sizeBytes && sizeFollowsData) state.zeroRestOfPage(sizeBytes);
     const flush = fromBytes > sizeBytes && flushesCutPage ? this.flushLastPage(state, sizeBytes) : undefined;
-    if (flush !== undefined) journal.enqueue({ file, text: '', names: [], writesBack: true, commit: flush });
+    if (flush !== undefined) journal.enqueue({ file, names: [], writesBack: true, commit: flush });
     const endOfPage = Math.ceil(sizeBytes / sectorBytes) * sectorBytes;
     const growsInPage = untilBytes > sizeBytes && fromBytes < endOfPage && sizeBytes < endOfPage;
     if (raisesSizeEarly && growsInPage && !state.isDirect && state.writeBackAt(sizeBytes) !== 'none') {
@@ -61,7 +61,7 @@ export class Contents {
     const sequence = journal.sequenceNow();
     const formerBytes = file.sizeBytes;
     const grows = sizeBytes > formerBytes;
-    const text = `the ${sizeBytes < formerBytes ? 'truncation' : 'new size'} of ${file.name}`;
+    const what = { change: sizeBytes < formerBytes ? 'truncation' : 'growth', path: file.name } as const;
     if (rules.flushesOnClose === 'emptied') state.flushesOnClose ||= sizeBytes === 0;
     if (rules.flushesOnClose === 'cut') state.flushesOnClose ||= !grows && state.allocated.length + formerBytes > 0;
     const cleared = grows ? undefined : state.clear(sizeBytes, Infinity);
@@ -78,7 +78,7 @@ export class Contents {
       state.commitAppends(sequence);
       file.durableSizeBytes = sizeBytes;
     };
-    journal.enqueue({ file, text, names: [], sizeBytes, writesBack: flush !== undefined, ...cleared, commit });
+    journal.enqueue({ file, what, names: [], sizeBytes, writesBack: flush !== undefined, ...cleared, commit });
     journal.touch(file, sizeBytes !== formerBytes);
   }
 
@@ -90,7 +90,7 @@ export class Contents {
     const undo = (): void => {
       state.reserved = reserved;
     };
-    this.journal.add({ file, text: `a reservation of ${file.name}`, names: [], commit() {}, undo });
+    this.journal.add({ file, what: { change: 'reservation', path: file.name }, names: [], commit() {}, undo });
   }
 
   /** `fallocate` makes the file at least so long. */
@@ -112,7 +112,7 @@ export class Contents {
     if (sizeFollowsData) this.writeAndWait(state, range);
     if (raisesSizeEarly && isInside && state.appends.length > 0) this.raiseSize(state, untilBytes);
     const cleared = state.clear(fromBytes, untilBytes, staysReserved && zeroesInPlace);
-    journal.enqueue({ file, text: `a hole of ${file.name}`, names: [], ...cleared, commit() {} });
+    journal.enqueue({ file, what: { change: 'hole', path: file.name }, names: [], ...cleared, commit() {} });
     journal.touch(file, isInside);
     if (sizeFollowsData && isInside && untilBytes >= file.sizeBytes) this.writeAndWait(state, pageAt(file.sizeBytes));
   }
@@ -150,7 +150,7 @@ export class Contents {
       file.finishSync(set);
       state.commitAppends(sequence, endBytes);
     };
-    journal.enqueue({ file, text: '', names: [], writesBack: true, commit });
+    journal.enqueue({ file, names: [], writesBack: true, commit });
   }
 
   /**
@@ -169,7 +169,7 @@ export class Contents {
       for (const [sector] of pages) if (sector.durable === null) state.requireVersion(sector, -Infinity);
       state.commitAppends(sequence, sizeBytes);
     };
-    journal.enqueueAfterWriteBack({ file: state.file, text: '', names: [], writesBack: true, commit });
+    journal.enqueueAfterWriteBack({ file: state.file, names: [], writesBack: true, commit });
   }
 
   /** Any later sync of the file commits this size. Linux may have raised it earlier, right after the appends. */
@@ -200,6 +200,6 @@ export class Contents {
       wait?.();
       state.commitAppends(below, sizeBytes);
     };
-    this.journal.enqueue({ file: state.file, text: '', names: [], sizeBytes, commit });
+    this.journal.enqueue({ file: state.file, names: [], sizeBytes, commit });
   }
 }

@@ -1,9 +1,11 @@
 /** What a power loss leaves of a Linux file system. */
+
 import { DOMAIN, mix2, mix3, mixString, scale } from '../../mix.ts';
 import type { DiskContext } from '../context.ts';
+import type { DiskFile } from '../file.ts';
 import { loseFile, type PowerLossOptions } from '../power-loss.ts';
 import type { Sector } from '../sector.ts';
-import { buildsOn, type Change } from './changes.ts';
+import { buildsOn, type Change, withFoundations } from './changes.ts';
 import { type ChosenState, type Loss, lossOfOne, lossOfTear } from './chosen-state.ts';
 import type { FileState } from './file-state.ts';
 import type { DiskRules } from './file-systems.ts';
@@ -61,17 +63,32 @@ export class Crash {
     const old = journal.pending.filter((change) => journal.isOverdue(change));
     journal.commit(old);
     journal.commit(rules.isOrdered ? this.anyPrefix() : this.anySubset());
-    const lost = journal.pending;
-    for (const change of lost.toReversed()) {
-      if (change.text !== '') context.onLoss?.(change.text);
+    // Sparing one file must change nothing for the others, so this comes first.
+    const limits = new Map(journal.all().map((file) => [file, this.firstLost(file)]));
+    if (rules.spares !== undefined) journal.commit(withFoundations(journal.pending, (change) => this.spares(change)));
+    for (const change of journal.pending.toReversed()) {
+      if (change.what !== undefined) context.onLoss?.(change.what);
       change.undo?.();
     }
-    for (const file of new Set(journal.durable.values())) {
-      // A new size or block enters the journal behind the changes that came before its write.
-      const first = lost.find((change) => rules.isOrdered || (change.file === file && change.names.length === 0));
-      this.loseData(journal.stateOf(file), first?.sequence ?? Infinity, mode);
-    }
+    for (const file of new Set(journal.durable.values()))
+      this.loseData(journal.stateOf(file), rules.spares?.(file.name) ? Infinity : (limits.get(file) ?? Infinity), mode);
     journal.boot();
+  }
+
+  /** A new size or block enters the journal behind the changes that came before its write. */
+  private firstLost(file: DiskFile): number {
+    const { journal, rules } = this;
+    const lost = journal.pending;
+    const first = lost.find((change) => rules.isOrdered || (change.file === file && change.names.length === 0));
+    return first?.sequence ?? Infinity;
+  }
+
+  private spares({ file, what }: Change): boolean {
+    return [file.name, what?.to ?? what?.path ?? file.name].some((path) => this.rules.spares?.(path));
+  }
+
+  private sparesData({ name }: DiskFile): boolean {
+    return this.rules.spares?.(name) === true || this.rules.sparesData?.(name) === true;
   }
 
   private draw(choice: number, subject: number, most: number): number {
@@ -93,7 +110,7 @@ export class Crash {
     const extremes = this.rules.prefersTears ? [pending.length, pending.length, pending.length] : [0, pending.length];
     let drawn = extremes[this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
     // An append can tear only if its size survives, so that mostly does.
-    const isSizeOfAppend = pending[drawn]?.text === '' && pending[drawn]?.sizeBytes !== undefined;
+    const isSizeOfAppend = pending[drawn]?.what === undefined && pending[drawn]?.sizeBytes !== undefined;
     if (isSizeOfAppend && this.draw(CHOICE.boundary, 0, 2) > 0) drawn++;
     const chosen = this.loss?.change === undefined ? pending.length : pending.indexOf(this.loss.change);
     let count = this.decided(nextSequence, this.loss === undefined ? drawn : chosen, pending.length);
@@ -133,6 +150,7 @@ export class Crash {
     const isEnd = new Set(ends);
     const inside = this.endsOfPages(state, below, ends.at(-1)!).filter((size) => !isEnd.has(size));
     const whole = ends.at(-1)!;
+    if (this.sparesData(file)) return whole;
     const sizes = inside.length > 0 && this.draw(CHOICE.boundary, hash, 3) > 0 ? inside : ends.slice(0, -1);
     const extremes = this.rules.prefersTears ? [whole] : [whole, whole, durableSizeBytes];
     const extreme = extremes[this.draw(CHOICE.extreme, hash, 4)];
@@ -197,9 +215,12 @@ export class Crash {
     const sizeBytes = this.sizeOf(state, below);
     const cut = appends.find(({ sequence, untilBytes }) => sequence >= below || untilBytes > sizeBytes);
     const isPartial = cut !== undefined && cut.sequence < below && cut.fromBytes < sizeBytes;
-    if (cut !== undefined) context.onLoss?.(`${isPartial ? 'the end of ' : ''}a write to ${file.name}`);
+    if (cut !== undefined) context.onLoss?.({ change: 'write', path: file.name, ...(isPartial && { lacks: 'end' }) });
     const lastPage = Math.ceil(sizeBytes / context.sectorBytes) - 1;
-    const possibleFate = this.fatesOf(state, below, sizeBytes);
+    const fateOf = this.fatesOf(state, below, sizeBytes);
+    const possibleFate: typeof fateOf = this.sparesData(file)
+      ? (sector, _, version) => fateOf(sector, 'written', version)
+      : fateOf;
     const [survivePer65536, tearPer65536] = this.pageChances(state, cut !== undefined);
     const lostBytes = this.loss?.bytes?.file === file ? this.loss.bytes : undefined;
     const options = { mode, survivePer65536, tearPer65536, possibleFate, lostBytes };

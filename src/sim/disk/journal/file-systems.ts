@@ -84,4 +84,8 @@ export interface DiskRules extends FileSystemRules {
   readonly keepsReservations?: boolean;
   /** Another number gives the same power losses other outcomes. */
   readonly outcome?: number;
+  /** Whether power losses leave this file whole, even where the file system could not. This tests what a failure needs. */
+  readonly spares?: (path: string) => boolean;
+  /** Whether they leave it as much of its data as the file system can. */
+  readonly sparesData?: (path: string) => boolean;
 }

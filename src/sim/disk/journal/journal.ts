@@ -3,6 +3,7 @@ import type { DiskContext } from '../context.ts';
 import { discardFile, type Metadata } from '../directory.ts';
 import { DiskFile } from '../file.ts';
 import type { ByteRange, Sector, SyncScope } from '../sector.ts';
+import type { Undone } from '../undone.ts';
 import { type Change, changesEntryOf, changesIn, type Entry, withFoundations } from './changes.ts';
 import { Contents } from './contents.ts';
 import { FileState } from './file-state.ts';
@@ -70,7 +71,7 @@ export class Journal implements Metadata {
   create(name: string, sizeBytes: number): DiskFile {
     const file = new DiskFile(this.context, name, 0, this.fileCount++);
     this.states.set(file, new FileState(file));
-    this.changeNames(file, `the creation of ${name}`, [name], [[name, file]]);
+    this.changeNames(file, { change: 'creation', path: name }, [name], [[name, file]]);
     this.touch(file, true);
     if (sizeBytes > 0) this.resize(file, sizeBytes);
     return file;
@@ -79,7 +80,7 @@ export class Journal implements Metadata {
   link(name: string, to: string): void {
     const file = this.cached.get(name)!;
     if (isOrphan(to)) this.setCached(to, file);
-    else this.changeNames(file, `the creation of ${to}`, [to], [[to, file]]);
+    else this.changeNames(file, { change: 'creation', path: to }, [to], [[to, file]]);
   }
 
   remove(name: string): boolean {
@@ -88,7 +89,7 @@ export class Journal implements Metadata {
     if (isOrphan(name)) {
       this.setCached(name, null);
       this.release(file);
-    } else this.changeNames(file, `the removal of ${name}`, [name], [[name, null]]);
+    } else this.changeNames(file, { change: 'removal', path: name }, [name], [[name, null]]);
     return true;
   }
 
@@ -102,7 +103,7 @@ export class Journal implements Metadata {
       [each, null],
     ]);
     if (this.rules().flushesOnReplace && this.cached.has(to)) this.contents.flushDelayed(this.stateOf(file));
-    this.changeNames(file, `the rename of ${name} to ${to}`, [name, to], edits);
+    this.changeNames(file, { change: 'rename', path: name, to }, [name, to], edits);
     return true;
   }
 
@@ -280,12 +281,12 @@ export class Journal implements Metadata {
     this.touch(entry.file, entry.names.length === 0);
   }
 
-  private changeNames(file: DiskFile, text: string, names: string[], edits: Edit[]): void {
+  private changeNames(file: DiskFile, what: Undone, names: string[], edits: Edit[]): void {
     for (const edit of edits) this.setCached(...edit);
     const commit = (): void => {
       for (const edit of edits) this.setDurable(...edit);
     };
-    this.add({ file, text, names, commit });
+    this.add({ file, what, names, commit });
   }
 
   private setCached(name: string, file: DiskFile | null): void {

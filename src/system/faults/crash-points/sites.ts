@@ -4,6 +4,7 @@ import type { CallInProgress } from '../../../kernel/call-watcher.ts';
 import { HOME } from '../../../kernel/calls.ts';
 import type { Thread } from '../../../linux/tasks/tasks.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
+import { bareName } from '../../../plan/site-words.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { CallerNames, UNKNOWN_CALLERS } from '../../code/callers.ts';
@@ -15,6 +16,8 @@ const SITES_MAX = 1_000;
 export interface Site {
   readonly id: string;
   readonly words: string;
+  /** The innermost comes first. They have no package and no type. */
+  readonly functions: readonly string[];
 }
 
 /** A word with a digit, a hexadecimal number, or a mixture of cases that is not camel case. */
@@ -56,6 +59,7 @@ function siteOf(call: string, before: string | undefined, names: readonly string
   return {
     id: (mixString(0, [call, before, ...names].join('\n')) >>> 0).toString(36),
     words: `${call}${inside}${before === undefined ? '' : `, after the ${before}`}`,
+    functions: names.slice(0, SHOWN_CALLERS).map(bareName),
   };
 }
 
