@@ -1,7 +1,6 @@
 /** Says how much an entry covers. This decides no verdict: it serves `accept`, and the warnings of `lint` and the gate. */
 import { ACROSS_POWER_LOSS, ACROSS_RESTART, CLEAN_POWER_LOSS, WITHOUT_RESTART } from '../../plan/losses.ts';
 import { saysWhy } from '../../plan/messages.ts';
-import { listText } from '../../report/explain/words.ts';
 import type { FailureKey } from '../waivers.ts';
 import { LIKE_HELPER } from './origin.ts';
 
@@ -82,7 +81,7 @@ export function coverageLines(key: FailureKey): string[] {
   return [
     `The entry covers every failure ${signature} in ${scenario}${conditions.length === 0 ? '.' : ' that'}`,
     ...conditions.map((each) => `  ${each}`),
-    ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${listText(key.files)}.`]),
+    ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),
     ...(isSymptom
       ? ['The entry does not name a cause, so it also covers another bug that shows in the same way.']
       : []),
