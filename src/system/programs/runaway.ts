@@ -62,7 +62,15 @@ const SOURCE = `
   const isOfProgram = ([url]) => !/^(node:|firedrill:|$)/.test(url) && !url.startsWith(ours);
   // Compiling a module and making a context may take long, and are not the program's doing.
   const isCompiling = ([url, , , name]) =>
-    /\\/(src|dist)\\/node\\/loading\\/(translate|typescript)\\.[jt]s$/.test(url) || (name === 'Realm' && url.startsWith(ours));
+    /\\/(src|dist)\\/node\\/(loading\\/(translate|typescript)|realm\\/cached-scripts)\\.[jt]s$/.test(url) ||
+    (name === 'Realm' && url.startsWith(ours));
+
+  // The driver of a workload is a program of ours. It has no endless loop, but on a slow machine its start takes long.
+  const isOfDriver = (frames) => {
+    const programs = frames.filter(isOfProgram);
+    return programs.length > 0 && programs.every(([url]) => /^(file:\\/\\/)?\\/firedrill\\/node_modules\\//.test(url));
+  };
+  const mayLoop = (frames) => !frames.some(isCompiling) && !isOfDriver(frames);
 
   (async () => {
     for (let run = 0, turn = 0, sinceMs = -1, grownMax = 0, hasWarned = false, grownBefore = 0; ; ) {
@@ -83,7 +91,7 @@ const SOURCE = `
       if (turn !== shared[${TURN}]) [turn, sinceMs] = [shared[${TURN}], -1];
       else if (sinceMs < 0) sinceMs = cpuMs();
       else if (cpuMs() - sinceMs > shared[${LIMIT_MS}]) {
-        if (canStop) await stop('loop', run, true, (frames) => turn === shared[${TURN}] && !frames.some(isCompiling));
+        if (canStop) await stop('loop', run, true, (frames) => turn === shared[${TURN}] && mayLoop(frames));
         else warn('a program does not return to the event loop', host);
         sinceMs = -1;
       }
