@@ -63,6 +63,9 @@ export function environmentChanges({ environment: before, plan, files }: Written
   return Object.keys(before ? { ...before, ...now } : {}).flatMap((name) => {
     const [was, is] = [before![name], now[name]];
     if (was === is || (files === undefined && was === undefined && isLoader(name))) return [];
+    if (files === undefined && name === 'kernel') return [];
+    if (files === undefined && name === 'processor')
+      return ['the bundle was written by a firedrill whose programs saw the real processor and kernel'];
     if (was === undefined) return [`${name} is loaded now, and was not when the bundle was written`];
     if (is === undefined) return [`${name} was loaded when the bundle was written, and is not now`];
     return [
