@@ -21,6 +21,17 @@ const wrongOf = (all: readonly string[]): string[] => all.filter((outcome) => ou
 const shareOf = (all: readonly string[], wanted: RegExp): number =>
   all.filter((outcome) => wanted.test(outcome)).length / all.length;
 
+describe('with one bug accepted', () => {
+  needs(...sweep([], ['go', 'rustc']));
+
+  it('a gate fails for another one, or says that it has tested too little', TIME, () => {
+    // In the sample, both bugs exit through one helper with a timestamp before the level.
+    const all = outcomes('pairs', sweep('81..82', '1..200'));
+    expect(wrongOf(all)).toEqual([]);
+    expect(shareOf(all, /^(failed|tested too little)$/)).toBeGreaterThanOrEqual(0.5);
+  });
+});
+
 describe('after an edit', () => {
   needs();
 
