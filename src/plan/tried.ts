@@ -1,5 +1,6 @@
 /** The one rule by which searches, reports and policies count what a run has tried. */
 import { readBackIn } from './read-back.ts';
+import { FINISHED_AT_END } from './work-marks.ts';
 
 export interface MarkedRun {
   readonly reached: Iterable<readonly [string, number]>;
@@ -16,6 +17,6 @@ export function countsAsTried({ reached, verdict, isAccepted = false }: MarkedRu
   if (verdict === 'inconclusive') return false;
   if (verdict === 'failed' && !isAccepted) return true;
   const readBack = readBackIn(reached);
-  if (readBack === undefined) return !isAccepted;
+  if (readBack === undefined) return !isAccepted || [...reached].some(([mark]) => mark === FINISHED_AT_END);
   return readBack.proved > 0 || readBack.excused.some(({ excuse }) => excuse === 'no-data');
 }

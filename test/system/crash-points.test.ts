@@ -9,11 +9,13 @@ import { defineSystem, explore } from '../../src/library/node.ts';
 import { CrashPointSum } from '../../src/plan/crash-point-sum.ts';
 import { isAtSite, pointsOf, SWEEP } from '../../src/plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import { countsAsTried } from '../../src/plan/tried.ts';
 import { crashPointLines } from '../../src/report/crash-points.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { mixString } from '../../src/sim/mix.ts';
 import { stream } from '../../src/sim/random.ts';
 import { plainName } from '../../src/system/code/callers.ts';
+import type { Outcome } from '../../src/system/definition/definition.ts';
 import { kindOfFile, withoutDispatch } from '../../src/system/faults/crash-points/sites.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { logWith } from '../fixtures/linux/storage/system.mjs';
@@ -240,6 +242,17 @@ describe('the table', () => {
     const marks = [...reached, ...readBack, ['work:overlap election process.crash leader', 1] as const];
     const { crashPoints, overlaps } = new ExerciseSum().add({ ...ending, reached: marks, acknowledged: 1 }).result();
     expect([crashPoints?.tried, overlaps?.pairs ?? 0]).toEqual([tried, tried]);
+  });
+
+  it.each([
+    ['calls fail', true, ({ fail }: Outcome) => fail('known')],
+    ['calls fail later', true, async ({ fail }: Outcome) => fail(await 'known')],
+    ['throws', false, () => expect.unreachable()],
+    ['rejects', false, async () => expect.unreachable()],
+  ])('an accepted run whose atEnd %s counts as tried: %s', async (_, isTried, atEnd) => {
+    const system = await saver({ atEnd });
+    const result = await resultOf(system, { ...system.draw(1), faults: [] });
+    expect([result.property, countsAsTried({ ...result, isAccepted: true })]).toEqual(['INV-AT-END', isTried]);
   });
 
   it('is reported with what is left, and a policy can demand a share', () => {

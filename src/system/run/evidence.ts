@@ -4,6 +4,7 @@ import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
 import { maskedNumber } from '../../plan/secrets/masking.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import { FINISHED_AT_END } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { keyValueModel } from '../check.ts';
 import type { NodeState } from '../definition/cluster.ts';
@@ -204,9 +205,22 @@ export class Evidence {
       },
     };
     let returned: unknown;
-    this.judge('atEnd', fail, () => void (returned = definition.atEnd?.(outcome)));
-    if (typeof Object(returned).then !== 'function') return undefined;
-    return inTime(returned).catch((error) => thrown('atEnd', fail, error));
+    const isPending = (): boolean => typeof Object(returned).then === 'function';
+    this.judge('atEnd', fail, () => {
+      returned = definition.atEnd?.(outcome);
+      if (!isPending()) this.noteFinished();
+    });
+    if (!isPending()) return undefined;
+    return inTime(returned).then(
+      () => this.noteFinished(),
+      (error) => thrown('atEnd', fail, error),
+    );
+  }
+
+  /** An `atEnd` that calls `fail` goes on with its other checks, unlike one that throws. */
+  private noteFinished(): void {
+    const { findings, world } = this.engine;
+    if (findings.some(({ property }) => property === 'INV-AT-END')) world.marks.set(FINISHED_AT_END, 1);
   }
 }
 
