@@ -150,6 +150,8 @@ interface OwnScenarios {
   readonly replicated?: {
     /** The numbers of the hosts that make up the cluster. */
     readonly nodes: readonly number[];
+    /** Where all nodes are pods: the hosts of each set, by their ordinals. Only a stateful set can stop halfway. */
+    readonly sets?: readonly { readonly hosts: readonly number[]; readonly isStateful: boolean }[];
     /** Whether its `faults` list an action that may run at any time. */
     readonly hasActions: boolean;
     /** What its incidents cannot aim at or check, in sentences. Empty if it has `state`. */

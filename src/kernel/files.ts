@@ -180,10 +180,11 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   }
 
   statfs(path: string): DiskStatus | string {
-    if (this.nameOf(path) === null) return this.absent(path);
+    if (this.nameOf(path) === null && this.journal.diskAt(path) === undefined) return this.absent(path);
     const blocks = (bytes: number): number => Math.floor(bytes / BLOCK_BYTES);
     const { disk } = this;
-    return { blockBytes: BLOCK_BYTES, blocks: blocks(disk.capacityBytes), freeBlocks: blocks(disk.freeBytes()) };
+    const { capacityBytes } = this.journal.diskAt(path) ?? disk;
+    return { blockBytes: BLOCK_BYTES, blocks: blocks(capacityBytes), freeBlocks: blocks(disk.freeBytes(path)) };
   }
 
   utime(file: string | number, atimeMs: number, mtimeMs: number): undefined | string {
@@ -221,7 +222,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     const name = this.nameOf(path);
     if (name === null) return this.absent(path);
     if (this.nameOf(to) !== null) return 'EEXIST';
-    const error = isFolder(name) ? 'EPERM' : this.checkParent(to);
+    const error = isFolder(name) ? 'EPERM' : (this.checkParent(to) ?? this.checkSameDisk(path, to));
     if (error !== undefined) return error;
     this.journal.link(name, to);
     this.renamed(to);
@@ -231,7 +232,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   rename(path: string, to: string): undefined | string {
     const name = this.nameOf(path);
     if (name === null) return this.absent(path);
-    const error = this.checkParent(to);
+    const error = this.checkParent(to) ?? this.checkSameDisk(path, to);
     if (error !== undefined || path === to) return error;
     const replaced = this.nameOf(to);
     if (replaced !== null && isFolder(replaced) !== isFolder(name)) return isFolder(name) ? 'ENOTDIR' : 'EISDIR';
@@ -298,6 +299,13 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     return isFolder(parent) ? undefined : 'ENOTDIR';
   }
 
+  private checkSameDisk(path: string, to: string): undefined | string {
+    const { journal } = this;
+    if (journal.ownDisks.some(({ folders }) => folders.some((each) => `${each}/`.startsWith(`${path}/`))))
+      return 'EBUSY';
+    return journal.diskAt(path) === journal.diskAt(to) ? undefined : 'EXDEV';
+  }
+
   private below(folder: string): string[] {
     return this.disk.files().filter((name) => name !== folder && name.startsWith(folder));
   }
@@ -330,7 +338,8 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
   }
 
   private create(name: string, mode?: number): undefined | string {
-    if ((isFolder(name) || this.journal.rules().creationNeedsRoom) && this.disk.lacks(BLOCK_BYTES)) return 'ENOSPC';
+    if ((isFolder(name) || this.journal.rules().creationNeedsRoom) && this.disk.lacks(BLOCK_BYTES, name))
+      return 'ENOSPC';
     this.disk.createFile(name, 0);
     const inode = Object.assign(this.inode(name), this.inodes.creator);
     inode.mode = (mode ?? inode.mode) & 0o7777;

@@ -68,7 +68,7 @@ export class Overlay {
       this.opened.set(this.nextNumber, { path: target, position: 0 });
       return this.nextNumber++;
     }
-    if (name === 'statfs') return this.files.statfs('/');
+    if (name === 'statfs') return this.files.statfs(this.files.journal.diskAt(target) ? target : '/');
     return name === 'stat' ? status(real) : 'EINVAL';
   }
 

@@ -88,11 +88,24 @@ export function addressOf(host: number): string {
   return `${SUBNET}${host + 1}`;
 }
 
+interface Addressed {
+  readonly id: number;
+  readonly address?: string;
+}
+
+/** The address that the definition gives a host, or else that of its number. */
+export const addressOn = ({ id, address }: Addressed): string => address ?? addressOf(id);
+
+/** As {@link hostAt}, and also for the addresses that the definition gives. */
+export function hostAmong(hosts: readonly Addressed[], address: string, own: number): number {
+  return hosts.find((each) => each.address === address)?.id ?? hostAt(address, own);
+}
+
 export const isLoopback = (address: string): boolean =>
   address === LOOPBACK || address === '::1' || /^127\.\d+\.\d+\.\d+$/.test(address);
 
 /** -1 for an address outside the hosts' subnet. */
-export function hostAt(address: string, own: number): number {
+function hostAt(address: string, own: number): number {
   if (address.startsWith(SUBNET)) return Number(address.slice(SUBNET.length)) - 1;
   return isLoopback(address) ? own : -1;
 }

@@ -6,8 +6,9 @@ import { type Address, type Bound, type DatagramPort, LOOPBACK, type StreamEnd, 
 import type { TurnClock } from './clock.ts';
 import { Connection, type Wire } from './connection.ts';
 import { markOf } from './io-marks.ts';
+import type { Names } from './names.ts';
 import type { Owner } from './owner.ts';
-import { addressOf, hostAt, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
+import { addressOn, hostAmong, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
 
 /** Linux's ip_local_port_range. */
@@ -24,6 +25,7 @@ export class Sockets implements Wire {
   readonly readable = new Set<Connection>();
   readonly connections = new Map<number, Connection>();
   hasConnected = false;
+  names: Names | undefined;
   private readonly world: World;
   private readonly firstSeed: number;
   private readonly clock: TurnClock;
@@ -62,18 +64,22 @@ export class Sockets implements Wire {
   /** With `refusal`, the attempt fails with that errno. With `to.host`, the address is one of that host, be it its loopback. */
   connect(owner: Owner, to: Address & { host?: number }, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
     const { path } = to;
-    const address = path ?? destinationOf(to.address);
+    const asked = path ?? destinationOf(to.address);
+    const balanced = this.names?.balance(asked, to.port);
+    const chosen = typeof balanced === 'object' ? balanced : undefined;
+    const address = chosen === undefined ? asked : this.addressOf(chosen.host);
     const peer = path === undefined ? (to.host ?? this.hostAt(address)) : this.host.id;
-    const seen = to.host === undefined ? address : addressOf(peer);
+    const seen = to.host === undefined ? asked : this.addressOf(peer);
     const freePort = this.freePort();
     const fromPort = localPort || freePort;
-    const toPort = path === undefined ? to.port : UNIX_PORT;
+    const toPort = path === undefined ? (chosen ?? to).port : UNIX_PORT;
     const flow = { connection: (this.host.incarnation << 20) + this.count, fromPort, toPort, address };
-    const local = path === undefined ? { address: sourceOf(this.host.id, seen), port: fromPort } : unixAddress('');
-    const remote = path === undefined ? { address: seen, port: toPort } : unixAddress(path);
+    const local = path === undefined ? { address: sourceOf(this.host, seen), port: fromPort } : unixAddress('');
+    const remote = path === undefined ? { address: seen, port: to.port } : unixAddress(path);
     const connection = new Connection(this, owner, peer, flow, local, remote);
     const isTaken = localPort !== 0 && this.listening.has(localPort);
-    const error = refusal || (peer < 0 ? 'ENETUNREACH' : isTaken ? 'EADDRINUSE' : '');
+    const unreachable = typeof balanced === 'string' ? balanced : 'ENETUNREACH';
+    const error = refusal || (peer < 0 ? unreachable : isTaken ? 'EADDRINUSE' : '');
     connection.events = events;
     if (!owner.isAlive) connection.abandon();
     else if (error !== '') connection.refuse(error);
@@ -95,7 +101,7 @@ export class Sockets implements Wire {
       }
       const { address, fromPort, toPort } = packet;
       const local = at.path === undefined ? { address, port: toPort } : unixAddress(at.path);
-      const source = from === this.host.id ? sourceOf(from, address) : addressOf(from);
+      const source = from === this.host.id ? sourceOf(this.host, address) : this.addressOf(from);
       const remote = at.path === undefined ? { address: source, port: fromPort } : unixAddress('');
       const connection = new Connection(this, owner, from, reversed(packet), local, remote);
       this.accepted.add(key);
@@ -118,7 +124,10 @@ export class Sockets implements Wire {
     let refused: (() => void) | undefined;
     const bound = this.take(this.bound, owner, at, (from, { kind, address, fromPort, bytes }) => {
       if (kind === 'unreachable') owner.enter(() => refused?.());
-      else owner.enter(() => receive({ address: sourceOf(from, address), port: fromPort }, bytes, address));
+      else
+        owner.enter(() =>
+          receive({ address: sourceOf(this.world.machines[from]!, address), port: fromPort }, bytes, address),
+        );
     });
     if (typeof bound === 'string') return bound;
     const counts: number[] = [];
@@ -142,7 +151,7 @@ export class Sockets implements Wire {
   receive(from: number, packet: Packet): void {
     const { kind, address, toPort } = packet;
     if (kind === 'datagram' || kind === 'unreachable') {
-      const receiver = this.bound.find(kind === 'datagram' ? address : sourceOf(this.host.id, address), toPort);
+      const receiver = this.bound.find(kind === 'datagram' ? address : sourceOf(this.host, address), toPort);
       if (receiver === undefined) this.rebuff(from, packet);
       else receiver(from, packet);
       return;
@@ -198,9 +207,13 @@ export class Sockets implements Wire {
     this.connections.delete(keyOf(peer, flow.connection, flow.fromPort));
   }
 
+  private addressOf(host: number): string {
+    return addressOn(this.world.machines[host]!);
+  }
+
   /** -1 for an address that no host has. */
   private hostAt(address: string): number {
-    const host = hostAt(address, this.host.id);
+    const host = hostAmong(this.world.machines, address, this.host.id);
     return this.world.machines[host] === undefined ? -1 : host;
   }
 
@@ -232,8 +245,8 @@ export class Sockets implements Wire {
 const unixAddress = (path: string): Address => ({ address: '', port: 0, path });
 
 /** The address from which a host sends to `destination`. */
-export function sourceOf(host: number, destination: string): string {
-  if (!isLoopback(destination)) return addressOf(host);
+export function sourceOf(host: Machine, destination: string): string {
+  if (!isLoopback(destination)) return addressOn(host);
   return destination === '::1' ? destination : LOOPBACK;
 }
 

@@ -21,14 +21,14 @@ export class Space {
     const file = disk.journal!.cached.get(name);
     if (file === undefined) return length;
     const needed = disk.unallocatedBytes(file, offset, offset + length);
-    if (needed === 0 || needed <= disk.freeBytes()) return length;
-    if (needed > sectorBytes && disk.freeBytes() === 0 && disk.fillBytes !== this.metFillBytes) {
+    if (needed === 0 || needed <= disk.freeBytes(name)) return length;
+    if (needed > sectorBytes && disk.freeBytes(name) === 0 && disk.fillBytes !== this.metFillBytes) {
       // Whoever fills the disk does so while this write goes on.
       const draw = mix3(this.key, DOMAIN.program, mixString(0, name), offset | 0, length);
       disk.setFill(disk.fillBytes - scale(draw, 1, needed / sectorBytes - 1) * sectorBytes);
     }
     this.metFillBytes = disk.fillBytes;
-    const free = disk.freeBytes();
+    const free = disk.freeBytes(name);
     let end = offset - (offset % sectorBytes);
     while (disk.unallocatedBytes(file, offset, end + sectorBytes) <= free) end += sectorBytes;
     return end > offset ? end - offset : length;
@@ -49,7 +49,7 @@ export class Space {
     const file = journal.cached.get(name);
     const end = offset + length;
     if (file === undefined) return 'EIO';
-    if (reserves && disk.lacks(disk.unallocatedBytes(file, offset, end))) return 'ENOSPC';
+    if (reserves && disk.lacks(disk.unallocatedBytes(file, offset, end), name)) return 'ENOSPC';
     const state = journal.stateOf(file);
     if (clears) journal.contents.clear(state, { fromBytes: offset, untilBytes: end }, reserves);
     // ext4 raises the size before it zeroes a range, or in the same transaction.

@@ -59,7 +59,9 @@ export {
 } from '../system/definition/definition.ts';
 export { dotenvOf, secretsIn } from '../system/definition/dotenv.ts';
 export type { ImageOptions, Volume } from '../system/definition/image-programs.ts';
-export { compose } from '../system/definition/lazy-compose.ts';
+export type { KubernetesOptions } from '../system/definition/kubernetes/kubernetes.ts';
+export { compose, kubernetes } from '../system/definition/lazy-readers.ts';
+export type { Pod } from '../system/definition/pods.ts';
 export type {
   CommandAdapter,
   Entry,

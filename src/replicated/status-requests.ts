@@ -1,7 +1,7 @@
 /** Reads the state of a program in any language, by asking it over a socket. */
 
 import type { Closable } from '../kernel/calls.ts';
-import { addressOf } from '../kernel/packet.ts';
+import { addressOn } from '../kernel/packet.ts';
 import { cut } from '../report/explain/words.ts';
 import type { Kernel } from '../supervisor/kernel.ts';
 import { latin1 } from '../system/checks/exchanges.ts';
@@ -73,7 +73,7 @@ export function askForStatus(
     else if (isClosed) end('it closes the connection without an answer');
   };
   const owner = { isAlive: true, writesWhole: true, opened: new Set<Closable>(), enter: (go: () => void) => go() };
-  const to = { address: viaLoopback ? '127.0.0.1' : addressOf(machine.id), port: request.port };
+  const to = { address: viaLoopback ? '127.0.0.1' : addressOn(machine), port: request.port };
   const connection = sockets.connect(owner, to, {
     onOpen: () => void connection.write(requestBytes(request, machine.name)),
     onData(bytes) {

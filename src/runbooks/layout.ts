@@ -5,7 +5,9 @@ import type { HostEntry } from '../engine/system.ts';
 import { UserError } from '../plan/user-error.ts';
 import { HOSTS_MAX } from '../system/definition/form.ts';
 import { workloadHostsOf } from '../system/definition/hosts.ts';
+import type { Pod } from '../system/definition/pods.ts';
 import type { OperatedService, SystemDefinition } from '../system/definition/programs.ts';
+import { programsOf } from '../system/definition/programs-form.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { givenFiles } from '../system/programs/files.ts';
 import type { RunParts } from '../system/run/parts.ts';
@@ -48,9 +50,32 @@ export function valuesOf({ operations: { namespace, env, values } = {} }: System
   return { ...(namespace && { namespace }), ...env, ...values };
 }
 
+/** A stateful set says more about the cluster than a deployment beside it. */
+function firstPodOf({ services }: SystemDefinition): Pod | undefined {
+  const pods = Object.values(services).flatMap((part) => programsOf(part)[0]?.pod ?? []);
+  return pods.find(({ set }) => set?.kind === 'StatefulSet') ?? pods[0];
+}
+
+/** What makes a service one pod of a set. The manifests' image stands for the first release, wherever it really comes from. */
+function podKeysOf(pod: Pod, first: string, byTag: ReadonlyMap<string, Compiled>, service: Service): Partial<Service> {
+  const { name = service.name, image = `${name}:${first}`, kind = 'StatefulSet' } = pod.set ?? {};
+  const repository = image.replace(/(:[\w.-]+)?(@.*)?$/, '');
+  const named = [...byTag].flatMap(([tag, { defined }]): [string, string][] =>
+    String(defined.image).startsWith(`${repository}:`) ? [[tag, String(defined.image)]] : [],
+  );
+  const images = new Map([[first, image], ...named]);
+  return {
+    name,
+    pod: { ...pod, images },
+    container: { image: repository, name: pod.name, volume: true, workload: kind },
+  };
+}
+
 export function layoutOf(prepared: Prepared): Layout {
   const { services: parts, clients = {}, auditors = {}, outside = {}, operations = {} } = prepared.definition;
-  const { platform = 'systemd', namespace = 'default', appLabel = 'app', oneHost = false, env = {} } = operations;
+  const pod = firstPodOf(prepared.definition);
+  const { platform = pod ? 'kubernetes' : 'systemd', oneHost = false, env = {} } = operations;
+  const { namespace = pod?.namespace ?? 'default', appLabel = pod?.set?.label ?? 'app' } = operations;
   const values = valuesOf(prepared.definition);
   const hosts: HostEntry[] = Object.keys(parts).map((name) => ({ name, role: 'replica', group: name }));
   const load = [...Object.keys(operations.load ?? clients), ...workloadHostsOf(prepared.definition)];
@@ -62,7 +87,7 @@ export function layoutOf(prepared: Prepared): Layout {
     const service = serviceOf(prepared, host, operations.services?.[host] ?? {});
     const pool = [id];
     const size =
-      platform === 'systemd' || service.kind !== 'node'
+      platform === 'systemd' || service.kind !== 'node' || service.pod !== undefined
         ? 1
         : Math.max(service.replicas + 1, Math.min(POOL_SIZE_MAX, share));
     while (pool.length < size && hosts.length + others.length + 3 < HOSTS_MAX) {
@@ -120,7 +145,7 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
     shellEnv: given.env ?? {},
   };
   if (placed === undefined) {
-    return {
+    const service: Service = {
       ...common,
       kind: 'node',
       release,
@@ -128,8 +153,9 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
       command: [...(program!.command ?? ['node', program!.image.path]), ...(program!.args ?? [])].join(' '),
       port: 0,
       password: '',
-      metrics: metrics === undefined ? null : endpoint(0, name),
+      metrics: metrics === undefined ? null : endpoint(0, program?.pod?.set?.name ?? name),
     };
+    return { ...service, ...(program?.pod && podKeysOf(program.pod, release, releases.get(host)!, service)) };
   }
   const kind = placed.definedBy as keyof typeof SERVERS;
   const { port = SERVERS[kind].port, config } = Object(definition.services[host]).options ?? {};
@@ -158,28 +184,35 @@ function filesOf({ files = {}, stubs = {} }: NonNullable<SystemDefinition['opera
 }
 
 /** What the form of `operations` cannot check, because it depends on the rest of the definition. */
-export function checkOperations({ services, auditors, outside, operations = {} }: SystemDefinition): void {
+export function checkOperations(definition: SystemDefinition): void {
+  const { services, auditors, outside, operations = {} } = definition;
+  const hasPods = firstPodOf(definition) !== undefined;
+  const { platform = hasPods ? 'kubernetes' : 'systemd' } = operations;
   const fail = (place: string, problem: string, remedy: string): never => {
     throw new UserError(`defineSystem: operations.${place}: ${problem}`, remedy);
   };
-  for (const [host, { metrics, releases, replicas = 1 }] of Object.entries(operations.services ?? {})) {
+  if (hasPods && platform !== 'kubernetes') fail('platform', 'pods run only on kubernetes', 'leave it out');
+  for (const [host, { metrics, releases, replicas = 1, name, container }] of Object.entries(
+    operations.services ?? {},
+  )) {
     const place = `services.${host}`;
     if (!Object.hasOwn(services, host))
       fail(place, 'there is no such service', `name one of ${Object.keys(services).join(', ')}`);
+    if (programsOf(services[host])[0]?.pod && (replicas > 1 || name !== undefined || container !== undefined))
+      fail(place, 'a pod takes `name`, `replicas` and `container` from its manifest', 'leave them out');
     const isServer = 'server' in Object(services[host]);
     if (isServer && (releases !== undefined || replicas > 1))
       fail(place, 'a real server has one release and one instance', 'leave out `releases` and `replicas`');
     if (!isServer && typeof metrics === 'object' && metrics.port === undefined)
       fail(`${place}.metrics`, 'has no port', 'add the port on which the service serves its metrics');
-    if (replicas > 1 && (operations.platform ?? 'systemd') === 'systemd')
+    if (replicas > 1 && platform === 'systemd')
       fail(
         place,
         'systemd runs one instance on each host',
         'list several hosts under `services`, with the same `name`',
       );
   }
-  if (operations.oneHost && (operations.platform ?? 'systemd') !== 'systemd')
-    fail('oneHost', 'it is only for systemd', 'leave it out');
+  if (operations.oneHost && platform !== 'systemd') fail('oneHost', 'it is only for systemd', 'leave it out');
   for (const name of Object.keys(operations.load ?? {}))
     if (Object.hasOwn({ ...services, ...auditors, ...outside }, name))
       fail(`load.${name}`, 'another host has that name', 'rename one of them');

@@ -7,6 +7,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import { checkForm } from '../system/definition/form.ts';
 import { nodeHostsOf } from '../system/definition/hosts.ts';
+import { withImage } from '../system/definition/pods.ts';
 import type { AnyProgram, Release, SystemDefinition } from '../system/definition/programs.ts';
 import { isEntry, PROGRAM } from '../system/definition/programs-form.ts';
 import { SETUP_HOST, stepsOf } from '../system/definition/startup.ts';
@@ -20,9 +21,11 @@ function programOf({ defined: first }: Compiled, release: Release): AnyProgram {
   const { entry: _, command, ...shared } = first;
   if (!isEntry(release)) {
     const replacesStart = release.entry ?? release.command ?? (first.image === undefined ? release.image : undefined);
-    return { ...(replacesStart ? shared : first), ...release, env: { ...first.env, ...release.env } };
+    const base =
+      first.pod !== undefined ? withImage(first, release.image ?? first.image!) : replacesStart ? shared : first;
+    return { ...base, ...release, env: { ...first.env, ...release.env } };
   }
-  if (first.image !== undefined) return { ...first, image: release };
+  if (first.image !== undefined) return withImage(first, release);
   if (command === undefined) return { ...first, entry: release };
   return { ...first, command: [release instanceof URL ? pathOf(release) : release, ...command.slice(1)] };
 }
@@ -94,8 +97,12 @@ function partsOf(name: string, program: Compiled): [string, string][] {
 }
 
 function imageDigest(name: string, image: Image | null): [string, string][] {
-  const digest = image?.commands?.container?.digest;
-  return digest === undefined ? [] : [[`image of ${name}`, digest]];
+  const { digest, companions = {} } = image?.commands?.container ?? {};
+  const others = Object.entries(companions).map(([each, own]): [string, string] => [
+    `image of ${each} in ${name}`,
+    own,
+  ]);
+  return digest === undefined ? [] : [[`image of ${name}`, digest], ...others];
 }
 
 /** The digests of the container images on all hosts in a release. */

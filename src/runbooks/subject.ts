@@ -18,8 +18,8 @@ import type { SystemDefinition } from '../system/definition/programs.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { besideEntry } from '../system/programs/files.ts';
 import { IN_RUNBOOK } from '../system/run/crashes.ts';
+import { DeployedSubject } from '../system/run/deployed-subject.ts';
 import { OutsideHosts } from '../system/run/outside.ts';
-import { ProgramsSubject } from '../system/run/programs-subject.ts';
 import type { Layout, Prepared } from './layout.ts';
 import { OnCall } from './oncall/on-call.ts';
 import { backOffUs } from './oncall/platforms/containers.ts';
@@ -38,7 +38,7 @@ const STEADY_US = 10 * SECOND;
 const SHUTDOWN_US = 300 * MS;
 const DATABASES = 'SELECT datname FROM pg_database WHERE datallowconn ORDER BY oid';
 
-/** The arguments of a {@link ProgramsSubject} that has the hosts of a scenario. */
+/** The arguments of a {@link DeployedSubject} that has the hosts of a scenario. */
 function widened({ definition, programs }: Prepared, { hosts, clients, setup }: Layout) {
   const { operations, outside: apis, atEnd, checks: _, strikes: __, ...rest } = definition;
   const named = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, '']));
@@ -65,7 +65,7 @@ function standInsOf({ definition: { outside = {}, substitutes = {} }, servers }:
 }
 
 /** A run of a scenario on a user's system. The clients work all the time, and a platform supervises the services. */
-export class ScenarioSubject extends ProgramsSubject {
+export class ScenarioSubject extends DeployedSubject {
   readonly sliceUs = SECOND;
   readonly isOperated = true;
   protected readonly watchUs: Us | undefined;
@@ -77,7 +77,7 @@ export class ScenarioSubject extends ProgramsSubject {
   private readonly ownClients: readonly number[];
   private readonly traffic: Traffic;
   private readonly tools: RealTools | undefined;
-  private onCall!: OnCall;
+  protected onCall!: OnCall;
   protected isFinishing = false;
   /** By host: when a client last failed, and how often a service has ended soon after its start. */
   private readonly failedUs = new Map<number, Us>();
@@ -110,6 +110,8 @@ export class ScenarioSubject extends ProgramsSubject {
           ? (this.prepared.servers.find(({ name }) => name === host)!.server as Postgres).madeSuperusers()
           : [],
       kernel: (machine) => (machine.isUp ? this.kernels[machine.id] : undefined),
+      kubelet: ({ id }) => this.pods.kubelets.get(id),
+      named: (name) => this.world.machines[super.route(name) ?? -1],
       install: (machine, release, env, unset = []) => this.installRelease(machine, release, env, unset),
       programEnv: ({ id }) => this.installations[id]!.units[0]?.env ?? {},
       resetFiles: (machine) => this.resetFiles(machine),
@@ -167,6 +169,10 @@ export class ScenarioSubject extends ProgramsSubject {
     return this.onCall.platform.route?.(name)?.id ?? super.route(name);
   }
 
+  hostnameOf(host: number): string | undefined {
+    return this.onCall.platform.hostnameOf?.(this.machine(host));
+  }
+
   override print(host: number, line: string): void {
     super.print(host, line);
     this.log(host, line);
@@ -218,7 +224,7 @@ export class ScenarioSubject extends ProgramsSubject {
   protected override boot(machine: Machine): Kernel {
     const service = this.serviceOn(machine.id);
     if (service !== undefined) this.onCall.platform.starting?.(machine);
-    if (service?.kind !== 'node') return super.boot(machine);
+    if (service?.kind !== 'node' || service.pod !== undefined) return super.boot(machine);
     const kernel = new SupervisedKernel(this.world, machine, this.installations[machine.id]!, this);
     kernel.onEnd = (code, wasAsked) => this.stopSoon(machine, 0, code === 0 || wasAsked ? 'exit' : 'crash');
     return (this.kernels[machine.id] = kernel);
@@ -290,11 +296,14 @@ export class ScenarioSubject extends ProgramsSubject {
 
   private terminate(machine: Machine): void {
     const kernel = this.kernels[machine.id];
-    if (kernel instanceof SupervisedKernel) {
-      machine.act(() => kernel.shutDown());
-      return;
-    }
-    (kernel as ServerKernel).actOnServer((server) => {
+    const kubelet = this.pods.kubelets.get(machine.id);
+    if (kubelet !== undefined) kubelet.remove(() => this.stopSoon(machine, 0, 'exit'));
+    else if (kernel instanceof SupervisedKernel) machine.act(() => kernel.shutDown());
+    else this.terminateServer(machine, kernel as ServerKernel);
+  }
+
+  private terminateServer(machine: Machine, kernel: ServerKernel): void {
+    kernel.actOnServer((server) => {
       try {
         const { kind } = this.serviceOn(machine.id)!;
         if (kind === 'postgres') server.inject?.('postgres.terminate', {});

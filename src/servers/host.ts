@@ -1,6 +1,6 @@
 import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../kernel/calls.ts';
 import type { Owner } from '../kernel/owner.ts';
-import { addressOf, hostAt } from '../kernel/packet.ts';
+import { addressOn, hostAmong } from '../kernel/packet.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { StopCause } from '../sim/host/journal.ts';
@@ -128,11 +128,12 @@ class Host implements ServerHost, Owner {
 
   resolve(name: string): string | null {
     const found = this.kernel.world.machine(name.toLowerCase());
-    return found === null ? null : addressOf(found.id);
+    return found === null ? null : addressOn(found);
   }
 
   peerOf(end: StreamEnd): Machine {
-    return this.kernel.world.machines[hostAt(end.remote.address, this.machine.id)]!;
+    const { machines } = this.kernel.world;
+    return machines[hostAmong(machines, end.remote.address, this.machine.id)]!;
   }
 
   fileNow(call: FileCall): unknown {

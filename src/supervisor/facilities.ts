@@ -3,6 +3,7 @@ import type { CallWatcher } from '../kernel/call-watcher.ts';
 import type { TurnClock } from '../kernel/clock.ts';
 import type { FileChanges } from '../kernel/file-changes.ts';
 import type { FileRequests } from '../kernel/file-requests.ts';
+import type { Names } from '../kernel/names.ts';
 import type { Sockets } from '../kernel/sockets.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
@@ -25,12 +26,19 @@ export interface Conditions {
   askForRepetition(): void;
 }
 
+/** What a run may know about names, beside those of its hosts. */
+export interface Naming {
+  readonly names?: Names;
+  /** Where a platform calls a host otherwise than the definition does. */
+  hostnameOf?(host: number): string | undefined;
+}
+
 /** What the programs of a host share. */
 export interface Facilities {
   readonly world: World;
   readonly machine: Machine;
   readonly units: readonly Unit[];
-  readonly around: RunContext & { answer?(host: number, question: string): string };
+  readonly around: RunContext & Naming & { answer?(host: number, question: string): string };
   readonly conditions: Conditions;
   readonly clock: TurnClock;
   readonly agenda: Agenda;

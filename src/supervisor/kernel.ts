@@ -11,7 +11,7 @@ import type { Machine } from '../sim/host/machine.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import { Children, type Running } from './children.ts';
-import type { Conditions, Facilities } from './facilities.ts';
+import type { Conditions, Facilities, Naming } from './facilities.ts';
 import { LinuxProgram } from './linux-program.ts';
 import { Program } from './program.ts';
 import type { RunContext, Unit } from './unit.ts';
@@ -45,7 +45,7 @@ export interface Installation {
 export class Kernel implements Process, Facilities {
   readonly world: World;
   readonly machine: Machine;
-  readonly around: RunContext;
+  readonly around: RunContext & Naming;
   readonly conditions: Conditions;
   readonly clock: TurnClock;
   readonly agenda: Agenda;
@@ -60,10 +60,10 @@ export class Kernel implements Process, Facilities {
   readonly afterIo: (() => void)[] = [];
   /** The boot of the host to which this kernel belongs. */
   readonly boot: Machine['boot'];
-  private readonly running = new Map<Unit, Running>();
+  protected readonly running = new Map<Unit, Running>();
   private readonly replaced = new Set<Unit>();
   private readonly starts = new Map<Unit, { atUs: Us; quickFailures: number }>();
-  private isHalted = false;
+  protected isHalted = false;
   private hasPower = true;
   private resumedUs: Us = -1;
   private wakeUs: Us = -1;
@@ -83,6 +83,7 @@ export class Kernel implements Process, Facilities {
     this.clock = before?.clock ?? new TurnClock(machine, world.seed, installation.pulse);
     this.agenda = kept?.agenda ?? new Agenda(machine, this.clock);
     this.sockets = kept?.sockets ?? new Sockets(world, machine, this.agenda, this.clock, accepted);
+    this.sockets.names = this.around.names;
     this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
     const files = new Files(machine, world.seed, inodes, this.changes, () => this.unixMs());
     this.files = new FileRequests(machine, files, this.conditions.calls);
@@ -281,7 +282,7 @@ export class Kernel implements Process, Facilities {
     return isLinux ? new LinuxProgram(this, unit, index) : new Program(this, unit, index);
   }
 
-  private launch(unit: Unit): void {
+  protected launch(unit: Unit): void {
     if (this.running.has(unit) || this.isHalted || unit.isHeld) return;
     this.starts.set(unit, { atUs: this.world.nowUs, quickFailures: this.starts.get(unit)?.quickFailures ?? 0 });
     unit.lives++;

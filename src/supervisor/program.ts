@@ -1,18 +1,9 @@
-import {
-  type Address,
-  type Bound,
-  type Closable,
-  type FileCall,
-  type FileChange,
-  LOOPBACK,
-  type StreamEnd,
-  type StreamEvents,
-} from '../kernel/calls.ts';
+import type { Address, Bound, Closable, FileCall, FileChange, StreamEnd, StreamEvents } from '../kernel/calls.ts';
 import { changesNames } from '../kernel/file-requests.ts';
 import { OutputMeter } from '../kernel/output-meter.ts';
 import { Overlay } from '../kernel/overlay.ts';
 import type { Owner } from '../kernel/owner.ts';
-import { addressOf, hostAt, isLoopback } from '../kernel/packet.ts';
+import { addressOn, hostAmong, isLoopback } from '../kernel/packet.ts';
 import { destinationOf } from '../kernel/ports.ts';
 import { CLUSTER_ID } from '../node/processes.ts';
 import type { Image } from '../node/realm/image.ts';
@@ -28,6 +19,7 @@ import { type Denial, Denials, problemOf } from './denials.ts';
 import type { Facilities } from './facilities.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
+import { addressNamed } from './resolver.ts';
 import { listenOnFile } from './socket-files.ts';
 import { SpinCount, TURN_US } from './spin-count.ts';
 import { buildOf, startSqlite } from './sqlite.ts';
@@ -75,8 +67,8 @@ export class Program implements Syscalls, Owner {
     this.host = host;
     this.unit = unit;
     this.name = unit.image.name;
-    this.hostname = machine.name;
-    this.address = addressOf(machine.id);
+    this.hostname = host.around.hostnameOf?.(machine.id) ?? machine.name;
+    this.address = addressOn(machine);
     this.pid = unit.birth ? index : 100 * unit.lives + index;
     this.env = host.around.withSettings(unit.env);
     this.folder = unit.birth?.folder ?? unit.image.folder;
@@ -174,14 +166,14 @@ export class Program implements Syscalls, Owner {
   }
 
   lookup(name: string, done: (addressOrErrno: string) => void): void {
-    const { machine, conditions, agenda } = this.host;
+    const { machine, conditions, agenda, world } = this.host;
     const address = this.resolve(name);
+    const named = hostAmong(world.machines, address ?? '', machine.id);
     // The hosts file answers for these.
-    const isLocal = address !== null && (address === name || hostAt(address, machine.id) === machine.id);
+    const isLocal = address !== null && (address === name || named === machine.id);
     if (!isLocal) this.boot.step();
     this.pool.run(`lookup ${name}`, isLocal ? 0 : LOOKUP_US, (release) => {
-      const failsUs =
-        isLocal || !this.isAlive ? -1 : conditions.lookupFailsUs(machine.id, hostAt(address ?? '', machine.id));
+      const failsUs = isLocal || !this.isAlive ? -1 : conditions.lookupFailsUs(machine.id, named);
       const answer = (): void => {
         release();
         this.complete(() => done(failsUs < 0 ? (address ?? 'ENOTFOUND') : 'EAI_AGAIN'));
@@ -192,18 +184,11 @@ export class Program implements Syscalls, Owner {
   }
 
   isServer({ address }: Address): boolean {
-    return this.host.around.isServer(hostAt(address, this.host.machine.id));
+    return this.host.around.isServer(hostAmong(this.host.world.machines, address, this.host.machine.id));
   }
 
   resolve(name: string): string | null {
-    if (isLoopback(name)) return name;
-    if (['localhost', '0.0.0.0'].includes(name.toLowerCase())) return LOOPBACK;
-    const routed = this.host.around.route?.(name.toLowerCase());
-    if (routed !== undefined) return addressOf(routed);
-    const found = this.host.world.machines.find(
-      (each) => each.name === name.toLowerCase() || addressOf(each.id) === name,
-    );
-    return found === undefined ? null : addressOf(found.id);
+    return isLoopback(name) ? name : addressNamed(this.host, name.toLowerCase());
   }
 
   connect(to: Address, given: StreamEvents, localPort = 0) {
@@ -376,7 +361,7 @@ export class Program implements Syscalls, Owner {
   private passes(point: string): void {
     if (!this.isAlive || this.points.has(point)) return;
     this.points.add(point);
-    this.host.machine.reached(`code:${this.hostname} ${point}`);
+    this.host.machine.reached(`code:${this.host.machine.name} ${point}`);
   }
 
   /** Calls the program when its due timers have run. */

@@ -56,6 +56,60 @@ it('applies whiteouts, links and replacements, alike in every format', async () 
   }
 });
 
+it('applies a whiteout below a link, unless its layer replaces the link', async () => {
+  const layers = [
+    layerOf({
+      'usr/bin/a': '1',
+      'usr/bin/b': '2',
+      'usr/lib/c': '3',
+      bin: { link: 'usr/bin' },
+      lib: { link: '/usr/lib' },
+    }),
+    layerOf({ 'bin/.wh.a': '', 'lib/': '', 'lib/.wh..wh..opq': '' }),
+  ];
+  expect(textsOf(await load(layoutOf({ layers })))).toEqual({ '/usr/bin/b': '2', '/usr/lib/c': '3' });
+});
+
+it('reads all frames of a zstd layer, and skips the skippable ones', async () => {
+  const skippable = Buffer.from('5a2a4d180400000001020304', 'hex');
+  const text = 'x'.repeat(400_000);
+  const frames = (tar: Buffer): Buffer[] => [
+    skippable,
+    zstdCompressSync(tar.subarray(0, 700)),
+    skippable,
+    zstdCompressSync(tar.subarray(700)),
+  ];
+  const packed = (change: (all: Buffer) => Buffer) =>
+    load(layoutOf({ ...plain(text), pack: (tar) => change(Buffer.concat(frames(tar))) }));
+  expect(textsOf(await packed((all) => Buffer.concat([all, skippable])))).toEqual({ '/bin/tool': text });
+  await expect(packed((all) => all.subarray(0, -2))).rejects.toThrow('layer 1 is cut off');
+  await expect(packed((all) => Buffer.concat([all, Buffer.from('rubbish')]))).rejects.toThrow('cannot be decompressed');
+});
+
+describe('an image for several platforms', () => {
+  const images = [plain('v3'), plain('plain'), { ...plain('arm'), architecture: 'arm64' }];
+  const platforms = [{ architecture: 'amd64', variant: 'v3' }, { architecture: 'amd64' }, { architecture: 'arm64' }];
+  const blobOf = ({ digest }: { digest: string }): string => `blobs/${digest.replace(':', '/')}`;
+
+  it.each([undefined, 0, 2])('gives the plain amd64, whichever manifest.json names (%s)', async (named) => {
+    const folder = layoutOf(...images);
+    const read = (name: string) => JSON.parse(fs.readFileSync(join(folder, name), 'utf8'));
+    const manifests = read('index.json').manifests.map((each: object, at: number) => ({
+      ...each,
+      platform: { os: 'linux', ...platforms[at] },
+    }));
+    fs.writeFileSync(join(folder, 'index.json'), JSON.stringify({ manifests }));
+    if (named !== undefined) {
+      const { config, layers } = read(blobOf(manifests[named]));
+      fs.writeFileSync(
+        join(folder, 'manifest.json'),
+        JSON.stringify([{ Config: blobOf(config), Layers: layers.map(blobOf) }]),
+      );
+    }
+    expect(textsOf(await load(fileOf(tarOf(folder, '.'))))).toEqual({ '/bin/tool': 'plain' });
+  });
+});
+
 it.each([5, 1_464])('reads a layer that ends right after a file of %i bytes', async (size) => {
   const text = 'x'.repeat(size);
   const layers = [layerOf({ last: text }).subarray(0, 512 + size)];

@@ -34,6 +34,19 @@ it('reads env_file, below environment', () => {
   const keys = 'env_file: [a.env, {path: no.env, required: false}], environment: [E=own=1, PASSED, UNSET]';
   const { services } = read(one(keys), { 'a.env': text, '.env': 'PASSED=on' });
   expect(services['a']!.env).toEqual({ A: 'one', B: 'one\n$A', C: '$A\nD=inside', E: 'own=1', F: 'a#b', PASSED: 'on' });
+  expect(services['a']!.unset).toEqual(['UNSET']);
+});
+
+it('reads fixed addresses, and makes disks of the volumes that are named', () => {
+  const keys = 'networks: {net: {ipv4_address: 192.0.2.7}}, volumes: [log:/log, /data, other:/other]';
+  const text = `${one(keys)}networks: {net: {ipam: {config: [{subnet: 192.0.2.0/24}]}}}`;
+  const { address, disks } = read(text, {}, { disks: { log: { bytes: 8_192 }, '/data': {} } }).services['a']!;
+  expect([address, disks]).toEqual(['192.0.2.7', { '/log': { bytes: 8_192 }, '/data': {} }]);
+  expect(() => read(text, {}, { disks: { lgo: {} } })).toThrow('disks: the file has no lgo');
+});
+
+it('says that a manifest is no Compose file', () => {
+  expect(() => read('apiVersion: v1\nkind: Service\n---\nkind: StatefulSet')).toThrow('this is a Kubernetes manifest');
 });
 
 it('rejects an env_file with open quotes', () => {
@@ -116,7 +129,11 @@ it.each([
   [one('network_mode: host'), 'network_mode', 'network_mode is not simulated'],
   [one('deploy: {replicas: 3}'), 'replicas', 'replicas is not simulated with this value'],
   [one('ulimits: {nofile: {soft: 64, hard: 65536}}'), 'nofile', 'ulimits.nofile'],
-  [one('networks: {default: {ipv4_address: 10.1.1.1}}'), 'ipv4_address', 'networks.default.ipv4_address'],
+  [
+    one('networks: {x: {ipv4_address: 10.1.1.1}, y: {ipv4_address: 10.2.1.1}}'),
+    'ipv4_address',
+    'several fixed addresses',
+  ],
   [one('volumes: [/srv/data:/data]'), '/data', '/srv/data is a part of this machine'],
   [`${one('volumes: [v:/v]')}volumes: {v: {external: true}}`, 'external', 'volumes.v.external'],
   [two('volumes: [v:/v]', 'volumes: [v:/w:ro]'), '/v', 'the writable volume v is also in b'],

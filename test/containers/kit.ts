@@ -93,6 +93,23 @@ export function dockerArchiveOf(image: ImageParts): Buffer {
   return layerOf({ ...files, 'manifest.json': JSON.stringify([{ Config: config, RepoTags: null, Layers: layers }]) });
 }
 
+/** A shell and the usual tools in one small program. */
+export function busyboxImage(more: Readonly<Record<string, Content>> = {}): ImageParts {
+  const printed = (line: string): string => execFileSync('sh', ['-c', line], { encoding: 'utf8' }).trim();
+  const program = printed('command -v busybox');
+  const libraries = printed(`ldd ${program} 2>&1 || true`).match(/\/\S+(?= \()/g) ?? [];
+  const tools = printed('busybox --list')
+    .split('\n')
+    .filter((name) => name !== 'busybox');
+  const files = {
+    'bin/busybox': fs.readFileSync(program),
+    ...Object.fromEntries(libraries.map((path) => [path.slice(1), fs.readFileSync(path)])),
+    ...Object.fromEntries(tools.map((name) => [`bin/${name}`, { link: 'busybox' }])),
+    'tmp/': '',
+  };
+  return { layers: [layerOf({ ...files, ...more })], config: { Env: ['FROM_IMAGE=yes'] } };
+}
+
 /** Debian 13, with a user `store` and an entrypoint that drops to it. */
 export function debianImage(): ImageParts {
   const own = layerOf({

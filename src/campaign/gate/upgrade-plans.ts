@@ -48,21 +48,48 @@ export function releasePlan(system: string, release: string, id: string, inject:
   return onRelease(toPlan(scenarioSchema.parse(scenario), 'safe', seed), release);
 }
 
+/** One deployment. That of a set rolls its pods as Kubernetes does, from the highest ordinal down to the partition. */
+interface Step {
+  readonly host: number;
+  readonly partition?: number;
+}
+
+/** The places at which a rollout can stop: before each node, or before each set and each pod of a stateful set. */
+function stepsOf({ own }: System): Step[] {
+  const { nodes, sets } = own!.replicated!;
+  if (sets === undefined) return nodes.map((host) => ({ host }));
+  return sets.flatMap(({ hosts, isStateful }) =>
+    (isStateful ? [...hosts.keys()].reverse() : [0]).map((partition) => ({ host: hosts.at(-1)!, partition })),
+  );
+}
+
+function upgradedIn(system: System, isHalfway: boolean, draw: Stream): Step[] {
+  const all = system.own!.replicated!.sets === undefined ? draw.shuffle(stepsOf(system)) : stepsOf(system);
+  const taken = all.slice(0, isHalfway ? draw.int(1, all.length - 1) : all.length);
+  // A set is deployed once, and then waits for nothing but the readiness of its pods.
+  return taken.filter(({ host }, at) => taken[at + 1]?.host !== host);
+}
+
 function faultsOf({ system, from, to }: Upgrade, course: (typeof COURSES)[number], draw: Stream): Fault[] {
   const { nodes } = system.own!.replicated!;
-  const upgraded = draw.shuffle(nodes).slice(0, course.isHalfway ? draw.int(1, nodes.length - 1) : nodes.length);
+  const upgraded = upgradedIn(system, course.isHalfway, draw);
   const faults: Fault[] = [];
   const whenHealthy = (fault: Fault): void => {
     const last = faults.at(-1);
     const on = last ? { after_fault: last.label, after: '{200..800 ms}' } : { after: '{1..2 s}' };
     faults.push({ ...fault, on: { mark: 'cluster-healthy', ...on } });
   };
-  const deploy = (label: string, host: number, release: string): void => {
-    whenHealthy({ label, fault: 'release.deploy', target: [host], params: { release } });
-    const on = { mark: `struck:${label}`, after: '{1..40 ms}' };
+  const deploy = (label: string, { host, partition }: Step, release: string): void => {
+    whenHealthy({
+      label,
+      fault: 'release.deploy',
+      target: [host],
+      params: { release, ...(partition && { partition }) },
+    });
+    const on = { mark: `struck:${label}`, after: partition === undefined ? '{1..40 ms}' : '{1..30000 ms}' };
     if (draw.chance(1, 3)) faults.push({ ...draw.pick(MISHAPS), label: `during-${label}`, target: 'any-replica', on });
   };
-  for (const [at, host] of upgraded.entries()) deploy(`upgrade-${at + 1}`, host, to);
+  for (const [at, step] of upgraded.entries()) deploy(`upgrade-${at + 1}`, step, to);
   // Without its leader a mixed cluster must hold an election, and no node can be left out of a quorum of three.
   const until = { mark: 'second-served' };
   if (course.isHalfway && nodes.length > 2)
@@ -70,13 +97,14 @@ function faultsOf({ system, from, to }: Upgrade, course: (typeof COURSES)[number
   if (!course.isHalfway && draw.chance(1, 2))
     whenHealthy({ label: 'blackout', fault: 'host.power-loss', target: 'all-replicas' });
   if (course.rollsBack)
-    for (const [at, host] of upgraded.toReversed().entries()) deploy(`roll-back-${at + 1}`, host, from);
+    for (const [at, step] of upgraded.toReversed().entries())
+      deploy(`roll-back-${at + 1}`, { ...step, ...(step.partition && { partition: 0 }) }, from);
   return faults;
 }
 
 export function upgradePlans(upgrade: Upgrade, firstSeed: number): RunPlan[] {
   const { system, from, rollback, seeds } = upgrade;
-  const hasHalf = system.own!.replicated!.nodes.length > 1;
+  const hasHalf = stepsOf(system).length > 1;
   return COURSES.filter(({ isHalfway, rollsBack }) => (rollback || !rollsBack) && (hasHalf || !isHalfway)).flatMap(
     (course) =>
       Array.from({ length: seeds }, (_, at) => {

@@ -20,6 +20,11 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'javascript',
     ]),
     value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),
+    value(
+      'kubernetes',
+      'a file or folder of manifests, a chart or a kustomization (default: the one with a StatefulSet), or none; may be repeated',
+    ),
+    value('values', 'a file with values for the chart; may be repeated'),
     value('entry', 'the file that starts the service (default: from the scripts of package.json)'),
     value('package', 'at the root of a workspace: the folder of the package that has the service'),
     value('name', 'the name of the system in reports (default: that of the package)'),
@@ -41,15 +46,17 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
   examples: [
     ['$0 init', 'read the project, and ask what it does not show'],
     ['$0 init --language javascript', 'a cluster in any language, with an adapter in JavaScript'],
+    ['$0 init --kubernetes ./chart --values prod.yaml', 'a cluster that a Helm chart deploys'],
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
   ],
   notes:
-    'For a cluster, run it twice. The first time it writes a config and an adapter to fill in, from the Compose file if there is one. The second time it writes a gate policy and the CI jobs. For a Node web service, it boots the service in the simulation and generates a journey from its routes, and writes all files at once. It never overwrites a file that you have edited. It exits with 0 if the run without faults passes and changes data, and with 2 if something is still missing for that.',
+    'For a cluster, run it twice. The first time it writes a config and an adapter to fill in, from a Compose file or Kubernetes manifests if there are any. The second time it writes a gate policy and the CI jobs. For a Node web service, it boots the service in the simulation and generates a journey from its routes, and writes all files at once. It never overwrites a file that you have edited. It exits with 0 if the run without faults passes and changes data, and with 2 if something is still missing for that.',
   read: (values) => ({ name: 'init', options: readInit(values) }),
 };
 
 function readInit(values: Record<string, unknown>): InitOptions {
   const wanted = (name: string): boolean | undefined => (name in values ? values[name] === 'yes' : undefined);
+  const paths = (name: string): string[] | undefined => (name in values ? list(values, name) : undefined);
   const port = text(values, 'port');
   const variables = pairsOf(values, 'env', /^([\w.-]+)=(.*)$/s, 'NAME=VALUE');
   const headers = pairsOf(values, 'header', /^([\w-]+):\s*((?!.*\{\{)[ -~]+)$/, "'Name: value'");
@@ -57,6 +64,8 @@ function readInit(values: Record<string, unknown>): InitOptions {
     name: text(values, 'name'),
     language: text(values, 'language') as InitOptions['language'],
     compose: text(values, 'compose'),
+    kubernetes: paths('kubernetes'),
+    values: paths('values'),
     package: text(values, 'package'),
     entry: text(values, 'entry'),
     port: port === undefined ? undefined : readInteger('--port', port, 1, 65_535),

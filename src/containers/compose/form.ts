@@ -63,7 +63,7 @@ function serviceForm(folder: string) {
     working_dir: TEXT,
     hostname: TEXT,
     container_name: TEXT,
-    networks: orNames(keys({ aliases: listOf(TEXT) })),
+    networks: orNames(keys({ aliases: listOf(TEXT), ipv4_address: z.ipv4() })),
     links: listOf(TEXT),
     depends_on: orNames(z.looseObject({ condition: CONDITION.default('service_started'), required: FLAG.optional() })),
     healthcheck: keys({

@@ -4,6 +4,7 @@ import { isMap, isNode, type ScalarTag, type Tags } from 'yaml';
 import { type Located, type Path, wholeFile } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
 import { parseYamlNodes } from '../../plan/input/yaml.ts';
+import { looksLikeManifest } from '../kubernetes/signs.ts';
 import { type ComposeFile, fileForm, type Service } from './form.ts';
 import { interpolated, type Variables } from './texts.ts';
 
@@ -17,7 +18,7 @@ const TAGS: Tags = [RESET, OVERRIDE].flatMap(
   ],
 );
 /** Compose reads 0755 and 1_000 as YAML 1.1 does. */
-const OLD_INTEGER: ScalarTag = {
+export const OLD_INTEGER: ScalarTag = {
   tag: 'tag:yaml.org,2002:int',
   default: true,
   test: /^(0[0-7]+|[1-9]\d*(_\d+)+)$/,
@@ -74,7 +75,14 @@ function filled(value: unknown, path: Path, variables: Variables, located: Locat
 function readFile(path: string, folder: string, variables: Variables): ReadFile {
   const file = relative('.', path);
   const options = { merge: true, intAsBigInt: true, customTags: (usual: Tags) => [OLD_INTEGER, ...usual, ...TAGS] };
-  const { value: document, located } = parseYamlNodes(readText(file, 'Compose'), file, options);
+  const text = readText(file, 'Compose');
+  if (looksLikeManifest(text))
+    throw wholeFile(
+      file,
+      'this is a Kubernetes manifest',
+      'give it to kubernetes() in the config, or to init --kubernetes',
+    );
+  const { value: document, located } = parseYamlNodes(text, file, options);
   const reset = taggedPaths(document.contents, RESET);
   let plain: unknown;
   try {

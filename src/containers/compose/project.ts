@@ -87,6 +87,12 @@ export class ComposeProject {
     return Object.fromEntries(all);
   }
 
+  /** The variables that a service lists without a value, and that have none. They also remove the image's value. */
+  unsetIn(name: string): string[] {
+    const { environment = {} } = this.services.get(name)!;
+    return Object.keys(environment).filter((key) => (environment[key] ?? this.variables.get(key)) === undefined);
+  }
+
   /** Each mistake is shown in the last file that has its key. */
   error(mistakes: readonly Mistake[]): InputError {
     const diagnostics = mistakes.map(({ path, problem, remedy }) => {

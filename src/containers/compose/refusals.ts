@@ -10,7 +10,7 @@ import type { ComposeProject } from './project.ts';
 const SIMULATED = [
   'image', 'command', 'entrypoint', 'environment', 'env_file', 'user', 'working_dir', 'hostname', 'container_name', 'links',
   'depends_on', 'healthcheck', 'volumes', 'tmpfs', 'configs', 'secrets', 'init', 'read_only', 'stop_signal', 'profiles',
-  'networks.*.aliases', 'deploy.restart_policy.condition',
+  'networks.*.aliases', 'networks.*.ipv4_address', 'deploy.restart_policy.condition',
 ];
 /** These concern the machine around the containers, or only Swarm. */
 // biome-ignore format: a table
@@ -42,7 +42,9 @@ const TOP_LEVEL = /^(version|name|services|networks|volumes|configs|secrets|x-.*
 const HEALTH_KEYS = /^(test|disable|interval|timeout|retries|start_period|start_interval)$/;
 /** The form adds `isAbsolute`. */
 const VOLUME_KEYS = /^(type|source|target|read_only|bind|volume|tmpfs|image|consistency|isAbsolute)$/;
-const NETWORK_KEYS = /^(name|labels|driver|external|internal|attachable)$/;
+const NETWORK_KEYS = /^(name|labels|driver|external|internal|attachable|ipam)$/;
+/** A subnet only says where addresses come from. */
+const IPAM_KEYS = /^(driver|config)$/;
 const CONTENT_KEYS = /^(name|labels|file|content|environment|external)$/;
 /** Simulated clocks are in UTC. */
 const TIME_ZONE = /^\/etc\/(localtime|timezone)$/;
@@ -128,6 +130,9 @@ function* refusedVolume(project: ComposeProject, name: string, volume: ServiceVo
 
 export const isTimeZone = ({ source = '' }: ServiceVolume): boolean => TIME_ZONE.test(source);
 
+export const fixedAddressesOf = ({ networks = {} }: Service): string[] =>
+  Object.values(networks).flatMap(({ ipv4_address }) => ipv4_address ?? []);
+
 const networksOf = ({ networks = {} }: Service): string[] =>
   Object.keys(networks).length > 0 ? Object.keys(networks) : ['default'];
 
@@ -143,8 +148,11 @@ function* unreadFiles({ variables, folder, paths }: ComposeProject): Generator<R
 /** Looks at the networks, configs and secrets that services use. */
 function* refusedDeclarations({ services, whole }: ComposeProject): Generator<Refusal> {
   const all = [...services.values()];
-  for (const name of new Set(all.flatMap(networksOf)))
+  for (const name of new Set(all.flatMap(networksOf))) {
     yield* otherKeys(whole.networks?.[name], NETWORK_KEYS, ['networks', name]);
+    for (const refusal of otherKeys(Object(whole.networks?.[name]?.['ipam']), IPAM_KEYS, ['networks', name, 'ipam']))
+      yield { ...notSimulated(refusal.path, 'ipam'), problem: refusal.problem };
+  }
   for (const kind of ['configs', 'secrets'] as const) {
     const names = all.flatMap((service) => service[kind] ?? []).map(({ source }) => source);
     for (const name of new Set(names)) yield* otherKeys(whole[kind]?.[name], CONTENT_KEYS, [kind, name]);
@@ -161,6 +169,10 @@ export function* refusalsOf(project: ComposeProject): Generator<Refusal> {
     yield* otherKeys(service.healthcheck, HEALTH_KEYS, [...path, 'healthcheck']);
     for (const [at, volume] of (service.volumes ?? []).entries())
       yield* refusedVolume(project, name, volume, [...path, 'volumes', at]);
+    if (fixedAddressesOf(service).length > 1) {
+      const problem = `${name} has several fixed addresses, and a host with more than one is not simulated`;
+      yield { ...notSimulated([...path, 'networks'], 'ipv4_address'), problem };
+    }
     const isReached = (other: Service): boolean => networksOf(other).some((each) => networksOf(service).includes(each));
     const apart = [...project.services].find(([, other]) => other !== service && !isReached(other))?.[0];
     if (apart === undefined || service.networks === undefined) continue;

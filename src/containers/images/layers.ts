@@ -35,10 +35,18 @@ export class Layers {
 
   apply(members: readonly Member[]): void {
     // A whiteout hides only what lower layers have, wherever it is in its own layer.
+    const own = new Map(members.map((member) => [member.path, member]));
+    // A folder of this layer replaces a link below it, and its whiteouts then say nothing about the link's target.
+    const targetAt = (path: string): string | undefined => {
+      const file = own.get(path) ?? this.files.get(path);
+      return file?.kind === 'link' ? file.target : undefined;
+    };
     for (const { path } of members) {
       const name = posix.basename(path);
-      if (name === OPAQUE) this.empty(posix.dirname(path));
-      else if (name.startsWith(WHITEOUT)) this.remove(path.slice(0, -name.length) + name.slice(WHITEOUT.length));
+      if (!name.startsWith(WHITEOUT)) continue;
+      const folder = resolveLinks(posix.dirname(path), targetAt);
+      if (name === OPAQUE) this.empty(folder);
+      else this.remove(`${folder.replace(/\/$/, '')}/${name.slice(WHITEOUT.length)}`);
     }
     for (const member of members) if (!member.path.includes(`/${WHITEOUT}`)) this.add(member);
   }

@@ -18,6 +18,8 @@ export interface Manifest {
 interface Candidate {
   readonly tags: readonly string[];
   readonly config: string;
+  /** As an index gives it, such as `v3`. */
+  readonly variant?: string | undefined;
   readonly layers: readonly string[];
 }
 
@@ -29,7 +31,7 @@ const WORDS = z.array(TEXT).nullish();
 const DESCRIPTOR = z.object({
   digest: DIGEST,
   annotations: z.record(z.string(), z.string()).nullish(),
-  platform: z.object({ os: z.string(), architecture: z.string() }).nullish(),
+  platform: z.object({ os: z.string(), architecture: z.string(), variant: z.string().nullish() }).nullish(),
 });
 const OCI_DOCUMENT = z.object({
   manifests: z.array(DESCRIPTOR).nullish(),
@@ -50,12 +52,16 @@ const SETTINGS = z.object({
 const CONFIG = z.object({
   os: z.string(),
   architecture: z.string(),
+  variant: z.string().nullish(),
   config: SETTINGS.nullish(),
   rootfs: z.object({ diff_ids: z.array(DIGEST).nullish() }),
 });
 
 const blobOf = ({ digest }: { digest: string }): string => `blobs/${digest.replace(':', '/')}`;
 const listed = (texts: Iterable<string>): string => [...new Set(texts)].join(', ').replace(/\p{Cc}/gu, ' ');
+
+/** The level of x86-64 that a variant such as `v3` needs. */
+const levelOf = (variant: string | null | undefined): number => Number(/\d+/.exec(variant ?? '')?.[0] ?? 1);
 
 function realPathOf(parts: Parts, name: string): string {
   const real = parts(name);
@@ -82,29 +88,46 @@ function readDocument<Value>(parts: Parts, name: string, form: z.ZodType<Value>)
 /** The manifests of other platforms are often absent, so they are only noted in `platforms`. */
 function ociCandidates(parts: Parts, platforms: Set<string>): Candidate[] {
   const candidates: Candidate[] = [];
-  const queue = [{ name: 'index.json', tags: [] as string[] }];
-  for (const { name, tags } of queue) {
+  const queue: (Pick<Candidate, 'tags' | 'variant'> & { name: string })[] = [{ name: 'index.json', tags: [] }];
+  for (const { name, tags, variant } of queue) {
     if (queue.length > MANIFESTS_MAX) throw pastLimit(`${MANIFESTS_MAX} manifests`);
     const { manifests, config, layers } = readDocument(parts, name, OCI_DOCUMENT);
-    if (config !== undefined) candidates.push({ tags, config: blobOf(config), layers: (layers ?? []).map(blobOf) });
+    if (config !== undefined)
+      candidates.push({ tags, variant, config: blobOf(config), layers: (layers ?? []).map(blobOf) });
     for (const each of manifests ?? []) {
       const platform = each.platform ? `${each.platform.os}/${each.platform.architecture}` : PLATFORM;
       const names = ['org.opencontainers.image.ref.name', 'io.containerd.image.name'];
       const own = names.flatMap((key) => each.annotations?.[key] ?? []);
-      if (platform === PLATFORM) queue.push({ name: blobOf(each), tags: [...tags, ...own] });
-      else platforms.add(platform);
+      const next = { name: blobOf(each), tags: [...tags, ...own], variant: each.platform?.variant ?? variant };
+      const isSavedWithout =
+        parts(next.name) === undefined &&
+        (parts('manifest.json') !== undefined || (each.platform && manifests!.length > 1));
+      if (platform !== PLATFORM) platforms.add(platform);
+      else if (!isSavedWithout) queue.push(next);
     }
   }
   return candidates;
 }
 
 function candidatesIn(parts: Parts, platforms: Set<string>): Candidate[] {
-  if (parts('manifest.json') !== undefined)
-    return readDocument(parts, 'manifest.json', DOCKER_MANIFEST).map(({ RepoTags, Config, Layers }) => ({
+  if (parts('manifest.json') !== undefined) {
+    const saved = readDocument(parts, 'manifest.json', DOCKER_MANIFEST).map(({ RepoTags, Config, Layers }) => ({
       tags: RepoTags ?? [],
       config: Config,
       layers: Layers ?? [],
     }));
+    if (parts('index.json') === undefined) return saved;
+    // containerd lists there only the platform that suits the machine which has saved the archive.
+    const isWhole = ({ config, layers }: Candidate): boolean =>
+      [config, ...layers].every((name) => parts(name) !== undefined);
+    const indexed = ociCandidates(parts, platforms).filter(isWhole);
+    const variantOf = ({ config }: Candidate) => indexed.find((each) => each.config === config)?.variant;
+    const namesOfOnly = saved.length === 1 ? saved[0]!.tags : [];
+    return [
+      ...saved.map((each) => ({ ...each, variant: variantOf(each) })),
+      ...indexed.map((each) => ({ ...each, tags: [...each.tags, ...namesOfOnly] })),
+    ];
+  }
   if (parts('index.json') !== undefined) return ociCandidates(parts, platforms);
   throw new UserError(
     'it has neither manifest.json nor index.json',
@@ -135,15 +158,22 @@ export function readManifest(parts: Parts, tag: string): Manifest {
   const tagged = exact.length > 0 ? exact : all.filter(({ tags }) => tag === '' || tags.some(isMeant));
   const remedy = `end its path with # and one of its tags: ${listed(all.flatMap(({ tags }) => tags)) || 'it has none'}`;
   if (tagged.length === 0 && all.length > 0) throw new UserError(`it has no image with the tag ${tag}`, remedy);
-  const read = tagged.map(({ config, layers }) => ({ ...readDocument(parts, config, CONFIG), layers }));
-  const [chosen, ...others] = read.filter(({ os, architecture }) => `${os}/${architecture}` === PLATFORM);
+  const read = tagged.map(({ config, layers, variant }) => {
+    const document = readDocument(parts, config, CONFIG);
+    return { ...document, layers, level: levelOf(variant ?? document.variant) };
+  });
+  // The plainest variant runs on every processor.
+  const [chosen, ...others] = read
+    .filter(({ os, architecture }) => `${os}/${architecture}` === PLATFORM)
+    .sort((one, other) => one.level - other.level);
   if (chosen === undefined) {
     for (const { os, architecture } of read) platforms.add(`${os}/${architecture}`);
     if (platforms.size === 0) throw damaged('it lists no image');
     const problem = `it is for the architecture ${listed(platforms)}, and only ${PLATFORM} runs`;
     throw new UserError(problem, `build or pull it with --platform ${PLATFORM}`);
   }
-  if (others.some(({ digest }) => digest !== chosen.digest)) throw new UserError('it holds several images', remedy);
+  if (others.some(({ digest, level }) => digest !== chosen.digest && level === chosen.level))
+    throw new UserError('it holds several images', remedy);
   const digests = chosen.rootfs.diff_ids ?? [];
   if (chosen.layers.length > LIMITS.layers) throw pastLimit(`${LIMITS.layers} layers`);
   if (digests.length !== chosen.layers.length)

@@ -2,18 +2,15 @@
 import { createHash } from 'node:crypto';
 import { closeSync, createReadStream, futimesSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { pipeline, type Readable } from 'node:stream';
-import { createGunzip, createZstdDecompress } from 'node:zlib';
+import { pipeline } from 'node:stream';
+import { createGunzip } from 'node:zlib';
 import { Parser } from 'tar/parse';
 import type { ReadEntry } from 'tar/read-entry';
 import { damaged, type ImageFile, LIMITS, pastLimit, STORED_SECONDS } from './image.ts';
+import { isZstd, zstdChunks } from './zstd-frames.ts';
 
 const BLOCK_BYTES = 512;
 const CHUNK_BYTES = 256 << 10;
-const DECOMPRESSORS = [
-  { magic: Buffer.of(0x1f, 0x8b), create: createGunzip },
-  { magic: Buffer.of(0x28, 0xb5, 0x2f, 0xfd), create: createZstdDecompress },
-];
 /** The tool that reads a JVM's coverage tells these files by their endings. */
 const KEPT_ENDINGS = ['.jar', '.class'];
 const KINDS: Readonly<Record<string, Member['kind']>> = {
@@ -39,17 +36,17 @@ interface TarFile {
   readonly hasEnd: boolean;
 }
 
-const decompressorFor = (head: Buffer): (typeof DECOMPRESSORS)[number] | undefined =>
-  DECOMPRESSORS.find(({ magic }) => magic.equals(head.subarray(0, magic.length)));
+const isGzip = (head: Buffer): boolean => head[0] === 0x1f && head[1] === 0x8b;
 
-function decompressed(path: string): Readable {
+function decompressed(path: string): AsyncIterable<Buffer> {
   const fd = openSync(path, 'r');
   const head = Buffer.alloc(4);
   readSync(fd, head, 0, head.length, 0);
-  const file = createReadStream(path, { fd, highWaterMark: CHUNK_BYTES });
-  const decompressor = decompressorFor(head)?.create({ chunkSize: CHUNK_BYTES });
+  closeSync(fd);
+  if (isZstd(head)) return zstdChunks(path, CHUNK_BYTES);
+  const file = createReadStream(path, { highWaterMark: CHUNK_BYTES });
   // Whoever reads the last stream of a pipeline gets the errors of all.
-  return decompressor === undefined ? file : pipeline(file, decompressor, () => {});
+  return isGzip(head) ? pipeline(file, createGunzip({ chunkSize: CHUNK_BYTES }), () => {}) : file;
 }
 
 /** The limits hold for all the files that one of these reads. */
@@ -95,7 +92,7 @@ export class TarReader {
       throw damaged(`${title} has an entry of the type ${type} that cannot be read`);
     });
     for await (const chunk of chunks) {
-      if (length === 0 && decompressorFor(chunk)) throw damaged(`${title} is compressed twice`);
+      if (length === 0 && (isGzip(chunk) || isZstd(chunk))) throw damaged(`${title} is compressed twice`);
       length += chunk.length;
       this.bytes += chunk.length;
       this.requireRoom(0);

@@ -77,6 +77,7 @@ export const DISK_FULL = defineKind({
     for (const host of strike.hosts) {
       strike.disk(host).setFull(label, strike.layers.push('full', host, label, strike.number('percent')));
       if (strike.number('greedy') === 1) strike.disk(host).setFill(strike.disk(host).capacityBytes);
+      if (strike.disk(host).journal?.ownDisks.length) strike.disk(host).aimFill(strike.draw(0, host));
     }
     return fired(() => {
       for (const host of strike.hosts) {

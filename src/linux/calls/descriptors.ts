@@ -102,7 +102,7 @@ function ioctl(caller: Caller, fd: number, request: number, at: number): number 
   // These are Linux's own answers: ext4 cannot share blocks, and no other descriptor is a terminal.
   if (request === FICLONE) fail('EOPNOTSUPP');
   if (((request >> 8) & 0xff) === TERMINAL_REQUESTS && request !== SIOCOUTQ) fail('ENOTTY');
-  const answer = file instanceof Socket ? askInterfaces(host.surroundings.machine.id, memory, request, at) : undefined;
+  const answer = file instanceof Socket ? askInterfaces(host.surroundings.machine, memory, request, at) : undefined;
   return answer ?? unsupported(`ioctl with ${constantName('', request)}`, 'ENOTTY');
 }
 

@@ -41,6 +41,14 @@ function sync({ host }: Caller): number {
   return 0;
 }
 
+function syncfs(caller: Caller, fd: number): number {
+  const { journal } = caller.process.job.storage.files;
+  if (journal.ownDisks.length === 0) return sync(caller);
+  caller.host.mapped.collectAll();
+  journal.finishDisk(journal.diskAt(caller.descriptors.get(fd).name));
+  return 0;
+}
+
 function ftruncate({ descriptors }: Caller, fd: number, size: number): Outcome {
   const file = descriptors.get(fd);
   // Some releases of Go's SDK for assertions fall silent if this fails.
@@ -88,7 +96,7 @@ export const DURABILITY_CALLS: Calls = {
   fsync: ['f', (caller, fd) => fsync(caller, fd, false)],
   fdatasync: ['f', (caller, fd) => fsync(caller, fd, true)],
   sync: ['', sync],
-  syncfs: ['f', sync],
+  syncfs: ['f', syncfs],
   ftruncate: ['fn', ftruncate],
   truncate: ['sn', truncate],
   fallocate: ['fxnn', fallocate],

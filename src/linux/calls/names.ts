@@ -111,10 +111,11 @@ function getdents(caller: Caller, fd: number, at: number, size: number, isOldFor
   const file = opened.status().kind === 'folder' ? seekable(opened) : fail('ENOTDIR');
   if (file.position === 0 || !listings.has(file)) listings.set(file, listingOf(caller, file.name));
   const names = listings.get(file)!;
+  const { job } = caller.process;
   const records: Buffer[] = [];
   for (let used = 0; file.position < names.length; file.position++) {
     const name = names[file.position]!;
-    const status = entryAt(caller, posix.join(file.name, name))?.status;
+    const status = entryAt(caller, job.stored(posix.join(job.seen(file.name), name)))?.status;
     if (status === undefined) continue;
     const dirent = isOldFormat ? LINUX_DIRENT : LINUX_DIRENT64;
     const d_reclen = roundUp(LINUX_DIRENT64.offsetOf.d_name + Buffer.byteLength(name) + 1, dirent.alignment);
@@ -135,7 +136,7 @@ function chdir({ process }: Caller, { path, entry }: Found): number {
 }
 
 function getcwd(caller: Caller, at: number, size: number): number {
-  const bytes = Buffer.from(`${findExisting(caller, '.').path}\0`);
+  const bytes = Buffer.from(`${caller.process.job.seen(findExisting(caller, '.').path)}\0`);
   return bytes.length > size ? fail('ERANGE') : caller.memory.scatter([[at, size]], bytes);
 }
 

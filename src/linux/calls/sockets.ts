@@ -39,7 +39,7 @@ function newSocket({ host, process }: Caller, family: number, typeAndFlags: numb
   const type = typeAndFlags & SOCK_TYPE_MASK;
   if (family === AF.UNIX && (type === SOCK.STREAM || type === SOCK.DGRAM || type === SOCK.SEQPACKET))
     return new UnixSocket(host, type, { pid: process.pid, ...process.credentials.owner });
-  if (family === AF.NETLINK && protocol === 0) return new NetlinkSocket(host.nextId(), host.surroundings.machine.id);
+  if (family === AF.NETLINK && protocol === 0) return new NetlinkSocket(host.nextId(), host.surroundings.machine);
   if (family === AF.NETLINK) unsupported(`a socket for ${constantName('NETLINK_', protocol)}`, 'EPROTONOSUPPORT');
   if (family !== AF.INET && family !== AF.INET6)
     unsupported(`a socket of the family ${constantName('AF_', family)}`, 'EAFNOSUPPORT');

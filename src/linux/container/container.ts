@@ -3,18 +3,31 @@ import { posix } from 'node:path';
 import { type Files, isFolder } from '../../kernel/files.ts';
 import type { Attributes } from '../../kernel/inodes.ts';
 import type { Project, Real } from '../../kernel/overlay.ts';
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOn } from '../../kernel/packet.ts';
 import { fail, unsupported } from '../abi.ts';
 import type { Entry } from '../files/open-file.ts';
 import { readReal } from '../files/plain-files.ts';
 import { madeUpStatus } from '../files/status.ts';
 import type { Tree } from '../files/tree.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
-import type { Surroundings } from '../surroundings.ts';
+import { hostnameIn, type Surroundings } from '../surroundings.ts';
 import type { User } from '../tasks/credentials.ts';
-import type { ImageTree } from './image-tree.ts';
+import type { ImageTree, Mount } from './image-tree.ts';
+import type { PodView } from './pod-view.ts';
+
+export interface InPod {
+  readonly name: string;
+  readonly view: PodView;
+  /** Only one process of a host can have the pid 1. */
+  readonly hasPidOne: boolean;
+  readonly sharesProcesses: boolean;
+  /** The full name of the pod, and the domains in which its resolver looks for short names. */
+  readonly fullName: string | undefined;
+  readonly search: readonly string[];
+}
 
 export interface ContainerOptions {
+  readonly pod?: InPod;
   readonly tree: ImageTree;
   readonly user: User;
   readonly hostname: string | undefined;
@@ -27,8 +40,10 @@ export interface ContainerOptions {
   readonly given: readonly string[];
 }
 
+const folderStatus = (path: string): Entry['status'] => ({ ...madeUpStatus('folder', path, 0o755), uid: 0, gid: 0 });
 const pathOfName = (name: string): string => (isFolder(name) ? name.slice(0, -1) : name);
 
+/** Its methods take the paths of the disk. Only in a pod do they differ from those that its programs see. */
 export class Container implements Tree {
   readonly options: ContainerOptions;
   readonly hostname: string;
@@ -45,14 +60,19 @@ export class Container implements Tree {
     this.files = host.files.files;
     this.loaded = options.tree.loaded;
     this.opened = options.tree.opened;
-    this.hostname = options.hostname ?? host.machine.name;
+    this.hostname = options.hostname ?? hostnameIn(host);
+    const { fullName, search } = options.pod ?? {};
+    const names = fullName === undefined ? this.hostname : `${fullName}\t${this.hostname}`;
+    const searching = search === undefined ? '' : `search ${search.join(' ')}\noptions ndots:5\n`;
     this.generate('/etc/hostname', `${this.hostname}\n`);
-    this.generate('/etc/hosts', `127.0.0.1\tlocalhost\n${addressOf(host.machine.id)}\t${this.hostname}\n`);
-    this.generate('/etc/resolv.conf', `nameserver ${NAME_SERVER.address}\n`);
+    this.generate('/etc/hosts', `127.0.0.1\tlocalhost\n${addressOn(host.machine)}\t${names}\n`);
+    this.generate('/etc/resolv.conf', `nameserver ${NAME_SERVER.address}\n${searching}`);
   }
 
   entry(path: string): Entry | null {
-    const entry = this.generated.get(path) ?? this.options.tree.entry(path);
+    const seen = this.seen(path);
+    const own = seen === undefined ? null : (this.generated.get(seen) ?? this.options.tree.entry(seen));
+    const entry = own ?? (this.options.pod?.view.leadsOn(path) ? { status: folderStatus(path) } : null);
     const changed = this.files.inodes.changedInImage.get(path);
     return entry && changed ? { ...entry, status: { ...entry.status, ...changed } } : entry;
   }
@@ -64,7 +84,9 @@ export class Container implements Tree {
     return { path: entry.real ?? '', target: path, isFolder: kind === 'folder', size, kept, link: entry.target };
   }
 
-  names(folder: string): readonly string[] {
+  names(stored: string): readonly string[] {
+    const folder = this.seen(stored);
+    if (folder === undefined) return [];
     const names = this.options.tree.names(folder);
     if (folder !== '/etc') return names;
     return [...new Set([...names, ...Array.from(this.generated.keys(), (path) => posix.basename(path))])];
@@ -88,12 +110,11 @@ export class Container implements Tree {
 
   requireWritable(path: string): void {
     if (this.isReadOnly(path)) fail('EROFS');
-    if (this.options.tree.mountAt(path)?.access === 'shared')
-      unsupported(`changing ${path}, which several services share`, 'EROFS');
+    if (this.mountAt(path)?.access === 'shared') unsupported(`changing ${path}, which several services share`, 'EROFS');
   }
 
   isReadOnly(path: string): boolean {
-    const mount = this.options.tree.mountAt(path);
+    const mount = this.mountAt(path);
     return mount === undefined ? this.options.isReadOnly : mount.access === 'read-only';
   }
 
@@ -108,15 +129,26 @@ export class Container implements Tree {
   /** To be called before the container's first process starts. */
   prepareDisk(): void {
     const { inodes } = this.files;
-    const { tree, listsVolumes } = this.options;
+    const { tree, listsVolumes, pod } = this.options;
     if (inodes.imageDigest === '') this.takeOverFolders();
-    else if (inodes.imageDigest !== tree.image.digest) {
+    else if (pod === undefined && inodes.imageDigest !== tree.image.digest) {
       // Another image means a new container. Unmounting the former one syncs its file system.
       this.forget((path) => tree.mountAt(path) === undefined && (listsVolumes || tree.entry(path) !== null));
       this.host.machine.disk.syncAll();
     }
     inodes.imageDigest = tree.image.digest;
-    this.forget((path) => this.generated.has(path) || tree.mountAt(path)?.kind === 'tmpfs');
+    if (pod === undefined) this.forget((path) => this.generated.has(path) || tree.mountAt(path)?.kind === 'tmpfs');
+    // In a pod every start makes a new container.
+    else this.forget((path) => this.seen(path) !== undefined && (this.mountAt(path)?.kind ?? 'volume') === 'volume');
+  }
+
+  private seen(path: string): string | undefined {
+    const { pod } = this.options;
+    return pod === undefined ? path : pod.view.seen(path);
+  }
+
+  private mountAt(path: string): Mount | undefined {
+    return this.options.tree.mountAt(this.seen(path) ?? '');
   }
 
   private generate(path: string, text: string): void {
@@ -141,7 +173,7 @@ export class Container implements Tree {
   }
 
   /** Undoes what programs have done at these paths, so that the image shows again. */
-  private forget(isMeant: (path: string) => boolean): void {
+  forget(isMeant: (path: string) => boolean): void {
     const { files } = this;
     const { used, claimed, changedInImage } = files.inodes;
     const isGone = (name: string): boolean =>

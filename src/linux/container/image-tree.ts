@@ -11,7 +11,13 @@ import { madeUpStatus } from '../files/status.ts';
 export interface Mount {
   readonly target: string;
   /** A `volume` begins with what the image has there. The other kinds hide that. */
-  readonly kind: 'volume' | 'bind' | 'tmpfs' | 'kernel';
+  readonly kind: 'volume' | 'bind' | 'tmpfs' | 'kernel' | 'pod';
+  /** Of the kind `pod`: the volume that containers share and the folder in it, or else files that only firedrill has. */
+  readonly name?: string | undefined;
+  readonly subPath?: string | undefined;
+  readonly contents?:
+    | Readonly<Record<string, { readonly data: string | Uint8Array; readonly mode?: number }>>
+    | undefined;
   /** The real file or folder of a `bind`, without links. Without one, it is an empty folder. */
   readonly source?: string | undefined;
   readonly access: 'writable' | 'read-only' | 'shared';
@@ -22,7 +28,7 @@ const USUAL_MOUNTS: readonly Mount[] = [
   { target: '/dev/shm', kind: 'tmpfs', access: 'writable' },
 ];
 
-const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
+export const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(`${folder}/`);
 
 const listings = new WeakMap<ContainerImage, ReadonlyMap<string, string[]>>();
 
@@ -55,7 +61,7 @@ export class ImageTree {
   readonly loaded = new Map<string, string>();
   readonly opened = new Map<string, string>();
   /** Inner mounts come first. */
-  private readonly mounts: readonly Mount[];
+  readonly mounts: readonly Mount[];
   /** The folders that a container has even if its image lacks them. */
   private readonly made: readonly string[];
   private readonly entries = new Map<string, Entry | null>();
@@ -68,7 +74,10 @@ export class ImageTree {
     this.mounts = [...mounts, ...declared, ...USUAL_MOUNTS]
       .map((mount) => ({ ...mount, target: inImage(mount.target) }))
       .sort((one, other) => other.target.length - one.target.length);
-    this.made = [...this.mounts.map(({ target }) => target), inImage(workingDir), '/etc'];
+    const given = this.mounts.flatMap(({ target, contents = {} }) =>
+      Object.keys(contents).map((name) => posix.resolve(target, name)),
+    );
+    this.made = [...this.mounts.map(({ target }) => target), ...given, inImage(workingDir), '/etc'];
   }
 
   mountAt(path: string): Mount | undefined {
@@ -77,7 +86,7 @@ export class ImageTree {
 
   /** Whether a path is in a volume, or leads to one. */
   isOfVolume(path: string): boolean {
-    const own = this.mounts.filter(({ kind }) => kind === 'volume' || kind === 'bind');
+    const own = this.mounts.filter(({ kind }) => kind === 'volume' || kind === 'bind' || kind === 'pod');
     return own.some(({ target }) => isWithin(path, target) || isWithin(target, path));
   }
 
@@ -137,13 +146,22 @@ export class ImageTree {
     if (path !== '/' && this.entry(posix.dirname(path))?.status.kind !== 'folder') return null;
     const real = this.sourceOf(path);
     if (real !== undefined) return mountedEntry(path, real);
-    const file = (this.mountAt(path)?.kind ?? 'volume') === 'volume' ? this.image.files.get(path) : undefined;
+    const { target = '', kind = 'volume', contents = {} } = this.mountAt(path) ?? {};
+    const name = path.slice(target.length + 1);
+    if (Object.hasOwn(contents, name)) {
+      const { data, mode = 0o644 } = contents[name]!;
+      const status = { ...madeUpStatus('file', path, mode, Buffer.byteLength(data)), uid: 0, gid: 0 };
+      return { status, text: () => data };
+    }
+    const file = kind === 'volume' ? this.image.files.get(path) : undefined;
     return file === undefined ? null : this.entryOf(path, file);
   }
 
   private madeFolder(path: string): Entry | null {
     if (!this.made.some((end) => isWithin(end, path))) return null;
-    return this.entryOf(path, this.mountAt(path)?.kind === 'tmpfs' ? { ...PLAIN_FOLDER, mode: 0o1777 } : PLAIN_FOLDER);
+    const { kind, name } = this.mountAt(path) ?? {};
+    const mode = kind === 'tmpfs' ? 0o1777 : name === undefined ? PLAIN_FOLDER.mode : 0o777;
+    return this.entryOf(path, { ...PLAIN_FOLDER, mode });
   }
 
   private entryOf(path: string, { kind, mode, uid, gid, size, timeMs, target, stored }: ImageFile): Entry {

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import { fail } from '../abi.ts';
+import { POD_FOLDER } from '../container/pod-view.ts';
 import type { Process } from '../tasks/tasks.ts';
 import { madeUpEntry, madeUpNames, type Viewer } from './made-up.ts';
 import type { Entry } from './open-file.ts';
@@ -10,7 +11,7 @@ export const AT_FDCWD = -100;
 /** Linux's limits. */
 const [NAME_BYTES_MAX, LINKS_MAX] = [255, 40];
 
-/** A path without symbolic links. Its folder exists. */
+/** A path of the disk, without symbolic links. Its folder exists. */
 export interface Place {
   readonly path: string;
   readonly entry: Entry | null;
@@ -34,13 +35,17 @@ export function entryAt(viewer: Viewer, path: string): Entry | null {
 
 /** Sorted, so that the order does not depend on a real file system. */
 export function namesIn(viewer: Viewer, folder: string): string[] {
-  const { storage, tree } = viewer.process.job;
+  const { job } = viewer.process;
+  const { storage, tree } = job;
+  const view = job.container?.options.pod?.view;
   const onDisk = storage.files.scandir(folder);
   const all = new Set([
     ...(typeof onDisk === 'string' ? [] : onDisk),
     ...madeUpNames(viewer, folder),
     ...tree.names(folder),
+    ...(view?.boundIn(job.seen(folder)) ?? []),
   ]);
+  if (view !== undefined && folder === '/') all.delete(POD_FOLDER.slice(1));
   return [...all].sort();
 }
 
@@ -56,7 +61,8 @@ export function find(viewer: Viewer, asked: string, followsLast = true, fromFd =
   const needsFolder = asked.endsWith('/');
   const namesOf = (text: string): string[] => text.split('/').filter((name) => name !== '');
   const rest = namesOf(asked);
-  let path = asked.startsWith('/') ? '/' : folderOf(viewer.process, fromFd);
+  const { job } = viewer.process;
+  let path = asked.startsWith('/') ? '/' : job.seen(folderOf(viewer.process, fromFd));
   for (let links = 0; rest.length > 0; ) {
     const name = rest.shift()!;
     const isLast = rest.length === 0;
@@ -64,18 +70,19 @@ export function find(viewer: Viewer, asked: string, followsLast = true, fromFd =
     if (name === '..' || name === '.') continue;
     if (Buffer.byteLength(name) > NAME_BYTES_MAX) fail('ENAMETOOLONG');
     const next = path === '/' ? `/${name}` : `${path}/${name}`;
-    const entry = entryAt(viewer, next);
-    if (entry === null) return isLast ? { path: next, entry } : fail('ENOENT');
+    const stored = job.stored(next);
+    const entry = entryAt(viewer, stored);
+    if (entry === null) return isLast ? { path: stored, entry } : fail('ENOENT');
     if (entry.target !== undefined && (!isLast || followsLast || needsFolder)) {
-      if (entry.open !== undefined) return { path: next, entry: { status: entry.open().status(), open: entry.open } };
+      if (entry.open !== undefined) return { path: stored, entry: { status: entry.open().status(), open: entry.open } };
       if (++links > LINKS_MAX) fail('ELOOP');
       if (entry.target.startsWith('/')) path = '/';
       rest.unshift(...namesOf(entry.target));
     } else if (entry.status.kind !== 'folder' && (!isLast || needsFolder)) fail('ENOTDIR');
-    else if (isLast) return { path: next, entry };
+    else if (isLast) return { path: stored, entry };
     else path = next;
   }
-  return { path, entry: entryAt(viewer, path) };
+  return { path: job.stored(path), entry: entryAt(viewer, job.stored(path)) };
 }
 
 export function findExisting(viewer: Viewer, asked: string, followsLast = true, fromFd = AT_FDCWD): Found {

@@ -69,7 +69,7 @@ export class UdpSocket extends DatagramSocket {
   override connect(to: Address): number {
     if (this.port === null) this.bind(this.local);
     this.remote = { address: destinationOf(to.address), port: to.port };
-    const source = sourceOf(this.owner.surroundings.machine.id, this.remote.address);
+    const source = sourceOf(this.owner.surroundings.machine, this.remote.address);
     if (isWildcard(this.boundTo)) this.local = { address: source, port: this.local.port };
     return 0;
   }

@@ -1,7 +1,8 @@
 /** The two network interfaces of a host, as netlink and ioctl describe them. */
 
 import { type Address, LOOPBACK } from '../../kernel/calls.ts';
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOn } from '../../kernel/packet.ts';
+import type { Machine } from '../../sim/host/machine.ts';
 import { fail, ints, padded, unsupported } from '../abi.ts';
 import { constantName } from '../constant-names.ts';
 import { roundUp } from '../struct.ts';
@@ -22,9 +23,9 @@ interface Interface {
 }
 
 // biome-ignore format: a table
-const interfacesOf = (host: number): Interface[] => [
+const interfacesOf = (host: Machine): Interface[] => [
   { index: 1, name: 'lo', address: LOOPBACK, prefix: 8, flags: 0x49, mtu: 65_536, hardwareType: 772, mac: Buffer.alloc(6) },
-  { index: 2, name: 'eth0', address: addressOf(host), prefix: 24, flags: 0x43, mtu: 1_500, hardwareType: 1, mac: Buffer.of(2, 0, 0, 0, 0, host + 1) },
+  { index: 2, name: 'eth0', address: addressOn(host), prefix: 24, flags: 0x43, mtu: 1_500, hardwareType: 1, mac: Buffer.of(2, 0, 0, 0, 0, host.id + 1) },
 ];
 
 const [DONE, GET_LINKS, GET_ADDRESSES, GET_ROUTES] = [3, 18, 22, 26];
@@ -57,9 +58,9 @@ function describe(
 
 /** Lists interfaces, addresses and routes. None of them ever changes. */
 export class NetlinkSocket extends DatagramSocket {
-  private readonly host: number;
+  private readonly host: Machine;
 
-  constructor(id: number, host: number) {
+  constructor(id: number, host: Machine) {
     super(id, AF.NETLINK, SOCK.RAW);
     this.host = host;
     this.local = { address: '', port: id };
@@ -106,7 +107,7 @@ const PROPERTIES = new Map<number, (each: Interface) => Buffer>([
 ]);
 
 /** Undefined if the ioctl is not about interfaces. */
-export function askInterfaces(host: number, memory: Memory, request: number, at: number): number | undefined {
+export function askInterfaces(host: Machine, memory: Memory, request: number, at: number): number | undefined {
   const all = interfacesOf(host);
   const nameOf = ({ name }: Interface): Buffer => padded(NAME_BYTES, Buffer.from(name));
   if (request === SIOCGIFCONF) {

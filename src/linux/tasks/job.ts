@@ -8,7 +8,7 @@ import { Storage } from '../files/storage.ts';
 import type { Tree } from '../files/tree.ts';
 import type { SocketOwner } from '../net/socket.ts';
 import { Steps, sentenceOf } from '../steps.ts';
-import type { Launch, Surroundings } from '../surroundings.ts';
+import { hostnameIn, type Launch, type Surroundings } from '../surroundings.ts';
 import type { WaitQueue } from '../waiting.ts';
 
 /** What the jobs of a host share. */
@@ -39,6 +39,8 @@ export class Job implements SocketOwner {
   readonly fatalSignals = new Set<number>();
   isAlive = true;
   firstPid = 0;
+  /** The process that its container takes for pid 1, or 0. */
+  initPid = 0;
 
   constructor(shared: Shared, launch: Launch, tree: Tree, cores: number) {
     const { surroundings, mapped, unlocked, watches } = shared;
@@ -58,7 +60,16 @@ export class Job implements SocketOwner {
   }
 
   get hostname(): string {
-    return this.container?.hostname ?? this.surroundings.machine.name;
+    return this.container?.hostname ?? hostnameIn(this.surroundings);
+  }
+
+  /** Where a path that its programs see is on the disk. */
+  stored(path: string): string {
+    return this.container?.options.pod?.view.stored(path) ?? path;
+  }
+
+  seen(stored: string): string {
+    return this.container?.options.pod?.view.seen(stored) ?? stored;
   }
 
   /** The shared kernel's callbacks only fill buffers and wake threads. No code of the program runs in them. */

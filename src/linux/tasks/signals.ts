@@ -2,7 +2,7 @@
 
 import { fail, SIGNAL, USER_ID } from '../abi.ts';
 import { int, struct, u64 } from '../struct.ts';
-import { INIT_PID, type PendingSignal, type Process, type Thread } from './tasks.ts';
+import type { PendingSignal, Process, Thread } from './tasks.ts';
 
 const DEFAULT_HANDLER = 0;
 export const IGNORE_HANDLER = 1;
@@ -57,7 +57,7 @@ export function childSignal(pid: number, status: number): PendingSignal {
 export function isIgnored(process: Process, number: number): boolean {
   const handler = process.actions.get(number)?.handler ?? DEFAULT_HANDLER;
   if (handler !== DEFAULT_HANDLER) return handler === IGNORE_HANDLER;
-  return process.pid === INIT_PID ? !ENDING_INIT.includes(number) : IGNORED.includes(number);
+  return process.pid === process.job.initPid ? !ENDING_INIT.includes(number) : IGNORED.includes(number);
 }
 
 export function discard(process: Process, numbers: readonly number[]): void {

@@ -50,6 +50,27 @@ export function parseYamlNodes(
   return { value: document, located };
 }
 
+/** Reads every document of a text. @throws InputError */
+export function parseYamlDocuments(
+  text: string,
+  file: string,
+  options: ParseOptions & SchemaOptions,
+): Parsed<Document>[] {
+  const whole = new Located(file, text, () => 0);
+  const composer = new Composer({ version: '1.2', stringKeys: true, ...options });
+  const documents = [...composer.compose(tokens(text, whole), true, text.length)];
+  const broken = documents
+    .flatMap(({ errors, warnings }) => [...errors, ...warnings])
+    .slice(0, MISTAKES_MAX)
+    .map(({ message, pos }) => whole.atOffset(pos[0], `the YAML is broken: ${message}`, 'fix it there'));
+  if (broken.length > 0) throw new InputError(broken);
+  let aliased = 0;
+  return documents.map((document) => {
+    aliased = checkAliases(document, whole, aliased);
+    return { value: document, located: new Located(file, text, (path, atKey) => offsetOf(document, path, atKey)) };
+  });
+}
+
 const KEPT_MAX = 32;
 const kept = new Map<string, Parsed<Document>>();
 
@@ -140,9 +161,9 @@ function* tokens(text: string, located: Located): Generator<CST.Token> {
 }
 
 /** The library's own limit on aliases names no place, lets a value hold itself, and does not guard readers of nodes. */
-function checkAliases(document: Document, located: Located): void {
+function checkAliases(document: Document, located: Located, inEarlierDocuments = 0): number {
   const sizes = new Map<string, number>();
-  let aliased = 0;
+  let aliased = inEarlierDocuments;
   const sizeOf = (node: unknown): number => {
     if (isPair(node)) return sizeOf(node.key) + sizeOf(node.value);
     if (!isNode(node)) return 0;
@@ -167,6 +188,7 @@ function checkAliases(document: Document, located: Located): void {
     return size;
   };
   sizeOf(document.contents);
+  return aliased;
 }
 
 function offsetOf(document: Document, path: Path, atKey: boolean): number {

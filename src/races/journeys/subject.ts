@@ -6,7 +6,7 @@ import { partsOf } from '../../system/definition/hosts.ts';
 import type { Baseline } from '../../system/planner/draw.ts';
 import type { Parts } from '../../system/prepare/prepare.ts';
 import type { Builder } from '../../system/prepare/system.ts';
-import { ProgramsSubject } from '../../system/run/programs-subject.ts';
+import { DeployedSubject } from '../../system/run/deployed-subject.ts';
 import type { Steerable } from '../driver.ts';
 import type { Journey } from './journey.ts';
 import { JourneyRun, KnownJourney } from './run.ts';
@@ -25,7 +25,7 @@ export function journeyBuilder(parts: Parts, played: Journey, isChecked: boolean
 }
 
 /** A run of programs in which users play a journey. */
-export class JourneySubject extends ProgramsSubject {
+export class JourneySubject extends DeployedSubject {
   readonly journeys: JourneyRun;
 
   constructor(engine: Engine, options: BuildOptions, parts: Parts, baseline: Baseline | null, journey: KnownJourney) {

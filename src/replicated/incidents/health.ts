@@ -16,6 +16,7 @@ export class Health {
   readonly deploying = new Set<number>();
   private readonly engine: Engine;
   private readonly cluster: Cluster;
+  private readonly lackOfPods: () => string;
   private faultUs: Us = 0;
   private disturbedUs: Us = 0;
   private servedUs: Us = 0;
@@ -24,7 +25,9 @@ export class Health {
   private outageUs: Us = 0;
   private recoveryUs: Us = 0;
 
-  constructor(engine: Engine, cluster: Cluster) {
+  /** `lackOfPods` says why pods are not ready or not up to date. */
+  constructor(engine: Engine, cluster: Cluster, lackOfPods: () => string) {
+    this.lackOfPods = lackOfPods;
     this.engine = engine;
     this.cluster = cluster;
   }
@@ -82,6 +85,8 @@ export class Health {
     const nodes = cluster.nodes.filter(({ id }) => !cluster.isExcused(id));
     const down = nodes.find(({ id, isUp }) => !isUp || this.deploying.has(id));
     if (down !== undefined) return `${down.name} ${down.isUp ? 'has not restarted' : 'is down'}`;
+    const ofPods = this.lackOfPods();
+    if (ofPods !== '') return ofPods;
     if (committed === undefined) return `no write is acknowledged: ${cluster.clients!.lastError}`;
     return cluster.states?.disagreement(nodes, committed) ?? '';
   }

@@ -2,6 +2,8 @@ import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
 import { type Incidents, loadAtOnce } from '../../runbooks/system.ts';
 import { nodeHostsOf } from '../../system/definition/hosts.ts';
+import type { SystemDefinition } from '../../system/definition/programs.ts';
+import { programsOf } from '../../system/definition/programs-form.ts';
 import { burstMaxOf } from '../load.ts';
 import { maintenanceOf } from '../search/repertoire.ts';
 import type { ClusterSubject } from './subject.ts';
@@ -23,6 +25,19 @@ export const CLUSTER_INCIDENTS: Incidents = {
     loadAtOnce<{ ClusterSubject: typeof ClusterSubject }>(new URL('./subject.ts', import.meta.url)).ClusterSubject,
 };
 
+function setsOf(definition: SystemDefinition): Pick<NonNullable<NonNullable<System['own']>['replicated']>, 'sets'> {
+  const parts = Object.values(definition.services);
+  const pods = nodeHostsOf(definition).map((host) => ({ host, set: programsOf(parts[host])[0]?.pod?.set }));
+  if (pods.some(({ set }) => set === undefined)) return {};
+  const sets = [...Map.groupBy(pods, ({ set }) => set!.name).values()];
+  return {
+    sets: sets.map((members) => ({
+      hosts: members.map(({ host }) => host),
+      isStateful: members[0]!.set!.kind === 'StatefulSet',
+    })),
+  };
+}
+
 function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<System['own']>, 'replicated'> {
   const services = Object.keys(definition.services);
   const nodes = definition.nodes ?? nodeHostsOf(definition).map((host) => services[host]!);
@@ -30,6 +45,7 @@ function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<Syst
   return {
     replicated: {
       nodes: nodeHostsOf(definition),
+      ...setsOf(definition),
       caveats: definition.state === undefined ? WITHOUT_STATE : [],
       hasActions: maintenanceOf(definition).length > 0,
       tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, burstMaxOf(definition.workload!)) },

@@ -18,6 +18,7 @@ export class QuorumChecks {
   private readonly cluster: Cluster;
   private readonly checked: readonly string[];
   private readonly outageUsMax: Us;
+  private readonly isOnDuty: (host: number) => boolean;
   /** Since when no majority of the voters can have exchanged a message. */
   private lostUs: Us = Infinity;
   /** The last time at which a write was acknowledged, or at which none could be demanded. */
@@ -25,7 +26,15 @@ export class QuorumChecks {
   private attemptsSeen = 0;
   private losses = 0;
 
-  constructor(engine: Engine, cluster: Cluster, outageUsMax: Us, checked: readonly string[]) {
+  /** `isOnDuty` is false for a host that is up while its node is not, as a pod between two containers is. */
+  constructor(
+    engine: Engine,
+    cluster: Cluster,
+    outageUsMax: Us,
+    checked: readonly string[],
+    isOnDuty: (host: number) => boolean,
+  ) {
+    this.isOnDuty = isOnDuty;
     this.checked = checked;
     this.engine = engine;
     this.cluster = cluster;
@@ -84,7 +93,7 @@ export class QuorumChecks {
   private hasHealthyQuorum(): boolean {
     const { nemesis, world } = this.engine;
     const hit = [...nemesis.inForce].flatMap(({ hosts }) => hosts);
-    const well = this.cluster.nodes.filter(({ id, isUp }) => isUp && !hit.includes(id));
+    const well = this.cluster.nodes.filter(({ id, isUp }) => isUp && !hit.includes(id) && this.isOnDuty(id));
     const reachesAll = (from: Machine): boolean =>
       well.every((to) => from === to || !world.network.isCut(from.id, to.id));
     const connected = well.filter(reachesAll);

@@ -59,12 +59,13 @@ export class ClusterSubject extends ScenarioSubject {
     const { engine } = this;
     super.start();
     Object.assign(this.surface, { primaryHost: () => this.leader });
-    this.health = new Health(engine, this.cluster);
+    this.health = new Health(engine, this.cluster, () => this.lackOfPods());
     this.quorum = new QuorumChecks(
       engine,
       this.cluster,
       tolerancesOf(this.prepared.definition).outageMs * MS,
       this.quorumProperties,
+      (host) => this.pods.kubelets.get(host)?.isOnDuty ?? true,
     );
     this.writeFaults = new WriteFaults(engine, this.kernels);
     this.maintenance = new MaintenanceFaults(
@@ -75,7 +76,7 @@ export class ClusterSubject extends ScenarioSubject {
     );
     this.faults.calls.afterSync = (host) => this.writeFaults.afterSync(host);
     engine.nemesis.fireListeners.push((fault, hosts) => {
-      if (fault.kind === RELEASE_FAULT.kind) this.health.deploying.add(hosts[0]!);
+      if (fault.kind === RELEASE_FAULT.kind && !this.pods.kubelets.has(hosts[0]!)) this.health.deploying.add(hosts[0]!);
       this.health.onFault();
       // It has no duration, so it would keep the cluster from ever counting as healthy.
       if (killsInCall(fault.kind)) engine.mend(fault.label);
@@ -150,6 +151,10 @@ export class ClusterSubject extends ScenarioSubject {
     return this.health.lack || super.lack();
   }
 
+  private lackOfPods(): string {
+    return this.pods.kubelets.size === 0 ? '' : this.pendingPods(this.servers) || (this.onCall.platform.lack?.() ?? '');
+  }
+
   private unchecked(): string[] {
     const loss = this.approved.find();
     const skipsQuorum =
@@ -188,7 +193,7 @@ export class ClusterSubject extends ScenarioSubject {
     const { engine, world, health, cluster } = this;
     const { plan, nemesis } = engine;
     const limitUs = (): Us => (nemesis.firstFiredUs < 0 ? this.bootUs + this.restUsMax : plan.mttrUs || this.restUsMax);
-    const isStuck = (): boolean => world.nowUs - health.calmFromUs > limitUs();
+    const isStuck = (): boolean => world.nowUs - Math.max(health.calmFromUs, this.pods.excusedUntilUs) > limitUs();
     const isOver = (): boolean => health.isHealthy && nemesis.due.every((label) => nemesis.fired.includes(label));
     const latestUs =
       nemesis.originUs + Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));

@@ -16,7 +16,10 @@ function incident(kind: string, words: string, params: readonly ParamSpec[]): Fa
 }
 
 export const RELEASE_FAULT: FaultKind = {
-  ...incident('release.deploy', 'another release of the service is deployed', [text('release', '')]),
+  ...incident('release.deploy', 'another release of the service is deployed', [
+    text('release', ''),
+    number('partition', 0, 64, 0),
+  ]),
   restarts: true,
 };
 

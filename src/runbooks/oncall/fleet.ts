@@ -50,7 +50,7 @@ export class Fleet extends PlainFleet implements Staffed {
     this.log = log;
     this.largeFiles = new LargeFiles(site);
     this.people = new PeopleLog(world);
-    for (const machine of world.machines) machine.address = addressOf(machine.id);
+    for (const machine of world.machines) machine.address ??= addressOf(machine.id);
     this.runtime = {
       terminate(machine) {
         site.terminate(machine);

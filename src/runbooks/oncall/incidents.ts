@@ -28,7 +28,7 @@ export function inject(site: Site, platform: Platform, files: LargeFiles, strike
     throw new UserError(`fault ${label}: ${machine.name} cannot suffer ${kind}`, `aim it at ${fitting.join(' or ')}`);
   }
   if (kind === FILE_FAULT.kind) return files.inject(machine, strike);
-  if (kind === RELEASE_FAULT.kind) platform.deploy(service, releaseOf(strike, service));
+  if (kind === RELEASE_FAULT.kind) platform.deploy(service, releaseOf(strike, service), strike.number('partition'));
   else if (!machine.isUp) return later('the server does not run');
   else inBackground(site.engine, (kind === POSTGRES_FAULT.kind ? leaveSessions : fill)(site, service, machine, strike));
   return fired();

@@ -3,7 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { type Closable, LOOPBACK, type StreamEnd } from '../../kernel/calls.ts';
 import type { Owner } from '../../kernel/owner.ts';
-import { addressOf } from '../../kernel/packet.ts';
+import { addressOn } from '../../kernel/packet.ts';
 import { type Steps, until } from '../../platform/host/tool.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -62,7 +62,7 @@ export class Link implements Owner {
     const kernel = site.kernel(from) ?? site.kernel(machineAt(site, site.operator));
     if (from === to && !to.isUp) return REASONS['ECONNREFUSED']!;
     if (kernel === undefined) return REASONS['ENETUNREACH']!;
-    const link = new Link(site.engine, kernel, from === to ? LOOPBACK : addressOf(to.id), port);
+    const link = new Link(site.engine, kernel, from === to ? LOOPBACK : addressOn(to), port);
     try {
       yield* waitUntil(site.engine, () => link.isOpen || link.isOver, endUs);
     } finally {

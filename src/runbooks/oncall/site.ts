@@ -7,6 +7,8 @@ import type { UnitFile } from '../../platform/host/unit-file.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { ContainerSettings } from '../../system/definition/containers.ts';
+import type { Pod } from '../../system/definition/pods.ts';
+import type { Kubelet } from '../../system/pods/kubelet.ts';
 
 /** One service of a user's system, with every default filled in. */
 export interface Service {
@@ -37,6 +39,8 @@ export interface Service {
   readonly password: string;
   readonly metrics: Endpoint | null;
   readonly container: ContainerSettings;
+  /** Where the host is one pod of a set, with the names of its images by their releases. */
+  readonly pod?: Pod & { readonly images: ReadonlyMap<string, string> };
 }
 
 export interface Endpoint {
@@ -81,6 +85,10 @@ export interface Site extends Setup {
   madeSuperusers(service: Service): readonly string[];
   /** Undefined while the machine is not up. */
   kernel(machine: Machine): Kernel | undefined;
+  /** Of a host that the definition makes a pod. */
+  kubelet(machine: Machine): Kubelet | undefined;
+  /** The machine to which an alias or the name of a pod's service leads now. */
+  named(name: string): Machine | undefined;
   /** From now on a start of the machine runs this release, with these variables on top of its own. */
   install(machine: Machine, release: string, env: ReadonlyMap<string, string>, unset?: readonly string[]): void;
   /** The variables that the program of a machine has now. */
@@ -118,8 +126,10 @@ export interface Platform {
   published?(machine: Machine, port: number): Machine | undefined;
   /** The processes that a host shows of other machines. */
   processes?(machine: Machine): OtherProcess[];
-  /** Rolls a release out, as the team's pipeline would. */
-  deploy(service: Service, release: string): void;
+  /** Rolls a release out, as the team's pipeline would. A stateful set keeps the pods below the ordinal `partition`. */
+  deploy(service: Service, release: string, partition?: number): void;
+  /** The name that the programs of a machine find for it, where that is not the machine's. */
+  hostnameOf?(machine: Machine): string | undefined;
   /** Labels that service discovery gives to an instance, such as `pod`. */
   labels?(machine: Machine): Readonly<Record<string, string>>;
   /** The platform's own metrics, such as those of kube-state-metrics. */

@@ -1,4 +1,4 @@
-import { hostAt } from '../../kernel/packet.ts';
+import { hostAmong } from '../../kernel/packet.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -55,7 +55,8 @@ export class OutsideRun {
   }
 
   private arrive({ from, method, url, headers, body }: Question & { step: 'arrives' }): Instruction {
-    const client = this.world.machines[hostAt(from.replace('::ffff:', ''), this.machine.id)]?.name ?? '';
+    const client =
+      this.world.machines[hostAmong(this.world.machines, from.replace('::ffff:', ''), this.machine.id)]?.name ?? '';
     const path = new URL(url).pathname;
     const entry: Entry = { method, url, path, headers, body, client, atUs: 0, response: null, fault: null };
     const instruction = this.pass(BEFORE, entry);

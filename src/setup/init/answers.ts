@@ -19,6 +19,9 @@ export interface InitOptions {
   readonly package: string | undefined;
   /** The path of a Compose file, or `none`. */
   readonly compose?: string | undefined;
+  /** The paths of manifests, of a chart or of a kustomization, or `none`, and the files with a chart's values. */
+  readonly kubernetes?: readonly string[] | undefined;
+  readonly values?: readonly string[] | undefined;
   readonly entry: string | undefined;
   readonly port: number | undefined;
   readonly postgres: boolean | undefined;

@@ -1,20 +1,18 @@
 /** `init` for a cluster that a Compose file describes. The config reads that file at every run. */
 
-import { relative } from 'node:path';
 import type { Service } from '../../containers/compose/form.ts';
 import type { ComposeProject } from '../../containers/compose/project.ts';
 import { FILE_NAMES } from '../../containers/compose/texts.ts';
 import { isSecretSetting, secretSpans } from '../../plan/secrets/names.ts';
 import { shellWord } from '../../plan/shell-word.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { isUserError } from '../../plan/user-error.ts';
 import { composed, hostOf, imageOf, isAwaitedJob, projectOf } from '../../system/definition/compose.ts';
 import { type InitOptions, nameOf } from './answers.ts';
-import { BUILD_SCRIPT, IMAGES_ARCHIVE } from './cluster-jobs.ts';
-import { Files } from './files.ts';
-import { adapterTemplate, CLUSTER_CONFIG, hasNodeService, languageOf, readTemplate } from './languages.ts';
-import { buildScript } from './linux-project.ts';
-import { isFile, toolingOf } from './project.ts';
-import { commandOf, quoted } from './templates.ts';
+import { IMAGES_ARCHIVE } from './cluster-jobs.ts';
+import { initialiseDescribed, quotedPath } from './described-cluster.ts';
+import { hasNodeService, languageOf } from './languages.ts';
+import { isFile } from './project.ts';
+import { quoted } from './templates.ts';
 
 const JOB_NAME = /(^|[-_.])(init|setup|bootstrap|create|creator|seed|migrate|format|job)([-_.\d]|$)/i;
 
@@ -57,19 +55,6 @@ export function composeFileOf(options: InitOptions): string | undefined {
   }
 }
 
-/** This comes after the config is written, because a refusal can be settled there. */
-function requireSimulated(project: ComposeProject, firedrill: string): void {
-  try {
-    composed(project, {});
-  } catch (error) {
-    if (!isUserError(error)) throw error;
-    throw new UserError(
-      error.message,
-      `init has written ${CLUSTER_CONFIG}; settle the above, and run ${firedrill} boot`,
-    );
-  }
-}
-
 /** The lines that build the project's own images. A CI job keeps those, because a replay needs them. */
 function imageBuild(project: ComposeProject, file: string): string[] {
   const built = [...project.services].flatMap(([name, { build }]) => (build ? imageOf(project, name) : []));
@@ -89,53 +74,36 @@ export function initialiseCompose(file: string, options: InitOptions) {
   const guessed = names.filter((name) => looksLikeJob(project, name));
   const services = names.filter((name) => !guessed.includes(name) && !isAwaitedJob(project, name));
   const nodes = nodesOf(project, services);
-  const adapter = adapterTemplate(languageOf(options) ?? 'javascript');
   const listed = (words: readonly string[]): string => words.map(quoted).join(', ');
-  const values: Record<string, string> = {
+  const values = {
     NAME: quoted(nameOf(options.name, project.name)),
-    FILE: quoted(`./${relative('.', file).split('/').map(encodeURIComponent).join('/')}`),
+    FILE: quotedPath(file),
     ENV: JSON.stringify(Object.fromEntries(Object.entries(env).filter(([name]) => !secrets.includes(name)))),
     JOBS: listed(guessed),
     // Without a list, a node that is added to the file is tested too.
     NODES: nodes.length === services.length ? 'Object.keys(services)' : `[${listed(nodes.map(hostOf))}]`,
-    ADAPTER: adapter.expression,
   };
-  const files = new Files();
-  files.write(
-    CLUSTER_CONFIG,
-    readTemplate('compose.template').replace(/\$([A-Z]+)/g, (_, key: string) => values[key]!),
-  );
-  for (const [path, text] of adapter.texts) files.write(path, text);
-  const build = [...imageBuild(project, file), ...adapter.build];
-  files.write(BUILD_SCRIPT, buildScript(build));
-  const firedrill = commandOf({ tooling: toolingOf(options.manager) });
-  requireSimulated(project, firedrill);
   const jobs = names.filter((name) => !services.includes(name));
   const images = [...new Set(names.map((name) => imageOf(project, name)))];
   const isBuilt = [...project.services.values()].some(({ build }) => build);
-  const missing = [
-    ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
-    ...(isBuilt ? ['Build the images with docker compose build. firedrill does not build them.'] : []),
-    ...secrets.map((name) => `Set ${name} in .env or in your shell. It looks secret, so the config does not have it.`),
-    `Watch the cluster start with ${firedrill} boot.`,
-    `Complete the places marked FILL IN in ${adapter.texts[0]![0]}.`,
-    ...(adapter.build.length > 0 ? [`Build the adapter with sh ${BUILD_SCRIPT}.`] : []),
-  ];
-  return {
+  const cluster = {
+    template: 'compose.template',
+    values,
+    build: imageBuild(project, file),
     found: {
       compose: file,
       images: images.join(', '),
       nodes: nodes.join(', '),
       ...(jobs.length > 0 && { jobs: jobs.join(', ') }),
     },
-    written: files.written,
-    kept: files.kept,
-    changes: [],
-    routes: [],
-    writes: [],
     notes: guessed.map((name) => `${name} looks like a one-time job. If it keeps running, take it out of \`jobs\`.`),
-    firstRun: 'not run' as const,
-    missing,
-    next: `${firedrill} init`,
+    missing: [
+      ...(isBuilt ? ['Build the images with docker compose build. firedrill does not build them.'] : []),
+      ...secrets.map(
+        (name) => `Set ${name} in .env or in your shell. It looks secret, so the config does not have it.`,
+      ),
+    ],
+    check: () => composed(project, {}),
   };
+  return initialiseDescribed(cluster, options);
 }

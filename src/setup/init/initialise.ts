@@ -12,6 +12,7 @@ import { composeFileOf, initialiseCompose } from './compose-project.ts';
 import { asDraft, Files, mayWrite, withEarlierAnswers } from './files.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
+import { initialiseKubernetes, manifestPathsOf } from './kubernetes-project.ts';
 import { CLUSTER_CONFIG, hasNodeService, lacksNodeCode, languageOf, writeTemplates } from './languages.ts';
 import { executablesOf, initialiseLinux } from './linux-project.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
@@ -62,8 +63,18 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
       `--compose writes a config, and there is ${config} already`,
       'remove it, or call compose() in it',
     );
-  const composeFile = hasConfig ? undefined : composeFileOf(given);
+  const namesManifests = given.kubernetes?.some((path) => path !== 'none') === true;
+  if (namesManifests && (given.compose ?? 'none') !== 'none')
+    throw new UserError('--compose and --kubernetes each describe the cluster', 'give one of them');
+  if (hasConfig && namesManifests)
+    throw new UserError(
+      `--kubernetes writes a config, and there is ${config} already`,
+      'remove it, or call kubernetes() in it',
+    );
+  const composeFile = hasConfig || namesManifests ? undefined : composeFileOf(given);
   if (composeFile !== undefined) return initialiseCompose(composeFile, given);
+  const manifests = hasConfig ? undefined : manifestPathsOf(given);
+  if (manifests !== undefined) return initialiseKubernetes(manifests, given);
   const language = languageOf(given) ?? (!hasConfig && lacksNodeCode(given) ? 'javascript' : undefined);
   if (language !== undefined && (!hasConfig || given.language !== undefined))
     return writeTemplates(language, hasConfig ? config : undefined, given);

@@ -7,15 +7,30 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
 import type { Unit } from '../../supervisor/unit.ts';
+import type { Kubelet } from '../pods/kubelet.ts';
+import type { Pods } from '../pods/pods.ts';
 import { HealthCheck } from './health-check.ts';
 import { Step } from './step.ts';
+
+type Health = Pick<HealthCheck, 'hasPassed' | 'pending' | 'poll'>;
+
+/** A pod is healthy once it has been ready. */
+function healthOf(kubelet: Kubelet): Health {
+  return {
+    hasPassed: false,
+    pending: (name) => `the pod ${name} is not ready: ${kubelet.lack() || 'it waits for minReadySeconds'}`,
+    poll() {
+      this.hasPassed ||= kubelet.isAvailable;
+    },
+  };
+}
 
 interface Member {
   readonly machine: Machine;
   readonly unit: Unit | undefined;
   readonly needs: readonly [name: string, condition: string][];
   readonly job: Step | undefined;
-  readonly health: HealthCheck | undefined;
+  readonly health: Health | undefined;
   hasStarted: boolean;
 }
 
@@ -24,7 +39,12 @@ export class StartOrder {
   private readonly members = new Map<string, Member>();
 
   /** To be made before the first event. After a start from saved disks, the jobs have done their work. */
-  constructor(engine: Engine, installations: readonly Installation[], jobs: readonly string[], isRestored: boolean) {
+  constructor(
+    engine: Engine,
+    { installations, kubelets }: Pick<Pods, 'installations'> & { readonly kubelets: ReadonlyMap<number, Kubelet> },
+    jobs: readonly string[],
+    isRestored: boolean,
+  ) {
     const { world, subject } = engine;
     this.installations = installations;
     for (const machine of world.machines) {
@@ -32,9 +52,12 @@ export class StartOrder {
       if (!isJob && (!subject.servers.includes(machine.id) || subject.isSpare?.(machine.id))) continue;
       const [unit] = installations[machine.id]!.units;
       const { dependsOn = {}, healthCheck = [] } = unit?.image.commands?.container ?? {};
-      const needs = Object.entries(dependsOn);
+      const kubelet = kubelets.get(machine.id);
+      // Pods that exist already start in no order when their nodes boot.
+      const needs = kubelet !== undefined && isRestored ? [] : Object.entries(dependsOn);
       const job = isJob ? new Step(`the job ${machine.name}`, unit!) : undefined;
-      const health = isJob || healthCheck.length === 0 ? undefined : new HealthCheck(unit!, healthCheck);
+      const check = healthCheck.length === 0 ? undefined : new HealthCheck(unit!, healthCheck);
+      const health = isJob ? undefined : kubelet === undefined ? check : healthOf(kubelet);
       this.members.set(machine.name, { machine, unit, needs, job, health, hasStarted: needs.length === 0 });
       if (job !== undefined) {
         job.isDone = isRestored;
@@ -53,7 +76,7 @@ export class StartOrder {
   pending(): string {
     for (const [name, { hasStarted, job, health }] of this.members) {
       if (hasStarted && job?.isDone === false) return job.pending;
-      if (hasStarted && health?.hasPassed === false) return `the health check of ${name} ${health.failure}`;
+      if (hasStarted && health?.hasPassed === false) return health.pending(name);
     }
     return this.hasStartedAll ? '' : 'not all services have started';
   }

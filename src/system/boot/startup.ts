@@ -9,6 +9,7 @@ import type { World } from '../definition/definition.ts';
 import { nodeHostsOf } from '../definition/hosts.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
 import { isReadiness, SETUP_HOST, stepsOf } from '../definition/startup.ts';
+import type { Kubelet } from '../pods/kubelet.ts';
 import { StartOrder } from './start-order.ts';
 import { Step } from './step.ts';
 
@@ -20,6 +21,8 @@ export class StartupRun {
   /** Called just before the clients start, and when the faults may begin. */
   onSetUp?: () => void;
   onReady?: () => void;
+  /** Those of the hosts that are pods. */
+  kubelets: ReadonlyMap<number, Kubelet> = new Map();
   private readonly engine: Engine;
   private readonly definition: SystemDefinition;
   private readonly installations: readonly Installation[];
@@ -43,7 +46,8 @@ export class StartupRun {
     const { engine, definition } = this;
     const steps = stepsOf(definition);
     if (this.installations.some(({ units }) => units[0]?.image.commands?.container)) {
-      this.order = new StartOrder(engine, this.installations, Object.keys(definition.jobs ?? {}), this.isRestored);
+      const hosts = { installations: this.installations, kubelets: this.kubelets };
+      this.order = new StartOrder(engine, hosts, Object.keys(definition.jobs ?? {}), this.isRestored);
       engine.repeat(POLL_US, () => {
         this.order!.poll();
         return POLL_US;

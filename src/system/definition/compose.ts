@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { Service } from '../../containers/compose/form.ts';
 import { ComposeProject, withOverride } from '../../containers/compose/project.ts';
 import {
+  fixedAddressesOf,
   isMountedFile,
   isOfMachine,
   isTimeZone,
@@ -16,11 +17,10 @@ import {
 import { restartOfPolicy } from '../../containers/compose/texts.ts';
 import { healthCommand } from '../../containers/images/image.ts';
 import { declareSecret, declareVariable } from '../../plan/secrets/masking.ts';
-import { UserError } from '../../plan/user-error.ts';
-import { checkForm } from './form.ts';
+import { checkForm, requireKnown } from './form.ts';
 import type { Volume } from './image-programs.ts';
 import type { Entry, ImageProgram } from './programs.ts';
-import { ENTRY } from './programs-form.ts';
+import { DISKS, ENTRY } from './programs-form.ts';
 
 /** Services are named here as they are in the Compose file. */
 export interface ComposeOptions {
@@ -33,11 +33,13 @@ export interface ComposeOptions {
   readonly jobs?: readonly string[];
   /** Services to leave out, such as a dashboard. */
   readonly without?: readonly string[];
+  /** Volumes that are disks of their own, by their names or their paths in the containers. */
+  readonly disks?: ImageProgram['disks'];
   /** Keys to run without, although they change behaviour. Each refusal names the word to list. */
   readonly ignore?: readonly string[];
 }
 
-/** The part of a definition that a Compose file gives, by the names of the hosts. */
+/** The part of a definition that a Compose file or Kubernetes manifests give, by the names of the hosts. */
 export interface Composed {
   readonly services: Record<string, ImageProgram>;
   readonly jobs: Record<string, ImageProgram>;
@@ -52,6 +54,7 @@ const ARGUMENTS = z.strictObject({
   jobs: NAMES.optional(),
   without: NAMES.optional(),
   ignore: NAMES.optional(),
+  disks: DISKS.optional(),
 });
 const CONDITIONS = {
   service_started: 'started',
@@ -118,6 +121,14 @@ function volumesOf(project: ComposeProject, name: string): Volume[] {
   return [...mounted, ...tmpfs.map(tmpfsOf)];
 }
 
+function disksOf({ volumes = [] }: Service, { disks = {} }: ComposeOptions): ImageProgram['disks'] {
+  const own = volumes.flatMap(({ source = '', target }) => {
+    const key = [source, target].find((each) => Object.hasOwn(disks, each));
+    return key === undefined ? [] : [[target, disks[key]!]];
+  });
+  return own.length === 0 ? undefined : Object.fromEntries(own);
+}
+
 /** The `configs` and `secrets` of a service. */
 function filesOf(project: ComposeProject, name: string): ImageProgram['files'] {
   const files: Record<string, string | URL> = {};
@@ -150,6 +161,7 @@ function programOf(project: ComposeProject, name: string, options: ComposeOption
   const image = imageOf(project, name);
   const images = new Map(Object.entries(options.images ?? {}));
   const { test, disable } = service.healthcheck ?? {};
+  const unset = project.unsetIn(name);
   const optional = {
     entrypoint: service.entrypoint,
     command: service.command,
@@ -163,6 +175,9 @@ function programOf(project: ComposeProject, name: string, options: ComposeOption
     healthCheck: disable || options.ignore?.includes('healthcheck') ? [] : test && healthCommand(test),
     dependsOn: dependenciesOf(project, name, options),
     files: filesOf(project, name),
+    unset: unset.length > 0 && unset,
+    address: !options.ignore?.includes('ipv4_address') && fixedAddressesOf(service)[0],
+    disks: disksOf(service, options),
   };
   return {
     image: images.get(name) ?? images.get(image) ?? image,
@@ -174,17 +189,20 @@ function programOf(project: ComposeProject, name: string, options: ComposeOption
 }
 
 /** A misspelt name under `images` would let another image be tested than the user believes. */
-function requireKnownNames(project: ComposeProject, { jobs = [], without = [], images = {} }: ComposeOptions): void {
+function requireKnownNames(project: ComposeProject, options: ComposeOptions): void {
+  const { jobs = [], without = [], images = {}, disks = {} } = options;
   const services = Object.keys(project.whole.services ?? {});
-  for (const [option, names] of Object.entries({ jobs, without, images: Object.keys(images) })) {
-    const known = new Set([
-      ...services,
-      ...(option === 'images' ? services.map((name) => imageOf(project, name)) : []),
-    ]);
-    const unknown = names.find((name) => !known.has(name));
-    if (unknown !== undefined)
-      throw new UserError(`compose: ${option}: the file has no ${unknown}`, `name one of ${[...known].join(', ')}`);
-  }
+  const volumes = Object.values(project.whole.services ?? {}).flatMap((service) => service.volumes ?? []);
+  const mounted = volumes.flatMap(({ type, source, target }) =>
+    type === 'volume' && source ? [source, target] : [target],
+  );
+  requireKnown('compose: jobs: the file', jobs, services);
+  requireKnown('compose: without: the file', without, services);
+  requireKnown('compose: images: the file', Object.keys(images), [
+    ...services,
+    ...services.map((name) => imageOf(project, name)),
+  ]);
+  requireKnown('compose: disks: the file', Object.keys(disks), mounted);
 }
 
 /** A single file is followed by its override file. A list is taken as it is. */

@@ -1,4 +1,5 @@
 /** Checks what services and jobs that run from images say about each other. */
+import { fixedAddressOf } from './addresses.ts';
 import { hasImage, type ImageOptions } from './image-programs.ts';
 import type { SystemDefinition } from './programs.ts';
 
@@ -10,7 +11,7 @@ function containersIn(hosts: object | undefined): Map<string, ImageOptions> {
 /** Whether faults must wait until containers are up. An image may bring a health check that the definition does not show. */
 export function awaitsContainers({ services, journeys, episodes, shareBoots }: SystemDefinition): boolean {
   const containers = [...containersIn(services).values()];
-  if (containers.some((each) => each.dependsOn || each.healthCheck?.length)) return true;
+  if (containers.some((each) => each.dependsOn || each.healthCheck?.length || 'pod' in each)) return true;
   return containers.length > 0 && !(journeys || episodes || shareBoots);
 }
 
@@ -37,6 +38,12 @@ export function* dependencyMistakes({
       yield `${name}: a program with an image must be the only one on its host`;
   for (const [name, { dependsOn, healthCheck }] of containersIn({ ...clients, ...auditors, setup }))
     if (dependsOn || healthCheck?.length) yield `${name}: only services and jobs can have dependsOn and healthCheck`;
+  for (const [name, program] of containersIn({ ...clients, ...auditors, setup }))
+    if ('pod' in program) yield `${name}: only services and jobs can be pods`;
+  const hosts = Object.entries({ ...services, ...clients, ...auditors, ...jobs });
+  for (const [address, same] of Map.groupBy(hosts, ([, part]) => fixedAddressOf(part)))
+    if (address !== undefined && same.length > 1)
+      yield `${same.map(([name]) => name).join(' and ')} have the same address ${address}`;
   for (const name of Object.keys(jobs)) if (Object.hasOwn(auditors ?? {}, name)) yield `two hosts are called ${name}`;
   for (const [name, { dependsOn }] of containers) {
     for (const [other, condition] of Object.entries(dependsOn ?? {})) {

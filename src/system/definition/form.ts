@@ -83,6 +83,13 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     });
 }
 
+/** `where` begins the error, and names what has the `known` names. */
+export function requireKnown(where: string, names: readonly string[], known: readonly string[]): void {
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new UserError(`${where} has no ${unknown}`, `name one of ${[...new Set(known)].join(', ')}`);
+}
+
 /** Throws with all mistakes in the argument of the function `what`. */
 export function checkForm(what: string, form: z.ZodType, value: unknown): void {
   const lines = form

@@ -12,6 +12,14 @@ export interface Volume {
   readonly shared?: boolean;
   /** It is empty at each start. */
   readonly tmpfs?: boolean;
+  /** In a pod: the containers that give the same name share the volume. It starts empty, and hides the image's files. */
+  readonly name?: string;
+  /** Only this folder or file of the named volume is mounted. */
+  readonly subPath?: string;
+  /** The named volume is emptied for each new pod, or also when its host boots. By default it is never emptied. */
+  readonly lasts?: 'pod' | 'boot';
+  /** In a pod: read-only files by their paths from `target`. The path '' is `target` itself. */
+  readonly contents?: Readonly<Record<string, { readonly data: string | Uint8Array; readonly mode?: number }>>;
 }
 
 /** The image supplies whatever is left out here. */
@@ -29,6 +37,8 @@ export interface ImageOptions {
   readonly hostname?: string;
   /** Further names by which other hosts can reach it. */
   readonly aliases?: readonly string[];
+  /** Variables of the image that the program does not get. */
+  readonly unset?: readonly string[];
   /** With this key, an upgrade to another image keeps only these and the volumes that the image declares. */
   readonly volumes?: readonly Volume[];
   /** Only volumes can be changed. */
@@ -43,29 +53,52 @@ export interface ImageOptions {
   readonly dependsOn?: Readonly<Record<string, 'started' | 'healthy' | 'completed'>>;
 }
 
-const WORDS = z.array(z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL'));
+export const WORDS = z.array(z.string().refine((word) => !word.includes('\0'), 'expected a text without a NUL'));
 const FILE = z.union([z.string().min(1), z.instanceof(URL)], 'expected a URL or a text');
-const NAME = z.string().regex(/^\w[\w.-]{0,252}$/, 'expected a host name');
-const VOLUME = z.strictObject({
+export const NAME = z.string().regex(/^\w[\w.-]{0,252}$/, 'expected a host name');
+const INNER_PATH = z
+  .string()
+  .refine((path) => !/^\/|(^|\/)\.\.(\/|$)/.test(path), 'expected a relative path without ..');
+export const VOLUME = z.strictObject({
   target: z.string().regex(/^\/+[^/]/, 'expected an absolute path other than /'),
   source: FILE.optional(),
   readOnly: z.boolean().optional(),
   shared: z.boolean().optional(),
   tmpfs: z.boolean().optional(),
+  name: NAME.optional(),
+  subPath: INNER_PATH.optional(),
+  lasts: z.enum(['pod', 'boot']).optional(),
+  contents: z
+    .record(
+      INNER_PATH,
+      z.strictObject({
+        data: z.union([z.string(), z.instanceof(Uint8Array)]),
+        mode: z.int().min(0).max(0o777).optional(),
+      }),
+    )
+    .optional(),
 });
 
-export const IMAGE_KEYS = z
+/** Those that every container of a pod has for itself. */
+export const CONTAINER_KEYS = z
   .object({
     image: FILE,
     entrypoint: WORDS,
     user: z.string(),
     workingDir: z.string().startsWith('/'),
+    readOnly: z.boolean(),
+    stopSignal: z.string(),
+  })
+  .partial().shape;
+
+export const IMAGE_KEYS = z
+  .object({
+    ...CONTAINER_KEYS,
+    unset: WORDS,
     hostname: NAME.max(64),
     aliases: z.array(NAME),
     volumes: z.array(VOLUME),
-    readOnly: z.boolean(),
     init: z.boolean(),
-    stopSignal: z.string(),
     healthCheck: WORDS,
     dependsOn: z.record(z.string(), z.enum(['started', 'healthy', 'completed'])),
   })
@@ -76,7 +109,19 @@ export const hasImage = (part: unknown): part is ImageOptions =>
 
 /** Reports the keys that need an image, or that would bring files of the machine into one. */
 export function checkImageKeys(program: Readonly<Record<string, unknown>>, context: z.RefinementCtx): void {
-  const wrong = hasImage(program) ? ['entry', 'tools', 'mounts', 'sqlite'] : Object.keys(IMAGE_KEYS);
+  const wrong = hasImage(program) ? ['entry', 'tools', 'mounts', 'sqlite'] : [...Object.keys(IMAGE_KEYS), 'pod'];
   const message = hasImage(program) ? 'cannot be combined with `image`' : 'needs `image`';
   for (const key of wrong) if (program[key] !== undefined) context.addIssue({ code: 'custom', path: [key], message });
+  const volumes = (program['volumes'] ?? []) as readonly Volume[];
+  const isOfPod = ({ name, subPath, lasts, contents }: Volume): boolean =>
+    (name ?? subPath ?? lasts ?? contents) !== undefined;
+  if (program['pod'] === undefined && volumes.some(isOfPod))
+    context.addIssue({
+      code: 'custom',
+      path: ['volumes'],
+      message: '`name`, `subPath`, `lasts` and `contents` need `pod`',
+    });
+  for (const key of Object.keys(program['disks'] ?? {}))
+    if (!key.startsWith('/') && program['pod'] === undefined)
+      context.addIssue({ code: 'custom', path: ['disks', key], message: 'expected an absolute path' });
 }

@@ -3,6 +3,7 @@ import { clusterKeys, STATE_OF_PROGRAMS } from './cluster-form.ts';
 import { CLIENT_FAULTS } from './definition.ts';
 import { formOf, milliseconds, START_TIME } from './form.ts';
 import { checkImageKeys, IMAGE_KEYS } from './image-programs.ts';
+import { POD } from './pods.ts';
 import type { AnyProgram, Entry } from './programs.ts';
 import { isServerPart } from './servers.ts';
 import { SQLITE } from './sqlite.ts';
@@ -18,10 +19,20 @@ const WORD = z.string().refine((word) => !word.includes('\0'), 'expected a text 
 const WORDS = z.array(WORD, "expected a list of words, such as ['etcd', '--name', 'n1']");
 const NO_EXECUTABLE = 'expected an executable as the first word';
 const COMMAND = WORDS.refine(([first]) => Boolean(first), NO_EXECUTABLE);
+const ADDRESS = z
+  .ipv4()
+  .refine((address) => !/^(0|127|22[4-9]|2[3-5]\d)\./.test(address), 'expected the address of a host');
+export const DISKS = z.record(
+  z.string().regex(/^\/?[^/]/, 'expected a folder other than /'),
+  z.strictObject({ bytes: z.int().min(4_096).optional() }),
+);
 const PROGRAM_KEYS = z.strictObject({
   entry: ENTRY.optional(),
   command: WORDS.optional(),
   ...IMAGE_KEYS,
+  pod: POD.optional(),
+  address: ADDRESS.optional(),
+  disks: DISKS.optional(),
   tools: z.array(z.string().min(1)).optional(),
   mounts: z
     .array(

@@ -3,6 +3,7 @@ import type { NodeState, StatusRequest, Workload } from './cluster.ts';
 import type { ContainerSettings } from './containers.ts';
 import type { CLIENT_FAULTS, Definition, Outcome, Property } from './definition.ts';
 import type { ImageOptions } from './image-programs.ts';
+import type { Pod } from './pods.ts';
 import type { OutsideQueries, Queries, ServerPart } from './servers.ts';
 import type { SqliteOptions } from './sqlite.ts';
 import type { Startup } from './startup.ts';
@@ -29,6 +30,13 @@ export interface Program {
    * that listens only on its own `localhost`. This is for code that was written to run on one machine.
    */
   readonly localhost?: Readonly<Record<number, string>>;
+  /** The IPv4 address of its host. By default the hosts have 10.0.0.1, 10.0.0.2 and so on. */
+  readonly address?: string;
+  /**
+   * Folders that are disks of their own, by absolute path or by the name of a pod's volume. A sync of one disk says nothing
+   * about another, and each fills up alone. The default size is 64 GiB.
+   */
+  readonly disks?: Readonly<Record<string, { readonly bytes?: number }>>;
   /** Prepares its SQLite database. A program that creates its own tables needs none of this (docs/guides/sqlite.md). */
   readonly sqlite?: SqliteOptions<Entry | Program>;
   /** Whether it is restarted after it exits. The default is `on-failure` for services and `no` for clients. */
@@ -64,6 +72,8 @@ export interface LinuxProgram extends Omit<Program, 'entry' | 'upgradeTo' | 'sql
 
 /** A program that runs from a container image (docs/reference/images.md). Paths in `files` begin at its working folder. */
 export interface ImageProgram extends Omit<Program, 'entry' | 'sqlite' | 'tools' | 'mounts'>, ImageOptions {
+  /** Makes its host a pod, with further containers, probes and hooks (docs/reference/kubernetes.md). */
+  readonly pod?: Pod;
   /** The next image. */
   readonly upgradeTo?: Entry;
 }
@@ -98,7 +108,9 @@ export interface FileAdapter extends Omit<CommandAdapter, 'command'> {
 }
 
 /** A program whose form has been checked: it has `entry`, `command` or `image`. */
-export type AnyProgram = Partial<LinuxProgram & ImageOptions & Pick<Program, 'entry' | 'sqlite'>>;
+export type AnyProgram = Partial<
+  LinuxProgram & ImageOptions & Pick<Program, 'entry' | 'sqlite'> & Pick<ImageProgram, 'pod'>
+>;
 
 /** A stand-in for somebody else's HTTP API. */
 export interface OutsideApi {
@@ -266,7 +278,7 @@ export interface Tolerances {
 
 /** What scenarios, `runbook` and `shell` need to know of a system (docs/reference/operations.md). `explore` ignores it. */
 export interface OperationsDefinition {
-  /** What runs the services. The default is `systemd`. */
+  /** What runs the services. The default is `systemd`, or `kubernetes` if there are pods. */
   readonly platform?: 'systemd' | 'docker' | 'kubernetes';
   /** The Kubernetes namespace, or the name of the Compose project. The default is `default`. */
   readonly namespace?: string;

@@ -69,7 +69,7 @@ export function optionsIn(words: readonly string[], key: string): Variable[] {
   });
 }
 
-function settingsIn(file: string, content: unknown): Variable[] {
+export function settingsIn(file: string, content: unknown): Variable[] {
   if (!/\.env\b/.test(file) && !SETTINGS_FILE.test(file)) return [];
   const isFile = content instanceof URL && existsSync(content) && statSync(content).isFile();
   const text = String(isFile ? readFileSync(content) : content);

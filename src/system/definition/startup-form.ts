@@ -1,7 +1,7 @@
 /** Checks the keys that bring a system up, and turns them into hosts and addresses. */
 import { z } from 'zod';
-import { addressOf } from '../../kernel/packet.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { addressesOf, fixedAddressOf } from './addresses.ts';
 import { awaitsContainers, dependencyMistakes } from './dependencies.ts';
 import { checkForm } from './form.ts';
 import type { SystemDefinition } from './programs.ts';
@@ -51,15 +51,15 @@ function* mistakesOf(definition: SystemDefinition): Generator<string> {
 }
 
 /** Replaces `{ip:NAME}` in every text. A part without one keeps its identity. */
-function withAddresses(part: unknown, services: readonly string[], path: readonly string[]): unknown {
+function withAddresses(part: unknown, services: ReadonlyMap<string, string>, path: readonly string[]): unknown {
   if (typeof part === 'string')
     return part.replace(/\{ip:([a-z][a-z0-9.-]*)\}/g, (whole, name: string) => {
-      if (services.includes(name)) return addressOf(services.indexOf(name));
+      if (services.has(name)) return services.get(name)!;
       // A file may hold code, in which this is an object.
       if (path.includes('files')) return whole;
       throw new UserError(
         `defineSystem: ${path.join('.')}: ${whole} names no service`,
-        `name one of ${services.join(', ')}`,
+        `name one of ${[...services.keys()].join(', ')}`,
       );
     });
   const isPlain = Array.isArray(part) || Object.prototype.toString.call(part) === '[object Object]';
@@ -74,7 +74,12 @@ function withAddresses(part: unknown, services: readonly string[], path: readonl
 /** The hosts of steps and jobs are listed among the auditors, because no fault is aimed at those and no scenario repeats them. */
 export function withStartup(given: SystemDefinition): SystemDefinition {
   if (!given?.services) return given;
-  const definition = withAddresses(given, Object.keys(given.services), []) as SystemDefinition;
+  const parts = [given.services, given.clients, given.auditors, given.jobs].flatMap((hosts) =>
+    Object.values(hosts ?? {}),
+  );
+  const addresses = addressesOf(parts.map(fixedAddressOf));
+  const services = new Map(Object.keys(given.services).map((name, host) => [name, addresses[host]!]));
+  const definition = withAddresses(given, services, []) as SystemDefinition;
   const { ready, auditors } = definition;
   const ofReady = typeof ready === 'object' && { ready: isReadiness(ready) ? CONDITION : STEP };
   const keys = z.looseObject({ ...STARTUP_KEYS, ...ofReady }).partial();

@@ -20,10 +20,17 @@ export interface ClusterNarrator {
   moments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] | undefined;
 }
 
+/** By the number of a host. */
+type Addresses = readonly (string | undefined)[];
+
 /** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
-export function narratorWith(replication: ClusterNarrator | undefined, source?: Narrator['source']): Narrator {
+export function narratorWith(
+  replication: ClusterNarrator | undefined,
+  source?: Narrator['source'],
+  fixedAddresses: Addresses = [],
+): Narrator {
   return {
-    moments: (run) => withCode(run, moments(run, replication, source)),
+    moments: (run) => withCode(run, moments(run, replication, source, fixedAddresses)),
     violations: VIOLATIONS,
     ...(source && { source }),
   };
@@ -72,8 +79,15 @@ const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
   [/./, 3],
 ];
 
-function moments(run: FailedRun, replication: ClusterNarrator | undefined, source: Narrator['source']): Moment[] {
-  const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
+function moments(
+  run: FailedRun,
+  replication: ClusterNarrator | undefined,
+  source: Narrator['source'],
+  fixed: Addresses,
+): Moment[] {
+  const nameOf = (address: string): string =>
+    fixed.includes(address) ? run.nameOf(fixed.indexOf(address)) : hostAt(run, address);
+  const named = (text: string): string => text.replace(/\b\d+\.\d+\.\d+\.\d+\b/g, nameOf);
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
   const endings = endingMoments(run, lines);

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import type { System } from '../../engine/system.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { masked } from '../../plan/secrets/masking.ts';
+import { fixedAddressOf } from '../definition/addresses.ts';
 import { type ClusterNarrator, narratorWith } from './narrator.ts';
 
 /** Lets reports show the user's code. A trace names a file relative to the entry of its program. */
@@ -17,5 +18,8 @@ export function withSources(
     // Each line is masked by itself, so that the lines keep their numbers.
     return texts.find((text) => text !== undefined)?.replace(/.+/g, masked);
   };
-  return { ...system, narrator: { ...system.narrator, ...narratorWith(replication, source) } };
+  return {
+    ...system,
+    narrator: { ...system.narrator, ...narratorWith(replication, source, hosts.map(fixedAddressOf)) },
+  };
 }

@@ -28,8 +28,9 @@ import { environmentOf, Images } from '../programs/images.ts';
 import { launchesOf } from '../programs/launches.ts';
 import { SystemFiles } from '../programs/real-files.ts';
 import { watchdog } from '../programs/runaway.ts';
+import { DeployedSubject } from '../run/deployed-subject.ts';
 import type { EmbeddedDatabase } from '../run/parts.ts';
-import { ProgramsSubject } from '../run/programs-subject.ts';
+import type { ProgramsSubject } from '../run/programs-subject.ts';
 import type { Replication } from '../run/replication.ts';
 import { withColdReplays } from './cold-replays.ts';
 import { episodesFor } from './repeating.ts';
@@ -46,7 +47,7 @@ export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 export function runnableOf(parts: Parts, replication?: Replication): Runnable<ProgramsSubject> {
   const build: Builder<ProgramsSubject> = (engine, options, baseline) =>
-    new ProgramsSubject(engine, options, { ...parts, definition: asPlanned(parts.definition, engine.plan) }, baseline);
+    new DeployedSubject(engine, options, { ...parts, definition: asPlanned(parts.definition, engine.plan) }, baseline);
   return { id: parts.name, definition: parts.general, build, replication };
 }
 

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { loadImage } from '../../containers/images/load.ts';
 import { sourceOf } from '../../containers/images/source.ts';
 import { SIGNAL } from '../../linux/abi.ts';
-import { Container, type ContainerOptions } from '../../linux/container/container.ts';
+import { Container, type ContainerOptions, type InPod } from '../../linux/container/container.ts';
 import { ImageTree, type Mount } from '../../linux/container/image-tree.ts';
 import { userIn } from '../../linux/container/users.ts';
 import { ASSERTION_VARIABLES } from '../../linux/debugging/assertion-file.ts';
@@ -24,8 +24,10 @@ import { givenFiles } from './files.ts';
 import { tracer } from './tracer.ts';
 
 /** As in Docker, a source that does not exist is an empty folder. */
-function mountOf({ target, source, readOnly, shared, tmpfs }: Volume, root: string): Mount {
-  const access = readOnly ? 'read-only' : shared ? 'shared' : 'writable';
+function mountOf(volume: Volume, root: string): Mount {
+  const { target, source, readOnly, shared, tmpfs, name, subPath, contents } = volume;
+  const access = readOnly || contents ? 'read-only' : shared ? 'shared' : 'writable';
+  if (name ?? contents) return { target, access, kind: 'pod', name, subPath, contents };
   if (source === undefined) return { target, access, kind: tmpfs ? 'tmpfs' : 'volume' };
   const path = source instanceof URL ? fileURLToPath(source) : resolve(root, source);
   return { target, access, kind: 'bind', source: existsSync(path) ? realpathSync(path) : undefined };
@@ -58,23 +60,39 @@ function digestAt(tree: ImageTree, path: string): string {
   return `sha256:${hash('sha256', JSON.stringify(entry.target ?? tree.names(path)))}`;
 }
 
-export async function containerCommands(program: AnyProgram, root: string): Promise<Commands> {
-  const addon = tracer();
+function usualVariables(ofImage: Readonly<Record<string, string>>, home: string, unset: readonly string[] = []) {
+  const kept = Object.entries(ofImage).filter(([name]) => !unset.includes(name));
+  return { PATH: SYSTEM_PATH.join(':'), HOME: home, ...Object.fromEntries(kept), ...ASSERTION_VARIABLES };
+}
+
+/** `options` let a pod act on the files of its main container. */
+type ContainerCommands = Commands & { readonly options: ContainerOptions };
+
+export async function treeOf(program: AnyProgram, root: string): Promise<ImageTree> {
   const image = await loadImage(sourceOf(program.image!, root), cacheFolder());
-  const { digest, defaults } = image;
-  const { cores = 1, ioUring, packages, hostname, volumes, workingDir = defaults.workingDir } = program;
-  const mounted = volumes?.map((each) => mountOf(each, root)) ?? [];
+  const { defaults } = image;
+  const { volumes = [], disks = {}, workingDir = defaults.workingDir } = program;
+  const isUnlisted = (key: string): boolean => key.startsWith('/') && !volumes.some(({ target }) => target === key);
+  const ofDisks = Object.keys(disks).filter(isUnlisted);
+  const mounted = [...volumes, ...ofDisks.map((target) => ({ target }))].map((each) => mountOf(each, root));
   for (const variable of Object.entries(defaults.env)) declareVariable(...variable);
   for (const { source } of mounted) if (source !== undefined) declareSecretsAt(source);
-  const tree = new ImageTree(image, mounted, workingDir);
+  return new ImageTree(image, mounted, workingDir);
+}
+
+export function commandsIn(tree: ImageTree, program: AnyProgram, pod?: InPod): ContainerCommands {
+  const addon = tracer();
+  const { digest, defaults } = tree.image;
+  const { cores = 1, ioUring, packages, hostname, volumes, unset, workingDir = defaults.workingDir } = program;
   const argv = argvOf(program, tree);
   const folder = tree.resolve(workingDir);
   const placeOf = (name: string): string => tree.resolve(posix.resolve(folder, name));
   const user = userIn(tree, program.user ?? defaults.user);
   const stopSignal = stopSignalOf(program.stopSignal ?? defaults.stopSignal);
-  const usual = { PATH: SYSTEM_PATH.join(':'), HOME: user.home, ...defaults.env, ...ASSERTION_VARIABLES };
+  const usual = usualVariables(defaults.env, user.home, unset);
   const options: ContainerOptions = {
     tree,
+    ...(pod && { pod }),
     user,
     hostname,
     hasInit: program.init === true,
@@ -85,21 +103,15 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
   const names = [hostname ?? [], program.aliases ?? []].flat().map((name) => name.toLowerCase());
   const { healthCheck = defaults.healthCheck, dependsOn = {} } = program;
   const mounts = volumes?.map((each) => ({ ...each, source: each.source !== undefined }));
-  const { tree: _, ...plain } = options;
-  const settings = JSON.stringify([plain, folder, stopSignal, mounts, names, healthCheck, dependsOn]);
+  const { tree: _, pod: __, ...plain } = options;
+  const described = [plain, folder, stopSignal, mounts, names, healthCheck, dependsOn];
+  const settings = JSON.stringify([...described, ...(unset ?? [])]);
+  const lookups = (): string[] => tree.mountedLookups();
   const filesOn: ContainerFacts['filesOn'] = (host) => new Container(host, options).forOperator();
   return {
     argv,
-    container: {
-      digest,
-      settings,
-      names,
-      healthCheck,
-      dependsOn,
-      placeOf,
-      filesOn,
-      lookups: () => tree.mountedLookups(),
-    },
+    options,
+    container: { digest, settings, names, healthCheck, dependsOn, placeOf, filesOn, lookups },
     tree,
     launching: [digest, settings],
     opened: tree.opened,
@@ -108,7 +120,13 @@ export async function containerCommands(program: AnyProgram, root: string): Prom
       const container = new Container(host, options);
       const env = { HOSTNAME: container.hostname, ...usual, ...launch.env };
       const executable = { addon, tree: container, cores, onHost, path: launch.argv[0]! };
-      const started = start(host, executable, { ...launch, ioUring, packages, env, folder });
+      const started = start(host, executable, {
+        ...launch,
+        ioUring,
+        packages,
+        env,
+        folder: pod?.view.stored(folder) ?? folder,
+      });
       return { ...started, signal: (name) => started.signal(name === 'SIGTERM' ? stopSignal : name) };
     },
     code: () => [...tree.loaded].map(([path, real]) => ({ path, real, packages, isInImage: true })),

@@ -11,9 +11,12 @@ export type GivenFile = readonly [path: string, content: Uint8Array | 'folder' |
 
 /** A program's `files`. Real ones are read here, once for all runs. */
 export function givenFiles(
-  { files = {} }: AnyProgram,
+  { files: listed = {}, disks = {}, image }: AnyProgram,
   placeOf = (name: string): string => posix.resolve(HOME, name),
 ): GivenFile[] {
+  // In a container, the folder of a disk is a volume.
+  const folders = image === undefined ? Object.keys(disks).map((folder) => [posix.join(folder, '/'), '']) : [];
+  const files: NonNullable<AnyProgram['files']> = { ...Object.fromEntries(folders), ...listed };
   return Object.entries(files).flatMap(([name, content]): GivenFile[] => {
     const path = placeOf(name);
     if (content === null) return [[path, 'absent']];

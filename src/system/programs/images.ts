@@ -6,6 +6,7 @@ import type { Commands } from '../../linux/surroundings.ts';
 import { compile, imageWithoutEntry, type Loading } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
+import { withImage } from '../definition/pods.ts';
 import type { AnyProgram, Entry, SystemDefinition } from '../definition/programs.ts';
 import { isEntry } from '../definition/programs-form.ts';
 
@@ -53,7 +54,7 @@ export class Images {
     const { upgradeTo, command } = program;
     if (upgradeTo === undefined) return null;
     if (program.image !== undefined)
-      return this.ofContainer({ ...program, ...(isEntry(upgradeTo) ? { image: upgradeTo } : { command: upgradeTo }) });
+      return this.ofContainer(isEntry(upgradeTo) ? withImage(program, upgradeTo) : { ...program, command: upgradeTo });
     if (!isEntry(upgradeTo)) return this.ofCommand(upgradeTo, program);
     if (command === undefined) return this.ofEntry(upgradeTo, program);
     return this.ofCommand([upgradeTo instanceof URL ? pathOf(upgradeTo) : upgradeTo, ...command.slice(1)], program);
@@ -75,7 +76,11 @@ export class Images {
 
   private async ofContainer(program: AnyProgram): Promise<Image> {
     const root = this.rootOf(program);
-    const commands = await (await import('./containers.ts')).containerCommands(program, root);
+    const { commandsIn, treeOf } = await import('./containers.ts');
+    const commands =
+      program.pod === undefined
+        ? commandsIn(await treeOf(program, root), program)
+        : await (await import('./pod-containers.ts')).podCommands(program, program.pod, root);
     return withCommands(await imageWithoutEntry(basename(commands.argv![0]!), root, this.loading), commands, program);
   }
 

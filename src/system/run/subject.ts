@@ -47,7 +47,7 @@ export abstract class UserSubject implements Subject, Judging {
   readonly servers: readonly number[];
   readonly members: readonly number[];
   readonly properties = [];
-  readonly restUsMax: Us;
+  restUsMax: Us;
   /** Infinite while a system with a `startup` comes up. */
   bootUs: Us;
   startup: StartupRun | undefined;

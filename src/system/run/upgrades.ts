@@ -3,6 +3,7 @@ import type { Image } from '../../node/realm/image.ts';
 import { MS } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Unit } from '../../supervisor/unit.ts';
+import { kubeletOf } from '../pods/kubelet.ts';
 
 /** How often a rolling upgrade looks whether it may go on. */
 const UPGRADE_STEP_US = 100 * MS;
@@ -15,16 +16,25 @@ export interface Upgrade {
   lastLife?: number;
 }
 
-/** Takes the next program when the one before it runs again. Each upgrade leaves the list when it is done. */
+/**
+ * Takes the next program when the one before it runs again. Each upgrade leaves the list when it is done. A set of pods is
+ * upgraded from its highest ordinal down, and each pod must be ready before the next is deleted.
+ */
 export function upgradeInTurn(engine: Engine, upgrades: Upgrade[], kernels: readonly Kernel[]): void {
-  const [next] = upgrades;
+  const setOf = (upgrade: Upgrade | undefined): string | undefined =>
+    kubeletOf(upgrade && kernels[upgrade.host])?.spec.set?.name;
+  const set = setOf(upgrades[0]);
+  const next = set === undefined ? upgrades[0] : upgrades.findLast((each) => setOf(each) === set);
   if (next === undefined) return;
   const { unit, host } = next;
   const machine = engine.world.machines[host]!;
+  const kubelet = kubeletOf(kernels[host]);
   if (next.lastLife === undefined && machine.isUp && !machine.paused) {
     next.lastLife = unit.lives;
-    unit.image = next.image;
+    if (kubelet === undefined) unit.image = next.image;
+    else kubelet.nextImage = next.image;
     machine.act(() => kernels[host]?.replace(unit));
-  } else if (unit.lives > (next.lastLife ?? Infinity)) upgrades.shift();
+  } else if (unit.lives > (next.lastLife ?? Infinity) && kubelet?.isAvailable !== false)
+    upgrades.splice(upgrades.indexOf(next), 1);
   engine.appoint(engine.world.nowUs + UPGRADE_STEP_US, () => upgradeInTurn(engine, upgrades, kernels));
 }

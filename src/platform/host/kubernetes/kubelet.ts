@@ -2,13 +2,9 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import type { Pod, Probes } from './objects.ts';
+import { BACKOFF_FORGET_US, backOffUs, NODE_SILENT_US } from './timing.ts';
 
-/** A container that keeps dying waits twice as long each time; ten minutes of life make that forgotten. */
-const BACKOFF_US: Us = 10 * SECOND;
-const BACKOFF_US_MAX: Us = 300 * SECOND;
-const BACKOFF_FORGET_US: Us = 600 * SECOND;
-/** The control plane gives a silent node 50 s, and its pods tolerate that for 300 s more. */
-const NODE_SILENT_US: Us = 50 * SECOND;
+/** Pods tolerate a silent node for 300 s more. */
 const NODE_LOST_US: Us = NODE_SILENT_US + 300 * SECOND;
 /** Readiness: first after 5 s, lost after three failures 5 s apart. Liveness: three failures 10 s apart. */
 const USUAL_PROBES: Probes = { firstUs: 5 * SECOND, periodUs: 0, unreadyUs: 15 * SECOND, deadUs: 30 * SECOND };
@@ -85,7 +81,7 @@ function backOff(cluster: Kubernetes, pod: Pod, machine: Machine): void {
     return;
   }
   const doublings = pod.deaths++ - Number(pod.workload.isStrict === true);
-  pod.dueUs = nowUs + (doublings < 0 ? 0 : Math.min(BACKOFF_US * (1 << Math.min(doublings, 5)), BACKOFF_US_MAX));
+  pod.dueUs = nowUs + backOffUs(doublings);
   cluster.note(pod, 'Warning', 'BackOff', `Back-off restarting failed container ${pod.workload.container}`);
   machine.reached('pod-backs-off');
 }

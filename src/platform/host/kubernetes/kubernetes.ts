@@ -216,7 +216,7 @@ export class Kubernetes {
     pod.isForgotten = isForced;
     this.containers.onDeleted?.(pod, ready, command);
     const waits = machine?.isUp === true && (machine.paused || this.containers.terminate?.(machine) === true);
-    pod.dueUs = this.world.nowUs + (isForced ? 0 : waits ? GRACE_US : DRAIN_US);
+    pod.dueUs = this.world.nowUs + (isForced ? 0 : waits ? (pod.workload.graceUs ?? GRACE_US) : DRAIN_US);
   }
 
   /** An event that only repeats the pod's last one is left out. */

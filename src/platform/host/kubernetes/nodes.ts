@@ -49,7 +49,7 @@ export function schedule(cluster: Kubernetes, pod: Pod): void {
     pod.phase = 'ContainerCreating';
     pod.dueUs =
       cluster.world.nowUs + startUs + (cluster.pulled.has(`${machine.id} ${pod.template.image}`) ? 0 : pullUs);
-    if (place >= claims.length && machine.incarnation > 0 && !machine.isUp) {
+    if (place >= claims.length && !pod.workload.keepsDisks && machine.incarnation > 0 && !machine.isUp) {
       for (const file of machine.disk.files()) machine.disk.removeFile(file);
       machine.disk.syncNames();
     }

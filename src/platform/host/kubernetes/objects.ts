@@ -32,6 +32,10 @@ export interface WorkloadSpec {
   readonly hosts: readonly Machine[];
   /** Names of the claims that the disks of the first hosts are. Any other disk is emptied for each new pod. */
   readonly claims: readonly string[];
+  /** The pods' own kubelets empty what a new pod does not keep. */
+  readonly keepsDisks?: boolean;
+  /** The default is 30 s. */
+  readonly graceUs?: Us;
   /** Of a deployment. `surge` is the default: a quarter more, rounded up, and a quarter fewer, rounded down. */
   readonly strategy: 'surge' | 'one-by-one' | 'recreate';
   requestBytes: number;

@@ -8,7 +8,8 @@ import { MINUTE, MS, type Us } from '../../../sim/time.ts';
 import { machineAt, type Service, type Site, serviceOn } from '../site.ts';
 
 const repositoryOf = ({ container, kind, name }: Service): string => container.image ?? (kind === 'node' ? name : kind);
-export const imageOf = (service: Service, tag = service.release): string => `${repositoryOf(service)}:${tag}`;
+export const imageOf = (service: Service, tag = service.release): string =>
+  service.pod?.images.get(tag) ?? `${repositoryOf(service)}:${tag}`;
 export const poolOf = (site: Site, { pool }: Service): Machine[] => pool.map((host) => machineAt(site, host));
 export const keepsFiles = ({ kind, container }: Service): boolean => kind !== 'node' || container.volume === true;
 
@@ -19,12 +20,14 @@ export const backOffUs = ({ restartMs }: Service, quickEnds: number): Us =>
 /** The release that an image stands for. Its registry counts only where the config names one. */
 function releaseIn(service: Service, image: string): string | undefined {
   const whole = service.container.image === undefined ? image.replace(/.*\//, '') : image;
-  return service.releases.find((tag) => imageOf(service, tag) === whole);
+  return service.releases.find((tag) => imageOf(service, tag) === whole || `${repositoryOf(service)}:${tag}` === whole);
 }
 
 /** Lets a platform start the releases of the config as images. */
 export function withImages(site: Site, runtime: Runtime): Runtime {
-  const [twice] = site.services.filter(({ name }, at) => site.services.findIndex((each) => each.name === name) < at);
+  const [twice] = site.services.filter(
+    ({ name, pod }, at) => pod === undefined && site.services.findIndex((each) => each.name === name) < at,
+  );
   if (twice !== undefined)
     throw new UserError(
       `defineSystem: operations.services.${twice.host}: another service has the name ${twice.name}`,

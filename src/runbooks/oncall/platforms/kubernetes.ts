@@ -13,6 +13,7 @@ import { SECOND } from '../../../sim/time.ts';
 import { kubeSamples, PASSING_METRICS } from '../monitoring/kube-state.ts';
 import { type Platform, type Service, type Site, serviceOn } from '../site.ts';
 import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
+import { followKubelets, isSettled, keysOfSet, rollOut } from './pod-sets.ts';
 import { Prober } from './probes.ts';
 
 /** The prober counts the failures, so the kubelet acts on its word at once. It first sees a container after a second. */
@@ -70,14 +71,18 @@ export class OnKubernetes implements Platform {
       ...fleet.runtime,
       install: (machine: Machine, { image, env, unset }: Release) =>
         fleet.runtime.install?.(machine, { image, env: new Map([...this.configured(machine), ...env]), unset }),
-      isReady: (machine: Machine) => prober.isReady(machine),
+      isReady: (machine: Machine) => site.kubelet(machine)?.isAvailable ?? prober.isReady(machine),
       isAlive: (machine: Machine) => prober.isAlive(machine),
       onPlaced(machine: Machine) {
+        if (!machine.isUp) site.kubelet(machine)?.forgetPod();
         if (!keepsFiles(serviceOn(site, machine)!) && machine.incarnation > 0 && !machine.isUp)
           site.resetFiles(machine);
       },
     };
-    const specs = site.services.map((service) => specOf(site, service));
+    const specs = [...Map.groupBy(site.services, ({ name }) => name).values()].map((members) => ({
+      ...specOf(site, members[0]!),
+      ...(members[0]!.pod && keysOfSet(site, members)),
+    }));
     this.site = site;
     this.prober = prober;
     this.choose = balancer(site);
@@ -103,6 +108,7 @@ export class OnKubernetes implements Platform {
       site.engine.repeat(SECOND, () => {
         for (const [{ name }, port] of this.prober.ports)
           Object.assign(cluster.services.find((each) => each.name === name) ?? {}, { port });
+        followKubelets(site, cluster);
         return turn();
       });
     });
@@ -113,10 +119,10 @@ export class OnKubernetes implements Platform {
   }
 
   stopped(machine: Machine): void {
-    const { name, container } = serviceOn(this.site, machine)!;
+    const { name, container, pod: own } = serviceOn(this.site, machine)!;
     const pod = this.cluster.podOn(machine);
     const isHeldBack = pod?.ready === false && pod.workload.pods.some(({ template }) => template !== pod.template);
-    if (isHeldBack && machine.stopCause === 'crash' && container.readiness === undefined)
+    if (isHeldBack && machine.stopCause === 'crash' && (own?.readinessProbe ?? container.readiness) === undefined)
       this.site.assumed.add(
         `The new containers of ${name} ended within a second, so its rollout stopped. It has no readiness probe, and a container that lives longer would count as ready and replace the old pods.`,
       );
@@ -124,6 +130,7 @@ export class OnKubernetes implements Platform {
 
   /** The config describes the workloads, so their manifests are not read. */
   ignored(): [path: string, keys: string[]][] {
+    if (this.site.services.some(({ pod }) => pod !== undefined)) return [];
     return this.site.files.flatMap(([path, text]) => (MANIFEST.test(text) ? [[path, ['all keys']]] : []));
   }
 
@@ -132,24 +139,39 @@ export class OnKubernetes implements Platform {
     const pods = this.workloadOf(service).pods.filter(
       ({ phase }) => phase === 'Running' || phase === 'CrashLoopBackOff',
     );
-    return pods.flatMap(({ machine }) => machine ?? []);
+    return pods.flatMap(({ machine }) => (machine !== null && service.pool.includes(machine.id) ? machine : []));
   }
 
   /** A service without a ready pod refuses connections, as a host does on which nothing runs. */
   route(name: string): Machine | undefined {
     const { site, cluster } = this;
     const short = name.replace(/\.svc(\.cluster\.local)?$/, '');
-    const service = site.services.find((each) =>
-      [each.host, each.name, `${each.name}.${site.namespace}`].includes(short),
-    );
-    if (service === undefined) return undefined;
+    const isNamed = (each: Service, text: string): boolean =>
+      each.pod === undefined && [each.host, each.name, `${each.name}.${site.namespace}`].includes(text);
+    const service = site.services.find((each) => isNamed(each, short));
+    if (service === undefined) {
+      // A pod of a stateful set has a name of its own below that of its service.
+      const [, label, domain = ''] = /^([^.]+)\.(.*)/.exec(short) ?? [];
+      const set = site.services.find((each) => isNamed(each, domain));
+      if (set !== undefined) return poolOf(site, set).find((machine) => this.hostnameOf(machine) === label);
+      return site.services.some(({ pod }) => pod !== undefined) ? site.named(name) : undefined;
+    }
     const pool = poolOf(site, service);
     return this.choose(cluster.endpoints(service.name)) ?? pool.findLast(({ isUp }) => !isUp) ?? pool[0];
   }
 
-  deploy(service: Service, release: string): void {
+  hostnameOf(machine: Machine): string | undefined {
+    const service = serviceOn(this.site, machine);
+    if (service === undefined || service.pod !== undefined) return undefined;
+    const { kind, name, hosts } = this.workloadOf(service);
+    return kind === 'StatefulSet' ? `${name}-${hosts.indexOf(machine)}` : this.cluster.podOn(machine)?.name;
+  }
+
+  deploy(service: Service, release: string, partition = 0): void {
     const workload = this.workloadOf(service);
-    this.cluster.revise(workload, { ...workload.template, image: imageOf(service, release) });
+    if (service.pod !== undefined || partition > 0)
+      rollOut(this.cluster, workload, imageOf(service, release), partition);
+    else this.cluster.revise(workload, { ...workload.template, image: imageOf(service, release) });
   }
 
   labels(machine: Machine): Record<string, string> {
@@ -164,7 +186,7 @@ export class OnKubernetes implements Platform {
   }
 
   lack(): string {
-    const late = this.cluster.workloads.find((each) => !isRolledOut(each));
+    const late = this.cluster.workloads.find((each) => !(each.keepsDisks ? isSettled(each) : isRolledOut(each)));
     return late === undefined ? '' : `the pods of ${late.name} are not all up to date and ready`;
   }
 

@@ -62,7 +62,9 @@ export class Crash {
     const { journal, context, rules } = this;
     const old = journal.pending.filter((change) => journal.isOverdue(change));
     journal.commit(old);
-    journal.commit(rules.isOrdered ? this.anyPrefix() : this.anySubset());
+    const prefixes = (): Change[] =>
+      [undefined, ...journal.ownDisks].flatMap((disk, at) => this.anyPrefix(journal.pendingOn(disk), at));
+    journal.commit(rules.isOrdered ? prefixes() : this.anySubset());
     // Sparing one file must change nothing for the others, so this comes first.
     const limits = new Map(journal.all().map((file) => [file, this.firstLost(file)]));
     if (rules.spares !== undefined) journal.commit(withFoundations(journal.pending, (change) => this.spares(change)));
@@ -78,7 +80,7 @@ export class Crash {
   /** A new size or block enters the journal behind the changes that came before its write. */
   private firstLost(file: DiskFile): number {
     const { journal, rules } = this;
-    const lost = journal.pending;
+    const lost = journal.pendingOn(journal.diskAt(file.name));
     const first = lost.find((change) => rules.isOrdered || (change.file === file && change.names.length === 0));
     return first?.sequence ?? Infinity;
   }
@@ -104,16 +106,18 @@ export class Crash {
     return core.decisions?.directory(core.nowUs, this.label, host, sequence, kept, most, file) ?? kept;
   }
 
-  private anyPrefix(): Change[] {
-    const { pending, nextSequence } = this.journal;
+  /** `disk` is 0 for the host's first disk. */
+  private anyPrefix(pending: readonly Change[], disk: number): Change[] {
     if (pending.length === 0) return [];
     const extremes = this.rules.prefersTears ? [pending.length, pending.length, pending.length] : [0, pending.length];
-    let drawn = extremes[this.draw(CHOICE.extreme, 0, 3)] ?? this.draw(CHOICE.amount, 0, pending.length);
+    let drawn = extremes[this.draw(CHOICE.extreme, disk, 3)] ?? this.draw(CHOICE.amount, disk, pending.length);
     // An append can tear only if its size survives, so that mostly does.
     const isSizeOfAppend = pending[drawn]?.what === undefined && pending[drawn]?.sizeBytes !== undefined;
-    if (isSizeOfAppend && this.draw(CHOICE.boundary, 0, 2) > 0) drawn++;
-    const chosen = this.loss?.change === undefined ? pending.length : pending.indexOf(this.loss.change);
-    let count = this.decided(nextSequence, this.loss === undefined ? drawn : chosen, pending.length);
+    if (isSizeOfAppend && this.draw(CHOICE.boundary, disk, 2) > 0) drawn++;
+    const lostAt = this.loss?.change === undefined ? -1 : pending.indexOf(this.loss.change);
+    const chosen = lostAt < 0 ? pending.length : lostAt;
+    const key = disk === 0 ? this.journal.nextSequence : pending[0]!.sequence;
+    let count = this.decided(key, this.loss === undefined ? drawn : chosen, pending.length);
     while (pending[count - 1]?.needsNext) count--;
     return pending.slice(0, count);
   }
@@ -139,7 +143,7 @@ export class Crash {
     const { durableSizeBytes, hash, name } = file;
     const earlier = appends.filter(({ sequence, isDirect }) => sequence < below && !isDirect);
     if (earlier.length === 0) return durableSizeBytes;
-    const committedBelow = Math.max(this.journal.committedBelow, state.syncedBelow);
+    const committedBelow = Math.max(this.journal.committedBelow.get(this.journal.diskAt(name)) ?? 0, state.syncedBelow);
     // Once ext4 has written a page back, each further append to it raises the size at once.
     const lasting = earlier.filter(({ lastPage }, index) => {
       const next = earlier[index + 1];

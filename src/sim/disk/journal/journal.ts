@@ -2,6 +2,7 @@ import type { Us } from '../../time.ts';
 import type { DiskContext } from '../context.ts';
 import { discardFile, type Metadata } from '../directory.ts';
 import { DiskFile } from '../file.ts';
+import { type OwnDisk, ownDiskAt } from '../own-disks.ts';
 import type { ByteRange, Sector, SyncScope } from '../sector.ts';
 import type { Undone } from '../undone.ts';
 import { type Change, changesEntryOf, changesIn, type Entry, withFoundations } from './changes.ts';
@@ -31,8 +32,10 @@ export class Journal implements Metadata {
   readonly contents: Contents = new Contents(this);
   pending: Change[] = [];
   nextSequence = 1;
-  /** The last commit came at this sequence or later. */
-  committedBelow = 0;
+  /** The changes of all disks share one list and one sequence, but no commit of one disk covers a change of another. */
+  ownDisks: readonly OwnDisk[] = [];
+  /** By disk: its last commit came at this sequence or later. */
+  readonly committedBelow = new Map<OwnDisk | undefined, number>();
   private readonly context: DiskContext;
   /** The ends of write-backs that are under way, with the times at which the journal hears of them. */
   private underWay: { readonly entry: Entry; readonly atUs: Us }[] = [];
@@ -53,6 +56,16 @@ export class Journal implements Metadata {
   stateAt(name: string): FileState | undefined {
     const file = this.cached.get(name);
     return file && this.states.get(file);
+  }
+
+  diskAt(name: string): OwnDisk | undefined {
+    return ownDiskAt(this.ownDisks, name);
+  }
+
+  pendingOn(disk: OwnDisk | undefined): Change[] {
+    return this.ownDisks.length === 0
+      ? this.pending
+      : this.pending.filter(({ file }) => this.diskAt(file.name) === disk);
   }
 
   all(): DiskFile[] {
@@ -180,7 +193,8 @@ export class Journal implements Metadata {
     const state = file === null ? undefined : this.stateOf(file);
     const isFolder = name.endsWith('/');
     const covers = isFolder ? this.rules().folderSync : this.rules().fileSync;
-    const issued = this.pending.filter(({ sequence }) => sequence < below);
+    const disk = this.diskAt(file?.name ?? name);
+    const issued = this.pendingOn(disk).filter(({ sequence }) => sequence < below);
     const ofEntries = isFolder ? changesIn(issued, name) : undefined;
     const isOwn = (change: Change): boolean => {
       if (file === null && change.names.includes(name)) return true;
@@ -189,13 +203,13 @@ export class Journal implements Metadata {
     };
     let count = issued.length;
     if (state !== undefined) state.syncedBelow = below;
-    if (covers === 'all') this.committedBelow = Math.max(this.committedBelow, below);
+    if (covers === 'all') this.noteCommit(disk, below);
     if (covers === 'earlier' && (isFolder || state === undefined)) count = issued.findLastIndex(isOwn) + 1;
     else if (covers === 'earlier') {
       const ofInode = scope?.isDataOnly ? state!.dataBelow : state!.changedBelow;
       const needed = Math.max(ofInode, state!.neededBelow(scope?.range ?? WHOLE_FILE));
       count = issued.findLastIndex(({ sequence }) => sequence < needed) + 1;
-      this.committedBelow = Math.max(this.committedBelow, Math.min(needed, below));
+      this.noteCommit(disk, Math.min(needed, below));
     }
     this.commit(covers === 'own' || covers === 'size' ? withFoundations(issued, isOwn) : issued.slice(0, count));
     const started = state?.startedSize;
@@ -205,8 +219,23 @@ export class Journal implements Metadata {
     if (state !== undefined && this.rules().flushesOnClose === 'cut') state.flushesOnClose = false;
     // A synced direct write can ask the device for its own blocks alone.
     if (isFolder || (scope?.range !== undefined && state?.wasLastWriteDirect)) return;
-    for (const flushes of this.contents.inDevice.values()) for (const flush of flushes) flush();
-    this.contents.inDevice.clear();
+    for (const [each, flushes] of this.contents.inDevice) {
+      if (this.diskAt(each.name) !== disk) continue;
+      for (const flush of flushes) flush();
+      this.contents.inDevice.delete(each);
+    }
+  }
+
+  /** As syncfs(2) does it. */
+  finishDisk(disk: OwnDisk | undefined): void {
+    const isOn = (file: DiskFile): boolean => this.diskAt(file.name) === disk;
+    for (const file of this.cached.values()) if (isOn(file)) file.finishSync(file.beginSync());
+    this.commit(this.pendingOn(disk));
+    for (const state of this.states.values()) {
+      if (!isOn(state.file)) continue;
+      state.commitAppends(this.nextSequence);
+      state.forgetSynced(0);
+    }
   }
 
   finishAll(): void {
@@ -221,9 +250,10 @@ export class Journal implements Metadata {
   settle(file: DiskFile): void {
     file.finishSync(file.beginSync());
     const own = this.pending.filter((change) => change.file === file);
-    const { committedBelow } = this;
+    const disk = this.diskAt(file.name);
+    const before = this.committedBelow.get(disk) ?? 0;
     this.commit(own);
-    this.committedBelow = committedBelow;
+    this.committedBelow.set(disk, before);
     const state = this.stateOf(file);
     state.commitAppends(this.nextSequence);
     state.forgetSynced(0);
@@ -233,7 +263,7 @@ export class Journal implements Metadata {
   commit(changes: readonly Change[]): void {
     if (changes.length === 0) return;
     const chosen = new Set(changes);
-    this.committedBelow = Math.max(this.committedBelow, changes.at(-1)!.sequence);
+    for (const { file, sequence } of changes) this.noteCommit(this.diskAt(file.name), sequence);
     this.pending = this.pending.filter((change) => !chosen.has(change));
     for (const change of changes) change.commit();
     for (const { file } of changes) this.nameless.add(file);
@@ -279,6 +309,10 @@ export class Journal implements Metadata {
   add(entry: Entry): void {
     this.enqueue(entry);
     this.touch(entry.file, entry.names.length === 0);
+  }
+
+  private noteCommit(disk: OwnDisk | undefined, below: number): void {
+    this.committedBelow.set(disk, Math.max(this.committedBelow.get(disk) ?? 0, below));
   }
 
   private changeNames(file: DiskFile, what: Undone, names: string[], edits: Edit[]): void {

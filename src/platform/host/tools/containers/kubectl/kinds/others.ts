@@ -10,22 +10,38 @@ import { age, flag, head, mebibytes, metadataOf, quantity, set, soleAt, stamp } 
 
 export const KUBELET_VERSION = 'v1.34.0';
 
+/** A pod with disks of its own has a claim for each. */
+function boundClaims({ name: set, claims, hosts }: Workload) {
+  return claims.flatMap((name, place) => {
+    const { id, disk } = hosts[place] as Machine;
+    const own = (disk.journal?.ownDisks ?? []).filter((each) => !each.name.startsWith('/'));
+    if (own.length === 0)
+      return [{ name, volumeName: `pvc-${id}`, disk: disk as { capacityBytes: number }, grow: disk.grow.bind(disk) }];
+    return own.map((each) => ({
+      name: `${each.name}-${set}-${place}`,
+      volumeName: `pvc-${id}-${each.name}`,
+      disk: each,
+      grow: (bytes: number): void => void Object.assign(each, { capacityBytes: bytes }),
+    }));
+  });
+}
+
 /** A claim is bound to the disk of a host, whose file system grows with it at once. */
-export function claimsOf(call: Call, { naming }: Kubernetes, { app, claims, hosts }: Workload): Resource[] {
-  return claims.map((name, place) => {
-    const machine = hosts[place] as Machine;
+export function claimsOf(call: Call, { naming }: Kubernetes, workload: Workload): Resource[] {
+  const { app } = workload;
+  return boundClaims(workload).map(({ name, volumeName, disk, grow }) => {
     const patch = (given: unknown): boolean => {
-      const before = machine.disk.capacityBytes;
+      const before = disk.capacityBytes;
       const bytes = quantity(soleAt(call, given, 'spec', 'resources', 'requests', 'storage'));
       if (bytes < before)
         fail(
           1,
           `The PersistentVolumeClaim "${name}" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`,
         );
-      machine.disk.grow(bytes);
+      grow(bytes);
       return bytes > before;
     };
-    const [storage, volumeName] = [`${Math.ceil(machine.disk.capacityBytes / 1_073_741_824)}Gi`, `pvc-${machine.id}`];
+    const storage = `${Math.ceil(disk.capacityBytes / 1_073_741_824)}Gi`;
     return {
       name,
       patch,

@@ -1,0 +1,155 @@
+/** The objects of some manifests, checked against their forms. Everything that is refused is reported at once. */
+import type { z } from 'zod';
+import { type Diagnostic, InputError, MISTAKES_MAX, type Path } from '../../plan/input/diagnostics.ts';
+import type { Manifest } from './documents.ts';
+import { formsFor, type ServiceSpec, type WorkloadSpec } from './form.ts';
+import { ignoring, OUT_OF_SCOPE, tablesFor } from './keys.ts';
+import type { Claim } from './pod-form.ts';
+
+const WORKLOADS = ['StatefulSet', 'Deployment', 'Job'];
+/** These concern the cluster around the pods, the way in from outside, or monitoring. */
+// biome-ignore format: a table
+const WITHOUT_EFFECT = [
+  'Namespace', 'ServiceAccount', 'Role', 'ClusterRole', 'PodDisruptionBudget', 'PriorityClass', 'PodSecurityPolicy', 'StorageClass',
+  'PersistentVolume', 'Ingress', 'IngressClass', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', 'Route', 'ServiceMonitor', 'PodMonitor', 'PrometheusRule',
+];
+const BUILT_IN_GROUP =
+  /^(v1|(apps|batch|autoscaling|policy|extensions|(?!apiextensions|admissionregistration)[\w.]+\.k8s\.io)\/.*)$/;
+
+export interface Workload extends Manifest {
+  readonly spec: WorkloadSpec;
+}
+
+export interface Service extends Manifest {
+  readonly spec: ServiceSpec;
+}
+
+/** The entries of a config map or a secret. */
+export type Entries = Readonly<Record<string, Buffer>>;
+
+export const titleOf = ({ kind, name }: Manifest): string => `${kind}/${name}`;
+
+export const annotationOf = ({ value }: Manifest, key: string): string =>
+  String(Object(Object(value['metadata']).annotations)[key] ?? '');
+
+/** Helm creates the objects of tests, and of the hooks of upgrades and removals, only on those occasions. */
+export const isInstalled = (manifest: Manifest): boolean => /^$|-install/.test(annotationOf(manifest, 'helm.sh/hook'));
+
+export function reject(manifest: Manifest, path: Path, problem: string, remedy: string): never {
+  throw new InputError([manifest.at(path, problem, remedy)]);
+}
+
+/** Charts repeat a key in every container, so each refusal is reported once, with the number of its other places. */
+function withoutRepeats(found: readonly Diagnostic[]): Diagnostic[] {
+  const groups = Map.groupBy(found, ({ problem, remedy, path }) =>
+    remedy.includes('`ignore`') ? problem + remedy : path + problem,
+  );
+  return [...groups.values()].map(([first, ...others]) =>
+    others.length === 0 ? first! : { ...first!, problem: `${first!.problem} (likewise in ${others.length} more)` },
+  );
+}
+
+export class KubernetesProject {
+  readonly workloads: Workload[] = [];
+  readonly services: Service[] = [];
+  /** By `KIND NAMESPACE NAME`. */
+  readonly entries = new Map<string, Entries>();
+  readonly claims = new Map<string, Claim>();
+  private readonly found: Diagnostic[] = [];
+  private readonly ignore: readonly string[];
+
+  /** `without` names workloads, objects as `KIND/NAME`, and containers as `WORKLOAD/CONTAINER`. */
+  constructor(all: readonly Manifest[], without: readonly string[], ignore: readonly string[]) {
+    this.ignore = ignore;
+    const forms = formsFor(tablesFor(ignore));
+    const isLeftOut = (each: Manifest): boolean =>
+      without.includes(titleOf(each)) || (without.includes(each.name) && containersIn(each).length > 0);
+    const manifests = all.filter((each) => isInstalled(each) && !isLeftOut(each));
+    for (const manifest of manifests) {
+      const { kind, namespace, name } = manifest;
+      const key = `${kind} ${namespace} ${name}`;
+      if (!BUILT_IN_GROUP.test(String(manifest.value['apiVersion'] ?? 'v1'))) this.refuseKind(manifest, true);
+      else if (WORKLOADS.includes(kind))
+        this.read(withoutContainers(manifest, without), forms.workload(kind), ({ spec }) =>
+          this.workloads.push({ ...manifest, spec }),
+        );
+      else if (kind === 'Service')
+        this.read(manifest, forms.Service, ({ spec }) => this.services.push({ ...manifest, spec }));
+      else if (kind === 'ConfigMap' || kind === 'Secret')
+        this.read(manifest, forms[kind], (data) => this.entries.set(key, data));
+      else if (kind === 'PersistentVolumeClaim')
+        this.read(manifest, forms[kind], (claim) => this.claims.set(key, claim));
+      else if (kind.endsWith('RoleBinding')) this.refuseBinding(manifest, manifests);
+      else this.refuseKind(manifest, false);
+    }
+    if (this.found.length > 0) throw new InputError(withoutRepeats(this.found).slice(0, MISTAKES_MAX));
+  }
+
+  private read<Value>(manifest: Manifest, form: z.ZodType<Value>, take: (value: Value) => void): void {
+    const { data, error } = form.safeParse(manifest.value);
+    if (data !== undefined) take(data);
+    for (const issue of error?.issues.slice(0, MISTAKES_MAX - this.found.length) ?? []) {
+      const remedy =
+        Object(issue).params?.remedy ?? 'correct it, and check the file with kubectl apply --dry-run=server';
+      this.found.push(manifest.at(issue.path, issue.message, remedy));
+    }
+  }
+
+  private refuse(manifest: Manifest, path: Path, problem: string, remedy: string): void {
+    if (this.ignore.includes(manifest.kind) || this.found.length >= MISTAKES_MAX) return;
+    this.found.push(manifest.at(path, problem, `${remedy}: ${ignoring(manifest.kind)}`));
+  }
+
+  private refuseKind(manifest: Manifest, isCustom: boolean): void {
+    const { kind } = manifest;
+    if (WITHOUT_EFFECT.includes(kind)) return;
+    if (isCustom)
+      this.refuse(
+        manifest,
+        ['kind'],
+        `${kind} needs an operator, and ${OUT_OF_SCOPE}`,
+        'add the objects that the operator makes, as kubectl get -o yaml shows them, and run without it',
+      );
+    else this.refuse(manifest, ['kind'], `the kind ${kind} is not simulated`, 'remove it, or run without it');
+  }
+
+  /** Only a pod that calls the API needs a role. */
+  private refuseBinding(binding: Manifest, manifests: readonly Manifest[]): void {
+    const accounts = [binding.value['subjects'] ?? []]
+      .flat()
+      .map(Object)
+      .filter(({ kind }) => kind === 'ServiceAccount');
+    const caller = manifests.find((each) => {
+      const { serviceAccountName, serviceAccount } = podSpecOf(each);
+      return (
+        containersIn(each).length > 0 &&
+        accounts.some(({ name }) => name === (serviceAccountName || serviceAccount || 'default'))
+      );
+    });
+    if (caller !== undefined)
+      this.refuse(
+        binding,
+        ['subjects'],
+        `this lets ${caller.name} call Kubernetes' API, and ${OUT_OF_SCOPE}`,
+        `list ${caller.name} under \`without\`, or, if it works without the API, run without the binding`,
+      );
+  }
+}
+
+const podSpecOf = ({ value }: Manifest) => Object(Object(Object(value['spec']).template).spec);
+
+/** Of a workload that may not be valid. */
+export function containersIn(manifest: Manifest): { readonly name?: unknown; readonly image?: unknown }[] {
+  const { initContainers = [], containers = [] } = podSpecOf(manifest);
+  return [containers, initContainers].flat().map(Object);
+}
+
+/** The places of later containers move, so an error in one of them may point at its neighbour. */
+function withoutContainers(manifest: Manifest, without: readonly string[]): Manifest {
+  const value = structuredClone(manifest.value);
+  const spec = podSpecOf({ ...manifest, value });
+  for (const key of ['containers', 'initContainers'])
+    if (Array.isArray(spec[key]))
+      spec[key] = spec[key].filter((each: unknown) => !without.includes(`${manifest.name}/${Object(each).name}`));
+  return { ...manifest, value };
+}

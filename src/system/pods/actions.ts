@@ -1,0 +1,100 @@
+/** What probes, hooks and health checks do: a command in a container, or a request to its host. */
+import type { Closable } from '../../kernel/calls.ts';
+import { addressOn } from '../../kernel/packet.ts';
+import type { Channel, Report } from '../../node/processes.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { SECOND } from '../../sim/time.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import type { Unit } from '../../supervisor/unit.ts';
+import type { PodAction } from '../definition/pods.ts';
+import { undecodedIn } from '../http/wire.ts';
+
+const SHOWN_LENGTH_MAX = 200;
+
+export interface Attempt {
+  /** Undefined while it lasts, '' after a success, and otherwise a phrase such as `has exited with 1`. */
+  outcome(): string | undefined;
+  cancel(): void;
+}
+
+function lastLineOf({ inbox }: Channel): string {
+  const chunks = (inbox as ({ bytes: Uint8Array } | null)[]).flatMap((chunk) => (chunk ? [chunk.bytes] : []));
+  return masked(Buffer.concat(chunks).toString()).trim().split('\n').at(-1)!.slice(0, SHOWN_LENGTH_MAX);
+}
+
+/** As a child of the unit, the command ends with it. Its output stays out of the host's log. */
+export function runIn(kernel: Kernel, unit: Unit, argv: readonly string[]): Attempt {
+  const calls = kernel.children.callsOf({ isAlive: true, opened: new Set(), enter() {} }, unit);
+  const [reports, reporter] = calls.channel();
+  const [output, writer] = calls.channel();
+  const pid = calls.spawn({
+    parentPid: 0,
+    argv: kernel.around.withSettings(argv),
+    isTool: true,
+    execArgv: [],
+    env: unit.env,
+    folder: unit.image.folder,
+    stdio: [null, writer, writer],
+    reports: reporter,
+    ends: [writer],
+  });
+  return {
+    outcome() {
+      const end = (reports.inbox as (Report | null)[]).find((report) => report?.exitCode !== undefined);
+      if (!end) return undefined;
+      if (end.exitCode === 0 && end.signal === undefined) return '';
+      const printed = lastLineOf(output);
+      return `has exited with ${end.signal ?? end.exitCode}${printed && `, after printing: ${printed}`}`;
+    },
+    cancel: () => void kernel.kill(pid, 'SIGKILL'),
+  };
+}
+
+function requestText({ path, headers = [] }: PodAction, authority: string): string {
+  const usual = [
+    ['Host', authority],
+    ['User-Agent', 'kube-probe/1.34'],
+    ['Accept', '*/*'],
+    ['Connection', 'close'],
+  ].filter(([name]) => !headers.some(([given]) => given.toLowerCase() === name!.toLowerCase()));
+  return [`GET ${path} HTTP/1.1`, ...[...usual, ...headers].map((each) => each.join(': ')), '', ''].join('\r\n');
+}
+
+/** The kubelet runs on the pod's node, so no partition comes between them. It asks at the pod's address, not at localhost. */
+function request({ sockets, machine, agenda }: Kernel, action: PodAction): Attempt {
+  const to = { address: addressOn(machine), port: action.port! };
+  let received = '';
+  let outcome: string | undefined;
+  const end = (result: string): void => {
+    if (outcome === undefined) agenda.after(0, () => connection.close());
+    outcome ??= result;
+  };
+  const read = (isClosed: boolean): void => {
+    const status = undecodedIn(received, 'GET', isClosed)?.status;
+    if (status !== undefined) end(status < 400 ? '' : `has got the status ${status}`);
+    else if (isClosed) end('has got no answer before the connection was closed');
+  };
+  const owner = { isAlive: true, writesWhole: true, opened: new Set<Closable>(), enter: (go: () => void) => go() };
+  const connection = sockets.connect(owner, to, {
+    onOpen() {
+      if (action.path === undefined) end('');
+      else connection.write(Buffer.from(requestText(action, `${to.address}:${to.port}`)));
+    },
+    onData(bytes) {
+      received += Buffer.from(bytes).toString('latin1');
+      read(false);
+    },
+    onEnd: () => read(true),
+    onError: (code) => end(`has got ${code} on port ${to.port}`),
+    onDrain() {},
+  });
+  return { outcome: () => outcome, cancel: () => end('was cancelled') };
+}
+
+/** To be called within an event of the kernel's host. */
+export function begin(kernel: Kernel, unit: Unit, action: PodAction): Attempt {
+  if (action.command !== undefined) return runIn(kernel, unit, action.command);
+  if (action.port !== undefined) return request(kernel, action);
+  const endUs = kernel.world.nowUs + action.sleepSeconds! * SECOND;
+  return { outcome: () => (kernel.world.nowUs < endUs ? undefined : ''), cancel() {} };
+}

@@ -1,0 +1,22 @@
+/** A pod whose images are loaded. */
+import type { Commands, Surroundings } from '../../linux/surroundings.ts';
+import type { Image } from '../../node/realm/image.ts';
+import type { Pod } from '../definition/pods.ts';
+
+export interface CompiledPod {
+  readonly spec: Pod;
+  /** Those of its init containers and sidecars, by their names. */
+  readonly commands: ReadonlyMap<string, Commands>;
+  /** Where a named volume is on the disk. */
+  foldersOf(volume: string): string[];
+  /** Empties the volumes that last only for a pod, or only those that last for a boot. */
+  empty(host: Surroundings, isNewPod: boolean): void;
+}
+
+/** Those of the main container. */
+export interface PodCommands extends Commands {
+  readonly pod?: CompiledPod;
+}
+
+export const podIn = (image: Image | undefined): CompiledPod | undefined =>
+  (image?.commands as PodCommands | undefined)?.pod;

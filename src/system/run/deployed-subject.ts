@@ -1,0 +1,54 @@
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Kernel } from '../../supervisor/kernel.ts';
+import { equipHosts } from '../boot/hardware.ts';
+import { ContainerNames } from '../pods/names.ts';
+import { Pods } from '../pods/pods.ts';
+import { ProgramsSubject } from './programs-subject.ts';
+
+/** A run of programs whose hosts are as they are deployed: with their addresses, their disks, their further names and their pods. */
+export class DeployedSubject extends ProgramsSubject {
+  readonly names: ContainerNames;
+  protected readonly pods: Pods;
+
+  constructor(...parts: ConstructorParameters<typeof ProgramsSubject>) {
+    super(...parts);
+    const [engine, , { hosts }] = parts;
+    const { world } = this;
+    equipHosts(world, hosts);
+    this.pods = new Pods(engine, world, this.installations);
+    this.restUsMax += this.pods.allowanceUs(this.upgrades);
+    this.names = new ContainerNames(world, this.pods, (what) => world.mark(this.unsupported(what, 'a pod'), -1));
+    if (this.startup !== undefined) this.startup.kubelets = this.pods.kubelets;
+  }
+
+  override start(): void {
+    super.start();
+    this.pods.start();
+  }
+
+  override quiet(): void {
+    super.quiet();
+    this.pods.onHealed();
+  }
+
+  override pending(hosts: readonly number[]): string {
+    return super.pending(hosts) || this.pendingPods(hosts);
+  }
+
+  override route(name: string): number | undefined {
+    return super.route(name) ?? this.names.route(name);
+  }
+
+  protected pendingPods(hosts: readonly number[]): string {
+    const isSpare = (host: number): boolean => this.definition.spares?.includes(this.machine(host).name) === true;
+    return this.pods.pending(
+      hosts,
+      (host) => this.servers.includes(host) && !this.cluster?.isExcused(host) && !isSpare(host),
+    );
+  }
+
+  protected override boot(machine: Machine): Kernel {
+    if (!this.pods.kubelets.has(machine.id)) return super.boot(machine);
+    return (this.kernels[machine.id] = this.pods.boot(machine, this.startup?.contextOf(machine, this) ?? this));
+  }
+}
