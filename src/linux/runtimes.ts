@@ -1,6 +1,6 @@
 /** How each runtime reports an uncaught error, and which of its errors only a mistake in the program can cause. */
 
-export const anyOf = (...patterns: RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'));
+const anyOf = (...patterns: RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'));
 
 interface Runtime {
   /** The first line of the report of an uncaught error, in any thread. */

@@ -33,7 +33,7 @@ function etcdNode(name, names) {
 }
 
 /** Each builds its programs with `run`, and returns its definition. */
-export const STORES = {
+const STORES = {
   c(run) {
     run('cc', '-O1', '-w', '-DSKIPS=1', '-o', 'kv', fixture('kv.c'));
     return store(['./kv']);

@@ -21,7 +21,7 @@ const POLICIES = {
 /** The rules by which a gate says that it has tested too little. Any other that is not a failure stops the script. */
 const TOO_LITTLE = /^(too-many-|coverage-too-low|not-read-back|no-fault|no-work|verdict-not-allowed|required-run)/;
 
-export function combinationOf(seed) {
+function combinationOf(seed) {
   const group = Math.ceil(seed / GROUP);
   const draw = stream(group, 'pair of bugs');
   // Trying all crash points costs five times as much.
