@@ -19,7 +19,7 @@ const PAGES = [
   'examples/counter/README.md',
   ...['docs', 'scenarios'].flatMap(filesUnder).filter((path) => path.endsWith('.md')),
 ];
-const FOLDER_PAGES = ['examples/orders/README.md', 'scripts/hunt/README.md', 'reports/README.md', 'scripts/README.md'];
+const FOLDER_PAGES = ['examples/orders/README.md', 'reports/README.md', 'scripts/README.md'];
 /** Users' files, reports and links name these paths. Each page only points to another. */
 const POINTERS = [
   'docs/checks.md',
