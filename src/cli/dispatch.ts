@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { setActiveConfig } from '../campaign/active-config.ts';
 import type { Versions } from '../campaign/bundles/versions.ts';
 import { showRunProgress } from '../campaign/run-progress.ts';
@@ -39,9 +40,15 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
   }
 }
 
-/** A pattern such as `reports/runs/*` names the recording beside a bundle too. */
+/** A pattern such as `reports/runs/*` names the recordings and the pack beside the bundles too. */
 function withoutRecordings(argv: readonly string[]): string[] {
-  return argv.filter((word) => !word.endsWith('.recording') || !argv.includes(word.replace(/\.recording$/, '.json')));
+  const isRecording = (word: string): boolean =>
+    word.endsWith('.recording') && argv.includes(word.replace(/\.recording$/, '.json'));
+  const isPack = (word: string): boolean =>
+    basename(word) === 'pack' &&
+    statSync(word, { throwIfNoEntry: false })?.isDirectory() === true &&
+    argv.some((other) => other.endsWith('.json') && dirname(other) === dirname(word));
+  return argv.filter((word) => !isRecording(word) && !isPack(word));
 }
 
 async function start(
