@@ -1,7 +1,7 @@
 /** Says in words at which system call two runs of a plan first differ. */
 import { getSystemErrorName } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { RunOutcome } from '../engine/run.ts';
+import type { RunOptions, RunOutcome } from '../engine/run.ts';
 import { attempt } from '../plan/attempt.ts';
 import { tieNotice, tiesOf } from '../plan/tied.ts';
 import { CALL_ROW } from '../sim/call-results.ts';
@@ -72,18 +72,21 @@ export function differingCallLines(first: Compared, second: Compared): string[] 
   ];
 }
 
-/** For a run whose calls are gone: compares another one with further runs of its plan. */
-export async function differenceInReruns(run: () => Promise<RunOutcome>, known?: RunOutcome): Promise<string[]> {
-  const first = known ?? (await run());
+/** For a run whose calls are gone: runs its plan a few more times, and compares the lines of their calls. */
+export async function differenceInReruns(run: (options: RunOptions) => Promise<unknown>): Promise<string[]> {
+  const callsOfRun = async (): Promise<string[]> => {
+    const calls: string[] = [];
+    await run({ recording: false, onSystemCall: (line) => void calls.push(line) });
+    return [...calls, 'the run ends'];
+  };
+  const first = await callsOfRun();
   for (let count = 0; count < RERUNS; count++) {
-    const other = await run();
-    if (other.result.traceHash === first.result.traceHash) continue;
-    return differingCallLines(
-      { ...packedCalls(first), result: first.result },
-      { ...packedCalls(other), result: other.result },
-    );
+    const other = await callsOfRun();
+    const at = first.findIndex((line, index) => line !== other[index]);
+    if (at >= 0)
+      return [`Two runs of this plan first differ at system call ${at + 1}:`, `  ${first[at]}`, `  ${other[at]}`];
   }
-  return [`${RERUNS + 1} further runs of this plan were equal, so the first differing system call is not known.`];
+  return [`${RERUNS + 1} further runs of this plan made the same system calls.`];
 }
 
 /** The same for a replay and the lines of a recording, which lacks its first `leftOut` calls. */

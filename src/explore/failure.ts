@@ -142,7 +142,7 @@ async function notRepeatable(system: System, { plan }: RunResult, who: string): 
   if (system.environment === undefined)
     return new NotRepeatable(`${problem}: does a check or a process keep something between runs?`);
   return new NotRepeatable(
-    [`${problem}.`, ...(await differenceInReruns(async () => runOn(system, plan, { recording: false })))].join('\n'),
+    [`${problem}.`, ...(await differenceInReruns(async (how) => runOn(system, plan, how)))].join('\n'),
   );
 }
 

@@ -1,6 +1,6 @@
 /** What a replay of Linux programs says beside its own run: how it differs from its recording, and how the pack's run ended. */
 import { differenceInReruns, differingLineOf } from '../../campaign/differing-call.ts';
-import type { RunOutcome } from '../../engine/run.ts';
+import type { RunOptions } from '../../engine/run.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
@@ -15,10 +15,9 @@ export interface OnPack {
 export async function callDifference(
   saved: SavedRun | undefined,
   heard: readonly string[],
-  outcome: RunOutcome,
-  rerun: (() => Promise<RunOutcome>) | undefined,
+  rerun: ((options: RunOptions) => Promise<unknown>) | undefined,
 ): Promise<string[]> {
-  if (saved === undefined) return rerun === undefined ? [] : differenceInReruns(rerun, outcome);
+  if (saved === undefined) return rerun === undefined ? [] : differenceInReruns(rerun);
   const { items, leftOut } = saved.calls();
   return differingLineOf(
     items.map(({ line }) => line),

@@ -40,7 +40,9 @@ it('a replay prints system calls, exports files at a moment, and names a changed
   expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');
   expect(firedrillIn(folder, 'replay', '--export', 'reports/files').code).toBe(64);
   appendFileSync(join(folder, 'changing'), '1');
-  expect(firedrillIn(folder, 'replay').out).toContain('or a file that its programs read has changed');
+  expect(firedrillIn(folder, 'replay').err).toContain(
+    "/app/changing, which the bundle's run has read, has other contents",
+  );
   appendFileSync(join(folder, 'server.sh'), '# changed\n');
   expect(firedrillIn(folder, 'replay').err).toMatch(/\/app\/server\.sh differs from the bundle's: it was sha256:/);
 });
@@ -79,9 +81,10 @@ it.each([
 });
 
 it('no program outlives a firedrill that is killed', async () => {
+  // Every real process has the same command line, so they are known by what they have mapped.
   const running = () =>
-    spawnSync('sh', ['-c', 'cat /proc/[0-9]*/cmdline'], { encoding: 'utf8' }).stdout.split(`${tools}/cases\0`).length -
-    1;
+    spawnSync('sh', ['-c', `grep -ls ${tools}/cases /proc/[0-9]*/maps`], { encoding: 'utf8' }).stdout.split('\n')
+      .length - 1;
   const cwd = project(`${tools}/cases append_for_ever & sleep 1; ${tools}/cases spin`);
   const child = spawn(process.execPath, [MAIN, 'explore'], { cwd, stdio: 'ignore' });
   onTestFinished(() => void child.kill('SIGKILL'));
