@@ -282,7 +282,9 @@ function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {
   if (overlaps === undefined) return [];
   const { pairs, actions, disturbedActions } = overlaps;
   const ofActions = actions === 0 ? '' : `; ${disturbedActions} of ${countText(actions, 'action')} met a fault`;
-  return [`Overlaps: ${countText(pairs, 'different combination')} of a fault and an activity of the cluster${ofActions}`];
+  return [
+    `Overlaps: ${countText(pairs, 'different combination')} of a fault and an activity of the cluster${ofActions}`,
+  ];
 }
 
 function faultsText(faults: Exercised['faults'], some: (items: readonly string[]) => string): string {
