@@ -4,12 +4,6 @@ import { z } from 'zod';
 import { type KnownSystem, knownSystem, tellWorkersOf } from '../campaign/known-systems.ts';
 import type { System } from '../engine/system.ts';
 import type { BaselineUse } from '../engine/systems/defined.ts';
-import { secondsOf, withInstances } from '../races/instances.ts';
-import { checkFirstPlay } from '../races/journeys/failure.ts';
-import type { Journey } from '../races/journeys/journey.ts';
-import { journeyBuilder } from '../races/journeys/subject.ts';
-import { joined, readJourneys, userHostsOf, withUserHosts } from '../races/journeys/system.ts';
-import { RACES, withTrials } from '../races/system.ts';
 import { programOfAdapter, withDriver } from '../replicated/adapters/placement.ts';
 import { onFittingRuntime } from '../replicated/adapters/runtime.ts';
 import { CLUSTER_INCIDENTS } from '../replicated/incidents/incidents.ts';
@@ -19,13 +13,14 @@ import { withScenarios } from '../runbooks/system.ts';
 import { clusterRules } from '../system/definition/cluster-form.ts';
 import { checkForm } from '../system/definition/form.ts';
 import { partsOf, withWorkloadHosts, workloadHostsOf } from '../system/definition/hosts.ts';
+import { withInstances } from '../system/definition/instances.ts';
+import { RACES, userHostsOf, withUserHosts } from '../system/definition/journeys.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { ENTRY, PROGRAM, programsForm } from '../system/definition/programs-form.ts';
 import { declareSecretsOf } from '../system/definition/secrets.ts';
 import { requireUsedSettings } from '../system/definition/settings.ts';
 import { STARTUP_KEYS, withStartup } from '../system/definition/startup-form.ts';
 import {
-  learnedOfPrograms,
   NOTHING_LEARNED,
   type Parts,
   partsFor,
@@ -34,9 +29,7 @@ import {
   withProcessRules,
 } from '../system/prepare/prepare.ts';
 import { withGeneralFaults } from '../system/prepare/servers.ts';
-import { runBaseline } from '../system/prepare/system.ts';
 import { definitionWithout, orFallingBack } from '../system/programs/fallbacks.ts';
-import { pathOf } from '../system/programs/images.ts';
 import { SQLITE } from '../system/sqlite/prepare.ts';
 import { baselineOf } from './kept-baseline.ts';
 import { canSkipFirstRun, hasRealAdapter, withRealAdapter } from './known.ts';
@@ -94,38 +87,21 @@ export function preparePrograms(
   );
 }
 
-async function systemOfParts(
-  parts: Parts,
-  journeys: readonly Journey[],
-  given: SystemDefinition,
-  use: BaselineUse,
-): Promise<System> {
+async function systemOfParts(parts: Parts, use: BaselineUse): Promise<System> {
   const runnable = runnableOf(parts, REPLICATION);
-  if (journeys.length === 0)
-    return systemOf(parts, runnable, use === 'none' ? NOTHING_LEARNED : await baselineOf(parts, use));
-  const systems = new Map<Journey, System>();
-  for (const journey of journeys) {
-    const playing = { ...runnable, build: journeyBuilder(parts, journey, true) };
-    const run = use === 'none' ? undefined : await runBaseline(playing);
-    const learned = run ? learnedOfPrograms(parts, run) : NOTHING_LEARNED;
-    if (run) checkFirstPlay(run.subject);
-    systems.set(journey, await systemOf(parts, playing, learned));
-  }
-  return joined(systems, given);
+  return systemOf(parts, runnable, use === 'none' ? NOTHING_LEARNED : await baselineOf(parts, use));
 }
 
 async function prepare(name: string, given: SystemDefinition, use: BaselineUse): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
-  const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
-  const parts = await wholeParts(name, given, journeys.length > 0);
+  const journeys = given?.journeys?.length ? new (await import('./journeys.ts')).Journeys(given) : undefined;
+  const parts = await wholeParts(name, given, journeys !== undefined);
   requireUsedSettings(given, parts.hosts.flat());
   const { definition, programs } = parts;
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
-  const whole = await systemOfParts(parts, journeys, given, use);
+  const whole = await (journeys?.systemOf(parts, use) ?? systemOfParts(parts, use));
   const ruled = use === 'none' ? whole : await withProcessRules(whole, parts);
-  const { ignore = [], isolate = false } = given.races ?? {};
-  const settings = { ignore, isolate, seconds: secondsOf(given) };
-  return withScenarios(journeys.length > 0 ? withTrials(ruled, settings) : ruled, given, {
+  return withScenarios(journeys?.withTrials(ruled) ?? ruled, given, {
     ...parts,
     programs: byHost,
     replication: REPLICATION,

@@ -1,6 +1,5 @@
 /** A system with journeys also runs plans that have a trial. */
 
-import { z } from 'zod';
 import type { Engine } from '../engine/engine.ts';
 import type { System } from '../engine/system.ts';
 import type { RunPlan, TrialPlan } from '../plan/plan.ts';
@@ -12,9 +11,6 @@ import { explanationOf } from './explain.ts';
 import { isSerious } from './grades.ts';
 import type { JourneySubject } from './journeys/subject.ts';
 import { formerSiteOf, HALF_DONE, harmOf, propertyOf, RACE, siteOf } from './words.ts';
-
-/** The form of `races` in a definition. */
-export const RACES = z.strictObject({ ignore: z.array(z.string().min(1)), isolate: z.boolean() }).partial();
 
 /** What the search needs of a definition. */
 interface RaceSettings {

@@ -2,8 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { extname, relative } from 'node:path';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { System } from '../engine/system.ts';
 import type { FaultKind } from '../faults/kind.ts';
@@ -13,6 +12,7 @@ import { isUserError, UserError } from '../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
 import { keyDigestsOf } from '../system/definition/identity.ts';
+import { loadAtOnce } from '../system/definition/load-at-once.ts';
 import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
 import { programsOf } from '../system/definition/programs-form.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
@@ -24,11 +24,6 @@ import { checkOperations, type Layout, layoutOf, type Prepared, valuesOf } from 
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from './oncall/fault-kinds.ts';
 import { digestsOf, imageDigestsOf, onItsRelease, releasesOf, withFirstRelease } from './releases.ts';
 import type { ScenarioSubject } from './subject.ts';
-
-/** `require` loads an ES module at once, and a system is built without a promise. */
-export function loadAtOnce<Module>(url: URL): Module {
-  return createRequire(import.meta.url)(fileURLToPath(url).replace(/\.ts$/, extname(import.meta.url)));
-}
 
 const loadSubject = (): typeof ScenarioSubject =>
   loadAtOnce<{ ScenarioSubject: typeof ScenarioSubject }>(new URL('./subject.ts', import.meta.url)).ScenarioSubject;

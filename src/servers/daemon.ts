@@ -3,7 +3,7 @@ import { existsSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { UserError } from '../plan/user-error.ts';
-import { requireSpace, watchSpace } from './space.ts';
+import { requireSpace, watchSpace } from '../toolchain/space.ts';
 import { limitMs, startWatchdog, unwatch, wasStoppedByWatchdog, watch } from './watchdog.ts';
 
 /**

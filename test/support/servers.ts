@@ -1,6 +1,6 @@
 import { beforeEach } from 'vitest';
-import { findBinary, type Wanted } from '../../src/servers/binaries.ts';
 import type { ServerPart } from '../../src/system/definition/servers.ts';
+import { findBinary, type Wanted } from '../../src/toolchain/binaries.ts';
 
 /**
  * Skips the file's tests, with the reason, where a real server cannot run. `.ci/run` sets the variable that makes them fail

@@ -114,3 +114,34 @@ export function eagerImports(imports: readonly Import[]): Finding[] {
       message: `${target} is loaded before the arguments are known; reach it by import() from src/cli/main.ts`,
     }));
 }
+
+const OF_WEB_SERVICES = /^src\/(races|servers)\//;
+
+/** Files that may load those layers. A lazy import leads to each, and `fuzz` on a log makes none of those imports. */
+const ON_DEMAND = [
+  OF_WEB_SERVICES,
+  // For a definition with journeys, a server, an outside API or SQLite.
+  /^src\/(assembly\/journeys|system\/(databases\/prepare-\w+|run\/outside|sqlite\/run|work\/statements))\.ts$/,
+  // For an operator, whose tools include psql and redis-cli.
+  /^src\/(runbooks|replicated\/incidents)\/subject\.ts$/,
+  // For the commands that are also about web services. `boot` shares the templates of `init`.
+  /^src\/cli\/(init|record|bench|boot)\//,
+];
+
+const ENTRY_POINTS = ['src/cli/main.ts', 'src/library/node.ts', 'src/library/firedrill.ts'];
+
+/** Imports by which a log's commands would load the code of web services. */
+export function webImportsOfLogs(imports: readonly Import[]): Finding[] {
+  const isOnDemand = ({ kind, target }: Import): boolean =>
+    kind === 'lazy' && ON_DEMAND.some((pattern) => pattern.test(target));
+  const followed = imports.filter((each) => each.kind !== 'type' && !isOnDemand(each));
+  const loaded = reachable(ENTRY_POINTS, followed);
+  return followed
+    .filter(({ from, target }) => loaded.has(from) && !OF_WEB_SERVICES.test(from) && OF_WEB_SERVICES.test(target))
+    .map(({ from, line, target }) => ({
+      path: from,
+      line,
+      rule: 'lazy',
+      message: `a log's commands would load ${target}; load it only for a definition that needs it`,
+    }));
+}

@@ -41,7 +41,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|containers|kernel|linux|node|supervisor|servers|campaign(?!\/selfcheck\/))\//,
+      /^src\/(cli|containers|kernel|linux|node|supervisor|toolchain|servers|campaign(?!\/selfcheck\/))\//,
       USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,

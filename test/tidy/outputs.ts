@@ -27,7 +27,12 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'setup/',
   ],
   'the documented exports': ['cli/replay/export-files.ts', 'linux/debugging/core-file.ts'],
-  'the memory and disks of programs and servers': ['linux/', 'servers/', 'system/databases/mysql-reader.ts'],
+  'the memory and disks of programs and servers': [
+    'linux/',
+    'servers/',
+    'toolchain/cached.ts',
+    'system/databases/mysql-reader.ts',
+  ],
   'caches of code and images, and counters of coverage': [
     'campaign/code-coverage/',
     'containers/images/',

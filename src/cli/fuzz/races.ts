@@ -3,8 +3,8 @@ import { setImmediate } from 'node:timers/promises';
 import { signatureOf } from '../../campaign/signature.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { journeysOf } from '../../races/journeys/system.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { hasJourneys } from '../../system/definition/journeys.ts';
 import type { RaceSearch } from '../../system/results.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
@@ -18,7 +18,7 @@ export async function searchFirst(
   onFinding: (result: RunResult) => Promise<void> | void,
   untilMs = Infinity,
 ): Promise<RaceSearch | undefined> {
-  if (journeysOf(system).length === 0 || system.firstRun?.isFutile) return undefined;
+  if (!hasJourneys(system) || system.firstRun?.isFutile) return undefined;
   const say = (text: string): void => out.stderr(`firedrill: ${system.id}: ${plainText(text)}\n`);
   let shownMs = performance.now();
   return (await import('../../races/search.ts')).searchRaces(system, {

@@ -3,6 +3,7 @@ import type { BuildOptions } from '../../engine/system.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { partsOf } from '../../system/definition/hosts.ts';
+import { userHostsOf } from '../../system/definition/journeys.ts';
 import type { Baseline } from '../../system/planner/draw.ts';
 import type { Parts } from '../../system/prepare/prepare.ts';
 import type { Builder } from '../../system/prepare/system.ts';
@@ -12,7 +13,6 @@ import type { Journey } from './journey.ts';
 import { JourneyRun, KnownJourney } from './run.ts';
 import { checkSetups } from './setup.ts';
 import { withJourneyData } from './sqlite-setup.ts';
-import { userHostsOf } from './system.ts';
 
 /** Builds the runs in which users play this journey. With `isChecked`, the journey must work in the first run. */
 export function journeyBuilder(parts: Parts, played: Journey, isChecked: boolean): Builder<JourneySubject> {

@@ -8,29 +8,10 @@ import { readText } from '../../plan/input/text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { stream } from '../../sim/random.ts';
+import { JOURNEYS, usersOf } from '../../system/definition/journeys.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Journey } from './journey.ts';
 import { parseJourney } from './parse.ts';
-
-const USERS = 3;
-/** A property of the system, so that it survives when the system is wrapped. */
-const JOURNEYS = Symbol('journeys');
-
-const usersOf = ({ users = USERS }: SystemDefinition): number => users;
-
-/** Two users are needed to learn the fresh values, even where seeds have only one. */
-export const userHostsOf = (definition: SystemDefinition): string[] =>
-  Array.from({ length: Math.max(2, usersOf(definition)) }, (_, index) => `user-${index + 1}`);
-
-/** The definition with a client host for each user. These hosts run no program. */
-export function withUserHosts(definition: SystemDefinition): SystemDefinition {
-  const names = userHostsOf(definition);
-  const { services, clients, auditors, outside } = definition;
-  const taken = names.find((name) => Object.hasOwn({ ...services, ...clients, ...auditors, ...outside }, name));
-  if (taken !== undefined)
-    throw new UserError(`defineSystem: the host name ${taken} belongs to a user of the journeys`, 'rename your host');
-  return { ...definition, clients: { ...clients, ...Object.fromEntries(names.map((name) => [name, []])) } };
-}
 
 /** Throws with the errors of all files. */
 export function readJourneys(paths: readonly string[]): Journey[] {

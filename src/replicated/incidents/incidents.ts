@@ -1,7 +1,8 @@
 import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
-import { type Incidents, loadAtOnce } from '../../runbooks/system.ts';
+import type { Incidents } from '../../runbooks/system.ts';
 import { nodeHostsOf } from '../../system/definition/hosts.ts';
+import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
 import { burstMaxOf } from '../load.ts';

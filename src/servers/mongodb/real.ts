@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
-import { compileLibrary } from '../compile.ts';
+import { compileLibrary } from '../../toolchain/compile.ts';
 import { Daemon, type Link } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 import {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import { mix2 } from '../../sim/mix.ts';
-import { findBinary, versionOf, type Wanted } from '../binaries.ts';
+import { findBinary, versionOf, type Wanted } from '../../toolchain/binaries.ts';
 import type { Repeatable, Server, ServerRun } from '../server.ts';
 import { Aliases } from './aliases.ts';
 import { encode } from './bson.ts';

@@ -4,12 +4,12 @@ import { hash } from 'node:crypto';
 import { mkdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
-import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import { keepCached, restoreCached } from '../cached.ts';
-import { compileLibrary } from '../compile.ts';
+import { findBinary, versionOf, type Wanted } from '../../toolchain/binaries.ts';
+import { keepCached, restoreCached } from '../../toolchain/cached.ts';
+import { compileLibrary } from '../../toolchain/compile.ts';
+import { requireSpace } from '../../toolchain/space.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
-import { requireSpace } from '../space.ts';
 
 export const MYSQL: Wanted = {
   title: 'MySQL',

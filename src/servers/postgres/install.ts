@@ -13,9 +13,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
-import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import { keepCached, restoreCached } from '../cached.ts';
-import { compileLibrary } from '../compile.ts';
+import { findBinary, versionOf, type Wanted } from '../../toolchain/binaries.ts';
+import { keepCached, restoreCached } from '../../toolchain/cached.ts';
+import { compileLibrary } from '../../toolchain/compile.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 import { configText, fixedOptions, type Settings } from './settings.ts';

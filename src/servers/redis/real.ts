@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { compileLibrary } from '../compile.ts';
+import { compileLibrary } from '../../toolchain/compile.ts';
 import { Daemon, type Link } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 import { DataFolder } from './data-folder.ts';

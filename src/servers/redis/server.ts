@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
-import { findBinary, versionOf, type Wanted } from '../binaries.ts';
+import { findBinary, versionOf, type Wanted } from '../../toolchain/binaries.ts';
 import type { Server, ServerFault, ServerRun } from '../server.ts';
 import { configText, notSimulated, PORT, type Settings, settingsOf } from './config.ts';
 import { faultsOf } from './faults.ts';

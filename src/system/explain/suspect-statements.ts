@@ -1,5 +1,8 @@
-import { STORES } from '../../servers/stores.ts';
+import type * as Stores from '../../servers/stores.ts';
 import type { StatementData, TraceRecord } from '../../sim/trace.ts';
+import { atFirstUse } from '../definition/load-at-once.ts';
+
+const stores = atFirstUse<typeof Stores>(new URL('../../servers/stores.ts', import.meta.url));
 
 /** A statement that was answered, with the position of its record. */
 interface Answered {
@@ -21,7 +24,7 @@ const APART_MAX = 60;
 export function suspectStatements(records: readonly TraceRecord[], isClue: (text: string) => boolean): Set<number> {
   const all = records.flatMap(({ host, data }, place): Answered[] => {
     if (data === undefined || data.waitsFor !== undefined || /^(ERROR|FATAL|-)/.test(data.outcome)) return [];
-    for (const store of Object.values(STORES)) {
+    for (const store of Object.values(stores().STORES)) {
       const touched = store.touched(data.text, data.outcome);
       const { mixesSessions } = store;
       if (touched !== undefined)

@@ -5,10 +5,11 @@
 import { IO_MARK } from '../../faults/rare-points.ts';
 import { following, next } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { markOf, type Passage } from '../../servers/faults.ts';
+import type { Passage } from '../../servers/faults.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MINUTE, MS, type Us } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../definition/definition.ts';
+import { markOf } from '../faults/of-servers.ts';
 import { type Choice, type Drawn, FAULT_MS_MAX, type Ground, on } from './server-choices.ts';
 
 /** What happens again after so long a silence was started by a timer. */

@@ -1,10 +1,11 @@
 /** The faults that the servers of a system can suffer, each with a way to generate it. */
 import type { FaultPlan, Trigger } from '../../plan/plan.ts';
-import { markOf, type Passage } from '../../servers/faults.ts';
+import type { Passage } from '../../servers/faults.ts';
 import type { Server, ServerFault } from '../../servers/server.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import type { Definition } from '../definition/definition.ts';
+import { markOf } from '../faults/of-servers.ts';
 import type { Baseline } from './draw.ts';
 
 /** A host with faults of its own. */

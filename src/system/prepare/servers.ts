@@ -1,16 +1,26 @@
 import type { System } from '../../engine/system.ts';
 import { partOf } from '../../faults/kind.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { faultKindOf } from '../../servers/faults.ts';
-import { requireSpace } from '../../servers/space.ts';
-import { STORES } from '../../servers/stores.ts';
+import type { StoreName } from '../../servers/stores.ts';
+import { requireSpace } from '../../toolchain/space.ts';
 import type { Definition } from '../definition/definition.ts';
 import { startMsOf } from '../definition/form.ts';
 import { isServerPart, type LoadingOptions } from '../definition/servers.ts';
+import { faultKindOf } from '../faults/of-servers.ts';
 import type { Suffering } from '../planner/server-choices.ts';
 import type { PlacedServer } from '../run/servers.ts';
 
-const isServerFault = (kind: unknown): boolean => [...Object.keys(STORES), 'outside'].includes(partOf(String(kind)));
+/** The first words of servers' faults. The type keeps them equal to the table of stores, which need not be loaded. */
+const PREFIXES: Record<StoreName | 'outside', true> = {
+  postgres: true,
+  redis: true,
+  mongodb: true,
+  mysql: true,
+  sqlite: true,
+  outside: true,
+};
+
+const isServerFault = (kind: unknown): boolean => Object.hasOwn(PREFIXES, partOf(String(kind)));
 
 /** The definition with only the faults that any host can suffer. Its form has not been checked yet. */
 export function withGeneralFaults<Given extends Definition<unknown>>(definition: Given): Given {
@@ -38,6 +48,7 @@ export async function prepareServers(definition: Definition<unknown>): Promise<P
           name,
           definedBy: part.server,
           server: await part.prepare(name, definition.services, startMsOf(definition), loading),
+          Kernel: (await import('../../servers/host.ts')).ServerKernel,
         });
       } catch (error) {
         requireSpace(error);

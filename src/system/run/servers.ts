@@ -2,8 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { CAVEAT } from '../../node/sources.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerData, Stop } from '../../servers/data.ts';
-import { ServerFaults } from '../../servers/faults.ts';
-import { ServerKernel } from '../../servers/host.ts';
+import type { ServerKernel } from '../../servers/host.ts';
 import type { Server, ServerRun, SessionState } from '../../servers/server.ts';
 import type { Mail } from '../../servers/smtp/mail.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
@@ -12,6 +11,7 @@ import type { World } from '../../sim/world.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
 import type { RunContext } from '../../supervisor/unit.ts';
 import type { Queries } from '../definition/servers.ts';
+import { ServerFaultsOfRun } from '../faults/of-servers.ts';
 
 /** A real server with the host that it stands behind. */
 export interface PlacedServer {
@@ -20,11 +20,13 @@ export interface PlacedServer {
   /** The function that defined it: `postgres`, `redis` or `smtp`. */
   readonly definedBy: string;
   readonly server: Server;
+  /** It is loaded with the server, because other systems have no use for it. */
+  readonly Kernel: typeof ServerKernel;
 }
 
 /** The real servers of one run. */
 export class RunningServers {
-  readonly faults: ServerFaults;
+  readonly faults: ServerFaultsOfRun;
   readonly queries: Queries;
   /** Gets the stops of all sessions, in a trial of the search for races. It must be set before the run starts. */
   steer: ((stop: Stop) => void) | undefined;
@@ -38,7 +40,7 @@ export class RunningServers {
   constructor(engine: Engine, world: World, placed: readonly PlacedServer[]) {
     this.world = world;
     this.placed = placed;
-    this.faults = new ServerFaults(world, () => engine.nemesis, engine.plan.isBaseline === true);
+    this.faults = new ServerFaultsOfRun(world, () => engine.nemesis, engine.plan.isBaseline === true);
     this.queries = {
       sql: (place, text, params) => {
         const [host = '', database] = String(place).split('/');
@@ -76,20 +78,21 @@ export class RunningServers {
   /** The kernel of a host that runs a server; undefined for any other host. */
   boot(machine: Machine, installation: Installation, around: RunContext): ServerKernel | undefined {
     const { id } = machine;
-    const server = this.placed.find(({ host }) => host === id)?.server;
-    if (server === undefined) return undefined;
+    const placed = this.placed.find(({ host }) => host === id);
+    if (placed === undefined) return undefined;
+    const { server, Kernel } = placed;
     if (!this.runs.has(id)) {
       this.runs.set(id, server.beginRun());
       if (server.caveat !== undefined) this.world.mark(CAVEAT + server.caveat, -1);
     }
-    const kernel = new ServerKernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults);
+    const kernel = new Kernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults);
     kernel.steer = this.steer;
     this.kernels.set(id, kernel);
     return kernel;
   }
 
   /** Calls `action` for the data of each server that is up and offers it. */
-  withData(action: (data: ServerData, server: Omit<PlacedServer, 'server'>) => void): void {
+  withData(action: (data: ServerData, server: Omit<PlacedServer, 'server' | 'Kernel'>) => void): void {
     for (const [host, data] of this.embedded)
       action(data, { host, name: this.world.machines[host]!.name, definedBy: 'sqlite' });
     for (const server of this.placed)

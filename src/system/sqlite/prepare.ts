@@ -5,7 +5,7 @@ import { HOME } from '../../kernel/calls.ts';
 import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
 import { failSchemaOf, UserError } from '../../plan/user-error.ts';
 import type { Server } from '../../servers/server.ts';
-import { type Script, scriptsOf } from '../../servers/sql/sql-files.ts';
+import type { Script } from '../../servers/sql/sql-files.ts';
 import { mixString } from '../../sim/mix.ts';
 import { startMsOf } from '../definition/form.ts';
 import type { AnyProgram, Program, SystemDefinition } from '../definition/programs.ts';
@@ -16,7 +16,7 @@ import type { Compiled } from '../programs/compiled.ts';
 import type { GivenFile } from '../programs/files.ts';
 import type { EmbeddedDatabase } from '../run/parts.ts';
 import { requireBuild } from './build.ts';
-import { SqliteRun } from './run.ts';
+import { beginRun } from './lazy-run.ts';
 
 /** The preparation lies so far before the start of a run. */
 const EARLIER_MS = 60_000;
@@ -32,7 +32,7 @@ type Files = Map<string, GivenFile[1]>;
 
 export const SQLITE: EmbeddedDatabase = {
   filesOf: (...given) => databasesOf(...given).catch((error) => failSchemaOf('sqlite', error)),
-  beginRun: (around, key) => new SqliteRun(around, key),
+  beginRun,
 };
 
 async function databasesOf(
@@ -51,6 +51,7 @@ async function databasesOf(
     // What a real run has left in the project's folder must not get in the way.
     for (const part of [...PARTS, '-shm'])
       if (given.every(([each]) => each !== path + part)) files.set(path + part, 'absent');
+    const { scriptsOf } = await import('../../servers/sql/sql-files.ts');
     const scripts = [setup ?? []].flat().flatMap((source) => scriptsOf('sqlite', source));
     if (scripts.length > 0) runScripts(files, path, scripts, { given, image }, definition);
   }

@@ -37,9 +37,6 @@ interface Session {
   jobs: number;
 }
 
-/** By system, the data of its first run. A program may open its database only when a request needs it. */
-const firstRuns = new WeakMap<object, ReadonlyMap<number, readonly string[]>>();
-
 export class SqliteRun {
   /** By host. Only hosts whose programs use SQLite have any. */
   private readonly data = new Map<number, SqliteData>();
@@ -49,12 +46,12 @@ export class SqliteRun {
   private readonly learned: Map<number, string[]> | undefined;
   private counts = { sessions: 0, transactions: 0 };
 
-  /** `system` is an object that all runs of one prepared system share. */
-  constructor(around: Surroundings, system: object) {
+  /** `known` has, by host, the files that the system's first run has opened. That run itself adds to them. */
+  constructor(around: Surroundings, known: Map<number, string[]>, isFirst: boolean) {
     this.around = around;
     around.servers.embedded = this.data;
-    if (!firstRuns.has(system)) firstRuns.set(system, (this.learned = new Map()));
-    for (const [host, paths] of firstRuns.get(system)!) for (const path of paths) this.dataOf(host).paths.add(path);
+    this.learned = isFirst ? known : undefined;
+    for (const [host, paths] of known) for (const path of paths) this.dataOf(host).paths.add(path);
   }
 
   watch(host: number, program: Syscalls & Owner): ProcessWatcher {

@@ -8,10 +8,13 @@ import type { ServerFaults } from '../../servers/faults.ts';
 import type { Message } from '../../sim/api.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
+import { atFirstUse } from '../definition/load-at-once.ts';
 import { Answers } from './answers.ts';
 import { FaultMeter } from './fault-meter.ts';
 import { type Request, Requests } from './requests.ts';
-import { workAt } from './statements.ts';
+import type * as Statements from './statements.ts';
+
+const statements = atFirstUse<typeof Statements>(new URL('./statements.ts', import.meta.url));
 
 const ROUTES_MAX = 100;
 /** For so long a service may still be at work on a request whose client has given up. */
@@ -87,7 +90,7 @@ export class Meter {
   passes(host: number, point: string, what: string, peer: number): void {
     const embedded = host === peer ? 'sqlite' : undefined;
     const definedBy = this.programs?.servers.find((server) => server.host === host)?.definedBy ?? embedded;
-    const work = workAt(definedBy, point, what);
+    const work = statements().workAt(definedBy, point, what);
     // The exporters and the operator of a scenario are not the system's work.
     if (work === undefined || (peer >= this.services && (peer === host || !this.clients.includes(peer)))) return;
     const key = `${host} ${point} ${what}`;

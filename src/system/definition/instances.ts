@@ -1,5 +1,5 @@
-import { UserError } from '../plan/user-error.ts';
-import type { SystemDefinition } from '../system/definition/programs.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { SystemDefinition } from './programs.ts';
 
 /** By service, the host of its second instance. The definition's form has not been checked yet. */
 export function secondsOf(definition: SystemDefinition): Map<string, string> {
