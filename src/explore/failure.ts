@@ -106,7 +106,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     : undefined;
   const shown = check?.smaller ?? { recorded, finding };
   const smallest = shown.recorded.result;
-  const tested = (await withNeededFiles(smallest.plan, shown.finding, run).catch(ignoreUserError)) ?? shown.finding;
+  const tested = (await withNeededFiles(smallest, shown.finding, run).catch(ignoreUserError)) ?? shown.finding;
   const explanation = explain(system, shown.recorded, tested, undefined, check);
   const notes = await notesOnExt4(shown.recorded, shown.finding, run);
   const account = accountOf(system, shown.recorded, { ...explanation, notes: [...explanation.notes, ...notes] });

@@ -59,7 +59,7 @@ async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, 
       `${path}: the run no longer fails with ${expected.property}`,
       'search again, and accept the bundle of a failure that the present code has',
     );
-  const finding = await withNeededFiles(result.plan, meant.finding, run);
+  const finding = await withNeededFiles(result, meant.finding, run);
   const [failure = meant] = finding === meant.finding ? [] : failuresOf(system, { ...result, findings: [finding] });
   return { failure, others: open.filter((each) => !waives(failure.key, each)).length };
 }

@@ -3,6 +3,8 @@ import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { causesOf, listIn, SPARES, sparing } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
+import { countsAsTried } from '../../plan/tried.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 
 type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>;
 
@@ -11,20 +13,40 @@ const WIDENINGS_MAX = 3;
 
 const filesIn = (finding: Finding): string[] => Object.keys(causesOf(finding)?.files ?? {});
 
+type Failed = Pick<RunResult, 'plan' | 'faultsFired'>;
+
 /** The power loss at the end of a run is no fault of its plan, so a run that survives it may be vacuous. */
-const passes = ({ verdict, reason }: RunResult): boolean => verdict === 'passed' || reason === 'vacuous';
+const survives = ({ verdict, reason, reached }: RunResult): boolean =>
+  (verdict === 'passed' || reason === 'vacuous') && countsAsTried({ reached });
+
+/**
+ * A node that keeps a file may take another path, and so escape a later fault. Its run then passes only if the failure
+ * does not need that fault, which a further run without it shows.
+ */
+async function passes(spared: RunResult, { plan, faultsFired }: Failed, finding: Finding, run: Run): Promise<boolean> {
+  if (!survives(spared)) return false;
+  if (faultsFired.every((label) => spared.faultsFired.includes(label))) return true;
+  const faults = plan.faults.filter(({ label }) => spared.faultsFired.includes(label));
+  const control = await run({ ...plan, faults }, { recording: false }).catch(ignoreUserError);
+  return control?.result.verdict === 'failed' && control.result.findings.some((each) => isLike(each, finding));
+}
+
+const isLike = (one: Finding, other: Finding): boolean => one.property === other.property && one.site === other.site;
 
 /**
  * Returns the finding with `files`, the kinds of files that a run must be spared to pass, and with `needs` that name only
  * these. Both may be empty. It rejects if a run does.
  */
-export async function withNeededFiles(plan: RunPlan, finding: Finding, run: Run): Promise<Finding> {
+export async function withNeededFiles(failed: Failed, finding: Finding, run: Run): Promise<Finding> {
+  const { plan } = failed;
   const causes = causesOf(finding);
   const lost = filesIn(finding);
   if (causes === undefined || lost.length === 0) return finding;
   const given = listIn(plan.settings?.[SPARES]);
-  const spare = async (files: readonly string[]): Promise<RunResult> =>
-    (await run(sparing(plan, [...given, ...files], SPARES), { recording: false })).result;
+  const spare: Spare = async (files) => {
+    const { result } = await run(sparing(plan, [...given, ...files], SPARES), { recording: false });
+    return { hasPassed: await passes(result, failed, finding, run), findings: result.findings };
+  };
   const files = (await fewest(await enough(lost, spare), spare)).filter((file) => lost.includes(file));
   const needs = files.length === 0 ? causes.hits : files.flatMap((file) => causes.files[file]!);
   const { needs: _guessed, ...args } = finding.args;
@@ -34,15 +56,15 @@ export async function withNeededFiles(plan: RunPlan, finding: Finding, run: Run)
   };
 }
 
-type Spare = (files: readonly string[]) => Promise<RunResult>;
+type Spare = (files: readonly string[]) => Promise<{ hasPassed: boolean; findings: readonly Finding[] }>;
 
 /** Files with which a run passes, or none. */
 async function enough(lost: readonly string[], spare: Spare): Promise<readonly string[]> {
   let files = lost;
   for (let round = 0; round <= WIDENINGS_MAX; round++) {
-    const result = await spare(files);
-    if (passes(result)) return files;
-    const more = [...new Set([...files, ...result.findings.flatMap(filesIn)])];
+    const { hasPassed, findings } = await spare(files);
+    if (hasPassed) return files;
+    const more = [...new Set([...files, ...findings.flatMap(filesIn)])];
     if (more.length === files.length) break;
     files = more;
   }
@@ -55,7 +77,7 @@ async function fewest(all: readonly string[], spare: Spare): Promise<readonly st
   const parts = all.length > 1 ? [all] : [];
   for (let part = parts.shift(); part !== undefined; part = parts.shift()) {
     const rest = kept.filter((file) => !part.includes(file));
-    if (rest.length > 0 && passes(await spare(rest))) kept = rest;
+    if (rest.length > 0 && (await spare(rest)).hasPassed) kept = rest;
     else if (part.length > 1) parts.push(part.slice(0, part.length >> 1), part.slice(part.length >> 1));
   }
   return kept;

@@ -27,7 +27,7 @@ async function explainWithNeededFaults(
   const isChecked = system.digest !== undefined && plan.alerts === null;
   if (finding === undefined || verdict !== 'failed' || !isChecked) return explainRun(system, recorded, odds);
   if (system.hasWorkload) {
-    const tested = (await withNeededFiles(plan, finding, run).catch(ignoreUserError)) ?? finding;
+    const tested = (await withNeededFiles(recorded.result, finding, run).catch(ignoreUserError)) ?? finding;
     return explain(
       system,
       recorded,
