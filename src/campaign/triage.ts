@@ -1,6 +1,10 @@
+import { isBuiltIn } from '../engine/systems/known.ts';
+import type { Accepted } from './accepted.ts';
+import { failuresOfRow } from './accepted-runs.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
 import type { CampaignStore } from './store/campaign-store.ts';
 import type { SignatureRow } from './store/rows.ts';
+import { type KeyedFailure, waives } from './waivers.ts';
 
 /** Whether failures that look like these had been met before, and where. */
 export type Seen =
@@ -15,18 +19,27 @@ export type Seen =
 /** A signature with what triage says of it; `known` is true unless it is new. */
 export type TriagedSignature = SignatureRow & { readonly triage: Seen };
 
+type Store = Pick<CampaignStore, 'signatures' | 'earlierCampaigns' | 'failedWith' | 'runs' | 'campaign'>;
+
 /**
  * Tells new signatures of a campaign from known ones. What a mutant or a literal variant of the corpus shows explains
  * nothing about a run that has none, so only entries that must pass count. Failures that an earlier campaign's scenarios
  * had declared make nothing known.
  */
 export class Triage {
-  private readonly store: Pick<CampaignStore, 'signatures'>;
+  private readonly store: Store;
   private readonly id: number;
   private readonly entries: ReadonlyMap<string, KeptEntry>;
   private readonly earlier: ReadonlyMap<string, number>;
+  private readonly accepted: Accepted | undefined;
+  /** In a built-in model, the signature is all that tells failures apart. */
+  private readonly hasKeys: boolean;
+  /** By campaign and index. The progress line asks for the same runs again and again. */
+  private readonly open = new Map<string, readonly KeyedFailure[]>();
 
-  constructor(store: Pick<CampaignStore, 'signatures' | 'earlierCampaigns'>, id: number, kept: readonly KeptEntry[]) {
+  constructor(store: Store, id: number, kept: readonly KeptEntry[], accepted?: Accepted) {
+    this.accepted = accepted;
+    this.hasKeys = !isBuiltIn(store.campaign(id)!.spec.system);
     this.store = store;
     this.id = id;
     this.entries = explained(kept);
@@ -46,8 +59,45 @@ export class Triage {
       this.entries.get(signature) ?? [...this.entries].find(([each]) => signature.startsWith(`${each}: `))?.[1];
     if (kept !== undefined) return { seen: 'corpus', entry: kept.name, note: kept.entry.note };
     if (known) return { seen: 'noted', note };
-    const campaign = this.earlier.get(signature);
-    return campaign === undefined ? { seen: 'new' } : { seen: 'earlier', campaign };
+    const first = this.earlier.get(signature);
+    if (first === undefined) return { seen: 'new' };
+    const campaigns = this.compare(signature).map(({ knownFrom }) => knownFrom);
+    if (campaigns.includes(undefined)) return { seen: 'new' };
+    return { seen: 'earlier', campaign: campaigns.reduce<number>((latest, each) => Math.max(latest, each!), first) };
+  }
+
+  /** The index of the first run whose failure is new, although earlier campaigns have its signature. */
+  firstNew(signature: string): number | undefined {
+    return this.compare(signature).find(({ knownFrom }) => knownFrom === undefined)?.index;
+  }
+
+  /**
+   * Several bugs can share a signature. This gives, for each failure that is not accepted, the first campaign that had one
+   * with the same keys. An accepted failure makes no other known.
+   */
+  private compare(signature: string): { index: number; knownFrom: number | undefined }[] {
+    if (!this.hasKeys || !this.earlier.has(signature)) return [];
+    const runs = this.store.failedWith(signature, this.id);
+    const before = runs.filter(({ campaign }) => campaign < this.id);
+    // Until runs are shrunk, their `needs` differ for one bug.
+    const knownFrom = (failure: KeyedFailure): number | undefined =>
+      before.find((run) => this.openFailuresOf(run).some(({ key }) => waives({ ...key, needs: [] }, failure)))
+        ?.campaign;
+    return runs
+      .slice(before.length)
+      .flatMap((run) => this.openFailuresOf(run).map((each) => ({ index: run.index, knownFrom: knownFrom(each) })));
+  }
+
+  private openFailuresOf({ campaign, index }: { campaign: number; index: number }): readonly KeyedFailure[] {
+    const name = `${campaign} ${index}`;
+    if (!this.open.has(name)) {
+      const failures = this.store.runs(campaign, index, index).flatMap(failuresOfRow);
+      this.open.set(
+        name,
+        failures.filter((each) => this.accepted?.waiverOf(each) === undefined),
+      );
+    }
+    return this.open.get(name)!;
   }
 }
 

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { sparedPlan } from '../../src/campaign/spared-runs.ts';
@@ -9,6 +9,7 @@ import { explain } from '../../src/report/explain/explain.ts';
 import { withNeededFiles } from '../../src/report/explain/needed-files.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { compiled } from './kit.ts';
 import { kvStore } from './kv-store.ts';
@@ -53,7 +54,7 @@ it('a lost write is tied to the file that a run must be spared, and the headline
   const recorded = await runOn(system, plan, { recording: true });
   const [guessed] = recorded.result.findings;
   expect(guessed!.args['needs']).toContain('to LOG');
-  const finding = await withNeededFiles(plan, guessed!, (each, how) => runOn(system, each, how));
+  const finding = await withNeededFiles(recorded.result, guessed!, (each, how) => runOn(system, each, how));
   const { key } = failuresOf(system, { ...recorded.result, findings: [finding] })[0]!;
   expect([key.files, key.needs]).toEqual([['*.log'], ['the loss of a write to *.log in append < main']]);
   expect(explain(system, recorded, finding).headline).toContain('a write to 1.log');
@@ -85,4 +86,39 @@ it('accept refuses an entry that nothing distinguishes, and the gate warns if th
   expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x', '--force').code).toBe(0);
   const gate = firedrillIn(cwd, 'gate', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
   expect(gate.out).toMatch(/warning: the entry .* is not specific/s);
+});
+
+/** A project whose service exits once with each of these texts, and a function that changes them. */
+function exitingProject() {
+  const cwd = userProject({});
+  const exitWith = (...texts: string[]): void => {
+    const exits = texts.map((text, at) => `[ -e ${at} ] || { : > ${at}; printf '${text}\\n'; exit 1; }`);
+    const db = { command: ['bash', '-c', `${exits.join('; ')}; sleep 99`], tools: ['sleep'] };
+    const definition = { services: { db }, ...SHORT, durationMs: 2_000, finalRestart: false };
+    const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
+    writeFileSync(join(cwd, 'firedrill.config.js'), config);
+  };
+  return { cwd, exitWith, fuzz: () => firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').out };
+}
+
+const bundleIn = (out: string): string => /firedrill replay (\S+)/.exec(out)![1]!;
+
+it('accept refuses an entry that covers another failure of the campaign', () => {
+  const { cwd, exitWith, fuzz } = exitingProject();
+  exitWith('FATAL the store cannot go on', 'ERROR the checksum of the log is wrong\\nFATAL the store cannot go on');
+  expect(firedrillIn(cwd, 'accept', bundleIn(fuzz()), '--reason', 'x')).toMatchObject({
+    code: 64,
+    out: expect.stringMatching(/also covered: .*the checksum of the log is wrong/),
+    err: expect.stringContaining('it covers other failures of the search'),
+  });
+  expect(existsSync(join(cwd, 'firedrill.accepted.yaml'))).toBe(false);
+});
+
+it('a failure is not known from an earlier campaign that had only its signature', () => {
+  const { exitWith, fuzz } = exitingProject();
+  const triage = ['metrics', 'journal', ...sweep([], ['journal'])].map((part) => {
+    exitWith(`FATAL the ${part} cannot be opened`);
+    return /^(new|known from campaign \d+): /m.exec(fuzz())?.[1];
+  });
+  expect(triage).toEqual(['new', 'new', ...sweep([], ['known from campaign 2'])]);
 });

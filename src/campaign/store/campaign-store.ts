@@ -63,6 +63,14 @@ JOIN campaign AS earlier ON earlier.id = failure.campaign
 JOIN campaign AS present ON present.id = ? AND present.spec ->> 'system' = earlier.spec ->> 'system'
 WHERE earlier.id < present.id AND run.expected = 0 GROUP BY signature.id ORDER BY signature.text`;
 
+const SELECT_FAILED = `
+SELECT failure.campaign, failure.idx AS "index" FROM failure
+JOIN signature ON signature.id = failure.signature AND signature.text = @signature
+JOIN run ON run.campaign = failure.campaign AND run.idx = failure.idx
+JOIN campaign AS own ON own.id = failure.campaign
+JOIN campaign AS present ON present.id = @id AND present.spec ->> 'system' = own.spec ->> 'system'
+WHERE own.id <= present.id AND run.expected = 0 ORDER BY failure.campaign, failure.idx`;
+
 const SELECT_MEMORY = `
 SELECT iif(repeats, at_start, at_end) AS json FROM (
   SELECT memory.*, earlier.spec ->> 'seedFrom' = present.spec ->> 'seedFrom' AS repeats FROM memory
@@ -252,6 +260,11 @@ export class CampaignStore {
   earlierCampaigns(id: number): Map<string, number> {
     const rows = this.all<{ signature: string; campaign: number }>(SELECT_EARLIER, id);
     return new Map(rows.map(({ signature, campaign }) => [signature, campaign]));
+  }
+
+  /** The runs with an undeclared failure of a signature, in the campaigns of its system up to `id`. The oldest come first. */
+  failedWith(signature: string, id: number): readonly { campaign: number; index: number }[] {
+    return this.all(SELECT_FAILED, { signature, id });
   }
 
   /** Marks a signature as known to us, in all campaigns, whether it was met already or not. */

@@ -39,7 +39,9 @@ export async function reportedSignatures(
   again: Again,
   searchedMs: number,
 ): Promise<ReportedSignature[]> {
-  const undeclared = new Map(firstUnexpected);
+  const undeclared = new Map(
+    firstUnexpected.map(([signature, index]) => [signature, triage.firstNew(signature) ?? index]),
+  );
   const explanations = await explainFirst(store, id, undeclared, again, checksEndMs(searchedMs));
   const reported: ReportedSignature[] = [];
   for (const row of triage.signatures()) {

@@ -96,7 +96,7 @@ async function fuzzInto(
   for (const line of errorLines(systemOf(campaign.record.spec.system).firstRun?.errors)) out.stderr(`${line}\n`);
   // Systems share the engine's signatures, and none explains another's failure.
   const own = kept.filter(({ entry }) => entry.plan.system === campaign.record.spec.system);
-  const triage = new Triage(store, campaign.record.id, own);
+  const triage = new Triage(store, campaign.record.id, own, accepted);
   const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt, accepted });
   const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
   if (codeCoverage?.binaries) store.setBinaries(campaign.record.id, codeCoverage.binaries);

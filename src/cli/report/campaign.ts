@@ -94,7 +94,7 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
     const model = await assembly.model(parts, (run) =>
       detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
     );
-    const signatures = triaged(model.signatures, store, record, notes);
+    const signatures = triaged(model.signatures, store, record, accepted, notes);
     const restsOn = { exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
     const binaries = store.binariesOf(record.id);
     return {
@@ -120,20 +120,23 @@ function usualCorpus(): readonly KeptEntry[] {
   }
 }
 
-/** `accepted` has the notes of accepted failures. The others say whether they are new. */
+/** `notes` has the notes of accepted failures. The others say whether they are new. */
 function triaged(
   rows: readonly ReportSignature[],
   store: CampaignStore,
   { id, spec }: CampaignRecord,
-  accepted: ReadonlyMap<string, string>,
+  accepted: Accepted,
+  notes: ReadonlyMap<string, string>,
 ): ReportSignature[] {
   const kept = usualCorpus().filter(({ entry }) => entry.plan.system === spec.system);
-  const seen = new Map(new Triage(store, id, kept).signatures().map(({ signature, triage }) => [signature, triage]));
+  const seen = new Map(
+    new Triage(store, id, kept, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
+  );
   return rows.map((row) => {
     const triage = seen.get(row.signature);
     if (row.unexpected && triage)
       return { ...row, known: triage.seen === 'earlier' || triage.seen === 'noted', note: seenText(triage) };
-    return accepted.has(row.signature) ? { ...row, known: true, note: accepted.get(row.signature)! } : row;
+    return notes.has(row.signature) ? { ...row, known: true, note: notes.get(row.signature)! } : row;
   });
 }
 
