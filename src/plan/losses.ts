@@ -2,10 +2,7 @@
 import type { RunPlan } from './plan.ts';
 import type { Finding } from './result.ts';
 
-/** What lies between two operations that contradict each other. Stored entries have these words, so they must not change. */
-export const ACROSS_POWER_LOSS = 'across a power loss';
-export const ACROSS_RESTART = 'across a restart';
-export const WITHOUT_RESTART = 'without a restart';
+/** Stored entries have these words, so they must not change. */
 export const CLEAN_POWER_LOSS = 'a power loss that undoes nothing';
 
 /** The possible causes of lost data, each as the `needs` of an accepted failure. */

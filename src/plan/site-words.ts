@@ -1,32 +1,44 @@
-/** Reads the words of a site, such as `write of *.log in append < put, after the fsync of *.log`. */
+/**
+ * The stored name of a site, such as `write of *.log in append < put, after the fsync of *.log`. Accepted failures, corpus
+ * entries and databases have such names, so their form must not change. Only this file writes and reads it.
+ */
 
 export interface SiteWords {
   /** All that comes before the functions. */
   readonly call: string;
   /** The innermost comes first. They have no package and no type, because the words show those only for some. */
   readonly functions: readonly string[];
-  /** Whether the site is known by the call before it, for lack of functions. */
-  readonly followsCall: boolean;
+  /** The call before it, by which a site is known for lack of functions. */
+  readonly after?: string | undefined;
 }
 
 const AFTER = ', after the ';
+const CALLER = ' < ';
+
+export function writeSiteWords({ call, functions, after }: SiteWords): string {
+  const inside = functions.length === 0 ? '' : ` in ${functions.join(CALLER)}`;
+  return `${call}${inside}${after === undefined ? '' : AFTER + after}`;
+}
+
+/** The name of a site without its outer callers. */
+export const withInnermost = (words: string, count: number): string => words.split(CALLER, count).join(CALLER);
 
 /** A function without its package and type. */
 export const bareName = (name: string): string => name.split(/\.(?=[\w(])|::/).at(-1)!;
 
 export function readSiteWords(words: string): SiteWords {
-  const [own = '', before] = words.split(AFTER);
+  const [own = '', after] = words.split(AFTER);
   const [call = '', stack] = own.split(/ in (?!.* in )/);
-  const functions = stack?.split(' < ').map(bareName) ?? [];
-  return { call, functions, followsCall: before !== undefined };
+  const functions = stack?.split(CALLER).map(bareName) ?? [];
+  return { call, functions, after };
 }
 
 /** Whether `found` is the same call under the same functions. It may have further ones, such as a new wrapper. */
 export function isUnderFunctionsOf(written: string, found: string): boolean {
   const wanted = readSiteWords(written);
+  const { call, functions, after } = readSiteWords(found);
   // Only the call before it tells such a site from the others in its file.
-  if (wanted.followsCall && written.split(AFTER)[1] !== found.split(AFTER)[1]) return false;
-  const { call, functions } = readSiteWords(found);
+  if (wanted.after !== undefined && wanted.after !== after) return false;
   let matched = 0;
   for (const name of functions) if (name === wanted.functions[matched]) matched++;
   return call === wanted.call && matched === wanted.functions.length;

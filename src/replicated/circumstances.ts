@@ -1,7 +1,7 @@
 /** Tells apart bugs that have the same symptom, by what happened to the nodes around it. */
 
 import type { Anomaly } from '../engine/histories/workloads/attempt.ts';
-import { ACROSS_POWER_LOSS, ACROSS_RESTART, WITHOUT_RESTART } from '../plan/losses.ts';
+import { type Circumstance, writeCircumstance } from '../plan/circumstance.ts';
 import type { Finding } from '../plan/result.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, type Us } from '../sim/time.ts';
@@ -12,6 +12,9 @@ import { Conditions } from './conditions.ts';
 
 /** These findings have narrow names already. What restarted meanwhile would only split each of them into several. */
 const NARROW = /^watch skips|^watch goes back$/;
+
+const WITHOUT_RESTART = writeCircumstance({ restart: 'none' });
+const ACROSS_POWER_LOSS = writeCircumstance({ restart: 'power-loss' });
 
 const ANSWERS = { missing: 'a missing value', stale: 'an overwritten value' };
 
@@ -26,7 +29,7 @@ export interface Action {
 
 interface Interrupted {
   readonly action: string;
-  readonly when: 'during' | 'just after';
+  readonly when: NonNullable<Circumstance['action']>['when'];
 }
 
 export class Circumstances {
@@ -101,9 +104,13 @@ export class Circumstances {
     if (between.length === 0) return { circumstance: WITHOUT_RESTART };
     const powerLossesUs = between.filter(({ losesPower }) => losesPower).map(({ atUs }) => atUs);
     const conditions = this.conditions.between({ callUs: fromUs, returnUs }, untilUs, powerLossesUs);
-    if (action !== undefined) return { circumstance: `across a restart ${when} ${action}`, ...conditions };
+    if (action !== undefined)
+      return {
+        circumstance: writeCircumstance({ restart: 'restart', action: { name: action, when: when! } }),
+        ...conditions,
+      };
     if (powerLossesUs.length > 0) return { circumstance: ACROSS_POWER_LOSS, ...conditions };
     const former = between.some(({ atUs }) => atUs === this.lastKillUs) && { formerCircumstance: ACROSS_POWER_LOSS };
-    return { circumstance: ACROSS_RESTART, ...former, ...conditions };
+    return { circumstance: writeCircumstance({ restart: 'restart' }), ...former, ...conditions };
   }
 }

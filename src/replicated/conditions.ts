@@ -2,6 +2,7 @@
 import type { Engine } from '../engine/engine.ts';
 import { isAtSite, pointsOf } from '../plan/crash-points.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
+import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
 import type { Undone } from '../sim/disk/undone.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
@@ -99,7 +100,7 @@ export class Conditions {
     const { sites } = pointsOf({ reached: this.engine.world.marks });
     return hits.map(({ site, isCrash }) => {
       const text = `${isCrash ? 'a crash' : 'an error'} at the ${sites.get(site) ?? site}`;
-      return { file: '', text, need: text.split(' < ', CALLERS_KEPT).join(' < ') };
+      return { file: '', text, need: withInnermost(text, CALLERS_KEPT) };
     });
   }
 
@@ -109,7 +110,7 @@ export class Conditions {
     const during = earlier.filter(({ atUs }) => atUs >= callUs);
     const sites = new Set((during.length > 0 ? during : earlier).map(({ site }) => site));
     const { file, text } = this.conditionOf(undone);
-    const inside = (functions: readonly string[]): string => `${text} in ${functions.join(' < ')}`;
+    const inside = (functions: readonly string[]): string => writeSiteWords({ call: text, functions });
     return [...sites]
       .filter(({ functions }) => functions.length > 0)
       .map(({ functions }) => ({ file, text: inside(functions), need: inside(functions.slice(0, CALLERS_KEPT)) }));

@@ -1,5 +1,6 @@
 /** Says how much an entry covers. This decides no verdict: it serves `accept`, and the warnings of `lint` and the gate. */
-import { ACROSS_POWER_LOSS, ACROSS_RESTART, CLEAN_POWER_LOSS, WITHOUT_RESTART } from '../../plan/losses.ts';
+import { readCircumstance } from '../../plan/circumstance.ts';
+import { CLEAN_POWER_LOSS } from '../../plan/losses.ts';
 import { saysWhy } from '../../plan/messages.ts';
 import type { FailureKey } from '../waivers.ts';
 import { LIKE_HELPER } from './origin.ts';
@@ -48,9 +49,9 @@ function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site
       remedy: 'remove the entry, and accept a bundle of the failure again',
     };
   if (needs.some((need) => need !== CLEAN_POWER_LOSS) || /\bwatch\b/.test(name)) return undefined;
-  const isAcross = circumstance === ACROSS_POWER_LOSS || circumstance === ACROSS_RESTART;
-  if (circumstance !== undefined && !isAcross && !(circumstance === WITHOUT_RESTART && GENERAL_ANOMALY.test(name)))
-    return undefined;
+  const read = readCircumstance(circumstance);
+  const isGeneral = read && read.action === undefined && (read.restart !== 'none' || GENERAL_ANOMALY.test(name));
+  if (circumstance !== undefined && !isGeneral) return undefined;
   return {
     covers: `every bug that shows as "${name}"${circumstance === undefined ? '' : ` ${circumstance}`}`,
     remedy: 'accept a bundle in which a crash point or a lost write causes it, if a search finds one',

@@ -14,7 +14,8 @@ export const sitesIn = (results: readonly RunResult[]): Sites =>
 function likeness(formerWords: string, words: string, isNew: boolean): number {
   const former = readSiteWords(formerWords);
   const present = readSiteWords(words);
-  if (former.followsCall || former.functions.length === 0) return former.call === present.call ? 1 + Number(isNew) : 0;
+  if (former.after !== undefined || former.functions.length === 0)
+    return former.call === present.call ? 1 + Number(isNew) : 0;
   const common = former.functions.filter((name) => present.functions.includes(name));
   const share = common.length / former.functions.length;
   if (!isNew || share < 0.5) return 0;
@@ -44,13 +45,14 @@ export function movedSites({ faults }: Pick<RunPlan, 'faults'>, former: Sites, p
 export function possibleSites(stored: string, former: Sites, present: Sites): string[] {
   const formerWords = former[stored];
   if (formerWords === undefined) return stored in present ? [stored] : [];
-  const { call, functions, followsCall } = readSiteWords(formerWords);
+  const { call, functions, after } = readSiteWords(formerWords);
   const isGone = !(stored in present);
   return Object.keys(present).filter((id) => {
     const words = present[id]!;
     const isNew = !(id in former);
     if (id === stored) return true;
-    if (followsCall || functions.length === 0) return (isGone || isNew) && likeness(formerWords, words, isNew) > 0;
+    if (after !== undefined || functions.length === 0)
+      return (isGone || isNew) && likeness(formerWords, words, isNew) > 0;
     // A call that has moved into its caller, or into a helper, may share a site that both builds have.
     const isNested = isUnderFunctionsOf(formerWords, words) || isUnderFunctionsOf(words, formerWords);
     const mayBeRenamed = isGone && isNew && readSiteWords(words).call === call;

@@ -4,8 +4,8 @@ import { systemOf } from '../../engine/systems/known.ts';
 import { partOf } from '../../faults/kind.ts';
 import { EVERYBODY, LASTING_LABEL, type Moment, next } from '../../faults/script.ts';
 import { STRUCK_MARK } from '../../faults/triggers.ts';
+import { readCircumstance } from '../../plan/circumstance.ts';
 import { isAtSite, timeOfHit } from '../../plan/crash-points.ts';
-import { ACROSS_POWER_LOSS } from '../../plan/losses.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Sought } from './sought.ts';
@@ -59,8 +59,8 @@ export function withLongerWorkload(plan: RunPlan): RunPlan | undefined {
 
 /** The power loss at the end of each run is no fault of the plan. As one, it can be repeated. */
 export function withPowerLoss(plan: RunPlan, { circumstance }: Sought): RunPlan | undefined {
-  if (circumstance !== ACROSS_POWER_LOSS || plan.faults.some(({ kind }) => kind === 'host.power-loss'))
-    return undefined;
+  const isAcrossPowerLoss = readCircumstance(circumstance)?.restart === 'power-loss';
+  if (!isAcrossPowerLoss || plan.faults.some(({ kind }) => kind === 'host.power-loss')) return undefined;
   const last = plan.faults.findLast(isRepeatable);
   const early: Moment = { kind: 'on', mark: ACKNOWLEDGED, nth: WRITES_BETWEEN, host: -1, delayUs: 0 };
   const loss: FaultPlan = {

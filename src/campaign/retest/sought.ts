@@ -1,5 +1,6 @@
 /** How a stored failure is recognised in a run of another build. */
 import { z } from 'zod';
+import { readCircumstance } from '../../plan/circumstance.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import type { BundleContent } from '../bundle-form.ts';
 import { failureSignature } from '../signature.ts';
@@ -32,9 +33,14 @@ export function soughtIn({ expected, failure }: BundleContent): Sought {
 /** Lines move, and the sources may be in another folder. */
 export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
 
+/** No lost write causes the anomalies whose signatures begin so. */
+const NO_LOSSES = ['watch ', 'rejected write'].map((name) => failureSignature('INV-WORKLOAD', name));
+
 /** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
-const mayBeLoss = ({ property, signature = '', circumstance = 'across' }: Sought): boolean =>
-  property === 'INV-WORKLOAD' && circumstance.startsWith('across') && !/ @ (watch |rejected write)/.test(signature);
+function mayBeLoss({ property, signature = '', circumstance }: Sought): boolean {
+  if (property !== 'INV-WORKLOAD' || NO_LOSSES.some((start) => signature.startsWith(start))) return false;
+  return readCircumstance(circumstance)?.restart !== 'none';
+}
 
 function isAlike(found: Sought, sought: Sought): boolean {
   if (found.property !== sought.property) return false;

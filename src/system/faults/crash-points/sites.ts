@@ -4,7 +4,7 @@ import type { CallInProgress } from '../../../kernel/call-watcher.ts';
 import { HOME } from '../../../kernel/calls.ts';
 import type { Thread } from '../../../linux/tasks/tasks.ts';
 import { masked } from '../../../plan/secrets/masking.ts';
-import { bareName } from '../../../plan/site-words.ts';
+import { bareName, writeSiteWords } from '../../../plan/site-words.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { CallerNames, UNKNOWN_CALLERS } from '../../code/callers.ts';
@@ -37,9 +37,9 @@ export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string
 }
 
 /** A function is shown without its package and type if the one that it calls has the same package. */
-function stackText(names: readonly string[]): string {
+function shownFunctions(names: readonly string[]): string[] {
   const paths = names.slice(0, SHOWN_CALLERS).map((name) => name.split(/\.(?=[\w(])|::/));
-  return paths.map((path, at) => (path[0] === paths[at - 1]?.[0] ? path.at(-1) : names[at])).join(' < ');
+  return paths.map((path, at) => (path[0] === paths[at - 1]?.[0] ? path.at(-1)! : names[at]!));
 }
 
 /** The type of a method of Go, C++ or Rust. Any other function stands for itself. */
@@ -55,10 +55,9 @@ export function withoutDispatch(names: readonly string[]): string[] {
 }
 
 function siteOf(call: string, before: string | undefined, names: readonly string[]): Site {
-  const inside = names.length === 0 ? '' : ` in ${stackText(names)}`;
   return {
     id: (mixString(0, [call, before, ...names].join('\n')) >>> 0).toString(36),
-    words: `${call}${inside}${before === undefined ? '' : `, after the ${before}`}`,
+    words: writeSiteWords({ call, functions: shownFunctions(names), after: before }),
     functions: names.slice(0, SHOWN_CALLERS).map(bareName),
   };
 }
