@@ -12,7 +12,7 @@ export const EXCUSES = {
   'maybe-removed': 'may have been removed by an action that failed',
   'says-removed': 'was reported as removed, although no action removed it',
   'no-data': 'has no data that this workload reads',
-  'blind-dump': 'gave a dump that does not show the acknowledged writes',
+  'blind-dump': 'gave a dump that was empty, or that the acknowledged writes did not change',
   removed: 'was removed',
   spare: 'is a spare',
 } as const;

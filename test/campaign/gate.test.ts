@@ -62,6 +62,17 @@ const partlyRead = run({
   },
 });
 
+it('a gate that lacks members says that their dumps were empty', () => {
+  const excused = [
+    { node: 'n2', item: 'data', excuse: 'leader-only' },
+    { node: 'n2', item: 'dump', excuse: 'blind-dump' },
+  ] as const;
+  const runs = [run({ readBack: { proved: 1, members: 2, excused } })];
+  expect(gateReasons(policy('read_back: all\n'), evidence(runs))[0]!.text).toMatch(
+    /n2 gave a dump that was empty.*leader-only/,
+  );
+});
+
 function evidence(runs: readonly GateRun[] = [run()], changes: Partial<GateEvidence> = {}): GateEvidence {
   return {
     today: '2026-11-21',

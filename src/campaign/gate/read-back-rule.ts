@@ -27,10 +27,14 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
   });
   if (short.length === 0) return [];
   const { run, unread } = short[0]!;
+  // A dump would have proved the data of a node that serves no reads, so its defect comes first.
+  const dumps = run.readBack!.excused.filter(
+    ({ item, node }) => item === 'dump' && unread.some((each) => each.node === node),
+  );
   const facts = [
     `${short.length} of ${ended.length} ${ended.every(({ verdict }) => verdict === 'passed') ? 'passed' : 'finished'} runs did not read back from ${wanted.members} members`,
     `${run.scenario} seed ${run.seed} ${readBackText(run.readBack!)}`,
-    ...unread.map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
+    ...[...dumps, ...unread].map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
   ];
   return [{ rule, text: facts.join('; '), replay: run.again || null }];
 }
