@@ -2,38 +2,39 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { System } from '../../engine/system.ts';
-import type { UserBinary } from '../../plan/own-code.ts';
+import type { OwnCode, UserBinary } from '../../plan/own-code.ts';
 import { BinaryTally } from './binary-tally.ts';
 import { FOLDER_VARIABLE, type RunNews } from './reached.ts';
 
 /** Workers that start while it is open collect the coverage of binaries, and leave it in its folder. */
 export class BinaryFolder {
   private readonly folder: string;
-  private readonly tallies: ReadonlyMap<UserBinary, BinaryTally>;
+  private readonly codes: ReadonlyMap<UserBinary, OwnCode>;
 
   /** Reads the binaries at once, so that a damaged one is reported before any run, and workers find them in the cache. */
   constructor(systems: readonly System[]) {
     const binaries = systems.flatMap((system) => system.binaries?.() ?? []);
     const unique = new Map(binaries.map((each) => [each.key, each])).values();
-    this.tallies = new Map([...unique].map((each) => [each, new BinaryTally(each.path, each.code())]));
+    this.codes = new Map([...unique].map((each) => [each, each.code()]));
     this.folder = mkdtempSync(join(tmpdir(), 'firedrill-binaries-'));
     if (binaries.length > 0) process.env[FOLDER_VARIABLE] = this.folder;
   }
 
-  /** To be called once, after the last run. */
-  read(): BinaryTally[] {
+  /** What the runs so far have reached, or those among them that `counts` chooses. */
+  read(counts: (run: RunNews) => boolean = () => true): BinaryTally[] {
     const files = this.files('.jsonl').map((path) => readFileSync(path, 'utf8'));
     // A worker that was killed may have left half a line.
     const news = files.flatMap((text) => text.split('\n').slice(0, -1)).map((line): RunNews => JSON.parse(line));
     news.sort((one, other) => one.atMs - other.atMs);
-    const runs = Map.groupBy(news, ({ traceHash }) => traceHash);
-    for (const [binary, tally] of this.tallies) {
+    const runs = Map.groupBy(news.filter(counts), ({ traceHash }) => traceHash);
+    return [...this.codes].map(([binary, code]) => {
+      const tally = new BinaryTally(binary.path, code);
       const reached =
         binary.placesIn?.([...runs.keys()].map((traceHash) => join(this.folder, `${traceHash}.exec`))) ??
         [...runs.values()].map((repeats) => repeats.flatMap(({ places }) => places[binary.key] ?? []));
       for (const [index, places] of reached.entries()) tally.add(places, index + 1);
-    }
-    return [...this.tallies.values()];
+      return tally;
+    });
   }
 
   /** Writes what JaCoCo's agents have sent to a file, and returns whether there was anything. */

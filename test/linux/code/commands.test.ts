@@ -55,6 +55,24 @@ it('a policy can demand functions', () => {
   });
 });
 
+it('a function counts only if a run that reached it was not cut short', () => {
+  const script =
+    'if [ -e started ]; then timeout 1 ./ledger install x; kill -SEGV $$; fi; : > started; exec ./ledger append';
+  const db = { command: ['bash', '-c', script], tools: ['./ledger', 'timeout'] };
+  const folder = project({
+    services: { db },
+    faults: [],
+    strikes: [{ fault: 'process.crash', host: 'db', atMs: 300 }],
+    finalRestart: false,
+  });
+  writeFileSync(
+    join(folder, 'policy.yaml'),
+    'version: 1\nname: test\ndrawn: {seeds: 1}\ncoverage: {functions: [install_snapshot]}\n',
+  );
+  const { out, err } = firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
+  expect(out, err).toContain('coverage-too-low: install_snapshot was reached only in runs that failed before');
+});
+
 it('a scenario triggers a fault at a call, and rejects an unknown function', REPETITION, () => {
   const run = (call: string) => {
     const inject = [{ label: 'crash', fault: 'process.crash', target: 'db', on: { mark: `call:${call}`, nth: 3 } }];
