@@ -1,7 +1,5 @@
 /** The steps of `explore`: the project's corpus, the search for races, and then the search of a campaign. */
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Accepted } from '../campaign/accepted.ts';
@@ -18,7 +16,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { masked } from '../plan/secrets/masking.ts';
-import { systemReason, UserError } from '../plan/user-error.ts';
+import { UserError } from '../plan/user-error.ts';
 import { journeysOf } from '../races/journeys/system.ts';
 import { hasSearched, RACES_SHARE, summaryLines } from '../races/summary.ts';
 import { countText } from '../report/explain/words.ts';
@@ -37,6 +35,7 @@ import {
 } from '../system/results.ts';
 import { isDebugged } from '../system/run/evidence.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
+import { type Corpus, corpusOf, type Kept, keptResult } from './corpus.ts';
 import type { Watcher } from './failure.ts';
 import { Findings } from './findings.ts';
 import { Jobs, jobsThatPay } from './jobs.ts';
@@ -81,7 +80,9 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   const accepted = await Accepted.read(config);
   const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
   exploration.begin();
-  for (const path of budget.isReplay ? [] : keptFiles(system, options.corpus, config)) await exploration.runKept(path);
+  const { corpus } = options;
+  if (!budget.isReplay && corpus !== false)
+    await exploration.runCorpus(await corpusOf(system, corpus && pathOf(corpus), config));
   if (options.only === 'races' || (options.only === undefined && !budget.isReplay)) await exploration.runRaces();
   if (options.only !== 'races')
     await exploration.runSeeds(
@@ -157,8 +158,14 @@ class Exploration {
     if (firstRun?.isFutile && !this.budget.isReplay) throw new NothingProved(noWorkText(firstRun));
   }
 
-  async runKept(path: string): Promise<void> {
-    const result = this.mustStop ? undefined : await keptResult(this.system, path);
+  async runCorpus({ entries, omissions }: Corpus): Promise<void> {
+    for (const line of omissions) this.watcher.progress(line);
+    for (const entry of entries) await this.runKept(entry);
+  }
+
+  private async runKept(kept: Kept): Promise<void> {
+    const { path } = kept;
+    const result = this.mustStop ? undefined : await keptResult(this.system, kept);
     if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
     if (result?.verdict === 'inconclusive')
       this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
@@ -337,32 +344,3 @@ class Exploration {
 }
 
 const ofLimit = (limit: number): string => (Number.isFinite(limit) ? ` of ${Math.round(limit)}` : '');
-
-/** Only files that name this system are read: a folder called corpus may hold anything. */
-function keptFiles(system: System, given: ExploreOptions['corpus'], config: string | undefined): string[] {
-  if (given === false) return [];
-  const usual = ['corpus', ...(config === undefined ? [] : [join(dirname(config), 'corpus')])].find(existsSync);
-  const folder = given === undefined ? usual : pathOf(given);
-  if (folder === undefined) return [];
-  const sign = new RegExp(`"system":\\s*"${system.id}"`);
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => entry.isFile() && entry.name.endsWith('.json'))
-      .map(({ name }) => join(folder, name))
-      .sort()
-      .filter((path) => sign.test(readFileSync(path, 'utf8')));
-  } catch (error) {
-    if (given === undefined) return [];
-    throw new UserError(`cannot read the corpus ${folder}: ${systemReason(error)}`, 'name another folder as `corpus`');
-  }
-}
-
-async function keptResult(system: System, path: string): Promise<RunResult | undefined> {
-  const { plan, expect } = (await import('../campaign/corpus.ts')).readEntry(path);
-  try {
-    return expect === 'passes' ? (await runOn(system, plan, { recording: false })).result : undefined;
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-    throw new UserError(`${path}: ${error.problem}`, `${error.remedy}; or remove this file from the corpus`);
-  }
-}

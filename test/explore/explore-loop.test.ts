@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { budgetOf } from '../../src/explore/budget.ts';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -36,6 +38,11 @@ await explore(shopWith('./bank.ts'), { corpus: false, shrinkRuns: 0 });`,
   const bundle = /Replay it: npx firedrill replay (\S+)\n/.exec(node('a.test.mjs'))![1]!;
   expect(firedrillIn(cwd, 'replay', bundle, '--json').out).toMatch(/"reproduced": true/);
   expect(firedrillIn(cwd, 'corpus', 'add', bundle, '--note', 'twice').code).toBe(0);
-  expect(node('a.test.mjs')).toMatch(/This failure is kept in corpus\//);
+  const entry = readFileSync(join(cwd, globSync('corpus/*.json', { cwd })[0]!), 'utf8');
+  writeFileSync(join(cwd, 'corpus/renamed.json'), entry.replace(/"system": "[^"]+"/, '"system": "former"'));
+  writeFileSync(join(cwd, 'corpus/input.json'), '{"system": "linux"}');
+  const said = node('a.test.mjs');
+  expect(said).toMatch(/This failure is kept in corpus\//);
+  expect(said.match(/not run, .*/g)).toEqual(['not run, because the system is former: corpus entry renamed.json']);
   expect(node('b.test.mjs')).toMatch(/Replay it: FIREDRILL_SEED=\d+ node b\.test\.mjs\n/);
 });
