@@ -18,17 +18,24 @@ export interface CorpusVerdict {
   readonly bundle?: string | undefined;
 }
 
-/** Retests the entries that call for it, and replays the others once. `save` writes the bundle of a failure. */
+/**
+ * Retests the entries that call for it, and replays the others once. `save` writes the bundle of a failure, and `hear` gets
+ * each verdict as soon as there is one.
+ */
 export async function runCorpus(
   kept: readonly KeptEntry[],
   runner: Runner,
   save: (result: RunResult) => string | undefined,
+  hear: (verdict: CorpusVerdict) => void = () => {},
 ): Promise<CorpusVerdict[]> {
   const retested = kept.filter(({ entry }) => entry.expect === 'passes' && isRetested(entry.plan));
-  const verdicts = await replayCorpus(
-    kept.filter((each) => !retested.includes(each)),
-    runner.execute,
-  );
+  const replayed = kept.filter((each) => !retested.includes(each));
+  const verdicts: CorpusVerdict[] = [];
+  const add = (verdict: CorpusVerdict): void => {
+    verdicts.push(verdict);
+    hear(verdict);
+  };
+  await Promise.all(replayed.map(async (each) => add((await replayCorpus([each], runner.execute))[0]!)));
   for (const { name, entry } of retested) {
     const tested = await retest(storedFailure(entry), runner);
     const other = tested.others.find(({ verdict }) => verdict === 'failed');
@@ -41,7 +48,7 @@ export async function runCorpus(
     if (tested.others.some(isLost)) outcome = 'lost';
     const instead = own !== undefined && failed === own ? insteadOfPassing(own) : document.text;
     const shown = failed ?? tested.open ?? other;
-    verdicts.push({
+    add({
       name,
       expect: entry.expect,
       signature: entrySignature(entry),

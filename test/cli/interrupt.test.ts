@@ -1,11 +1,11 @@
 /** A failure that was seen before Ctrl-C or SIGTERM is named, saved and counted in the exit code. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrillIn } from '../support/firedrill.ts';
-import { sweep } from '../support/sweep.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 /** The first run with a restart fails at once. Every later one waits for the file `go` before it fails. */
@@ -35,18 +35,21 @@ export default defineProtocol({
   properties: { 'never restarts': { when: 'always', holds } },
 });`;
 
-async function interrupted(line: string, signal: NodeJS.Signals, jobs: number) {
-  const cwd = userProject({
+const project = (): string =>
+  userProject({
     'firedrill.config.js': CONFIG,
     'firedrill.gate.yaml': 'version: 1\nname: g\ndrawn: { seeds: 12 }\n',
   });
+
+async function interrupted(line: string, signal: NodeJS.Signals, jobs: number, cwd = project(), awaited?: RegExp) {
   const main = join(import.meta.dirname, '../../src/cli/main.ts');
   const child = spawn(process.execPath, [main, ...line.split(' '), '--jobs', `${jobs}`], { cwd });
   onTestFinished(() => void child.kill('SIGKILL'));
   let said = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said += text));
   // Once every worker waits, the result of the first failure has arrived.
-  await vi.waitFor(() => expect(globSync('waiting-*', { cwd }), said).toHaveLength(jobs), { timeout: 100_000 });
+  const allWait = (): void => expect(globSync('waiting-*', { cwd }), said).toHaveLength(jobs);
+  await vi.waitFor(awaited ? () => expect(said).toMatch(awaited) : allWait, { timeout: 100_000 });
   child.kill(signal);
   const [code] = await once(child, 'close');
   writeFileSync(join(cwd, 'go'), '');
@@ -71,4 +74,21 @@ it.each(CASES)('%s keeps its failure after %s with %i jobs', { timeout: 200_000 
   const { summary } = JSON.parse(firedrillIn(cwd, 'fuzz', '--resume', '--jobs', '1', '--json').out);
   const whole = firedrillIn(cwd, ...line.split(' '), '--db', 'whole.db', '--jobs', '1', '--json');
   expect(summary).toEqual(JSON.parse(whole.out).summary);
+});
+
+it('corpus run keeps the entry that has failed', { timeout: 200_000 }, async () => {
+  const cwd = project();
+  writeFileSync(join(cwd, 'go'), '');
+  const [, bundle] = /firedrill replay (\S+)/.exec(firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').out)!;
+  const [path] = /corpus\S+\.json/.exec(firedrillIn(cwd, 'corpus', 'add', bundle!, '--note', 'restarts').out)!;
+  writeFileSync(join(cwd, 'corpus/second.json'), readFileSync(join(cwd, path)));
+  for (const name of globSync('{go,first,waiting-*}', { cwd })) rmSync(join(cwd, name), { recursive: true });
+  const { code, said } = await interrupted('corpus run', 'SIGINT', 1, cwd);
+  expect([code, said]).toEqual([1, expect.stringMatching(/interrupted.*must pass .*never restarts.*1 more/s)]);
+});
+
+it('mutants keeps a mutant that it has not killed', { ...REPETITION, timeout: 200_000 }, async () => {
+  const missed = /: (survived|not exercised)/;
+  const { code, said } = await interrupted('mutants --seeds-max 1 --starts 1', 'SIGTERM', 1, userProject({}), missed);
+  expect([code, said.split('interrupted')[1]]).toEqual([1, expect.stringMatching(missed)]);
 });

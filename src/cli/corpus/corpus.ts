@@ -28,6 +28,7 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
+import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 
@@ -206,7 +207,19 @@ async function replayAll(options: CorpusOptions, out: CommandOutput, runner: Run
     throw new UserError(`the corpus ${options.folder} is empty`, 'add a failure: firedrill corpus add BUNDLE');
   }
   for (const { name, entry } of kept) checkPlanNames(entry.plan, `${join(options.folder, name)}: plan`);
-  const verdicts = await runCorpus(kept, runner, (result) => save(result, engine));
+  const heard: CorpusVerdict[] = [];
+  const soFar = (): FoundSoFar => ({
+    lines: [...verdictLines(heard, kept), `${kept.length - heard.length} more were not tested to their end`],
+    isUnexpected: heard.some(({ outcome }) => outcome === 'broken'),
+  });
+  const verdicts = await reportingOnInterrupt(out, soFar, () =>
+    runCorpus(
+      kept,
+      runner,
+      (result) => save(result, engine),
+      (verdict) => heard.push(verdict),
+    ),
+  );
   if (options.json) out.stdout(`${JSON.stringify({ entries: verdicts }, null, 2)}\n`);
   else out.stdout(`${verdictLines(verdicts, kept).join('\n')}\n`);
   return worstExit(

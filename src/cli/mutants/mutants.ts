@@ -2,7 +2,8 @@ import { availableParallelism } from 'node:os';
 import { Pool } from '../../campaign/pool.ts';
 import { compareStrategies } from '../../campaign/selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../campaign/selfcheck/harness-mutants.ts';
-import { killingProperty, type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
+import type { Execute } from '../../campaign/selfcheck/hunt.ts';
+import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
 import { MODEL_STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
 import { plantedBugs, systemOf } from '../../cluster/registry/registry.ts';
 import { nearest } from '../../plan/nearest.ts';
@@ -13,6 +14,7 @@ import { painter } from '../../report/paint.ts';
 import { strategyTable } from '../../report/strategy-table.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
+import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 
 export interface MutantsOptions {
@@ -81,13 +83,7 @@ export async function mutants(
       );
       return lost > 0 ? EXIT.internal : EXIT.expected;
     }
-    const progress = (row: MutantRow): void => out.stderr(progressLine(row));
-    const planted = ids.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
-    const protocol =
-      ids.length > 0 && planted.length === 0
-        ? []
-        : await runMutants({ ids: planted, seedsMax, starts, batch, planOf, rehearsal }, execute, progress);
-    const rows = [...runHarnessMutants({ ids, seedsMax, starts }, progress), ...protocol];
+    const rows = await huntAll({ ids, seedsMax, starts, batch, planOf, rehearsal }, execute, out);
     const table = mutantTable(rows, painter(out.colour), columnsOf(out));
     out.stdout(`${json ? JSON.stringify({ strategy, mutants: rows }, null, 2) : table}\n`, 'painted');
     if (lost > 0) return EXIT.internal;
@@ -95,6 +91,22 @@ export async function mutants(
   } finally {
     pool.close();
   }
+}
+
+function huntAll(options: MutantOptions, execute: Execute, out: CommandOutput): Promise<MutantRow[]> {
+  const { ids, seedsMax, starts } = options;
+  const missed: string[] = [];
+  const progress = (row: MutantRow): void => {
+    if (!row.killed) missed.push(`${row.id}: ${row.status}`);
+    out.stderr(progressLine(row));
+  };
+  const soFar = (): FoundSoFar => ({ lines: missed, isUnexpected: missed.length > 0 });
+  return reportingOnInterrupt(out, soFar, async () => {
+    const planted = ids.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
+    const protocol =
+      ids.length > 0 && planted.length === 0 ? [] : await runMutants({ ...options, ids: planted }, execute, progress);
+    return [...runHarnessMutants({ ids, seedsMax, starts }, progress), ...protocol];
+  });
 }
 
 function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
