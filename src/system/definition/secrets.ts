@@ -14,6 +14,7 @@ type Variable = readonly [name: string, value: string];
 const DEPTH_MAX = 8;
 /** A longer file holds data rather than settings. */
 const SETTINGS_LENGTH_MAX = 200_000;
+const VALUE_LENGTH_MAX = 4_096;
 const MOUNT_DEPTH_MAX = 3;
 export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 
@@ -69,8 +70,18 @@ export function optionsIn(words: readonly string[], key: string): Variable[] {
   });
 }
 
+/** A file such as `secrets/db_password` has one value, and goes by its name as a variable does. */
+function valueIn(file: string, content: unknown): Variable[] {
+  const name = basename(file).replace(/\.txt$/, '');
+  if (!isSecretName(name.replaceAll('.', '_'))) return [];
+  const found = content instanceof URL && existsSync(content) ? statSync(content) : undefined;
+  const given = found?.isFile() && found.size <= VALUE_LENGTH_MAX ? readFileSync(content as URL, 'utf8') : content;
+  const value = typeof given === 'string' ? given.trim() : '';
+  return value.length <= VALUE_LENGTH_MAX && /^[ -~]+$/.test(value) ? [[name.replaceAll('.', '_'), value]] : [];
+}
+
 export function settingsIn(file: string, content: unknown): Variable[] {
-  if (!/\.env\b/.test(file) && !SETTINGS_FILE.test(file)) return [];
+  if (!/\.env\b/.test(file) && !SETTINGS_FILE.test(file)) return valueIn(file, content);
   const isFile = content instanceof URL && existsSync(content) && statSync(content).isFile();
   const text = String(isFile ? readFileSync(content) : content);
   if (/\.env\b/.test(file)) return Object.entries(parseDotenv(text));
