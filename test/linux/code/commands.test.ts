@@ -57,8 +57,8 @@ it('a policy can demand functions', () => {
 
 it('a function counts only if a run that reached it was not cut short', () => {
   const script =
-    'if [ -e started ]; then timeout 1 ./ledger install x; kill -SEGV $$; fi; : > started; exec ./ledger append';
-  const db = { command: ['bash', '-c', script], tools: ['./ledger', 'timeout'] };
+    'if [ -e started ]; then ./ledger install x & sleep 0.1; kill -SEGV $$; fi; : > started; exec ./ledger append';
+  const db = { command: ['bash', '-c', script], tools: ['./ledger', 'sleep'] };
   const folder = project({
     services: { db },
     faults: [],
