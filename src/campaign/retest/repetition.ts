@@ -13,7 +13,7 @@ import type { Sought } from './sought.ts';
 const BURST_WRITES = 12;
 /** A fault that comes later than this after its trigger is no longer tied to an operation. */
 const TIED_US_MAX = 50 * MS;
-/** As many as a run of the search has at most. */
+/** A plan is repeated only as often as this many faults allow, so one with very many hits is not repeated. */
 const FAULTS_MAX = 48;
 /** A correct system survives any number of these on any node. That is not so for damage and changes of membership. */
 const REPEATABLE =

@@ -7,11 +7,11 @@ import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
-import { summaryLines } from '../../races/summary.ts';
 import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { summaryLines } from '../../system/explain/race-summary.ts';
 import { countText, paceText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 

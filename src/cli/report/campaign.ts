@@ -19,7 +19,6 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
-import { TRIED_NOTHING } from '../../races/summary.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type {
@@ -33,6 +32,7 @@ import type {
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { NOTHING_TESTED, PARTIAL } from '../../report/shortfall.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
+import { TRIED_NOTHING } from '../../system/explain/race-summary.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
