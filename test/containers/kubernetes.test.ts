@@ -172,6 +172,16 @@ it.each([
   expect(JSON.stringify(read(documents, { ignore: [word] }))).not.toMatch(/\/srv|Probe/);
 });
 
+it('accepts a role binding that lets no pod call the API', () => {
+  const withRole = (verbs: string[]) => [
+    { ...binding, roleRef: { kind: 'Role', name: 'peers' } },
+    object('Role', 'peers', { rules: [{ verbs }] }),
+  ];
+  expect(() => read([withMain({}), ...withRole(['use', 'get'])])).toThrow("call Kubernetes' API");
+  expect(read([withMain({}), ...withRole(['use'])])).toEqual(read([withMain({})]));
+  expect(read([withMain({}, { automountServiceAccountToken: false }), binding])).toEqual(read([withMain({})]));
+});
+
 it('lets a template of claims replace a volume of its name', () => {
   const pod = { containers: [main({ volumeMounts: [mount('v', '/v')] })], ...ofClaim };
   const { services } = read([statefulSet(pod, { replicas: 2, volumeClaimTemplates: [claim('v')] })]);
@@ -223,11 +233,31 @@ describe("the user's own tool", () => {
     expect(kubernetes(join(folder, 'base/kustomization.yaml'))).toEqual(read(CLUSTER));
   });
 
-  it.each([
-    ['echo "# $$"', 'gives other manifests each time'],
-    ['echo Error: no such value >&2; exit 1', 'has failed: Error: no such value'],
-  ])('is not trusted blindly: %s', (script, problem) => {
-    expect(() => kubernetes(withTool('helm', script, { 'Chart.yaml': '' }))).toThrow(problem);
+  it('passes on what it complains of', () => {
+    const folder = withTool('helm', 'echo Error: no such value >&2; exit 1', { 'Chart.yaml': '' });
+    expect(() => kubernetes(folder)).toThrow(/has failed: Error: no such value.*--values/s);
+  });
+
+  describe('a chart that gives other output each time', () => {
+    const chartOf = (documents: readonly object[]): string =>
+      withTool('helm', 'sed s/RANDOM/r$$/ "$(dirname "$0")/../output.yaml"', {
+        'Chart.yaml': '',
+        'output.yaml': textOf(documents),
+        'own.yaml': textOf([object('Secret', 'keys', { stringData: { user: 'me', word: 'fixed' } })]),
+      });
+
+    it('is refused by the key that differs, unless a later file replaces the object', () => {
+      const chart = chartOf([...CLUSTER, object('Secret', 'keys', { stringData: { user: 'me', word: 'RANDOM' } })]);
+      expect(() => kubernetes(chart)).toThrow(/^[^\n]*Secret keys: stringData.word: the chart gives this[^\n]*$/);
+      expect(kubernetes([chart, join(chart, 'own.yaml')])).toEqual(read(CLUSTER));
+    });
+
+    it('is read if only annotations and the objects of its tests differ', () => {
+      const set = withMain({ env: [field('ROLL', "metadata.annotations['roll']")] });
+      Object.assign(Object(set).spec.template.metadata, { annotations: { roll: 'RANDOM' } });
+      const chart = chartOf([set, job('test-RANDOM', { 'helm.sh/hook': 'test' })]);
+      expect(kubernetes(chart)).toEqual(kubernetes(chart));
+    });
   });
 });
 

@@ -13,6 +13,7 @@ if (needs('busybox')) beforeAll(() => void writeLayout(image, busyboxImage()));
 /** `at` prints the seconds since the start of the run, and a text. */
 const AT = 'at() { echo $(($(date +%s) % 3600)) "$@"; }; ';
 const IDLE = 'trap exit TERM; sleep 9999 & wait';
+const WAITS = 'while :; do sleep 99 & wait; done';
 const SERVES = 'mkdir -p /www; echo $HOSTNAME >/www/index.html; httpd -p 8080 -h /www';
 const DATA = { volumeMounts: [mount('data', '/data')] };
 const WITH_CLAIM = { volumeClaimTemplates: [claim('data')] };
@@ -98,15 +99,46 @@ it('restarts a container at once, and then after 10, 20 and 40 seconds', async (
 
 it('runs preStop before SIGTERM, within the grace period, and stops a native sidecar last', async () => {
   const preStop = { exec: { command: ['sh', '-c', 'kill -USR1 1; sleep 3'] } };
-  const store = shell(
-    'store',
-    `${AT}trap 'at hook' USR1; trap 'at term' TERM; at start; while :; do sleep 99 & wait; done`,
-    { lifecycle: { preStop } },
-  );
-  const helper = shell('proxy', `${AT}trap 'at proxy; exit' TERM; sleep 999 & wait`, { restartPolicy: 'Always' });
+  const store = shell('store', `${AT}trap 'at hook' USR1; trap 'at term' TERM; at start; ${WAITS}`, {
+    lifecycle: { preStop },
+  });
+  const helper = shell('proxy', `${AT}trap 'at drains' USR1; trap 'at proxy; exit' TERM; ${WAITS}`, {
+    restartPolicy: 'Always',
+    lifecycle: { preStop: { exec: { command: ['sh', '-c', 'sleep 1; kill -USR1 1'] } } },
+  });
   const pod = { initContainers: [helper], containers: [store], terminationGracePeriodSeconds: 8 };
   const { logs } = await deploy([statefulSet(pod)], { strikes: [strike('process.terminate', 2_000)] });
-  expect(logs('log-0')).toEqual(['0 start', '2 hook', '5 term', '10 proxy', '11 start']);
+  expect(logs('log-0')).toEqual(['0 start', '2 hook', '3 drains', '5 term', '10 proxy', '11 start']);
+});
+
+it('starts the containers in the order of the manifest, each after the postStart hook of the one before it', async () => {
+  const container = (name: string, more: object = {}) => shell(name, `${AT}at ${name}; ${IDLE}`, more);
+  const lifecycle = { postStart: { sleep: { seconds: 2 } } };
+  const containers = [container('proxy', { lifecycle }), container('store', { ...DATA, lifecycle }), container('last')];
+  const { logs } = await deploy([statefulSet({ containers }, WITH_CLAIM)]);
+  expect(logs('log-0')).toEqual(['0 proxy', '2 store', '4 last']);
+});
+
+describe('an HTTP request of the kubelet', () => {
+  // httpd redirects the name of a folder to that name with a slash.
+  const withProbe = (path: string) => {
+    const more = { readinessProbe: { httpGet: { port: 8080, path }, periodSeconds: 1 } };
+    const store = shell('store', `mkdir -p /www/full /www/empty; touch /www/full/index.html; ${SERVES}; ${IDLE}`, more);
+    return deploy([statefulSet({ containers: [store], terminationGracePeriodSeconds: 1 })], { timeoutMs: 2_000 });
+  };
+
+  it('follows a redirect to the same host', async () => {
+    expect((await withProbe('/full')).verdict).toBe('passed');
+    await expect(withProbe('/empty')).rejects.toThrow('has got the status 404');
+  });
+
+  it('succeeds with any status in a hook', async () => {
+    const server = shell('server', `${SERVES}; ${IDLE}`, { lifecycle: { postStart: { sleep: { seconds: 1 } } } });
+    const lifecycle = { postStart: { httpGet: { port: 8080, path: '/absent' } } };
+    const set = statefulSet({ containers: [server, shell('store', `echo start; ${IDLE}`, { lifecycle })] });
+    const { verdict, logs } = await deploy([set], { timeoutMs: 3_000 });
+    expect([verdict, logs('log-0')]).toEqual(['passed', ['start']]);
+  });
 });
 
 it('publishes the names of ready pods, and balances a cluster IP over them', async () => {
@@ -117,6 +149,7 @@ it('publishes the names of ready pods, and balances a cluster IP over them', asy
     'echo $(count peers) $(wget -qO- log-1.peers:8080) $(wget -qO- log-1:8080 2>&1)',
     'echo $(for i in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16; do wget -qO- front; done | sort -u)',
     'nslookup -type=srv _web._tcp.peers.default.svc.cluster.local | grep -c "8080 log-..peers"',
+    'wget -qO- $(hostname -i | tr . -).default.pod:8080',
   ].join('; ');
   const script = `if [ $HOSTNAME = log-0 ]; then ${SERVES}; sleep 3; ${asks}; else sleep 5; ${SERVES}; fi; ${IDLE}`;
   const readinessProbe = { tcpSocket: { port: 8080 }, periodSeconds: 1 };
@@ -135,6 +168,7 @@ it('publishes the names of ready pods, and balances a cluster IP over them', asy
     "2 log-1 wget: bad address 'log-1:8080'",
     'log-0 log-1',
     '2',
+    'log-0',
   ]);
 });
 
@@ -203,6 +237,24 @@ describe('what fails on Kubernetes fails here, and its correction passes', () =>
       return (await deploy([set], { strikes: [strike('process.terminate', 500)], atEnd })).verdict;
     };
     expect([await verdictWith(10), await verdictWith(15)]).toEqual(['failed', 'passed']);
+  });
+
+  it('an ordered set whose first pod needs the second to get ready again', async () => {
+    const script = `[ -e /data/joined ] || touch /alone; touch /data/joined; sync; ${SERVES}; ${IDLE}`;
+    const command = ['sh', '-c', '[ -e /alone ] || wget -qO- log-1.peers:8080'];
+    const store = shell('store', script, { ...DATA, readinessProbe: { exec: { command }, periodSeconds: 3 } });
+    const deleteBoth = (podManagementPolicy: string) => {
+      const pod = { containers: [store], terminationGracePeriodSeconds: 1 };
+      const set = statefulSet(pod, { ...WITH_CLAIM, replicas: 2, podManagementPolicy });
+      const strikes = ['log-0', 'log-1'].map((host) => ({ ...strike('process.terminate', 500), host }));
+      const peers = service('peers', { clusterIP: 'None', publishNotReadyAddresses: true });
+      return deploy([set, peers], { strikes, timeoutMs: 5_000 });
+    };
+    expect(await deleteBoth('OrderedReady')).toMatchObject({
+      verdict: 'failed',
+      reason: expect.stringContaining('log-0 is not at work'),
+    });
+    expect((await deleteBoth('Parallel')).verdict).toBe('passed');
   });
 
   it('a store that assumes an order between two volumes', async () => {

@@ -25,6 +25,8 @@ export interface Manifest {
   readonly name: string;
   readonly namespace: string;
   readonly value: Record<string, unknown>;
+  /** The places at which a chart gives another value each time, as it does for a password that it makes up. */
+  readonly random?: readonly Path[];
   at(path: Path, problem: string, remedy: string): Diagnostic;
 }
 
@@ -73,6 +75,22 @@ function parse(text: string, file: string, namespace: string): Manifest[] {
   }
 }
 
+function differencesOf(one: unknown, other: unknown, path: Path = []): Path[] {
+  if (typeof one !== 'object' || typeof other !== 'object') return one === other ? [] : [path];
+  return Object.keys({ ...one, ...other }).flatMap((key) =>
+    differencesOf(Object(one)[key], Object(other)[key], [...path, Array.isArray(one) ? Number(key) : key]),
+  );
+}
+
+/** A random annotation or label only makes Helm replace the pods, so it gets a fixed value. */
+function compared(manifest: Manifest, again: Manifest | undefined): Manifest {
+  const isMarker = (path: Path): boolean => /(^|,)metadata,(annotations|labels)$/.test(path.slice(0, -1).join());
+  const paths = differencesOf(manifest.value, again?.value);
+  for (const path of paths.filter(isMarker))
+    path.slice(0, -1).reduce((part, key) => part[key], Object(manifest.value))[path.at(-1)!] = '';
+  return { ...manifest, random: paths.filter((path) => !isMarker(path)) };
+}
+
 function filesAt(path: string): string[] {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [path];
   const names = readdirSync(path).filter((name) => MANIFEST_NAME.test(name));
@@ -96,7 +114,11 @@ export function readManifests(paths: readonly string[], how: Rendering): Manifes
     if (isChart(path) || isKustomization(path)) {
       const { text, title } = render(path, how);
       count(title, Buffer.byteLength(text));
-      return parse(text, title, how.namespace);
+      const manifests = parse(text, title, how.namespace);
+      // Every worker renders for itself, and all must get the same system.
+      const second = isChart(path) ? render(path, how).text : text;
+      const again = second === text ? undefined : parse(second, title, how.namespace);
+      return again === undefined ? manifests : manifests.map((each, at) => compared(each, again[at]));
     }
     return filesAt(path).flatMap((each) => {
       const file = relative('.', each);

@@ -129,7 +129,10 @@ function containerForm(tables: Tables) {
       readOnlyRootFilesystem: FLAG.optional(),
       capabilities: capabilities.optional(),
     },
-    { withoutEffect: [...CONFINEMENTS, 'allowPrivilegeEscalation', 'procMount'] },
+    {
+      withoutEffect: [...CONFINEMENTS, 'allowPrivilegeEscalation', 'procMount'],
+      reasons: { privileged: 'a container that only tunes its node belongs under `without`, as WORKLOAD/CONTAINER' },
+    },
   );
   const mount = keys(
     {

@@ -13,6 +13,8 @@ const WITHOUT_EFFECT = [
   'Namespace', 'ServiceAccount', 'Role', 'ClusterRole', 'PodDisruptionBudget', 'PriorityClass', 'PodSecurityPolicy', 'StorageClass',
   'PersistentVolume', 'Ingress', 'IngressClass', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', 'Route', 'ServiceMonitor', 'PodMonitor', 'PrometheusRule',
 ];
+const FIX_VALUE =
+  'set it in a file under `values`, or save the output of helm template once, and give kubernetes() that file';
 const BUILT_IN_GROUP =
   /^(v1|(apps|batch|autoscaling|policy|extensions|(?!apiextensions|admissionregistration)[\w.]+\.k8s\.io)\/.*)$/;
 
@@ -86,6 +88,8 @@ export class KubernetesProject {
   }
 
   private read<Value>(manifest: Manifest, form: z.ZodType<Value>, take: (value: Value) => void): void {
+    for (const path of manifest.random?.slice(0, MISTAKES_MAX) ?? [])
+      this.found.push(manifest.at(path, 'the chart gives this another value each time', FIX_VALUE));
     const { data, error } = form.safeParse(manifest.value);
     if (data !== undefined) take(data);
     for (const issue of error?.issues.slice(0, MISTAKES_MAX - this.found.length) ?? []) {
@@ -113,16 +117,20 @@ export class KubernetesProject {
     else this.refuse(manifest, ['kind'], `the kind ${kind} is not simulated`, 'remove it, or run without it');
   }
 
-  /** Only a pod that calls the API needs a role. */
+  /** Only a pod that calls the API needs a role, unless the role merely admits it under a security policy. */
   private refuseBinding(binding: Manifest, manifests: readonly Manifest[]): void {
+    const wanted = Object(binding.value['roleRef']);
+    const role = manifests.find(({ kind, name }) => kind === wanted.kind && name === wanted.name);
+    if (role && [role.value['rules'] ?? []].flat().every((rule) => String(Object(rule).verbs) === 'use')) return;
     const accounts = [binding.value['subjects'] ?? []]
       .flat()
       .map(Object)
       .filter(({ kind }) => kind === 'ServiceAccount');
     const caller = manifests.find((each) => {
-      const { serviceAccountName, serviceAccount } = podSpecOf(each);
+      const { serviceAccountName, serviceAccount, automountServiceAccountToken } = podSpecOf(each);
       return (
         containersIn(each).length > 0 &&
+        automountServiceAccountToken !== 'false' &&
         accounts.some(({ name }) => name === (serviceAccountName || serviceAccount || 'default'))
       );
     });

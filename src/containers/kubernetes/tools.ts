@@ -8,6 +8,7 @@ import { UserError } from '../../plan/user-error.ts';
 export const KUSTOMIZATIONS = ['kustomization.yaml', 'kustomization.yml', 'Kustomization'];
 const OUTPUT_BYTES_MAX = 64 << 20;
 const TIMEOUT_MS = 120_000;
+const GIVE_VALUES = '; a file with values goes after --values of init, or under `values` of kubernetes()';
 
 export interface Rendering {
   readonly namespace: string;
@@ -31,7 +32,10 @@ function commandsFor(path: string, { namespace, release, values }: Rendering): s
   ];
 }
 
-function outputOf(commands: readonly string[][], title: string): { text: string; title: string } {
+/** `title` stands for the output in the places of errors. */
+export function render(path: string, how: Rendering): { text: string; title: string } {
+  const commands = commandsFor(path, how);
+  const title = relative('.', path) || '.';
   for (const [tool = '', ...words] of commands) {
     const options = { encoding: 'utf8', maxBuffer: OUTPUT_BYTES_MAX, timeout: TIMEOUT_MS } as const;
     const { error, status, stdout, stderr } = spawnSync(tool, words, options);
@@ -41,24 +45,12 @@ function outputOf(commands: readonly string[][], title: string): { text: string;
     const complaint = stderr?.match(/^error.*/im)?.[0] ?? (stderr?.trim().split('\n').at(-1) || error?.message);
     throw new UserError(
       `${line} has failed: ${masked(complaint ?? '')}`,
-      'run it by hand, and correct what it reports',
+      `run it by hand, and correct what it reports${isChart(path) ? GIVE_VALUES : ''}`,
     );
   }
   const tools = commands.map(([tool]) => tool).join(' or ');
   throw new UserError(
     `${title} needs ${tools}, which is not in PATH`,
     'install it, or give kubernetes() a file with its output',
-  );
-}
-
-/** Every worker renders for itself, so a chart that makes up passwords would give each of them another system. */
-export function render(path: string, how: Rendering): { text: string; title: string } {
-  const commands = commandsFor(path, how);
-  const name = relative('.', path) || '.';
-  const output = outputOf(commands, name);
-  if (!isChart(path) || outputOf(commands, name).text === output.text) return output;
-  throw new UserError(
-    `the chart ${name} gives other manifests each time, as it does with a random password`,
-    'set such values in a file under `values`, or give kubernetes() a file with the output of helm template',
   );
 }

@@ -41,6 +41,8 @@ export interface PodContainer
   readonly env?: Readonly<Record<string, string>>;
   /** Of an init container: it keeps running beside the others, as with `restartPolicy: Always`. */
   readonly keepsRunning?: boolean;
+  /** Of a sidecar: it starts before the main container, which then waits for its `postStart` hook. */
+  readonly startsFirst?: boolean;
 }
 
 /** A Service that selects the pod. */
@@ -154,6 +156,7 @@ const CONTAINER = LIFECYCLE.extend({
   volumes: z.array(VOLUME.omit({ source: true, shared: true, tmpfs: true })).optional(),
   env: z.record(z.string(), z.string()).optional(),
   keepsRunning: z.boolean().optional(),
+  startsFirst: z.boolean().optional(),
 });
 const SERVICE = z.strictObject({
   name: NAME,

@@ -7,9 +7,16 @@ import { SECOND } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Unit } from '../../supervisor/unit.ts';
 import type { PodAction } from '../definition/pods.ts';
+import { headerOf } from '../http/messages.ts';
 import { undecodedIn } from '../http/wire.ts';
 
 const SHOWN_LENGTH_MAX = 200;
+/** As in Go's HTTP client, which the kubelet uses. */
+const REDIRECTS = [301, 302, 303, 307, 308];
+const REQUESTS_MAX = 10;
+
+/** An HTTP hook succeeds with any status, and a probe only with one below 400. */
+export type Purpose = 'probe' | 'lifecycle';
 
 export interface Attempt {
   /** Undefined while it lasts, '' after a success, and otherwise a phrase such as `has exited with 1`. */
@@ -50,35 +57,53 @@ export function runIn(kernel: Kernel, unit: Unit, argv: readonly string[]): Atte
   };
 }
 
-function requestText({ path, headers = [] }: PodAction, authority: string): string {
+function requestText({ path, headers = [] }: PodAction, authority: string, purpose: Purpose): string {
   const usual = [
     ['Host', authority],
-    ['User-Agent', 'kube-probe/1.34'],
+    ['User-Agent', `kube-${purpose}/1.34`],
     ['Accept', '*/*'],
     ['Connection', 'close'],
   ].filter(([name]) => !headers.some(([given]) => given.toLowerCase() === name!.toLowerCase()));
   return [`GET ${path} HTTP/1.1`, ...[...usual, ...headers].map((each) => each.join(': ')), '', ''].join('\r\n');
 }
 
+/** The kubelet follows a redirect only to the same host. Any other counts as a success. */
+function redirected({ machine, world, around }: Kernel, action: PodAction, location: string): PodAction | undefined {
+  const address = addressOn(machine);
+  const url = URL.parse(location, `http://${address}:${action.port}${action.path}`);
+  if (url?.hostname !== address) return undefined;
+  if (url.protocol === 'http:') return { ...action, port: Number(url.port || 80), path: url.pathname + url.search };
+  world.mark(around.unsupported('a redirect of a probe or a hook to HTTPS', 'the kubelet'), -1);
+  return undefined;
+}
+
 /** The kubelet runs on the pod's node, so no partition comes between them. It asks at the pod's address, not at localhost. */
-function request({ sockets, machine, agenda }: Kernel, action: PodAction): Attempt {
+function request(kernel: Kernel, action: PodAction, purpose: Purpose, count = 1): Attempt {
+  const { sockets, machine, agenda } = kernel;
   const to = { address: addressOn(machine), port: action.port! };
   let received = '';
   let outcome: string | undefined;
+  let next: Attempt | undefined;
   const end = (result: string): void => {
     if (outcome === undefined) agenda.after(0, () => connection.close());
     outcome ??= result;
   };
   const read = (isClosed: boolean): void => {
-    const status = undecodedIn(received, 'GET', isClosed)?.status;
-    if (status !== undefined) end(status < 400 ? '' : `has got the status ${status}`);
+    if (outcome !== undefined) return;
+    const { status = 0, headers = [] } = undecodedIn(received, 'GET', isClosed) ?? {};
+    const location = REDIRECTS.includes(status) ? headerOf(headers, 'location') : undefined;
+    const further = location ? redirected(kernel, action, location) : undefined;
+    if (further !== undefined) {
+      end(`has been redirected ${REQUESTS_MAX} times`);
+      if (count < REQUESTS_MAX) next = request(kernel, further, purpose, count + 1);
+    } else if (status > 0) end(status < 400 || purpose === 'lifecycle' ? '' : `has got the status ${status}`);
     else if (isClosed) end('has got no answer before the connection was closed');
   };
   const owner = { isAlive: true, writesWhole: true, opened: new Set<Closable>(), enter: (go: () => void) => go() };
   const connection = sockets.connect(owner, to, {
     onOpen() {
       if (action.path === undefined) end('');
-      else connection.write(Buffer.from(requestText(action, `${to.address}:${to.port}`)));
+      else connection.write(Buffer.from(requestText(action, `${to.address}:${to.port}`, purpose)));
     },
     onData(bytes) {
       received += Buffer.from(bytes).toString('latin1');
@@ -88,13 +113,16 @@ function request({ sockets, machine, agenda }: Kernel, action: PodAction): Attem
     onError: (code) => end(`has got ${code} on port ${to.port}`),
     onDrain() {},
   });
-  return { outcome: () => outcome, cancel: () => end('was cancelled') };
+  return {
+    outcome: () => (next === undefined ? outcome : next.outcome()),
+    cancel: () => (next === undefined ? end('was cancelled') : next.cancel()),
+  };
 }
 
 /** To be called within an event of the kernel's host. */
-export function begin(kernel: Kernel, unit: Unit, action: PodAction): Attempt {
+export function begin(kernel: Kernel, unit: Unit, action: PodAction, purpose: Purpose): Attempt {
   if (action.command !== undefined) return runIn(kernel, unit, action.command);
-  if (action.port !== undefined) return request(kernel, action);
+  if (action.port !== undefined) return request(kernel, action, purpose);
   const endUs = kernel.world.nowUs + action.sleepSeconds! * SECOND;
   return { outcome: () => (kernel.world.nowUs < endUs ? undefined : ''), cancel() {} };
 }

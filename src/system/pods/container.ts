@@ -16,6 +16,8 @@ export type Role = 'init' | 'helper' | 'main' | 'sidecar';
 export interface PodHost {
   readonly graceUs: Us;
   note(reason: string, text: string): void;
+  /** Whether the containers that must end before this one have ended. */
+  isTurnToEnd(container: PodContainer): boolean;
 }
 
 interface Life {
@@ -56,6 +58,11 @@ export class PodContainer {
     return life !== undefined && life.postStart === undefined && (life.startup?.passes ?? !life.startup);
   }
 
+  /** The kubelet starts the next container of the pod only after this hook. */
+  get isInPostStart(): boolean {
+    return this.life?.postStart !== undefined && this.life.stopping === undefined;
+  }
+
   get isReady(): boolean {
     const readiness = this.life?.readiness;
     return this.hasStarted && (readiness?.passes ?? !readiness);
@@ -79,7 +86,7 @@ export class PodContainer {
     this.life = life;
     if (this.role !== 'main') this.pod.note('Started', `starts the container ${this.spec.name}`);
     kernel.run(unit);
-    if (postStart !== undefined && this.life === life) life.postStart = begin(kernel, unit, postStart);
+    if (postStart !== undefined && this.life === life) life.postStart = begin(kernel, unit, postStart, 'lifecycle');
   }
 
   /** Begins to stop it. An earlier deadline stays. */
@@ -97,7 +104,7 @@ export class PodContainer {
     const { life } = this;
     if (life === undefined) return;
     const { nowUs } = kernel.world;
-    const act = kernel.machine.paused ? undefined : (action: PodAction) => begin(kernel, life.unit, action);
+    const act = kernel.machine.paused ? undefined : (action: PodAction) => begin(kernel, life.unit, action, 'probe');
     if (this.hasStarted) life.readiness?.poll(nowUs, act);
     if (life.stopping !== undefined) {
       this.goOnStopping(kernel, life, life.stopping);
@@ -162,11 +169,12 @@ export class PodContainer {
       if (isLate) machine.stop('crash');
     } else if (stopping.step === 'asked') {
       stopping.step = 'hook';
-      if (this.spec.preStop !== undefined && !isLate) stopping.preStop = begin(kernel, unit, this.spec.preStop);
+      if (this.spec.preStop !== undefined && !isLate)
+        stopping.preStop = begin(kernel, unit, this.spec.preStop, 'lifecycle');
     }
     if (machine.paused || !machine.isUp) return;
     const outcome = stopping.preStop === undefined ? '' : stopping.preStop.outcome();
-    if (stopping.step === 'hook' && (outcome !== undefined || isLate)) {
+    if (stopping.step === 'hook' && ((outcome !== undefined && this.pod.isTurnToEnd(this)) || isLate)) {
       if (outcome !== '')
         this.pod.note(
           'FailedPreStopHook',

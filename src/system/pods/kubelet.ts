@@ -28,6 +28,8 @@ export class Kubelet implements PodSupervisor, PodHost {
   excusedUntilUs: Us = 0;
   /** What the next pod runs. */
   nextImage: Image | undefined;
+  /** In a set with `OrderedReady`, the pods with lower ordinals. */
+  predecessors: readonly Kubelet[] = [];
   onEvent: ((reason: string, text: string) => void) | undefined;
   private readonly engine: Engine;
   private main: Unit;
@@ -67,7 +69,7 @@ export class Kubelet implements PodSupervisor, PodHost {
 
   /** Whether a rollout may go on. */
   get isAvailable(): boolean {
-    return this.isReady && this.machine.isUp && this.nowUs >= this.readySinceUs + this.minReadyUs;
+    return this.seemsAvailable && this.machine.isUp;
   }
 
   /** Whether the node can be asked to work. A new one has the time of its probes, because peers may not find it before. */
@@ -83,9 +85,16 @@ export class Kubelet implements PodSupervisor, PodHost {
 
   /** Why the pod is not at work; '' when it is. */
   lack(): string {
-    if (!this.exists || this.deletion !== undefined)
-      return this.exists ? 'it is being deleted' : 'it has not been created';
-    return this.containers.map((each) => each.lack(this.nowUs)).find(Boolean) ?? '';
+    if (this.deletion !== undefined) return 'it is being deleted';
+    if (this.exists) return this.containers.map((each) => each.lack(this.nowUs)).find(Boolean) ?? '';
+    const name = this.awaited?.machine.name;
+    return `it has not been created${name ? `, because with OrderedReady it waits until ${name} is ready` : ''}`;
+  }
+
+  /** In a deletion, helpers get SIGTERM last, in the opposite order of their starts. Their `preStop` hooks do not wait. */
+  isTurnToEnd(container: PodContainer): boolean {
+    if (container.role !== 'helper' || this.deletion === undefined) return true;
+    return this.containers.findLast(({ life }) => life !== undefined) === container;
   }
 
   note(reason: string, text: string): void {
@@ -179,6 +188,15 @@ export class Kubelet implements PodSupervisor, PodHost {
     return (this.spec.set?.minReadySeconds ?? 0) * SECOND;
   }
 
+  private get seemsAvailable(): boolean {
+    return this.isReady && this.nowUs >= this.readySinceUs + this.minReadyUs;
+  }
+
+  /** The pod for which the set's controller waits before it makes this one. */
+  private get awaited(): Kubelet | undefined {
+    return this.predecessors.find((each) => !each.seemsAvailable);
+  }
+
   private excuse(startsUs: Us): void {
     this.excusedUntilUs = Math.max(this.excusedUntilUs, startsUs + this.passingUs);
   }
@@ -203,15 +221,19 @@ export class Kubelet implements PodSupervisor, PodHost {
     pod.empty(kernel!, isNewPod);
     this.containers = [
       ...initContainers.map((spec) => companion(spec, spec.keepsRunning ? 'helper' : 'init')),
+      ...sidecars.filter(({ startsFirst }) => startsFirst).map((spec) => companion(spec, 'sidecar')),
       new PodContainer(pod.spec, 'main', () => main, this),
-      ...sidecars.map((spec) => companion(spec, 'sidecar')),
+      ...sidecars.filter(({ startsFirst }) => !startsFirst).map((spec) => companion(spec, 'sidecar')),
     ];
   }
 
   private step(kernel: PodKernel): void {
     const { nowUs } = this;
     const isFree = !this.machine.paused;
-    if (isFree && nowUs >= this.createsUs) this.create(true);
+    if (isFree && nowUs >= this.createsUs) {
+      if (this.awaited === undefined) this.create(true);
+      else if (this.engine.nemesis.activeCount > 0) this.excuse(nowUs);
+    }
     if (this.deletion !== undefined) this.goOnDeleting(this.deletion);
     else if (isFree) this.startDue(kernel);
     for (const each of this.containers) if (this.kernel === kernel) each.poll(kernel);
@@ -226,15 +248,14 @@ export class Kubelet implements PodSupervisor, PodHost {
     for (const each of this.containers) {
       if (each.hasCompleted) continue;
       if (each.life === undefined && this.nowUs >= each.dueUs && this.kernel === kernel) each.start(kernel);
-      if (each.role === 'init' || (each.role === 'helper' && !each.hasStarted && !isInitialised)) return;
+      const isAwaitedHelper = each.role === 'helper' && !each.hasStarted && !isInitialised;
+      if (each.role === 'init' || isAwaitedHelper || each.isInPostStart) return;
     }
   }
 
-  /** Helpers are stopped last, in the opposite order of their starts. */
   private goOnDeleting({ killUs, andThen }: NonNullable<Kubelet['deletion']>): void {
     const running = this.containers.filter(({ life }) => life !== undefined);
-    const first = running.filter(({ role }) => role !== 'helper' || this.nowUs >= killUs);
-    for (const each of first.length > 0 ? first : running.slice(-1)) each.stop(killUs, 'its pod was deleted');
+    for (const each of running) each.stop(killUs, 'its pod was deleted');
     if (running.length > 0) return;
     this.forgetPod();
     andThen();

@@ -10,6 +10,7 @@ import type { Kubelet } from './kubelet.ts';
 import type { Pods } from './pods.ts';
 
 const API_NAME = 'kubernetes.default.svc.cluster.local';
+const POD_NAME = /^(\d+-\d+-\d+-\d+)\.[a-z0-9-]+\.pod\.cluster\.local$/;
 const NO_RECORD: NameRecord = { addresses: [], host: -1 };
 
 /** A pod under one of the services that select it. */
@@ -117,6 +118,9 @@ export class ContainerNames implements Names {
   /** The records of Kubernetes' specification of DNS-based service discovery. */
   private inCluster(asked: string): NameRecord | undefined {
     if (asked === API_NAME && this.kubelets.size > 0) return { addresses: [API_ADDRESS], host: -1 };
+    const ofAddress = POD_NAME.exec(asked)?.[1]?.replaceAll('-', '.');
+    const pod = ofAddress && [...this.kubelets.values()].find(({ machine }) => addressOn(machine) === ofAddress);
+    if (pod) return recordOf([pod.machine]);
     const [, portName, name = asked] = /^_([\w-]+)\._tcp\.(.*)$/.exec(asked) ?? [];
     const all = this.endpoints.filter((each) => each.domain === name || each.name === name);
     const [first] = all;

@@ -24,6 +24,12 @@ export class Pods {
       const pod = podIn(units[0]?.image);
       if (pod !== undefined) this.kubelets.set(host, new Kubelet(engine, world.machines[host]!, units[0]!, pod.spec));
     }
+    const all = [...this.kubelets.values()];
+    for (const kubelet of all) {
+      const { set } = kubelet.spec;
+      if (set?.isOrdered)
+        kubelet.predecessors = all.filter(({ spec }) => spec.set?.name === set.name && spec.set.ordinal < set.ordinal);
+    }
   }
 
   /** What grace periods and probes add to the time that healthy services need. An ordered start and an upgrade take one pod after the other. */

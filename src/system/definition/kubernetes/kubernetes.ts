@@ -119,7 +119,9 @@ function programOf(facts: PodFacts, ordinal: number, { images = {} }: Kubernetes
         ...companion(each),
         ...given({ keepsRunning: each.restartPolicy === 'Always' }),
       })),
-      sidecars: spec.containers.filter((each) => each !== main).map(companion),
+      sidecars: spec.containers.flatMap((each, at) =>
+        each === main ? [] : { ...companion(each), ...given({ startsFirst: at < spec.containers.indexOf(main) }) },
+      ),
       sharesProcesses: spec.shareProcessNamespace,
       namespace: workload.namespace,
       subdomain: isStateful ? workload.spec.serviceName : spec.hostname && spec.subdomain,
