@@ -48,7 +48,9 @@ export async function podCommands(program: AnyProgram, pod: Pod, root: string): 
       const own = await treeOf(spec, root);
       const runsAlone = initContainers.includes(spec) && !spec.keepsRunning;
       const whole = inPod({ ...spec, ...(hostname && { hostname }), cores, ioUring }, own, pod);
-      return [spec.name, commandsIn(own, whole, placed(spec.name, own, runsAlone))] as const;
+      const place = placed(spec.name, own, runsAlone);
+      const seenAt = (stored: string): string | undefined => place.view.seen(stored);
+      return [spec.name, { ...commandsIn(own, whole, place), seenAt }] as const;
     }),
   );
   const volumes = volumesOf(program, pod, homes);

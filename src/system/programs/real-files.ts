@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
 import type { Commands } from '../../linux/surroundings.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
+import type { PodCommands } from './pods.ts';
 
 type Use = FileUse[1];
 
@@ -16,13 +17,13 @@ export const origins = new WeakMap<Commands['tree'], Origin>();
 
 /** The programs that see the same files. */
 class Group {
-  readonly all: Commands[] = [];
+  readonly all: PodCommands[] = [];
   readonly paths: Record<Use, Set<string>> = { looked: new Set(), listed: new Set(), read: new Set() };
 
   /** Returns the uses that are new. */
   update(): [Use, string][] {
     const added: [Use, string][] = [];
-    for (const { tree } of this.all) {
+    for (const { tree, seenAt } of this.all) {
       const { looked, listed } = origins.get(tree) ?? {};
       const sources = [
         ['looked', looked],
@@ -31,8 +32,10 @@ class Group {
         ['read', tree.opened],
       ] as const;
       for (const [use, source] of sources)
-        for (const path of source?.keys() ?? [])
+        for (const stored of source?.keys() ?? []) {
+          const path = seenAt?.(stored) ?? stored;
           if (!this.paths[use].has(path) && this.paths[use].add(path)) added.push([use, path]);
+        }
     }
     return added;
   }
@@ -67,13 +70,14 @@ export class SystemFiles implements RealFiles {
     this.folder = resolve(folder);
   }
 
-  include(commands: Commands | undefined): void {
+  include(commands: PodCommands | undefined): void {
     if (commands === undefined) return;
     const parts = origins.has(commands.tree) ? [this.nameOf(commands), commands.mounts] : commands.launching;
     // The settings of a container may hold secrets, and the key travels between processes.
     const key = hash('sha256', JSON.stringify(parts));
     if (!this.groups.has(key)) this.groups.set(key, new Group());
     this.groups.get(key)!.all.push(commands);
+    for (const companion of commands.pod?.commands.values() ?? []) this.include(companion);
   }
 
   takeNew(): FileUse[] {
