@@ -24,7 +24,7 @@ const LONG = [
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/{bug-report,users-bundles}.test.ts',
   'test/system/boot.test.ts',
-  'test/containers/{debian,evidence,jvm,pod-sets}.test.ts',
+  'test/containers/{debian,evidence,jvm,pod-secrets,pod-sets}.test.ts',
   'test/examples/!(tickets).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',

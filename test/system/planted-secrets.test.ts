@@ -1,10 +1,10 @@
 /** A secret in each place of a definition is printed in many forms, and must be in no file and no line of any command. */
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { firedrillIn } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
+import { unpacked } from '../support/unpacked.ts';
 import { userProject } from '../support/user-project.ts';
 
 const PLACES = ['variable', 'address', 'option', 'joined', 'dotenv', 'yaml', 'file', 'client', 'setup', 'release'];
@@ -47,24 +47,6 @@ export default defineSystem({
   requireWork: false,
   finalRestart: false,
 });`;
-
-/** The bytes, and all that is packed in them with gzip, also inside base64. */
-function unpacked(bytes: Buffer): string {
-  const text = bytes.toString('latin1');
-  const inBase64 = (text.match(/H4sI[\w+/]+/g) ?? []).map((each) => unpacked(Buffer.from(each, 'base64')));
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: gzip begins with these bytes
-  const members = [...text.matchAll(/\x1f\x8b\x08\x00/g)].map(({ index }) => inflated(bytes.subarray(index)));
-  return [text, ...inBase64, ...members].join('\n');
-}
-
-/** A database may have split a value between its pages, so as much counts as can be unpacked. */
-function inflated(bytes: Buffer): string {
-  try {
-    return gunzipSync(bytes, { finishFlush: 2 }).toString();
-  } catch {
-    return bytes.length < 64 ? '' : inflated(bytes.subarray(0, Math.floor(bytes.length * 0.8)));
-  }
-}
 
 function placesIn(text: string): string[] {
   const formsOf = (start: Buffer) => [start.toString(), start.toString('base64'), start.toString('hex')];

@@ -3,12 +3,26 @@ import type { KubernetesProject } from '../../../containers/kubernetes/project.t
 import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
 import { settingsIn } from '../secrets.ts';
 
+/** `base64` breaks its lines there. */
+const BASE64_LINE = /.{1,76}/g;
+/** A binary key store of 8 KiB has about 32 bytes that end a line. */
+const LINES_MAX = 50;
+
+/** Masking knows the encodings of a text in one piece, but not those of other bytes, nor base64 in several lines. */
+function encodingsOf(bytes: Buffer): string[] {
+  const base64 = bytes.toString('base64');
+  const lines = base64.match(BASE64_LINE) ?? [];
+  // A program's output is read as UTF-8, which keeps about half of such bytes.
+  const ofBinary = isUtf8(bytes) ? [] : [base64, bytes.toString('hex'), ...bytes.toString().split('\n', LINES_MAX)];
+  return [...ofBinary, ...(lines.length > 1 ? [lines.join('\n')] : [])];
+}
+
 /** Every value of a Secret is one, whatever its key is called. A config map has secrets where a variable or a file of settings would. */
 export function declareSecretsIn({ entries }: KubernetesProject): void {
   for (const [title, data] of entries) {
     for (const [key, bytes] of Object.entries(data)) {
       const text = bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
-      if (title.startsWith('Secret ')) declareSecret(key, text);
+      if (title.startsWith('Secret ')) for (const each of [text, ...encodingsOf(bytes)]) declareSecret(key, each);
       const settings = settingsIn(key, text);
       for (const variable of settings.length > 0 ? settings : [[key, text] as const]) declareVariable(...variable);
     }
