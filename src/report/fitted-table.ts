@@ -66,6 +66,9 @@ export function wrappedCell(text: string, width: number): string {
 
 function wrappedLine(text: string, width: number): string[] {
   if (widthOf(text) <= width) return [text];
+  // The place in a signature stays on one line if it can, so that it can be searched for and pasted.
+  const [, property, place] = /^(\S+ @) (.+)/.exec(text) ?? [];
+  if (property && place && Math.max(widthOf(property), widthOf(place)) <= width) return [property, place];
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {

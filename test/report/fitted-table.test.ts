@@ -35,6 +35,12 @@ describe('a table', () => {
     expect(text).toContain('second\n  words short');
   });
 
+  it('keeps the place in a signature on one line', () => {
+    expect(wrappedCell('INV-NO-EXCEPTION @ crash at db/main.go:12', 30)).toBe(
+      'INV-NO-EXCEPTION @\ncrash at db/main.go:12',
+    );
+  });
+
   it('keeps the colour of a wrapped cell on each of its lines', () => {
     const { good } = painter(true);
     expect(wrappedCell(good('one two three'), 7)).toBe(`${good('one two')}\n${good('three')}`);
