@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { differingCallLines } from '../../campaign/differing-call.ts';
 import type { GateRun, RequiredGroup } from '../../campaign/gate/evidence.ts';
+import { runFurtherSeeds } from '../../campaign/gate/further-seeds.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { onRelease, type Upgrade, upgradePlans } from '../../campaign/gate/upgrade-plans.ts';
 import { CampaignOrder } from '../../campaign/order.ts';
@@ -18,6 +19,7 @@ import { drawnId } from '../../cluster/registry/drawn.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../cluster/registry/registry.ts';
 import type { Outcome } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -139,6 +141,31 @@ function searchesOf({ drawn, systems, from, planOf }: DrawnOptions): Search[] {
       return new Search(order, planOf ?? strategyOf(name, { system }), derivers ?? []);
     }),
   );
+}
+
+interface Replacing {
+  readonly waivedMax: number;
+  run(plans: readonly RunPlan[]): Promise<unknown>;
+  /** Whether an accepted failure has ended the run of this plan before its data was read back. */
+  isCutShort(plan: RunPlan): boolean;
+}
+
+/** To be called after `runDrawn`. Returns how many further seeds have run. A search for a time has no number to keep up. */
+export async function replaceCutShort({ drawn, systems, from }: DrawnOptions, how: Replacing): Promise<number> {
+  const { seeds = 0, strategies } = drawn;
+  let further = 0;
+  for (const system of systems.filter(({ id }) => !isBuiltIn(id)))
+    for (const name of strategies) {
+      const planOf = strategyOf(name, { system });
+      const plansAt = (places: readonly number[]): RunPlan[] => places.map((at) => planOf((from + at) % SEED_MAX));
+      const cutShort = plansAt([...Array(seeds).keys()]).filter(how.isCutShort).length;
+      further += await runFurtherSeeds({ seeds, cutShort, waivedMax: how.waivedMax }, async (places) => {
+        const plans = plansAt(places);
+        await how.run(plans);
+        return plans.filter(how.isCutShort).length;
+      });
+    }
+  return further;
 }
 
 /** Runs the searches in turns, and returns how many seeds each has run at least. */

@@ -12,7 +12,9 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runName } from '../../plan/run-name.ts';
+import { countsAsTried } from '../../plan/tried.ts';
 import { durationText } from '../../report/duration.ts';
+import { countText } from '../../report/explain/words.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import type { Progress } from '../terminal/progress.ts';
@@ -25,7 +27,16 @@ import { Estimate } from './estimate.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
 import type { CanaryRow } from './own-canaries.ts';
-import { drawnSystems, rehearsalPlans, requiredGroups, runDrawn, runGated, withUpgrade } from './runs.ts';
+import {
+  type DrawnOptions,
+  drawnSystems,
+  rehearsalPlans,
+  replaceCutShort,
+  requiredGroups,
+  runDrawn,
+  runGated,
+  withUpgrade,
+} from './runs.ts';
 
 interface Setting {
   readonly inputs: GateInputs;
@@ -74,6 +85,8 @@ function poolOf({ context: { engine }, builds, progress, inputs, out }: Setting,
 /** Runs and counts each plan once, however many strategies lead to it. */
 class DistinctRuns {
   repeated = 0;
+  /** The hashes of the plans that an accepted failure has ended before their data was read back. */
+  readonly cutShort = new Set<string>();
   private readonly seen = new Set<string>();
   private readonly outcomes = new Map<string, Outcome>();
   private readonly pool: Pool;
@@ -98,6 +111,8 @@ class DistinctRuns {
     for (const [at, each] of gated.entries()) {
       const isAccepted = this.ledger.add(each);
       const { plan, verdict, reason, property, events, reached } = each.result;
+      if (isAccepted && !countsAsTried({ reached, verdict, isAccepted }))
+        this.cutShort.add(planHash(planText(fresh[at]!)));
       const again = sparedPlan(this.ledger.waivers, { isAccepted, property }, () => plan);
       if (again !== undefined) spared.push({ ...again, derived: `${SPARED}-${offset + at}` });
       if (systemOf(plan.system).derivers)
@@ -131,6 +146,19 @@ function strategiesOf({ policy, config }: GateInputs, systems: readonly System[]
   return [...new Set(policy.drawn?.strategies.map((name) => (exists(name) ? name : DEFAULT_STRATEGY)))];
 }
 
+async function runSeeds({ inputs, out }: Setting, distinct: DistinctRuns, options: DrawnOptions): Promise<number> {
+  const seeds = await runDrawn(options, (part) => distinct.search(part));
+  if (distinct.cutShort.size === 0) return seeds;
+  const further = await replaceCutShort(options, {
+    waivedMax: inputs.policy.waived_max,
+    run: (plans) => distinct.run(plans),
+    isCutShort: (plan) => distinct.cutShort.has(planHash(planText(plan))),
+  });
+  if (further > 0)
+    out.stderr(`gate: ${countText(further, 'further seed')} ran, because accepted failures had cut others short\n`);
+  return seeds;
+}
+
 /** `found` has the plans of the search for races. */
 export async function tryAll(setting: Setting, from: number, found: readonly RunPlan[]): Promise<Tried> {
   const { inputs, context, ledger } = setting;
@@ -154,11 +182,11 @@ export async function tryAll(setting: Setting, from: number, found: readonly Run
     const distinct = new DistinctRuns(pool, ledger);
     const results = await distinct.run(plans);
     const ofLast = (await pool.run(twins)).map(({ result }) => result);
-    let seeds = 0;
-    if (drawn !== undefined && systems.length > 0)
-      seeds = await runDrawn({ drawn, systems, from, jobs, planOf: config?.planOf ?? null }, (part) =>
-        distinct.search(part),
-      );
+    const planOf = config?.planOf ?? null;
+    const seeds =
+      drawn === undefined || systems.length === 0
+        ? 0
+        : await runSeeds(setting, distinct, { drawn, systems, from, jobs, planOf });
     for (const probe of config?.probes(from) ?? []) ledger.add(await probe(await context.engine.runPlan()));
     const corpus = await retestCorpus(inputs, ledger.tried, pool, jobs);
     await distinct.run(corpus.failing);
