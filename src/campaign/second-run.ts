@@ -42,11 +42,6 @@ function isSampled(index: number, oneIn: number): boolean {
   return Math.imul(index, GOLDEN) >>> 0 < Math.floor(2 ** 32 / oneIn);
 }
 
-/** Every failure, and the same sample of the other runs. */
-export function runsTwice(index: number, result: RunResult): boolean {
-  return !isLost(result) && (result.verdict === 'failed' || isSampled(index, ONE_IN));
-}
-
 /** The plan as a bundle would keep it: read back from its text, in which keys are sorted. */
 export function serialisedPlan(plan: RunPlan): RunPlan {
   return JSON.parse(planText(plan)) as RunPlan;

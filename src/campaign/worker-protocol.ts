@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import type { RunOutcome } from '../engine/run.ts';
-import type { FilesRead } from '../engine/system.ts';
+import type { FilesRead, System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { FileUse } from '../plan/real-files.ts';
@@ -34,6 +34,8 @@ export interface ExplainRequest {
   /** Of the first run. A second run that differs is not explained. */
   readonly traceHash: string;
   readonly versions: { readonly firedrill: string; readonly node: string };
+  /** What the run without faults has shown. A worker may not have made that run. */
+  readonly shown: Pick<System, 'digest' | 'environment' | 'heads' | 'firstRun'>;
   /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
   readonly allowedMs: number;
   readonly endsAtMs?: number;

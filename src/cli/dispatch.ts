@@ -3,6 +3,8 @@ import { basename, dirname } from 'node:path';
 import { setActiveConfig } from '../campaign/active-config.ts';
 import type { Versions } from '../campaign/bundles/versions.ts';
 import { showRunProgress } from '../campaign/run-progress.ts';
+import { limitPreparation } from '../campaign/time-limit.ts';
+import { OutOfTime } from '../plan/out-of-time.ts';
 import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
@@ -10,6 +12,7 @@ import type { Command } from './command-table.ts';
 import { EXIT } from './exit-codes.ts';
 import { ownEngine } from './own-engine.ts';
 import type { CommandOutput } from './terminal/output.ts';
+import { lastMsOf, tellOutOfTime } from './time-limit.ts';
 
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
@@ -24,7 +27,7 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
       case 'command':
-        return await start(line.command, line.places, out, versions);
+        return await startInTime(line.command, line.places, out, versions);
     }
   } catch (error) {
     if (isUserError(error)) {
@@ -51,7 +54,17 @@ function withoutRecordings(argv: readonly string[]): string[] {
   return argv.filter((word) => !isRecording(word) && !isPack(word));
 }
 
-async function start(
+/** Undefined for the commands whose `--for` is simulated time, or limits only the variations of a retest. */
+function limitOf({
+  name,
+  options,
+}: Command): { readonly forMs?: number | null | undefined; readonly json: boolean } | undefined {
+  return name === 'fuzz' || name === 'explore' || name === 'shrink' || name === 'why' || name === 'drill'
+    ? options
+    : undefined;
+}
+
+async function startInTime(
   command: Command,
   places: ScenarioPlaces,
   out: CommandOutput,
@@ -59,6 +72,25 @@ async function start(
 ): Promise<number> {
   const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
   const engine = ownEngine(versions, places, tell);
+  const limit = limitOf(command);
+  limitPreparation(lastMsOf(limit?.forMs, engine));
+  try {
+    return await start(command, places, out, engine, tell);
+  } catch (error) {
+    if (error instanceof OutOfTime) return tellOutOfTime(error, limit?.json === true, out);
+    throw error;
+  } finally {
+    limitPreparation(Infinity);
+  }
+}
+
+async function start(
+  command: Command,
+  places: ScenarioPlaces,
+  out: CommandOutput,
+  engine: ReturnType<typeof ownEngine>,
+  tell: (text: string) => void,
+): Promise<number> {
   showRunProgress(tell);
   const { loadConfig } = await import('./load-config.ts');
   const run = async (): Promise<number> => {
@@ -99,7 +131,7 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
     case 'boot':
       return (await import('./boot/boot.ts')).boot(command.options, out);
     case 'explore':
-      return (await import('./explore/explore.ts')).explore(command.options, out);
+      return (await import('./explore/explore.ts')).explore(command.options, out, engine.beganMs);
     case 'accept':
       return (await import('./accept/accept.ts')).accept(command.options, out, engine);
     case 'list':

@@ -16,11 +16,14 @@ function sentenceOf(system: System, plan: RunResult['plan'], finding: Finding): 
 }
 
 /** The faults that led to it are only known after a further run, so this names the violation alone. */
-export function foundText({ plan, findings, property }: RunResult, bundle: string | null): string {
+export function violationText({ plan, findings, property }: RunResult): string {
   const finding = findings.find((each) => each.property === property) ?? findings[0];
-  const what = finding === undefined ? property : `${property}: ${sentenceOf(systemOf(plan.system), plan, finding)}`;
+  return finding === undefined ? property : `${property}: ${sentenceOf(systemOf(plan.system), plan, finding)}`;
+}
+
+export function foundText(result: RunResult, bundle: string | null): string {
   const replay = bundle === null ? '' : `  replay: ${firedrill()} replay ${targetWords(bundle)}\n`;
-  return `failure in ${runTitle(plan)}: ${what}\n${replay}`;
+  return `failure in ${runTitle(result.plan)}: ${violationText(result)}\n${replay}`;
 }
 
 /** Undefined unless the system's run without faults has failed, and other runs follow it. */

@@ -2,7 +2,6 @@ import { bundleOf, bundlePath, writeBundle } from '../campaign/bundles/bundle.ts
 import type { Versions } from '../campaign/bundles/versions.ts';
 import { firedrill } from '../campaign/project.ts';
 import { signatureOf } from '../campaign/signature.ts';
-import { isBuiltIn } from '../engine/systems/known.ts';
 import { attempt } from '../plan/attempt.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
@@ -30,15 +29,14 @@ export class InterruptedFailures {
     this.versions = versions;
   }
 
-  add(result: RunResult): void {
+  add(result: RunResult, isQuiet = false): void {
     // The pool's own listeners exit at once, so these must come before them.
     if (this.firsts.size === 0) process.prependListener('SIGINT', this.end).prependListener('SIGTERM', this.end);
     const name = `${result.plan.scenario}: ${signatureOf(result)}`;
     const first = this.firsts.get(name) ?? { result, runs: 0 };
     first.runs++;
     this.firsts.set(name, first);
-    // The runs of a model are over before anybody waits for them.
-    if (first.runs === 1 && !isBuiltIn(result.plan.system))
+    if (first.runs === 1 && !isQuiet)
       this.out.stderr(
         foundText(
           result,

@@ -7,6 +7,7 @@ import { drawnId } from '../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import type { BaselineUse } from '../engine/systems/defined.ts';
+import { OutOfTime } from '../plan/out-of-time.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
@@ -51,7 +52,10 @@ export async function loadConfig(
       await add(
         named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems,
         BASELINE_USE[command],
-      );
+      ).catch((error: unknown) => {
+        // `explore` prepares its systems itself, and gives each a verdict.
+        if (command !== 'explore' || !(error instanceof OutOfTime)) throw error;
+      });
     setActiveConfig(config);
     if (SEARCHING.includes(command)) await tellFailedFirstRuns(tell);
   } catch (error) {

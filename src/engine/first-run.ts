@@ -15,6 +15,8 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
   readonly findings?: RunResult['findings'];
   /** The plans that show its failures again. Every search runs them, because no seed need have the same failure. */
   readonly failedPlans: readonly RunPlan[];
+  /** Stands in for the one plan of `failedPlans` where there is no time to run it again. Absent for a system with journeys. */
+  readonly failure?: RunResult;
   /** Its failed requests, rejected statements and printed errors, a line each. */
   readonly errors: readonly string[];
 }

@@ -1,6 +1,8 @@
 /** The entries of the corpus that `explore` runs before its seeds, and those that it leaves out. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { cutOffAt } from '../campaign/time-limit.ts';
 import type { System } from '../engine/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
@@ -55,9 +57,10 @@ function filesOf(given: string | undefined, config: string | undefined): { path:
   }
 }
 
-export async function keptResult(system: System, { path, plan }: Kept): Promise<RunResult> {
+export async function keptResult(system: System, { path, plan }: Kept, lastMs: number): Promise<RunResult> {
+  const run = cutOffAt(lastMs, (each: RunPlan, how) => runOn(system, each, how));
   try {
-    return (await runOn(system, plan, { recording: false })).result;
+    return (await run(plan, { recording: false })).result;
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     throw new UserError(`${path}: ${error.problem}`, `${error.remedy}; or remove this file from the corpus`);

@@ -8,10 +8,12 @@ import { deriversOf } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
 import { Search } from '../campaign/search/search.ts';
 import { sparedRuns } from '../campaign/spared-runs.ts';
+import { GRACE_MS } from '../campaign/time-limit.ts';
 import { failuresOf, keyText, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { configOf } from '../engine/systems/defined.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
+import { ignoreOutOfTime, OutOfTime } from '../plan/out-of-time.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
@@ -24,7 +26,6 @@ import { explanation } from '../report/findings.ts';
 import { errorLines, noWorkText } from '../report/first-run.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
-import { runOn } from '../system/prepare/system.ts';
 import {
   type Explored,
   type ExploreOptions,
@@ -61,6 +62,8 @@ export interface Caller {
   readonly watcher?: Watcher;
   /** Without the option `jobs`, as many cores are used as pay. Otherwise there is one job. */
   readonly usesAllCores?: boolean;
+  /** The end of `--for`, by `performance.now()`. Soon after it, all runs are cut off, also those that shrink a failure. */
+  readonly endsMs?: number;
 }
 
 export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptions, caller: Caller): Promise<Explored> {
@@ -112,6 +115,9 @@ class Exploration {
   private readonly beganMs = performance.now();
   private readonly only: ExploreOptions['only'];
   private readonly isTest: boolean;
+  private readonly endsMs: number;
+  private readonly lastMs: number;
+  private longestRunMs = 0;
   private readonly jobs = new Jobs();
   private hasComparedJobs = false;
   private isOwnOrder = false;
@@ -133,12 +139,19 @@ class Exploration {
     this.isTest = setting.watcher === undefined;
     this.watcher = watcher;
     this.tally = new Tally(options.mustReach ?? []);
-    this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped });
+    this.endsMs = setting.endsMs ?? Infinity;
+    this.lastMs = this.endsMs + GRACE_MS;
+    const limit = { lastMs: this.lastMs, runMs: () => this.longestRunMs };
+    this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped, ...limit });
   }
 
-  /** The time of the search itself. Shrinking comes on top. */
+  /** The time of the search itself. Shrinking comes on top, except under `--for`. */
   private get elapsedMs(): number {
     return performance.now() - this.beganMs - this.findings.spentMs;
+  }
+
+  private get isLate(): boolean {
+    return performance.now() >= this.lastMs;
   }
 
   private get isInterrupted(): boolean {
@@ -165,7 +178,7 @@ class Exploration {
 
   private async runKept(kept: Kept): Promise<void> {
     const { path } = kept;
-    const result = this.mustStop ? undefined : await keptResult(this.system, kept);
+    const result = this.mustStop ? undefined : await keptResult(this.system, kept, this.lastMs).catch(ignoreOutOfTime);
     if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
     if (result?.verdict === 'inconclusive')
       this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
@@ -175,7 +188,8 @@ class Exploration {
   /** This comes last, because a seed that has the same failure is easier to run again. */
   async runWithoutFaults(): Promise<void> {
     for (const plan of this.mustStop ? [] : (this.system.firstRun?.failedPlans ?? [])) {
-      const { result } = await runOn(this.system, plan, { recording: false });
+      const again = await runHere(this.system, plan, false, this.lastMs).catch(ignoreOutOfTime);
+      const result = again?.result ?? this.system.firstRun?.failure ?? (await runHere(this.system, plan, false)).result;
       if (result.verdict === 'failed') await this.findings.add(result, { isFirstRun: true }, this.all);
     }
   }
@@ -190,9 +204,10 @@ class Exploration {
         'list an .http file under `journeys`, as docs/reference/journeys.md shows',
       );
     if (!hasJourneys || this.mustStop) return;
-    const timeMs = this.budget.timeMs * (only === 'races' ? 1 : RACES_SHARE);
+    const wholeMs = Math.min(this.budget.timeMs, this.endsMs - this.beganMs);
+    const timeMs = wholeMs * (only === 'races' ? 1 : RACES_SHARE);
     this.races = await (await import('../races/search.ts')).searchRaces(system, {
-      isOver: () => this.isInterrupted || this.elapsedMs >= timeMs,
+      isOver: () => this.isInterrupted || this.elapsedMs >= timeMs || performance.now() >= this.endsMs,
       leftMs: () => timeMs - this.elapsedMs,
       onFinding: (recorded) => this.findings.add(recorded.result, { shrink: false, recorded }, true),
       pause: (done) => this.pause(done),
@@ -212,13 +227,17 @@ class Exploration {
     const derivers = isReplay ? [] : [...deriversOf(system), ...sparedRuns(this.accepted.waivers)];
     const search = new Search(order, (seed) => planOfSeed(system, seed), derivers);
     const fromMs = this.elapsedMs;
-    const isOver = (): boolean => this.mustStop || (tally.runs > 0 && this.elapsedMs >= timeMs);
+    const isOver = (): boolean =>
+      this.mustStop ||
+      this.isLate ||
+      (tally.runs > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs));
     const interrupt = new Promise((done) => this.watcher.signal?.addEventListener('abort', done));
     const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
       if (this.jobs.count > 0 && this.hasComparedJobs && !isOver()) await Promise.race([ofWorker, interrupt]);
-      if (this.isInterrupted) return this.hearArrived(slot, ofWorker);
+      if (this.isInterrupted || (performance.now() >= this.endsMs && isOver())) return this.hearArrived(slot, ofWorker);
       if (isOver()) return;
-      const result = await this.resultOf(plan, ofWorker);
+      const result = await this.resultOf(plan, ofWorker).catch(ignoreOutOfTime);
+      if (result === undefined) return;
       const isAccepted = result.verdict === 'failed' && this.accepted.coversAll(failuresOf(system, result));
       search.report(slot, { ...result, isAccepted, signature: narrowSignatureOf(result) });
       tally.add(result, slot.derived?.kind, isAccepted);
@@ -231,7 +250,7 @@ class Exploration {
     let turn = Promise.resolve();
     const run = ([slot]: readonly Slot[]): Promise<void> => {
       const plan = search.planOf(slot!);
-      const ofWorker = jobs.run(plan);
+      const ofWorker = jobs.run(plan, this.lastMs);
       turn = turn.then(() => take(slot!, plan, ofWorker));
       return turn;
     };
@@ -239,7 +258,7 @@ class Exploration {
     await runSearch(search, { width: () => jobs.count * RUNS_AHEAD || 1, run, isOver }).finally(() => jobs.stop());
   }
 
-  /** After an interrupt, a failure that a worker has already returned counts, although its turn has not come. */
+  /** After an interrupt or the end of `--for`, a failure that a worker has already returned counts, although its turn has not come. */
   private async hearArrived(slot: Slot, ofWorker: Promise<RunResult | undefined>): Promise<void> {
     const result = await Promise.race([ofWorker, undefined]);
     if (result?.verdict !== 'failed' || !this.hasComparedJobs || this.jobs.count === 0) return;
@@ -250,7 +269,9 @@ class Exploration {
   private async resultOf(plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<RunResult> {
     const trusted = this.hasComparedJobs && this.jobs.count > 0 ? await ofWorker : undefined;
     if (trusted !== undefined) return trusted;
-    const { result } = await runHere(this.system, plan, false);
+    const beganMs = performance.now();
+    const { result } = await runHere(this.system, plan, false, this.lastMs);
+    this.longestRunMs = Math.max(this.longestRunMs, performance.now() - beganMs);
     if (this.hasComparedJobs || this.jobs.count === 0) return result;
     this.hasComparedJobs = true;
     if ((await ofWorker)?.traceHash !== result.traceHash) this.jobs.stop();
@@ -306,6 +327,7 @@ class Exploration {
     }
     if (this.isInterrupted)
       throw new NothingProved(`interrupted after ${countText(tally.runs, 'run')}, with no failure so far`);
+    if (tally.runs === 0 && this.isLate && !(races && hasSearched(races))) throw new OutOfTime('the first runs');
     const { firstRun } = this.system;
     if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
     if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');

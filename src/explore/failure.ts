@@ -5,9 +5,12 @@ import { differenceInReruns } from '../campaign/differing-call.ts';
 import { failureAt } from '../campaign/shrink/failure.ts';
 import type { Attempt } from '../campaign/shrink/search.ts';
 import { type Shrunk, shrink } from '../campaign/shrink/shrink.ts';
+import { cutOffAt, RECORDING_FACTOR } from '../campaign/time-limit.ts';
 import { type KeyedFailure, keyText } from '../campaign/waivers.ts';
-import type { RunOutcome } from '../engine/run.ts';
+import type { RunOptions, RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
+import { ignoreOutOfTime } from '../plan/out-of-time.ts';
+import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
@@ -29,6 +32,10 @@ const PROGRESS_MS = 5_000;
 /** The rest of the time is for the runs that check the explanation. */
 const SHRINK_SHARE = 0.7;
 
+/** With time for fewer runs, shrinking would reach nothing. */
+const RUNS_OF_SHRINKING_MIN = 3;
+const NO_TIME = 'The time of --for was over before this failure could be repeated and explained.';
+
 /** Where an exploration says what happens while it runs. */
 export interface Watcher {
   /** A failure has been found, or is now explained. */
@@ -43,6 +50,10 @@ export interface FindingsOptions {
   readonly watcher: Watcher;
   readonly shrinkRuns: number;
   readonly shrinkMs: number;
+  /** No run goes on after this time of `performance.now()`. */
+  readonly lastMs: number;
+  /** The real time that a run takes, as far as it is known. */
+  runMs(): number;
   /** In a debugger each further run would stop at the breakpoints again, so a failure is only named. */
   readonly isStepped: boolean;
 }
@@ -70,9 +81,9 @@ interface Failed {
   readonly taken: readonly (string | null)[];
 }
 
-export async function explainFailure(system: System, failed: Failed, options: FindingsOptions): Promise<FoundFailure> {
+export async function explainFailure(system: System, failed: Failed, given: FindingsOptions): Promise<FoundFailure> {
   const { result, failure, source, taken } = failed;
-  const { origin, watcher } = options;
+  const { origin, watcher, lastMs } = given;
   const { seed, derived } = result.plan;
   const unnamed = source.isFirstRun ? 'the run without faults' : 'a run';
   const who = (source.seed ?? source.kept ?? derived) === undefined ? unnamed : runName(result.plan);
@@ -85,16 +96,45 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   };
   const when = (source.isFirstRun && system.firstRun?.when) || '';
   const first = `${who} fails${when}: ${headline(failure.finding)}`;
-  if (options.isStepped) return { ...found, message: first, bundle: null };
+  if (given.isStepped) return { ...found, message: first, bundle: null };
   const saved = new SavedFailure(system, origin, failure.key, result, taken);
-  const next = options.shrinkRuns > 0 && options.shrinkMs > 0 ? 'It is being shrunk now.' : 'Its steps follow.';
-  if (source.shrink !== false)
-    watcher.tell(`${first}\n${saved.bundle === null ? '' : `Saved as ${saved.bundle}. `}${next}`);
-  const endsMs = performance.now() + (options.shrinkMs || Infinity);
-  const shrunk = source.shrink === false ? undefined : await shrunkOf(system, failed, saved, options);
+  const roomMs = 100 * Math.floor((lastMs - performance.now() - RECORDING_FACTOR * given.runMs()) / 100);
+  const hasRoom = roomMs > RUNS_OF_SHRINKING_MIN * given.runMs();
+  const options = { ...given, shrinkMs: hasRoom ? Math.min(given.shrinkMs, roomMs) : 0 };
+  if (source.shrink !== false) watcher.tell(newsOf(first, saved, options));
+  try {
+    const message = await explained(system, failed, { who, saved, hasRoom }, options);
+    return { ...found, message, bundle: saved.bundle };
+  } catch (error) {
+    ignoreOutOfTime(error);
+    const lines = [first, NO_TIME, ...saved.lines(source.seed, source.seeds)];
+    return { ...found, message: lines.join('\n'), bundle: saved.bundle };
+  }
+}
+
+function newsOf(first: string, saved: SavedFailure, { shrinkRuns, shrinkMs }: FindingsOptions): string {
+  const next = shrinkRuns > 0 && shrinkMs > 0 ? 'It is being shrunk now.' : 'Its steps follow.';
+  const replay = saved.command('replay');
+  const place = saved.bundle === null ? '' : `Saved as ${saved.bundle}. `;
+  return `${first}\n${place}${next}${replay === null ? '' : `\n  replay: ${replay}`}`;
+}
+
+/** Shrinks a saved failure, and returns its whole message. Rejects with `OutOfTime` if its recorded run is cut off. */
+async function explained(
+  system: System,
+  failed: Failed,
+  { who, saved, hasRoom }: { readonly who: string; readonly saved: SavedFailure; readonly hasRoom: boolean },
+  options: FindingsOptions,
+): Promise<string> {
+  const { result, failure, source } = failed;
+  const { origin, watcher, lastMs } = options;
+  const { seed } = result.plan;
+  const endsMs = Math.min(lastMs, performance.now() + (options.shrinkMs || Infinity));
+  const shrunk = source.shrink === false || !hasRoom ? undefined : await shrunkOf(system, failed, saved, options);
   const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
   const runs = new RecordedRuns(system, saved.bundle !== null);
-  const recorded = shrunk === null ? null : (source.recorded ?? (await runs.run(plan, { recording: true })));
+  const recorded =
+    shrunk === null ? null : (source.recorded ?? (await cutOffAt(lastMs, runs.run)(plan, { recording: true })));
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw await notRepeatable(system, result, who);
   saved.write(recorded.result);
@@ -118,7 +158,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     '',
     ...notes,
     ...(after < before ? [`Shrunk from ${countText(before, 'fault')} to ${after}.`] : []),
-    ...cutShort(shrunk ?? undefined, saved, options),
+    ...(hasRoom || source.shrink === false ? cutShort(shrunk ?? undefined, saved, options) : [notShrunk(saved)]),
     ...(source.seed !== undefined && origin.config === undefined
       ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]
       : []),
@@ -126,7 +166,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     ...new UnsupportedUses().addMarked(recorded.result.reached).warning(),
     ...saved.lines(source.seed, source.seeds),
   ];
-  return { ...found, message: lines.join('\n'), bundle: saved.bundle };
+  return lines.join('\n');
 }
 
 function runBefore(endsMs: number, runPlan: Run, { signal }: Watcher): Run {
@@ -151,7 +191,7 @@ async function shrunkOf(
   system: System,
   { result, failure }: Failed,
   saved: SavedFailure,
-  { watcher, shrinkRuns, shrinkMs }: FindingsOptions,
+  { watcher, shrinkRuns, shrinkMs, lastMs }: FindingsOptions,
 ): Promise<Shrunk | null> {
   const beganMs = performance.now();
   let shownMs = beganMs;
@@ -168,9 +208,13 @@ async function shrunkOf(
     const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;
     watcher.progress(`shrinking: ${countText(counts.faults, 'fault')} left after ${countText(runs, 'run')}, ${time}`);
   };
-  return shrink(result.plan, (smaller, how) => runOn(system, smaller, how), {
+  const run = (plan: RunPlan, how: RunOptions) => runOn(system, plan, how);
+  const whole = await cutOffAt(lastMs, run)(result.plan, { recording: false, recordDecisions: true });
+  return shrink(result.plan, run, {
+    whole,
     runsMax: shrinkRuns,
-    wallMs: shrinkMs * SHRINK_SHARE,
+    // The first run counts, and so does the one that records the result.
+    wallMs: shrinkMs * SHRINK_SHARE - 2 * (performance.now() - beganMs),
     nowMs: () => performance.now(),
     cancelled: () => watcher.signal?.aborted === true,
     // In a test no timer gets a turn, because the runner's timeout would take the place of the explanation.
@@ -181,6 +225,11 @@ async function shrunkOf(
     hasSlowRuns: system.environment !== undefined,
     known: { failure: failureAt(failure.finding), traceHash: result.traceHash },
   });
+}
+
+function notShrunk(saved: SavedFailure): string {
+  const command = saved.command('shrink');
+  return `There was no time left to shrink this run.${command === null ? '' : ` To do that: ${command}`}`;
 }
 
 function cutShort(shrunk: Shrunk | undefined, saved: SavedFailure, { shrinkMs }: FindingsOptions): string[] {

@@ -1,11 +1,13 @@
 /** The worker processes of an exploration. It makes every run itself for which they give no result. */
 
 import { availableParallelism, freemem } from 'node:os';
-import { Pool, workerEntry } from '../campaign/pool.ts';
+import { Pool, type PoolRun, workerEntry } from '../campaign/pool.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
 
+/** Node fires a longer timer at once. */
+const TIMER_MS_MAX = 2 ** 31 - 2;
 const WATCHDOG_MS = 600_000;
 /** Starting Node and loading firedrill, which comes on top of preparing the system. */
 const START_MS = 1_000;
@@ -29,9 +31,15 @@ export class Jobs {
     this.count = count;
   }
 
-  /** Undefined without workers, and for a run that has thrown or lost its process. */
-  async run(plan: RunPlan): Promise<RunResult | undefined> {
-    const run = await this.pool?.runOne(plan).catch(() => undefined);
+  /** Undefined without workers, and for a run that has thrown, has lost its process or has not ended at `lastMs`. */
+  async run(plan: RunPlan, lastMs: number): Promise<RunResult | undefined> {
+    const running = this.pool?.runOne(plan).catch(() => undefined);
+    if (running === undefined) return undefined;
+    const run = await new Promise<PoolRun | undefined>((settle) => {
+      const leftMs = lastMs - performance.now();
+      const timer = leftMs < TIMER_MS_MAX ? setTimeout(settle, leftMs + 1, undefined).unref() : undefined;
+      void running.then(settle).finally(() => clearTimeout(timer));
+    });
     return run === undefined || isLost(run.result) ? undefined : run.result;
   }
 

@@ -1,3 +1,4 @@
+import { cutOffAt } from '../campaign/time-limit.ts';
 import type { System } from '../engine/system.ts';
 import { prepared } from '../engine/systems/defined.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
@@ -21,11 +22,17 @@ export function systemOf(defined: DefinedSystem): Promise<System> {
   return system;
 }
 
-/** Makes a run of a search in this process. */
-export function runHere(system: System, plan: RunPlan, recording: boolean): ReturnType<typeof runOn> {
+/** Makes a run of a search in this process. It rejects with `OutOfTime` at `lastMs`. */
+export function runHere(
+  system: System,
+  plan: RunPlan,
+  recording: boolean,
+  lastMs = Infinity,
+): ReturnType<typeof runOn> {
+  const run = cutOffAt(lastMs, (each: RunPlan, how) => runOn(system, each, how));
   return orFallingBack(
-    () => runOn(system, plan, { recording }),
-    (reason) => runOn(system, planWithout(plan, reason), { recording }),
+    () => run(plan, { recording }),
+    (reason) => run(planWithout(plan, reason), { recording }),
     ({ result }) => result.verdict !== 'failed',
   );
 }

@@ -11,6 +11,8 @@ import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts'
 export const OTHER_ROUTES = 'other routes';
 /** The status class of a request to which the service sent no answer. */
 export const NO_ANSWER = 'none';
+/** The items that a list names in the terminal. */
+export const NAMED_MAX = 3;
 const ROUTES_MAX = 200;
 /** The marks that count only in a run which has tried its faults. */
 const OF_OVERLAPS = [workMark('overlap', ''), workMark('total', 'actions'), workMark('total', 'disturbed actions')];
@@ -161,7 +163,7 @@ export class ExerciseSum {
         }))
         .sort((one, other) => (other.metWork ?? other.tookEffect) - (one.metWork ?? one.tookEffect)),
     };
-    return { ...counts, lines: exercisedLines(counts, 3) };
+    return { ...counts, lines: exercisedLines(counts, NAMED_MAX) };
   }
 
   private count(counted: Counted, name: string): number {

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { LocalEngine } from '../../src/campaign/engine-local.ts';
 import { plansOf } from '../../src/campaign/expand.ts';
 import { workerEntry } from '../../src/campaign/pool.ts';
-import { runsTwice, serialisedPlan } from '../../src/campaign/second-run.ts';
+import { SecondRuns, serialisedPlan } from '../../src/campaign/second-run.ts';
 import { GENERATION } from '../../src/campaign/strategy.ts';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { UserError } from '../../src/plan/user-error.ts';
@@ -133,8 +133,9 @@ describe('the coordinator', () => {
 });
 
 describe('the second run of R28', () => {
-  it('is for about 2 % of the indexes, spread evenly, and for every failure', () => {
+  it('is for about 2 % of the indexes, spread evenly, and for a new failure', () => {
     const passed = sampleResult();
+    const runsTwice = (index: number, result: typeof passed) => new SecondRuns().reasonFor(index, result) !== undefined;
     const chosen = Array.from({ length: 20_000 }, (_, index) => index).filter((index) => runsTwice(index, passed));
     expect(chosen.length).toBeGreaterThan(380);
     expect(chosen.length).toBeLessThan(420);

@@ -112,12 +112,13 @@ describe('the report of a campaign', () => {
   it('begins with its subject and says what was found, in what proportion, and how fast', () => {
     const text = fuzzText(fuzzReport(parts), painter(false), Infinity, true);
     expect(fuzzText(fuzzReport(parts), painter(false))).toMatch(/of the runs: \d+ \(--rare lists them\)\n$/);
-    expect(text.split('\n').slice(0, 8)).toEqual([
+    expect(text.split('\n').slice(0, 9)).toEqual([
       "Subject: firedrill's model of Kimberlite, profile intended, at commit 221c1b3; not the shipped binary (scenarios/kimberlite/README.md)",
-      'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
+      'fuzz PASSED: no unexpected failure',
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
       'inconclusive: 1 vacuous = 0.1 % of at most 0.5 %; 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model',
       '0 of 996 failed, so with 95 % confidence fewer than 3 in 996 such runs fail (only seeds with a verdict count)',
+      'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
       'median run: 25180 events, 90 acknowledged operations, 5 faults that took effect',
       'the median of acknowledged is 90, it should be at least 100',
       'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of simulated time a second',
@@ -158,7 +159,7 @@ describe('the report of a campaign', () => {
     const text = fuzzText(fuzzReport({ ...parts, signatures: [signature], lost }), painter(false));
     expect(text).toMatch(/│ 2 +│ INV-PREFIX @ log │ new +│ 5 +│/);
     expect(text).toContain('  replay: npx r b\n  shrink: npx s b');
-    expect(text).toContain('  swarm swarm seed 4: hung {}\n    again: npx firedrill run --plan p');
+    expect(text).toContain('  random faults, seed 4: hung {}\n    again: npx firedrill run --plan p');
   });
 
   it.each<[TriagedSignature['triage'], boolean, string]>([

@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'junit2json';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ownCommit } from '../../src/campaign/commit.ts';
+import { Pool } from '../../src/campaign/pool.ts';
 import { type Attestation, attestationText, readAttestation } from '../../src/cli/gate/attestation.ts';
 import { readGateConfig } from '../../src/cli/gate/config.ts';
 import { Estimate } from '../../src/cli/gate/estimate.ts';
@@ -94,6 +95,15 @@ describe('firedrill gate', () => {
       /^::error title=gate%3A unexpected-failure/,
     );
     expect(readFileSync(join(folder, 'out', 'summary.md'), 'utf8')).toContain('## Gate: failed');
+  });
+
+  it('prints a failure once when it is found, and repeats only a sample of its later runs', async () => {
+    const runs = vi.spyOn(Pool.prototype, 'runOne');
+    onTestFinished(() => runs.mockRestore());
+    const { err } = await tryGate(`${HEAD.replace('seeds: 2', 'seeds: 20')}[fake-broken]\n`);
+    expect(err.match(/^failure in fake-broken .*\n {2}replay: /gm)).toHaveLength(1);
+    // The first failure, and two of the other nineteen.
+    expect(runs).toHaveBeenCalledTimes(20 + 1 + 2);
   });
 
   it('says which failures the last gate did not have', async () => {
@@ -248,5 +258,5 @@ it('does not count the second run of a plan as progress', () => {
   const policy =
     'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
   const { err } = firedrillIn(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
-  expect(err).toMatch(/runs 2\/2: \S*swarm/);
+  expect(err).toMatch(/runs 2\/2: random faults, seed/);
 });

@@ -1,15 +1,26 @@
 /** What commands say while they run, when they end, and that they claim only what they have seen. */
+
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
+import { bundleOf, writeBundle } from '../../src/campaign/bundles/bundle.ts';
 import { SecondRuns } from '../../src/campaign/second-run.ts';
-import { register } from '../../src/cluster/registry/registry.ts';
+import { cutOffAt } from '../../src/campaign/time-limit.ts';
+import { dispatch } from '../../src/cli/dispatch.ts';
+import { register, systemOf } from '../../src/cluster/registry/registry.ts';
+import type { RunOptions } from '../../src/engine/run.ts';
+import { planOfSeed } from '../../src/engine/systems/generators.ts';
+import { attempt } from '../../src/plan/attempt.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runTitle } from '../../src/plan/run-name.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
+import { failedResult } from '../support/sample-plan.ts';
 import { userProject } from '../support/user-project.ts';
+import { listen } from './kit.ts';
 
 afterAll(() => register());
+afterEach(() => void vi.restoreAllMocks().unstubAllGlobals());
 
 function commandsOn(script: string, more = '') {
   const folder = userProject({
@@ -21,6 +32,60 @@ function commandsOn(script: string, more = '') {
   const places = ['--reports', join(folder, 'reports'), '--jobs', '1', ...config];
   return { folder, config, places, db: ['--db', join(folder, 'campaigns.db')] };
 }
+
+const STRIKE = "strikes: [{ fault: 'host.power-loss', host: 'n1', atMs: 500 }]";
+const CRASHES_AT_RESTART = '[ -e seen ] && kill -ABRT $$; touch seen; sync; exec sleep 999';
+const PATIENTLY = { timeout: 120_000 };
+
+/** Moves the clock of this process, so that no test depends on the speed of the machine. */
+function letTwoHoursPass(): void {
+  const now = Performance.prototype.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 7_200_000);
+}
+
+/** Runs a command whose time ends when it prints a failure. */
+async function untilFailure(...argv: string[]): Promise<{ code: number; out: string }> {
+  const heard = listen();
+  const watching = (print: (text: string) => void) => (text: string) => {
+    if (text.includes('  replay: ')) letTwoHoursPass();
+    print(text);
+  };
+  const out = {
+    ...heard,
+    stdout: watching((text) => heard.stdout(text)),
+    stderr: watching((text) => heard.stderr(text)),
+  };
+  return { code: await dispatch(argv, out), out: heard.out };
+}
+
+/** A zombie has ended, and only waits for a parent to hear of that. */
+function isAlive(pid: number | string): boolean {
+  return attempt(() => !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8')), false);
+}
+
+it('a run is cut off when the time ends, and none begins after that', async () => {
+  const run = vi.fn(async (_: string, { mustStop }: RunOptions) => {
+    const before = mustStop!();
+    letTwoHoursPass();
+    return [before, mustStop!()];
+  });
+  const limited = cutOffAt(performance.now() + 3_600_000, run, 'this run');
+  await expect(limited('', { recording: false })).rejects.toThrow('ended during this run');
+  await expect(limited('', { recording: false })).rejects.toThrow('ended during this run');
+  expect(run.mock.settledResults).toEqual([{ type: 'fulfilled', value: [false, true] }]);
+});
+
+it.each(['shrink', 'why'])('%s --for also holds for the run of the bundle', async (command) => {
+  const path = join(userProject(), 'bundle.json');
+  const plan = planOfSeed(systemOf('kimberlite'), 1);
+  writeBundle(path, bundleOf(failedResult(['INV-PREFIX'], { plan }), { firedrill: '0', node: '0' }));
+  const running = firedrill(command, path, '--for', '1h', '--no-config');
+  // Each look at the clock takes two hours.
+  const clock = vi.spyOn(performance, 'now');
+  clock.mockImplementation(() => (clock.mock.calls.length - 1) * 7_200_000);
+  const { code, err } = await running;
+  expect([code, err]).toEqual([2, expect.stringContaining('the time of --for ended during the run of the bundle')]);
+});
 
 it('runs are named in plain words', () => {
   const run = { scenario: 'jraft-swarm', variant: 'swarm', seed: 7 };
@@ -60,5 +125,71 @@ describe.skipIf(!needs())('on Linux programs', () => {
     expect(err).toMatch(
       /the run without faults fails: .*always.*fix it first.*failure in app with random faults, seed 1: .*replay .*running 2\/2/s,
     );
+  });
+
+  it('fuzz prints a failure once, records it in its second run, and begins its summary with it', async () => {
+    const { folder, places, db } = commandsOn(CRASHES_AT_RESTART, STRIKE);
+    const { code, out, err } = await firedrill('fuzz', '--seeds', '1..3', ...places, ...db);
+    expect(code, err).toBe(1);
+    expect(err.match(/^failure in .*\n {2}replay: .*/gm)).toEqual([expect.stringMatching(/seed 1: .*n1 crashed/)]);
+    expect(out).toMatch(/^campaign 1: .*\nfuzz FAILED: 1 distinct failure\nnew: After the .*power.*\n {2}replay: /);
+    const [bundle] = globSync(join(folder, 'reports/runs/*.json'));
+    // The worker that explains the failure has made no run without faults, and must still know the system's libraries.
+    expect(JSON.stringify(JSON.parse(readFileSync(bundle!, 'utf8')).account.listings)).toContain('libc.so');
+    expect(globSync(join(folder, 'reports/runs/*.recording'))).toHaveLength(1);
+  });
+
+  it('fuzz --for cuts off a run that never ends, counts it for nothing, and leaves no process', async () => {
+    const hang = `atEnd() { if (!process.argv[1].includes('worker-entry')) return;
+      process.getBuiltinModule('fs').writeFileSync(new URL('pid', import.meta.url), String(process.pid));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); }`;
+    const { folder, places, db } = commandsOn('exec sleep 999', `${STRIKE}, ${hang}`);
+    const running = firedrill('fuzz', '--for', '1h', '--json', ...places, ...db);
+    const pidFile = join(folder, 'pid');
+    const worker = await vi.waitFor(() => Number(readFileSync(pidFile, 'utf8')) || expect.unreachable(), PATIENTLY);
+    const traced = readFileSync(`/proc/${worker}/task/${worker}/children`, 'utf8').split(' ').filter(Boolean);
+    letTwoHoursPass();
+    const { code, out } = await running;
+    expect(code).toBe(2);
+    expect(JSON.parse(out)).toMatchObject({
+      campaign: { state: 'finished' },
+      summary: { runs: 0 },
+      lost: [],
+      nothingTested: expect.stringContaining('the time of --for ended during the first runs'),
+    });
+    expect(traced).not.toEqual([]);
+    await vi.waitFor(() => expect([worker, ...traced].filter(isAlive)).toEqual([]), PATIENTLY);
+  });
+
+  it('fuzz --for keeps a failure whose second run is cut off', async () => {
+    const failsOnce = `atEnd({ fail }) { if (!process.argv[1].includes('worker-entry')) return;
+      if (globalThis.hasFailed) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      globalThis.hasFailed = true; fail('lost'); }`;
+    const { places, db } = commandsOn('exec sleep 999', `${STRIKE}, ${failsOnce}`);
+    const { code, out } = await untilFailure('fuzz', '--for', '1h', ...places, ...db);
+    expect(code).toBe(1);
+    expect(out).toMatch(/^fuzz FAILED: 1 distinct failure\nnew: .*lost.*\n {2}replay: /m);
+    expect(out).toMatch(/^1 runs: 0 passed, 1 failed.*\nfailed runs that were not repeated/m);
+  });
+
+  it('explore --for keeps a failure that there is no time to shrink', async () => {
+    const { code, out } = await untilFailure(
+      'explore',
+      '--for',
+      '1h',
+      ...commandsOn(CRASHES_AT_RESTART, STRIKE).places,
+    );
+    expect(code).toBe(1);
+    expect(out).toMatch(/fails: .*\nSaved as .*\n {2}replay: .*The time of --for was over .*Replay it: /s);
+  });
+
+  it.each([
+    ['fuzz', { outOfTime: 'the time of --for ended during the run without faults' }],
+    ['explore', { systems: [{ verdict: 'inconclusive', message: expect.stringContaining('run without faults') }] }],
+  ])('%s --for cuts off the run without faults', async (command, document) => {
+    const { places } = commandsOn('exec sleep 999', '...globalThis.letTwoHoursPass()');
+    vi.stubGlobal('letTwoHoursPass', letTwoHoursPass);
+    const { code, out } = await firedrill(command, '--for', '1h', '--json', ...places);
+    expect([code, JSON.parse(out)]).toMatchObject([2, document]);
   });
 });

@@ -32,7 +32,7 @@ it('an endless loop after a fault is a finding with a bundle, and the campaign g
   vi.stubEnv('FIREDRILL_TURN_SECONDS', '1');
   const cwd = project('for (;;) Math.random();', 'strikes: [full]');
   const { code, out } = firedrillIn(cwd, 'fuzz', '--seeds', '1..2', '--jobs', '1');
-  expect([code, out]).toEqual([1, expect.stringMatching(/2 runs: 0 passed, 2 failed.*endless-loop: api/s)]);
+  expect([code, out]).toEqual([1, expect.stringMatching(/endless-loop: api.*2 runs: 0 passed, 2 failed/s)]);
   expect(readdirSync(join(cwd, 'reports/runs'))).not.toEqual([]);
 });
 

@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Drill } from '../../src/plan/drilled.ts';
+import { OutOfTime } from '../../src/plan/out-of-time.ts';
 import { drillProcedure } from '../../src/scenarios/drill/drill.ts';
 import { isWait, piecesOf, withHost, withoutPieces } from '../../src/scenarios/drill/script-edits.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
@@ -31,6 +32,21 @@ describe('a drill', () => {
     expect(drill).toMatchObject({ isComplete: true, problem: '', lost: [] });
     expect(stepOf(drill, 'look')).toMatchObject({ role: 'no effect seen', dangers: [] });
     expect(stepOf(drill, 'start')).toMatchObject({ role: 'necessary', property: 'INV-RECOVERS', dangers: [] });
+  });
+
+  it('concludes nothing from a failure whose control runs are cut off, and still reports it', async () => {
+    const toggle = 'if systemctl is-active raftkv; then systemctl stop raftkv; else systemctl start raftkv; fi';
+    let calls = 0;
+    const unchecked: string[] = [];
+    const { drill } = await drillProcedure({
+      ...{ runsMax: 200, timeUsed: () => 0, batch: 1, seeds: { from: 1, to: 1 }, title: '', keep: () => null },
+      planOf: (seed) => toPlan(smallScenario({ diagnose: [], resolve: [{ ...START, run: toggle }] }), 'safe', seed),
+      runInTime: runPlans,
+      runPlans: (plans) => (calls++ === 0 ? runPlans(plans) : Promise.reject(new OutOfTime('a run'))),
+      unchecked: (_, { step, mistake }) => unchecked.push(`${step.id} ${mistake}`),
+    });
+    expect([drill.isComplete, unchecked]).toEqual([false, ['start misdirected']]);
+    expect(stepOf(drill, 'start')).toMatchObject({ role: 'necessary', runs: 2, dangers: [{ mistake: 'repeated' }] });
   });
 
   it('finds a rolling restart that does not wait, within a loop, and makes it small', REPETITION, async () => {

@@ -3,7 +3,9 @@ import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool } from '../../campaign/pool.ts';
+import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
 import type { Drill } from '../../plan/drilled.ts';
+import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
@@ -16,9 +18,11 @@ import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/sc
 import { refuseBroken, selectEntries } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
+import { foundText } from '../found-failure.ts';
 import { againOf } from '../report/context.ts';
 import { viewOf, writeOwnReport } from '../report/of-runs.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
+import { untestedText } from '../time-limit.ts';
 
 export interface DrillOptions {
   readonly scenarios: readonly string[];
@@ -27,6 +31,8 @@ export interface DrillOptions {
   /** Both limits hold for each scenario. */
   readonly wallMsMax: number;
   readonly runsMax: number;
+  /** Only if the user has given `--for`. It then covers the preparation and every run. */
+  readonly forMs?: number | undefined;
   readonly jobs: number | null;
   readonly reports: string;
   readonly json: boolean;
@@ -40,7 +46,8 @@ export async function drill(options: DrillOptions, out: CommandOutput, engine: E
   const source = await engine.source();
   const session = new Session(options, out, engine, source);
   try {
-    for (const entry of drillable(options, source)) await session.drill(entry);
+    for (const entry of drillable(options, source))
+      await session.drill(entry).catch((error: unknown) => session.giveUp(entry, error));
   } finally {
     session.pool.close();
   }
@@ -63,6 +70,7 @@ export async function drill(options: DrillOptions, out: CommandOutput, engine: E
     ...unchanged.map(({ result }) => exitOf(result)),
     ...drills.map(({ lost }) => (lost.length > 0 ? EXIT.internal : EXIT.expected)),
     problem === null ? EXIT.expected : EXIT.usage,
+    session.hasGivenUp ? EXIT.inconclusive : EXIT.expected,
   ]);
 }
 
@@ -95,6 +103,7 @@ class Session {
   readonly unchanged: JudgedRun[] = [];
   /** Why a bundle could not be written. It is reported once, after the results. */
   problem: string | null = null;
+  hasGivenUp = false;
   private readonly options: DrillOptions;
   private readonly out: CommandOutput;
   private readonly engine: Engine;
@@ -122,7 +131,10 @@ class Session {
     const startedMs = performance.now();
     let [runs, toldMs] = [0, startedMs];
     out.stderr(`drilling ${entry.id}\n`);
-    const endsAtMs = Date.now() + options.wallMsMax;
+    // The time of the first scenario includes the preparation of the systems.
+    const isFirst = options.forMs !== undefined && this.drills.length === 0 && !this.hasGivenUp;
+    const wallMs = Math.max(1, searchEndsMs(options.wallMsMax, isFirst ? this.engine.beganMs : startedMs) - startedMs);
+    const endsAtMs = Date.now() + wallMs;
     const run = async (plans: readonly RunPlan[], untilMs?: number): Promise<RunResult[]> => {
       runs += plans.length;
       if (performance.now() - toldMs > SILENT_MS_MAX) {
@@ -131,26 +143,46 @@ class Session {
       }
       return (await this.pool.run(plans, untilMs)).map(({ result }) => result);
     };
+    const runWhole = async (plans: readonly RunPlan[]): Promise<RunResult[]> => {
+      if (options.forMs === undefined) return run(plans);
+      const results = await run(plans, endsAtMs + GRACE_MS);
+      const isCut = Date.now() >= endsAtMs + GRACE_MS && results.some(({ reason }) => reason === 'out-of-budget');
+      if (isCut) throw new OutOfTime('the run of the unchanged procedure');
+      return results;
+    };
     const { drill: done, unchanged } = await drillProcedure({
       title: entry.title,
       seeds: options.seeds,
       runsMax: options.runsMax,
-      timeUsed: () => (performance.now() - startedMs) / options.wallMsMax,
+      timeUsed: () => (performance.now() - startedMs) / wallMs,
       batch: this.jobs === 1 ? 1 : 2 * this.jobs,
       planOf: (seed) => this.source.plan(entry.id, 'safe', seed),
       keep: (result) => this.keep(result),
-      runPlans: (plans) => run(plans),
+      runPlans: runWhole,
+      unchecked: (result, { step, mistake }) => {
+        out.stderr(
+          `There was no time to check whether the mistake causes this failure (step ${step.id}, ${mistake}).\n`,
+        );
+        out.stderr(foundText(result, this.keep(result)));
+      },
       runInTime: (plans) => run(plans, Number.isFinite(endsAtMs) ? endsAtMs : undefined),
     });
     this.drills.push(done);
     for (const result of unchanged) {
       const again = againOf(result.plan, new Map([[entry.id, entry]]));
-      const wallMs = this.wallMs.get(result) ?? 0;
-      this.unchanged.push({ result, expected: result.verdict === 'passed', wallMs, bundle: null, again });
+      const runMs = this.wallMs.get(result) ?? 0;
+      this.unchanged.push({ result, expected: result.verdict === 'passed', wallMs: runMs, bundle: null, again });
     }
     if (options.json) return;
     out.stdout(drillText(viewOf(done), columnsOf(out)));
     out.stdout(done.problem === '' ? '\n' : `  ${this.unchanged.at(-1)!.again}\n\n`);
+  }
+
+  /** The other scenarios have time of their own. */
+  giveUp({ id }: ScenarioEntry, error: unknown): void {
+    if (!(error instanceof OutOfTime)) throw error;
+    this.hasGivenUp = true;
+    this.out.stderr(`firedrill drill: ${id}: ${untestedText(error)}\n`);
   }
 
   private keep(result: RunResult): string | null {

@@ -47,6 +47,7 @@ function readDrill(values: Record<string, unknown>): DrillOptions {
     system,
     seeds: seeds.kind === 'range' ? seeds : SEEDS,
     wallMsMax: forUs === null ? Number.POSITIVE_INFINITY : forUs / 1_000,
+    forMs: text(values, 'for') === undefined ? undefined : forUs! / 1_000,
     runsMax: runs === undefined ? RUNS_MAX : readInteger('--runs', runs, 1, RUNS_MAX),
     jobs: readJobs(text(values, 'jobs')),
     reports: text(values, 'reports') ?? 'reports',

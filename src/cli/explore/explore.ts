@@ -1,7 +1,9 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
+import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { Variables } from '../../explore/budget.ts';
 import { exploreSeeds } from '../../explore/exploration.ts';
+import { OutOfTime } from '../../plan/out-of-time.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
@@ -9,11 +11,12 @@ import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts
 import { EXIT, worstExit } from '../exit-codes.ts';
 import { interruptOfProcess } from '../fuzz/interrupt.ts';
 import type { CommandOutput } from '../terminal/output.ts';
+import { untestedText } from '../time-limit.ts';
 
 export interface ExploreCommandOptions {
   readonly system: string | undefined;
   readonly seeds: Seeds;
-  readonly forUs: number | null;
+  readonly forMs: number | null;
   readonly reports: string | undefined;
   readonly jobs: number | null;
   readonly all: boolean;
@@ -41,7 +44,11 @@ const CODES = {
   nondeterministic: EXIT.nondeterminism,
 };
 
-export async function explore(options: ExploreCommandOptions, out: CommandOutput): Promise<number> {
+export async function explore(
+  options: ExploreCommandOptions,
+  out: CommandOutput,
+  beganMs = performance.now(),
+): Promise<number> {
   const file = activeConfig()?.file;
   if (file === undefined)
     throw new UserError(
@@ -66,10 +73,18 @@ export async function explore(options: ExploreCommandOptions, out: CommandOutput
   };
   const { signal, release } = interruptOfProcess();
   try {
-    for (const system of chosen) {
+    const endsMs = searchEndsMs(options.forMs ?? Infinity, beganMs);
+    for (const [at, system] of chosen.entries()) {
+      // The systems that are left share the time that is left.
+      const shareMs = (endsMs - performance.now()) / (chosen.length - at);
       const progress = (text: string): void => out.stderr(`firedrill: ${system.name}: ${text}\n`);
       const tell = options.json ? progress : (text: string): void => out.stdout(`${system.name}: ${text}\n`);
-      const caller = { variables: variablesOf(options), watcher: { tell, progress, signal }, usesAllCores: true };
+      const caller = {
+        variables: variablesOf(options),
+        watcher: { tell, progress, signal },
+        usesAllCores: true,
+        endsMs: performance.now() + shareMs,
+      };
       ends.push(await ended(system.name, exploreSeeds(system, how, caller)));
       if (!options.json) tell(ends.at(-1)!.message);
     }
@@ -81,14 +96,14 @@ export async function explore(options: ExploreCommandOptions, out: CommandOutput
 }
 
 /** An option stands for its variable, and hides the others. */
-function variablesOf({ seeds, forUs }: ExploreCommandOptions): Variables {
-  if (seeds.kind === 'unset' && forUs === null) return process.env;
+function variablesOf({ seeds, forMs }: ExploreCommandOptions): Variables {
+  if (seeds.kind === 'unset' && forMs === null) return process.env;
   const range = seeds.kind === 'range' ? seeds : undefined;
   return {
     ...process.env,
     FIREDRILL_SEED: range !== undefined && range.from === range.to ? `${range.from}` : undefined,
     FIREDRILL_SEEDS: range && `${range.from}..${range.to}`,
-    FIREDRILL_FOR: forUs === null ? undefined : `${Math.round(forUs / 1_000)}ms`,
+    FIREDRILL_FOR: forMs === null ? undefined : `${Math.round(forMs)}ms`,
   };
 }
 
@@ -109,6 +124,7 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
     const { message, name, seed, failure, failures, races } = error as Error & Omit<RunFailure, 'name'>;
     if (name === 'RunFailure') return { system, verdict: 'failed', message, seed, failure, failures, races };
     if (name === 'NothingProved') return { system, verdict: 'inconclusive', message };
+    if (error instanceof OutOfTime) return { system, verdict: 'inconclusive', message: untestedText(error) };
     if (name === 'NotRepeatable') return { system, verdict: 'nondeterministic', message };
     throw error;
   }

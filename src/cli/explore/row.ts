@@ -2,6 +2,8 @@ import { readJobs, readSeeds, readTimeUs } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { ExploreCommandOptions } from './explore.ts';
 
+const msOf = (us: number | null): number | null => (us === null ? null : us / 1_000);
+
 export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreCommandOptions }> = {
   name: 'explore',
   usage: 'explore',
@@ -11,7 +13,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     value('system', 'only this system of the config'),
     value('seed', 'one seed'),
     value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 100)'),
-    value('for', 'run for this long, such as 30s or 10m'),
+    value('for', 'end after this time, such as 30s or 10m, which includes shrinking'),
     value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
     value(
       'jobs',
@@ -38,7 +40,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     options: {
       system: text(values, 'system'),
       seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')),
-      forUs: readTimeUs('--for', text(values, 'for')),
+      forMs: msOf(readTimeUs('--for', text(values, 'for'))),
       reports: text(values, 'reports'),
       jobs: readJobs(text(values, 'jobs')),
       all: isSet(values, 'all'),

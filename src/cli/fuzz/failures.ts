@@ -1,18 +1,19 @@
-import { GRACE_MS } from '../../campaign/coordinator.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { derivedName } from '../../campaign/run-row.ts';
 import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
+import { GRACE_MS } from '../../campaign/time-limit.ts';
 import type { Triage } from '../../campaign/triage.ts';
+import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import { DETAILS_MAX } from '../../report/model.ts';
-import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import type { Engine } from '../engine.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../report/explained.ts';
 import { targetWords } from '../terminal/shell-word.ts';
+import { engineUntil } from '../time-limit.ts';
 import type { FuzzBundles } from './bundles.ts';
 import type { ReportedOdd, ReportedSignature } from './report.ts';
 
@@ -86,15 +87,18 @@ async function explainFirst(
     const { verdict, planJson, traceHash } = store.runs(id, index, index)[0]!;
     if (verdict !== 'failed') continue;
     const plan = JSON.parse(planJson) as RunPlan;
-    // A run cannot be cut off here, and one of Linux programs may take a minute.
-    const lastMs = (again.endsMs ?? Infinity) + (isRecorded(plan) ? 0 : GRACE_MS);
-    const mayRun = again.engine !== null && performance.now() < lastMs;
+    const lastMs = (again.endsMs ?? Infinity) + GRACE_MS;
     const explained =
       store.explained<Explained>(id, index) ??
-      (mayRun &&
-        (await explainAgain(plan, { traceHash, bundle: null }, again.own, Math.min(untilMs, lastMs)).catch(
-          ignoreUserError,
-        )));
+      (again.engine !== null &&
+        (await explainAgain(
+          plan,
+          { traceHash, bundle: null },
+          engineUntil(lastMs, again.own),
+          Math.min(untilMs, lastMs - GRACE_MS / 2),
+        )
+          .catch(ignoreUserError)
+          .catch(ignoreOutOfTime)));
     if (!explained) continue;
     store.setExplained(id, index, { detail: explained.detail, bundle: explained.bundle });
     all.set(signature, explained);

@@ -15,12 +15,14 @@ import { rowOf } from '../../campaign/run-row.ts';
 import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { RunRow } from '../../campaign/store/rows.ts';
 import { summarise } from '../../campaign/summary.ts';
+import { cutOffAt, searchEndsMs } from '../../campaign/time-limit.ts';
 import { Triage } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
+import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -32,6 +34,7 @@ import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import type { Engine } from '../engine.ts';
 import { withLoggedErrors } from '../logged-errors.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
+import { untestedText } from '../time-limit.ts';
 import { FuzzBundles } from './bundles.ts';
 import { campaignOf, type OpenCampaign } from './campaign.ts';
 import { CoverageFolder, coverageText } from './code-coverage.ts';
@@ -40,6 +43,7 @@ import { oddRuns, reportedSignatures } from './failures.ts';
 import { type Interrupt, interruptOfProcess } from './interrupt.ts';
 import { keepReport } from './keep.ts';
 import { FuzzMeter } from './meter.ts';
+import { FuzzNews } from './news.ts';
 import type { FuzzOptions } from './options.ts';
 import { type FuzzProgress, fuzzProgressOn } from './progress.ts';
 import { searchFirst } from './races.ts';
@@ -111,7 +115,10 @@ async function fuzzInto(
   return report.exitCode;
 }
 
-const NO_WORKER = 'nothing was tested: no worker came before the time was over';
+function whyNoRun({ isAbandoned, isCutOff }: CampaignEnd): string {
+  if (isAbandoned) return 'nothing was tested: no worker came before the time was over';
+  return isCutOff ? untestedText(new OutOfTime('the first runs')) : '';
+}
 
 const drawnSystemOf = ({ record }: OpenCampaign): System | undefined => systemDrawnAs(record.spec.scenarios[0] ?? '');
 
@@ -159,23 +166,22 @@ async function runAndReport(
   const seen = store.signatures(record.id).map(({ signature }) => signature);
   const bundles = new FuzzBundles(options.reports, engine.versions, seen);
   const startedMs = performance.now();
-  const endsMs = options.forMs === null ? Number.POSITIVE_INFINITY : startedMs + options.forMs;
+  const endsMs = searchEndsMs(options.forMs ?? Infinity, engine.beganMs);
   const total = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
   const meter = new FuzzMeter(store, record.id, triage, total, startedMs, endsMs);
   try {
-    const setting = { options, out, store, interrupt, bundles, meter, endsMs, accepted, logged: new LoggedErrorSum() };
+    const shared = { out, store, bundles, endsMs, accepted };
+    const news = new FuzzNews({ ...shared, versions: engine.versions }, record.id, order.total / jobsOf(options));
+    const setting = { ...shared, options, interrupt, meter, news, logged: new LoggedErrorSum() };
     const races = await runRaces(campaign, setting);
     if (races !== undefined) store.setRaces(record.id, reportLines(races));
     const end = await run(campaign, workers, setting);
     const session = meter.session(performance.now());
     const interrupted = interrupt.signal.aborted || end.isAbandoned === true;
     store.setState(record.id, interrupted ? 'interrupted' : 'finished');
-    const compared = record.spec.seedTo < 0 && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
-    const exercised = new ExerciseSum();
-    const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
-    const count = (row: RunRow): unknown => exercised.add(setting.logged.add(row));
-    const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, count);
-    const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record), own: engine };
+    const { summary, exercised } = sumsOf(campaign, end, setting);
+    const left = interrupted || end.isCutOff ? null : workers;
+    const again = { bundles, engine: left, campaign: campaignName(record), own: engine, endsMs };
     return fuzzReport({
       record,
       db: options.db,
@@ -184,16 +190,17 @@ async function runAndReport(
       jobs: jobsOf(options),
       summary,
       features: store.featureCount(record.id),
-      signatures: await reportedSignatures(store, record.id, triage, summary, again, session.wallMs),
+      signatures: news.withHeadlines(
+        await reportedSignatures(store, record.id, triage, summary, again, session.wallMs),
+      ),
       lost: oddRuns(store, record.id, summary.lost, bundles),
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
-      exercised: withLoggedErrors(exercised.result(), setting.logged, options.reports, engine.versions),
+      exercised: withLoggedErrors(exercised, setting.logged, options.reports, engine.versions),
       excusedBundles: bundles.excused,
       ...(races && { races }),
       firstRunErrors: systemOf(record.spec.system).firstRun?.errors ?? [],
-      nothingTested:
-        noWorkText(drawnSystemOf(campaign)?.firstRun) || (end.isAbandoned && summary.runs === 0 ? NO_WORKER : ''),
+      nothingTested: noWorkText(drawnSystemOf(campaign)?.firstRun) || (summary.runs === 0 ? whyNoRun(end) : ''),
       accepted: {
         counts: accepted.counts(record.spec.scenarios),
         lines: accepted.lines(record.spec.scenarios, !interrupted && summary.runs > 0 && options.only === undefined),
@@ -208,6 +215,15 @@ async function runAndReport(
   }
 }
 
+function sumsOf({ record }: OpenCampaign, end: CampaignEnd, { store, accepted, logged }: Session) {
+  const compared = record.spec.seedTo < 0 && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
+  const exercised = new ExerciseSum();
+  const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
+  const count = (row: RunRow): unknown => exercised.add(logged.add(row));
+  const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, count);
+  return { summary, exercised: exercised.result() };
+}
+
 interface Session {
   readonly options: FuzzOptions;
   readonly out: CommandOutput;
@@ -218,6 +234,7 @@ interface Session {
   readonly logged: LoggedErrorSum;
   readonly endsMs: number;
   readonly accepted: Accepted;
+  readonly news: FuzzNews;
 }
 
 /** A failed run without faults and each race are stored as runs before those of the seeds. A campaign whose seeds have begun is past this. */
@@ -234,10 +251,13 @@ async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceS
     const row = rowOf({ ...result.plan, index: index++ }, strategy, found, null);
     store.putRuns(id, [row]);
     bundles.heard(row, found);
+    if (row.verdict === 'failed') session.news.tell(result);
   };
   for (const plan of system.firstRun?.isFutile === false ? system.firstRun.failedPlans : []) {
     const { runPlan } = await import('../../scenarios/run.ts');
-    keep((await runPlan(plan, { recording: false })).result, 'without-faults');
+    const again = await cutOffAt(endsMs, runPlan)(plan, { recording: false }).catch(ignoreOutOfTime);
+    const result = again?.result ?? system.firstRun?.failure ?? (await runPlan(plan, { recording: false })).result;
+    keep(result, 'without-faults');
   }
   if (options.only === 'seeds') return undefined;
   return searchFirst(system, out, isOver, (result) => keep(result, 'races'), untilMs);
@@ -269,6 +289,8 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       engine,
       plans,
       isOver: () => performance.now() >= endsMs || options.only === 'races' || system?.firstRun?.isFutile === true,
+      endsMs,
+      news: session.news,
       signal: interrupt.signal,
       stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
       accepted,

@@ -1,42 +1,88 @@
 import { dirname } from 'node:path';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import type { SourceCount } from '../../campaign/search/source-sum.ts';
 import { covers } from '../../campaign/signature.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { briefWorkLines } from '../../report/brief-work.ts';
 import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
+import { EXIT } from '../exit-codes.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import { countText, paceText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 
 /** The report of a campaign for a terminal or a log. */
 export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.POSITIVE_INFINITY, rare = false): string {
-  return [
-    `Subject: ${report.subject}`,
-    `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
-    ...commitLines(report),
-    ...totalsLines(report, paint),
-    ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
-    ...(report.exercised?.lines ?? []).map(plainText),
-    ...excusedBundleLines(report).map(plainText),
-    ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
-    ...sourceLines(report, columns),
-    ...sizeLines(report, paint),
-    sessionLine(report),
+  const subject = `Subject: ${report.subject}`;
+  // The reader of a model's result must first learn that it is no result of the shipped software (R30).
+  const isModel = isBuiltIn(report.campaign.system);
+  const [totals, ...shares] = totalsLines(report, paint);
+  const failures = [
     ...signatureLines(report, paint, columns),
-    ...report.accepted.lines.map(plainText),
     ...oddLines('lost (says nothing about the system)', report.lost, paint),
     ...oddLines('nondeterministic', report.nondeterministic, paint),
-    ...(rare ? markLines(report, columns) : rareCount(report)),
+  ];
+  return [
+    ...(isModel ? [subject] : []),
+    verdictLine(report, paint),
+    ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
     ...report.problems.map((problem) => paint.bad(problem)),
+    ...(failures.length > 0 ? [...failures, ''] : []),
+    totals,
+    ...report.accepted.lines.map(plainText),
+    ...shares,
+    ...workLines(report, columns),
+    ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
+    ...(isModel ? [] : [subject]),
+    `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
+    ...commitLines(report),
+    ...(report.exitCode === EXIT.unexpected ? [] : sizeLines(report, paint)),
+    sessionLine(report),
+    ...(rare ? markLines(report, columns) : rareCount(report)),
     '',
   ].join('\n');
+}
+
+function verdictLine({ exitCode, campaign, signatures, lost }: FuzzReport, paint: Painter): string {
+  const count = signatures.filter(({ unexpected }) => unexpected).length;
+  const when = campaign.state === 'interrupted' ? ' before it was interrupted' : '';
+  if (exitCode === EXIT.nondeterminism) return paint.bad('fuzz FAILED: a run ended differently when it ran again');
+  if (count > 0) return paint.bad(`fuzz FAILED: ${count} distinct ${count === 1 ? 'failure' : 'failures'}${when}`);
+  if (exitCode === EXIT.unexpected) return paint.bad('fuzz FAILED: not all runs ended as expected');
+  if (lost.length > 0) return paint.bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
+  if (exitCode !== EXIT.expected) return paint.doubtful('fuzz INCONCLUSIVE');
+  return paint.good(`fuzz PASSED: no unexpected failure${when}`);
+}
+
+function workLines(report: FuzzReport, columns: number): string[] {
+  const { exercised, exitCode, summary, campaign } = report;
+  const excused = excusedBundleLines(report);
+  if (exitCode !== EXIT.unexpected)
+    return [...[...(exercised?.lines ?? []), ...excused].map(plainText), ...sourceLines(report, columns)];
+  const costs = [...Map.groupBy(summary.sources, ({ source }) => source)].map(
+    ([source, own]) => `${source} ${shareOfCost(own, summary.sources)}`,
+  );
+  return [
+    ...(exercised === undefined ? [] : briefWorkLines(exercised)),
+    ...excused,
+    ...(summary.derived > 0 ? [`cost by source: ${costs.join(', ')}`] : []),
+    `more about these runs: ${firedrill()} report ${targetWords(campaign.db)} --campaign ${campaign.id} --open`,
+  ].map(plainText);
+}
+
+function shareOfCost(some: readonly SourceCount[], all: readonly SourceCount[]): string {
+  const costOf = (sources: readonly SourceCount[]): number => sources.reduce((sum, { cost }) => sum + cost, 0);
+  return `${Math.round((100 * costOf(some)) / costOf(all))} %`;
 }
 
 function excusedBundleLines({ excusedBundles: [first] = [] }: FuzzReport): string[] {
@@ -76,7 +122,9 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
     `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
     ...(summary.unrepeated === undefined
       ? []
-      : [`failed runs that were not repeated because of the interrupt: ${summary.unrepeated}; --resume repeats them`]),
+      : [
+          `failed runs that were not repeated because the campaign ended first: ${summary.unrepeated}; --resume repeats them`,
+        ]),
     ...(summary.derived > 0
       ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
       : []),
@@ -89,10 +137,9 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
 /** Without derived runs, the shares are those that the user has asked for. */
 function sourceLines({ summary: { sources, derived } }: FuzzReport, columns: number): string[] {
   if (!derived) return [];
-  const total = sources.reduce((sum, { cost }) => sum + cost, 0);
-  const rows = sources.map(({ source, strategy, runs, cost, newTargets, failures }) => {
-    const share = `${Math.round((100 * cost) / total)} %`;
-    return [source, strategy || '-', runs, share, newTargets, failures];
+  const rows = sources.map((each) => {
+    const { source, strategy, runs, newTargets, failures } = each;
+    return [source, strategy || '-', runs, shareOfCost([each], sources), newTargets, failures];
   });
   return [fittedTable(['source', 'strategy', 'runs', 'cost', 'new targets', 'failures'], rows, columns)];
 }
@@ -141,7 +188,7 @@ function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, co
     ...(replay === null ? [] : [`  replay: ${replay}`]),
     ...(shrink === null ? [] : [`  shrink: ${shrink}`]),
   ]);
-  return ['', fittedTable(['failures', 'signature', 'triage', 'first seed'], rows, columns), ...lines];
+  return [...lines, fittedTable(['failures', 'signature', 'triage', 'first seed'], rows, columns)];
 }
 
 function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): string[] {
@@ -149,7 +196,7 @@ function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): s
   return [
     paint.bad(`${what}:`),
     ...runs.map(({ scenario, variant, seed, derived, reason, detail, again }) => {
-      const line = `  ${scenario} ${variant} ${runName({ seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(firstCharacters(detail))}`;
+      const line = `  ${runTitle({ scenario, variant, seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(firstCharacters(detail))}`;
       return again === null ? line : `${line}\n    again: ${again}`;
     }),
   ];

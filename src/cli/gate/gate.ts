@@ -8,10 +8,12 @@ import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../../camp
 import { projectFolders } from '../../campaign/config.ts';
 import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate/rules.ts';
 import { withdrawAttestation } from '../../campaign/gate/withdraw.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { binaryCoverageLines } from '../../report/binary-coverage.ts';
+import { briefWorkLines } from '../../report/brief-work.ts';
 import { errorLines } from '../../report/first-run.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import type { ReportModel } from '../../report/model.ts';
@@ -274,8 +276,11 @@ function gateText(
   const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
   const isOfModels = activeConfig() === undefined;
   const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
+  // The reader of a model's result must first learn that it is no result of the shipped software (R30).
+  const hasModel = attestation.code === undefined || Object.keys(attestation.runsBySystem!).some(isBuiltIn);
+  const hasFailures = reasons.some(({ rule }) => rule === 'unexpected-failure');
   return [
-    subject,
+    ...(hasModel ? [subject] : []),
     `gate ${verdict === 'passed' ? 'PASSED' : 'FAILED'}: ${policy.name} (${policy.file})`,
     ...reasons.flatMap((reason) => reasonLines(reason, model)),
     ...(config === null
@@ -296,7 +301,7 @@ function gateText(
       : []),
     ...(isOfModels ? [] : canaryLines(canaries)),
     ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
-    ...attestation.exercised!.lines,
+    ...(hasFailures ? briefWorkLines(attestation.exercised!) : attestation.exercised!.lines),
     ...(attestation.restsOn ?? []),
     ...(attestation.corpus ?? []),
     ...coverage,
@@ -305,6 +310,7 @@ function gateText(
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
     ...(attestation.wideWaivers ?? []).map((warning) => `warning: ${warning}`),
     ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),
+    ...(hasModel ? [] : [subject]),
     ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),
     ...(attestation.code ?? []).map(({ system, digest }) => `the code of ${system} has the digest ${digest}`),
     `run by firedrill ${versions.firedrill}, build ${versions.build}`,

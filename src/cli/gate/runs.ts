@@ -12,7 +12,7 @@ import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { deriversOfStrategy } from '../../campaign/search/derivers.ts';
 import { runSearch } from '../../campaign/search/loop.ts';
 import { Search } from '../../campaign/search/search.ts';
-import { runsTwice, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';
+import { type SecondRuns, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { DEFAULT_NAMES, GENERATION, strategyOf } from '../../campaign/strategy.ts';
 import { drawnId } from '../../cluster/registry/drawn.ts';
@@ -202,15 +202,16 @@ export async function runDrawn(
   return Math.min(done, ...counts);
 }
 
-/** Runs plans; failures and one in fifty a second time from their serialised form, where a difference is told (R28). */
+/** Runs plans. Each new failure and a sample of the other runs are repeated from their serialised plans, and must end alike (R28). */
 export async function runGated(
   pool: Pool,
   plans: readonly RunPlan[],
   offset: number,
+  seconds: SecondRuns,
   heard?: (first: GatedRun) => void,
 ): Promise<GatedRun[]> {
   const first = await pool.run(plans, undefined, (run) => heard?.(gatedRun(run, null)));
-  const twice = first.flatMap(({ result }, index) => (runsTwice(offset + index, result) ? [index] : []));
+  const twice = first.flatMap(({ result }, index) => (seconds.reasonFor(offset + index, result) ? [index] : []));
   const second = await pool.run(twice.map((index) => serialisedPlan(first[index]!.result.plan)));
   const again = new Map(twice.map((index, place) => [index, second[place]!]));
   return first.map((run, index) => gatedRun(run, again.get(index) ?? null));

@@ -3,6 +3,7 @@
 import { availableParallelism } from 'node:os';
 import { planHash } from '../../campaign/expand.ts';
 import { Pool } from '../../campaign/pool.ts';
+import { SecondRuns } from '../../campaign/second-run.ts';
 import { SPARED, sparedPlan } from '../../campaign/spared-runs.ts';
 import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { addedSystems, systemOf } from '../../cluster/registry/registry.ts';
@@ -11,7 +12,7 @@ import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
@@ -76,7 +77,7 @@ function poolOf({ context: { engine }, builds, progress, inputs, out }: Setting,
       const line = estimate.add(wallMs, done);
       if (line !== undefined) out.stderr(`gate: ${line}\n`);
       if (done === before) return;
-      const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
+      const latest = `${runTitle(plan)} ${verdict}`;
       progress.show({ label: 'gate: runs', total, done, latest });
     },
   });
@@ -89,6 +90,7 @@ class DistinctRuns {
   readonly cutShort = new Set<string>();
   private readonly seen = new Set<string>();
   private readonly outcomes = new Map<string, Outcome>();
+  private readonly seconds = new SecondRuns();
   private readonly pool: Pool;
   private readonly ledger: GateLedger;
 
@@ -106,7 +108,7 @@ class DistinctRuns {
       else fresh.push(plan);
       this.seen.add(hash);
     }
-    const gated = await runGated(this.pool, fresh, offset, (first) => this.ledger.hear(first));
+    const gated = await runGated(this.pool, fresh, offset, this.seconds, (first) => this.ledger.hear(first));
     const spared: RunPlan[] = [];
     for (const [at, each] of gated.entries()) {
       const isAccepted = this.ledger.add(each);

@@ -6,9 +6,10 @@ import { firedrill } from '../../campaign/project.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
-import { runName } from '../../plan/run-name.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
@@ -224,12 +225,14 @@ async function runJobs(
       watchdogMs: engine.watchdogMs,
       onRun: ({ result: { plan, verdict } }) => {
         done++;
-        const latest = `${plan.scenario} ${plan.variant} ${runName(plan)} ${verdict}`;
+        const latest = `${runTitle(plan)} ${verdict}`;
         progress.show({ label, total: jobs.length, done, latest });
       },
     },
     ({ result }, index) => {
-      if (result.verdict === 'failed' && !isExpected(result, jobs[index]!.expectation)) failures?.add(result);
+      // A scenario on a model is over before anybody waits for it.
+      if (result.verdict === 'failed' && !isExpected(result, jobs[index]!.expectation))
+        failures?.add(result, isBuiltIn(result.plan.system));
     },
   );
 }

@@ -33,6 +33,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
       bundle: text(values, 'bundle') ?? '',
       runsMax: readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000),
       seconds: readFor(text(values, 'for') ?? '60s'),
+      forMs: text(values, 'for') === undefined ? undefined : readFor(text(values, 'for')!) * 1_000,
       out: text(values, 'out') ?? null,
       reports: text(values, 'reports') ?? 'reports',
       saveScenario: text(values, 'save-scenario') ?? null,

@@ -6,14 +6,21 @@ import {
   bundleOf,
   bundlePath,
   checkBundlePlace,
+  planPath,
   readBundle,
   writeBundle,
+  writePlan,
 } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { planHash } from '../../campaign/expand.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
+import { cutOffAt, searchEndsMs } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
+import { OutOfTime } from '../../plan/out-of-time.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { Account } from '../../report/account.ts';
@@ -33,11 +40,14 @@ import { explainWithin, recordingFor } from '../report/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
+import { lastMsOf } from '../time-limit.ts';
 
 export interface ShrinkCommandOptions {
   readonly bundle: string;
   readonly runsMax: number;
   readonly seconds: number;
+  /** Only if the user has given `--for`. It then covers the preparation and every run. */
+  readonly forMs?: number | undefined;
   /** Where the bundle of the small plan goes; null: beside those of `run`. */
   readonly out: string | null;
   readonly reports: string;
@@ -64,8 +74,15 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     );
   }
   const runPlan = await engine.runPlan();
+  const lastMs = lastMsOf(options.forMs, engine);
   const beganMs = performance.now();
-  const whole = await runPlan(bundle.plan, { recording: false, recordDecisions: true });
+  const endsMs =
+    options.forMs === undefined ? beganMs + options.seconds * 1_000 : searchEndsMs(options.forMs, engine.beganMs);
+  const whole = await cutOffAt(
+    lastMs,
+    runPlan,
+    'the run of the bundle',
+  )(bundle.plan, { recording: false, recordDecisions: true });
   const parted = differences(bundle.expected, fingerprint(whole.result));
   if (parted.length > 0) {
     const changed = isOtherBuild(bundle, engine.versions);
@@ -78,20 +95,33 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     }
     out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);
   }
-  // The first run counts, and so does the one that records the result.
-  const seconds = options.seconds - (2 * (performance.now() - beganMs)) / 1_000;
+  // The run that records the result takes about as long as the first one.
+  const seconds = (endsMs - performance.now() - (performance.now() - beganMs)) / 1_000;
   const shrunk = await search(whole, { ...options, seconds }, out, engine);
   if (shrunk === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;
   }
   const { plan } = shrunk.minimal;
-  const { recorded: final, traced } = await runForRecording(plan, runPlan, { recordDecisions: true });
-  const untilMs = shrunk.ended === 'cancelled' ? 0 : beganMs + options.seconds * 1_000;
+  const { recorded: final, traced } = await runForRecording(plan, cutOffAt(lastMs, runPlan), {
+    recordDecisions: true,
+  }).catch((error: unknown) => {
+    throw error instanceof OutOfTime ? keepUnrecorded(plan, options) : error;
+  });
+  const untilMs = shrunk.ended === 'cancelled' ? 0 : endsMs;
   const account = accountOf(systemOf(plan.system), final, await explainWithin(final, runPlan, untilMs));
   const recording = await recordingFor(traced, account, engine);
   report(options, bundle, shrunk, final, keep(options, final, { account, recording }, shrunk, engine), out);
   return EXIT.expected;
+}
+
+/** Only a whole run gives a bundle, so the plan alone keeps what the search has reached. */
+function keepUnrecorded(plan: RunPlan, { reports }: ShrinkCommandOptions): OutOfTime {
+  const path = planPath(reports, plan, planHash(planText(plan)));
+  writePlan(path, plan);
+  return new OutOfTime(
+    `the last run of the smallest plan, which this repeats: ${firedrill()} run --plan ${targetWords(path)}`,
+  );
 }
 
 /** Before the search, which takes a minute: what is written must destroy nothing but what it replaces. */

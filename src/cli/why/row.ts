@@ -36,6 +36,7 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
       runsMax,
       seconds: us / 1e6,
       secondsMax,
+      forMs: text(values, 'for') === undefined ? undefined : us / 1_000,
       json: isSet(values, 'json'),
     };
     return { name: 'why', options };

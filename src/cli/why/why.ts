@@ -6,6 +6,7 @@ import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { hasRecording } from '../../campaign/bundles/recording-file.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
+import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Finding } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -26,6 +27,7 @@ import { explainWithin, recordingFor } from '../report/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
+import { lastMsOf } from '../time-limit.ts';
 
 export interface WhyOptions {
   readonly bundle: string;
@@ -33,6 +35,8 @@ export interface WhyOptions {
   readonly seconds: number;
   /** The limit while there is no result yet. */
   readonly secondsMax: number;
+  /** Only if the user has given `--for`. It then covers the preparation and every run. */
+  readonly forMs?: number | undefined;
   readonly json: boolean;
 }
 
@@ -43,7 +47,8 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const path = bundleOrNewest(given.bundle, 'reports', out);
   const bundle = readBundle(path);
   const system = systemOf(bundle.plan.system);
-  const { recorded, traced } = await runForRecording(bundle.plan, await engine.runPlan());
+  const runPlan = cutOffAt(lastMsOf(given.forMs, engine), await engine.runPlan(), 'the run of the bundle');
+  const { recorded, traced } = await runForRecording(bundle.plan, runPlan);
   const { result } = recorded;
   const parted = differences(bundle.expected, fingerprint(result));
   if (parted.length > 0) {

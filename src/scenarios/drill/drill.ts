@@ -1,17 +1,21 @@
 import type { Danger, Drill, DrilledStep } from '../../plan/drilled.ts';
+import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { incidentSteps, type RunPlans } from '../controls/edits.ts';
 import { DrillBudget, type DrillLimits } from './budget.ts';
 import { Evidence, type FoundDanger } from './evidence.ts';
 import { reduce } from './reduce.ts';
-import { variationsOf } from './variations.ts';
+import { type Variation, variationsOf } from './variations.ts';
 
 export interface DrillOrder extends DrillLimits {
   readonly title: string;
   readonly seeds: { readonly from: number; readonly to: number };
   planOf(seed: number): RunPlan;
+  /** It may reject with `OutOfTime`. The drill then ends with the results that it has, or rejects too if it has none. */
   readonly runPlans: RunPlans;
+  /** Hears of a failed variation for whose control runs there was no time. */
+  unchecked?(result: RunResult, variation: Variation): void;
   /** Keeps the run of a counterexample, and returns the path of its bundle or null. */
   keep(result: RunResult): string | null;
 }
@@ -22,7 +26,7 @@ const SEARCH_SHARE = 0.75;
 /** Varies a procedure, seed after seed, until the budget ends. `unchanged` are the runs of the procedure itself. */
 export async function drillProcedure(order: DrillOrder): Promise<{ drill: Drill; unchanged: RunResult[] }> {
   const budget = new DrillBudget(order, order.runPlans);
-  const evidence = new Evidence(budget);
+  const evidence = new Evidence(budget, order.unchecked);
   const maySearch = (): boolean => budget.isBelow(evidence.dangers.length > 0 ? SEARCH_SHARE : 1);
   const { from, to } = order.seeds;
   const unchanged: RunResult[] = [];
@@ -30,7 +34,10 @@ export async function drillProcedure(order: DrillOrder): Promise<{ drill: Drill;
   for (let seed = from; seed <= to && isComplete; seed++) {
     isComplete = seed === from || maySearch();
     if (!isComplete) break;
-    const passed = await budget.one(order.planOf(seed));
+    const running = budget.one(order.planOf(seed));
+    const passed = seed === from ? await running : await running.catch(ignoreOutOfTime);
+    isComplete = passed !== undefined;
+    if (passed === undefined) break;
     unchanged.push(passed);
     isComplete = passed.verdict === 'passed' && (await vary(passed, seed - from, evidence, budget, maySearch));
   }
@@ -76,7 +83,7 @@ async function vary(
     for (const [index, variation] of batch.entries()) {
       if (!evidence.isSettled(variation)) await evidence.weigh(variation, passed, results[index]!);
     }
-    if (!maySearch() && results.some(({ reason }) => reason === 'out-of-budget')) return false;
+    if (evidence.isCutOff || (!maySearch() && results.some(({ reason }) => reason === 'out-of-budget'))) return false;
   }
   return true;
 }

@@ -1,6 +1,7 @@
 /** Reads the runs of a drill: what each says about its step, and which further run is needed to be sure. */
 
 import type { DrilledStep, Mistake } from '../../plan/drilled.ts';
+import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isLost } from '../../plan/result.ts';
@@ -25,15 +26,20 @@ export interface FoundDanger extends Failure {
 
 type Tally = { -readonly [Key in 'role' | 'property' | 'against' | 'runs' | 'runsWithout']: DrilledStep[Key] };
 
+type Unchecked = (result: RunResult, variation: Variation) => void;
+
 export class Evidence {
   readonly dangers: FoundDanger[] = [];
   readonly lost: string[] = [];
+  isCutOff = false;
+  private readonly unchecked: Unchecked | undefined;
   private readonly tallies = new Map<string, Tally>();
   private readonly budget: DrillBudget;
   /** The checks that fail when the operator does nothing; measured when first needed. */
   private failingAnyway: readonly string[] | undefined;
 
-  constructor(budget: DrillBudget) {
+  constructor(budget: DrillBudget, unchecked?: Unchecked) {
+    this.unchecked = unchecked;
     this.budget = budget;
   }
 
@@ -52,6 +58,19 @@ export class Evidence {
 
   /** `passed` is the run of the unchanged procedure on this seed, and `result` the run with the variation. */
   async weigh(variation: Variation, passed: RunResult, result: RunResult): Promise<void> {
+    const before = { ...this.tally(variation.step.id) };
+    try {
+      await this.weighWithControls(variation, passed, result);
+    } catch (error) {
+      ignoreOutOfTime(error);
+      // Without its control runs, a variation says nothing about its step.
+      this.tallies.set(variation.step.id, before);
+      this.isCutOff = true;
+      if (result.verdict === 'failed') this.unchecked?.(result, variation);
+    }
+  }
+
+  private async weighWithControls(variation: Variation, passed: RunResult, result: RunResult): Promise<void> {
     const { step, mistake, how } = variation;
     if (isLost(result)) {
       this.lost.push(`step ${step.id}, ${mistake} (${how}), seed ${result.plan.seed}: ${result.pending}`);

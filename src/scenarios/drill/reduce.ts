@@ -1,3 +1,4 @@
+import { ignoreOutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { hasBegun, idleStep, incidentSteps, startingAsIn, withoutFaultsNamed, withSteps } from '../controls/edits.ts';
@@ -36,11 +37,12 @@ export async function reduce(failure: Failure, budget: DrillBudget): Promise<Fai
   for (const cut of cuts) {
     const procedure = cut(best.procedure);
     if (JSON.stringify(procedure) === JSON.stringify(best.procedure)) continue;
-    if (!budget.isBelow(1)) return { ...best, isSmallest: false };
-    const mistaken = await budget.one(variation.apply(procedure));
+    const mistaken = budget.isBelow(1) && (await budget.one(variation.apply(procedure)).catch(ignoreOutOfTime));
+    if (!mistaken) return { ...best, isSmallest: false };
     if (!failsBy(mistaken, property)) continue;
-    if (!holdsIn(await budget.one({ ...procedure, endsOnlyAt: property }), property)) continue;
-    best = { ...best, procedure, result: mistaken };
+    const control = await budget.one({ ...procedure, endsOnlyAt: property }).catch(ignoreOutOfTime);
+    if (!control) return { ...best, isSmallest: false };
+    if (holdsIn(control, property)) best = { ...best, procedure, result: mistaken };
   }
   return { ...best, isSmallest: true };
 }

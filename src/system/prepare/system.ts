@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { cutOffAt, preparationLimitMs } from '../../campaign/time-limit.ts';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
@@ -111,7 +112,12 @@ export async function runBaseline<Run extends UserSubject>(runnable: Runnable<Ru
   const { definition } = runnable;
   const system = blankSystem(runnable, null);
   const plan: RunPlan = { ...system.draw(definition[FIRST_SEED] ?? 0), isBaseline: true };
-  const { subject, result } = await runOn(system, plan, { recording: false });
+  const run = cutOffAt(
+    preparationLimitMs(),
+    (each: RunPlan, how) => runOn(system, each, how),
+    'the run without faults',
+  );
+  const { subject, result } = await run(plan, { recording: false });
   return {
     subject: subject as Run,
     result,

@@ -75,6 +75,7 @@ export function judgedFirstRun(
     hasFailed: result.verdict === 'failed',
     when,
     failedPlans: result.verdict === 'failed' ? [result.plan] : [],
+    ...(result.verdict === 'failed' && { failure: result }),
     errors: [...errors, ...ending],
     findings: result.findings,
     reached: result.reached,
