@@ -11,7 +11,7 @@ import {
 } from './tidy/ban-table.ts';
 import { banFindings } from './tidy/bans.ts';
 import { glossaryFindings } from './tidy/glossary.ts';
-import { cycles, deadFiles, eagerImports, fileCycles, layerCycles } from './tidy/graph.ts';
+import { cycles, deadFiles, eagerImports, fileCycles, layerCycles, webImportsOfLogs } from './tidy/graph.ts';
 import { importsOf } from './tidy/imports.ts';
 import { LAYERS, layerFindings } from './tidy/layers.ts';
 import { outputFindings } from './tidy/outputs.ts';
@@ -73,6 +73,10 @@ describe('layers', () => {
     }
     const heavy = /^src\/(platform\/(shell|alerts)\/|scenarios\/operator\/|cluster\/(?!storage))/;
     expect([...loaded].filter(([path]) => heavy.test(path)).map(([path, by]) => `${by} loads ${path}`)).toEqual([]);
+  });
+
+  it("a log's commands load nothing of races or servers", () => {
+    expect(show(webImportsOfLogs(srcImports))).toEqual([]);
   });
 
   it('every imported file exists', () => {

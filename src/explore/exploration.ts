@@ -19,13 +19,13 @@ import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
-import { journeysOf } from '../races/journeys/system.ts';
-import { hasSearched, RACES_SHARE, summaryLines } from '../races/summary.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanation } from '../report/findings.ts';
 import { errorLines, noWorkText } from '../report/first-run.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { DefinedSystem } from '../system/definition/definition.ts';
+import { hasJourneys } from '../system/definition/journeys.ts';
+import { hasSearched, RACES_SHARE, summaryLines } from '../system/explain/race-summary.ts';
 import {
   type Explored,
   type ExploreOptions,
@@ -197,13 +197,12 @@ class Exploration {
   /** It lists all its distinct findings, each as soon as a fresh run has confirmed it. */
   async runRaces(): Promise<void> {
     const { system, only } = this;
-    const hasJourneys = journeysOf(system).length > 0;
-    if (!hasJourneys && only === 'races')
+    if (!hasJourneys(system) && only === 'races')
       throw new UserError(
         `the search for races needs a journey, and ${system.id} has none`,
         'list an .http file under `journeys`, as docs/reference/journeys.md shows',
       );
-    if (!hasJourneys || this.mustStop) return;
+    if (!hasJourneys(system) || this.mustStop) return;
     const wholeMs = Math.min(this.budget.timeMs, this.endsMs - this.beganMs);
     const timeMs = wholeMs * (only === 'races' ? 1 : RACES_SHARE);
     this.races = await (await import('../races/search.ts')).searchRaces(system, {
