@@ -2,13 +2,7 @@ import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
 
 const names = ['n1', 'n2', 'n3'];
 
-// Each JVM lives for seconds, so these options favour a cheap start.
-const JDK_JAVA_OPTIONS = [
-  '@build/classpath -XX:SharedArchiveFile=build/classes.jsa -Xmx256m -XX:-UsePerfData',
-  '-Xbatch -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10',
-  '-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0',
-].join(' ');
-const java = { env: { JDK_JAVA_OPTIONS } };
+const java = { env: { CLASSPATH: 'build/jars/*:build/classes' } };
 
 const SETTINGS = `
 tickTime=200

@@ -61,7 +61,7 @@ export async function baselineOf(parts: Parts, use: 'fresh' | 'kept'): Promise<L
   const settings = { ...data, operations: null };
   if (use === 'fresh' || parts.outside || !canSkipFirstRun(definition) || !isData(settings) || isDebugged())
     return (await runAnew(parts)).learned;
-  const { digestOf, digestsOfRead } = await import('../system/programs/commands.ts');
+  const { digestOf, digestsOfRead } = await import('../system/programs/digests.ts');
   const programs = parts.hosts.flat();
   const commands = programs.flatMap(({ image }) => image.commands ?? []);
   const sources = [

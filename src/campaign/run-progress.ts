@@ -40,6 +40,11 @@ export function reportFurtherRun(plan: RunPlan): void {
   listener?.(`${PREFIX}${runTitle(plan)}, to explain a failure`);
 }
 
+/** For long work that a run waits for, and that has no events of its own. */
+export function reportPreparation(what: string): void {
+  listener?.(PREFIX + what);
+}
+
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
   const run = plan.faults.length === 0 ? `${plan.system} without faults` : runTitle(plan);
   // Crash points add faults during a run, so the plan does not say how many there will be.

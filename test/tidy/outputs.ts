@@ -32,6 +32,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'servers/',
     'toolchain/cached.ts',
     'system/databases/mysql-reader.ts',
+    'system/programs/jvm/archive.ts',
   ],
   'caches of code and images, and counters of coverage': [
     'campaign/code-coverage/',

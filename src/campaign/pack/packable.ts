@@ -1,6 +1,6 @@
 /** Decides which of the files that a run has read may enter a pack. CI publishes packs, so a doubt keeps a file out. */
-import { inflateRawSync } from 'node:zlib';
 import { attempt } from '../../plan/attempt.ts';
+import { zipMembers } from '../../plan/input/zip.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { secretSpans } from '../../plan/secrets/names.ts';
 
@@ -9,7 +9,7 @@ const INSTALLED =
   /^\/(usr|bin|sbin|lib|lib64|nix\/store)\/(?!local\/etc\/)|^\/etc\/(ld\.so\.|java-|ssl\/(certs\/|openssl\.cnf)|(services|protocols|mime\.types)$)/;
 /** The parts of a JDK, of Go and of Python, wherever they are installed. */
 const OF_RUNTIME =
-  /\/lib\/(modules|tzdb\.dat|jvm\.cfg|time\/zoneinfo\.zip|python3[\d.]*\/.*\.pyc?)$|\/conf\/(security\/(java\.security|policy\/.*)|(logging|net)\.properties)$|\.jsa$/;
+  /\/lib\/(modules|classlist|tzdb\.dat|jvm\.cfg|time\/zoneinfo\.zip|python3[\d.]*\/.*\.pyc?)$|\/conf\/(security\/(java\.security|policy\/.*)|(logging|net)\.properties)$|\.jsa$/;
 const [ELF, ZIP, CLASS, SCRIPT] = ['\x7fELF', 'PK\x03\x04', '\xca\xfe\xba\xbe', '#!'];
 const KEY_NAME =
   /\.(key|p8|p12|pfx|jks|jceks|keystore|keytab|kdbx|ppk|nk|creds)$|(^|\/)(id_(rsa|dsa|ecdsa|ed25519)|\.env(\.[^/]*)?|\.netrc|\.pgpass)$/i;
@@ -18,8 +18,7 @@ const KEY_TEXT = /-----BEGIN [A-Z ]*(PRIVATE KEY|NKEY SEED)[A-Z ]*-----+(\\[rn]|
 /** The beginning of a private key in DER, as PKCS #8 and PKCS #1 have it, and of Java's two stores of keys. */
 const KEY_BYTES = /^(30(82....|81..|..)0201(00|01)(30|02|04)|cececece|feedfeed)/;
 const [STEP_BYTES, OVERLAP_BYTES] = [16 << 20, 32 << 10];
-const [NESTING_MAX, MEMBER_BYTES_MAX] = [3, 1 << 29];
-const ZIP_FORMAT = { directory: 0x0201_4b50, end: 'PK\x05\x06', stored: 0 };
+const NESTING_MAX = 3;
 
 const beginsWith = (bytes: Buffer, magic: string): boolean => bytes.toString('latin1', 0, magic.length) === magic;
 
@@ -33,28 +32,12 @@ function hasSecretText(bytes: Buffer): boolean {
   return false;
 }
 
-/** Throws for an archive that it cannot read whole, such as one of the format ZIP64. */
-function* membersOf(zip: Buffer): Generator<[name: string, bytes: Buffer]> {
-  const end = zip.lastIndexOf(ZIP_FORMAT.end, undefined, 'latin1');
-  let at = zip.readUInt32LE(end + 16);
-  do {
-    if (zip.readUInt32LE(at) !== ZIP_FORMAT.directory) throw new Error('The archive has no directory.');
-    const [method, size, nameBytes] = [zip.readUInt16LE(at + 10), zip.readUInt32LE(at + 20), zip.readUInt16LE(at + 28)];
-    const header = zip.readUInt32LE(at + 42);
-    const from = header + 30 + zip.readUInt16LE(header + 26) + zip.readUInt16LE(header + 28);
-    const data = zip.subarray(from, from + size);
-    const bytes = method === ZIP_FORMAT.stored ? data : inflateRawSync(data, { maxOutputLength: MEMBER_BYTES_MAX });
-    yield [zip.toString('utf8', at + 46, at + 46 + nameBytes), bytes];
-    at += 46 + nameBytes + zip.readUInt16LE(at + 30) + zip.readUInt16LE(at + 32);
-  } while (zip.readUInt32LE(at) === ZIP_FORMAT.directory);
-}
-
 function holdsSecret(name: string, bytes: Buffer, depth = 0): boolean {
   const isTrustStore = /(^|\/)cacerts$/.test(name);
   if (KEY_NAME.test(name) || (!isTrustStore && KEY_BYTES.test(bytes.toString('hex', 0, 12)))) return true;
   if (!beginsWith(bytes, ZIP)) return hasSecretText(bytes);
   const anyMember = (): boolean => {
-    for (const [member, data] of membersOf(bytes)) if (holdsSecret(member, data, depth + 1)) return true;
+    for (const [member, read] of zipMembers(bytes)) if (holdsSecret(member, read(), depth + 1)) return true;
     return false;
   };
   return depth >= NESTING_MAX || attempt(anyMember, true);

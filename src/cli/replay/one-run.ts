@@ -40,7 +40,7 @@ async function withoutFirstRun(
   if (!environment || definition === undefined) return undefined;
   if (!(await import('../../assembly/known.ts')).canSkipFirstRun(definition)) return undefined;
   const { preparePrograms } = await import('../../assembly/prepare.ts');
-  const { digestOf } = await import('../../system/programs/commands.ts');
+  const { digestOf } = await import('../../system/programs/digests.ts');
   const system = await preparePrograms(defined!.name, definition, 'none', {
     hasRealAdapter: hadRealAdapter(environment),
   });

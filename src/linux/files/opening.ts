@@ -110,7 +110,7 @@ export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mo
   if (opened instanceof DiskFile) return job.storage.change(['open', opened.name, forKernel], addHandle);
   if (opened !== undefined) return kind === 'device' ? add(opened) : descriptors.add(opened, flags & FLAG.O_CLOEXEC);
   if (kind === 'pipe') return openNamedPipe(viewer, { path, entry }, flags);
-  if (entry.real !== undefined) viewer.process.job.tree.opened.set(path, entry.real);
+  if (entry.real !== undefined && !entry.isDerived) viewer.process.job.tree.opened.set(path, entry.real);
   if (!entry.isOnDisk && !changes) return add(new ReadOnlyFile(path, entry));
   if (!entry.isOnDisk || flags & FLAG.O_TRUNC) return changeAt(viewer, ['open', path, forKernel], addHandle);
   return addHandle(job.storage.now(['open', path, kind === 'folder' ? FLAG.O_RDONLY : FLAG.O_RDWR]) as number);

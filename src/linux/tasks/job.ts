@@ -4,6 +4,7 @@ import type { CodeStack } from '../../sim/events.ts';
 import { Container } from '../container/container.ts';
 import type { Watches } from '../files/inotify.ts';
 import type { MappedFiles } from '../files/mapped-files.ts';
+import type { Entry } from '../files/open-file.ts';
 import { Storage } from '../files/storage.ts';
 import type { Tree } from '../files/tree.ts';
 import type { SocketOwner } from '../net/socket.ts';
@@ -37,6 +38,8 @@ export class Job implements SocketOwner {
   readonly opened = new Set<Closable>();
   /** The signals that have killed any of its processes. */
   readonly fatalSignals = new Set<number>();
+  /** The files in /dev that firedrill has made for its programs, such as the class archive of a JVM. */
+  readonly derivedFiles = new Map<string, Entry>();
   isAlive = true;
   firstPid = 0;
   /** The process that its container takes for pid 1, or 0. */

@@ -44,7 +44,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
       `# FILL IN: copy the JAR files of your client library to ${FOLDER}/lib.`,
       `javac -cp '${FOLDER}/lib/*' -d ${FOLDER}/classes ${FOLDER}/*.java`,
     ],
-    adapter: ['java', '-XX:TieredStopAtLevel=1', '-cp', `${FOLDER}/classes:${FOLDER}/lib/*`, 'Adapter'],
+    adapter: ['java', '-cp', `${FOLDER}/classes:${FOLDER}/lib/*`, 'Adapter'],
     server: ['java', '-jar', 'YOUR-SERVER.jar'],
   },
   cpp: {

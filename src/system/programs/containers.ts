@@ -19,7 +19,8 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Volume } from '../definition/image-programs.ts';
 import type { AnyProgram } from '../definition/programs.ts';
 import { declareSecretsAt } from '../definition/secrets.ts';
-import { digestOf, machineOf, onHost, SYSTEM_PATH } from './commands.ts';
+import { machineOf, onHost, SYSTEM_PATH } from './commands.ts';
+import { digestOf } from './digests.ts';
 import { givenFiles } from './files.ts';
 import { tracer } from './tracer.ts';
 

@@ -96,6 +96,9 @@ function sparedBy(settings: Settings, { services }: SystemDefinition): Pick<Disk
   return { ...(whole.length > 0 && { spares: among(whole) }), ...(data.length > 0 && { sparesData: among(data) }) };
 }
 
+/** For a host that belongs to no run. */
+export const usualDiskRules = (): DiskRules => rulesOf(defaultsOf({ services: {} }));
+
 export function writesBack(plan: RunPlan, definition: SystemDefinition): boolean {
   return { ...defaultsOf(definition), ...plan.settings }['writeBack'] !== 0;
 }

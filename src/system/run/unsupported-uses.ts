@@ -1,5 +1,6 @@
 import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../node/sources.ts';
 import type { Diagnosis } from '../../plan/diagnosis.ts';
+import { JVM_MARK } from '../../plan/jvm-marks.ts';
 import { TIED_MARK, tieNotice } from '../../plan/tied.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { UnsupportedUse } from '../results.ts';
@@ -43,6 +44,7 @@ export class UnsupportedUses {
     for (const [mark] of reached) {
       if (mark.startsWith(CAVEAT)) this.marked.add(mark.slice(CAVEAT.length));
       if (mark.startsWith(TIED_MARK)) this.marked.add(tieNotice(mark.slice(TIED_MARK.length)));
+      if (mark.startsWith(JVM_MARK)) this.marked.add(mark.slice(JVM_MARK.length));
       if (mark.startsWith(LOOSE_MARK)) this.addLoose(mark.slice(LOOSE_MARK.length));
       const [, site, what] = (mark.startsWith(MARK) && /^(.*?) uses (.*)$/s.exec(mark.slice(MARK.length))) || [];
       if (what !== undefined) this.add(what, site!);
