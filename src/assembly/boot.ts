@@ -25,10 +25,13 @@ import { SEE_BOOT } from '../system/run/come-up.ts';
 import { type HostDiagnosis, watchHosts } from '../system/run/diagnosis.ts';
 import type { ProgramsSubject } from '../system/run/programs-subject.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
+import { type Cost, CostMeter, jvmNotesIn } from './boot-cost.ts';
 import { wholeParts } from './prepare.ts';
 
 const LOOK_US = 50 * MS;
 const TRY_US = 500 * MS;
+/** The workload goes on for at least so long after the system is up, which shows what it costs. */
+const MEASURED_US = SECOND;
 /** A service that has been started so often will not do better the next time, and each start costs real time. */
 const STARTS_MAX = 10;
 const OPERATION_LENGTH_MAX = 160;
@@ -46,6 +49,10 @@ export interface Booted {
   readonly states: Readonly<Record<string, NodeState>>;
   readonly hosts: readonly HostDiagnosis[];
   readonly unsupported: readonly UnsupportedUse[];
+  /** What firedrill has added to the command of each JVM. */
+  readonly jvms: readonly string[];
+  /** Null unless a system of Linux programs has come up. */
+  readonly cost: Cost | null;
 }
 
 /** The first reads find nothing, which does not show that the adapter can read. */
@@ -101,6 +108,9 @@ function failureOf({ findings: [finding], world, limitReached, exhausted }: Engi
 function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us): Booted {
   const { world, plan } = engine;
   const diagnose = watchHosts(subject);
+  const { workload } = parts.definition;
+  const hasBinaries = subject.servers.some((id) => parts.hosts[id]!.some(({ command }) => command));
+  const meter = hasBinaries ? new CostMeter(subject, parts.definition) : undefined;
   const pending = (): string => pendingOf(engine, subject, parts.definition);
   engine.repeat(LOOK_US, () => {
     const host = subject.servers.find((id) =>
@@ -118,9 +128,11 @@ function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us
   // Without operations only an open port shows anything, and a JVM takes its time to open one.
   const hasPort = (): boolean =>
     subject.servers.some((id) => subject.installations[id]!.kernel?.sockets.listeningAddresses.length);
-  if (isUp && parts.definition.workload === undefined) engine.advanceUntil(hasPort, LOOK_US, untilUs);
+  if (isUp && workload === undefined) engine.advanceUntil(hasPort, LOOK_US, untilUs);
   const atUs = world.nowUs;
-  if (isUp && engine.advance(atUs + forUs)) clusterOf(world).clients?.check();
+  meter?.isUp();
+  const laterUs = meter && workload ? Math.max(forUs, MEASURED_US) : forUs;
+  if (isUp && engine.advance(atUs + laterUs)) clusterOf(world).clients?.check();
   const problem = engine.running ? (isUp ? subject.pending(subject.servers) : pending()) : failureOf(engine, subject);
   const lines = [problem, ...world.machines.flatMap(({ id }) => subject.evidence.logs(id))];
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
@@ -132,6 +144,8 @@ function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us
     states: Object.fromEntries([...subject.evidence.nodes].sort()),
     hosts: diagnose(),
     unsupported: new UnsupportedUses().addMarked(world.marks).list,
+    jvms: jvmNotesIn(world.marks),
+    cost: meter && problem === '' ? meter.cost() : null,
   };
 }
 

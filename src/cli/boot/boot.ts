@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { type Booted, bootOnce } from '../../assembly/boot.ts';
+import { type Cost, cpuText } from '../../assembly/boot-cost.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
 import { withoutColours } from '../../plan/log-line.ts';
@@ -107,10 +108,25 @@ function verdictLine(name: string, booted: Booted): string {
   return `Nothing shows that ${name} works: after ${time}, no service listens on a TCP port, and no operation was tried.`;
 }
 
+function costLines({ start, work, run, changes }: Cost): string[] {
+  const ofWork = work && `, and a simulated second of work ${cpuText(work.cpuSeconds / work.simulatedSeconds)}`;
+  const ofRun =
+    run &&
+    `A run without faults has ${countText(run.starts, 'start')} and ${run.workSeconds} s of work, which makes about ${cpuText(run.cpuSeconds)}. Faults add restarts and time.`;
+  return [
+    `The start took ${cpuText(start.cpuSeconds)} and ${countText(start.systemCalls, 'system call')}${ofWork ?? ''}.`,
+    ...(ofRun === null ? [] : [ofRun]),
+    ...(changes.length === 0 ? [] : ['To make runs cheaper:', ...changes.map(({ text }) => `  - ${text}`)]),
+    '',
+  ];
+}
+
 function summaryLines(name: string, booted: Booted): string[] {
-  const { problem, operations, states, hosts, unsupported } = booted;
+  const { problem, operations, states, hosts, unsupported, jvms, cost } = booted;
   const shown = problem !== '' || !isShownUp(booted) ? hosts : operations.length > 0 ? [] : hosts.map(onlyPorts);
   return [
+    ...jvms,
+    ...(cost !== null && isShownUp(booted) ? costLines(cost) : []),
     ...shown.flatMap(hostLines),
     ...unsupported.map(({ site, what }) => `${site} got an error for ${what}, which is not simulated`),
     ...Object.entries(states).map(([node, state]) => `${node} reports ${JSON.stringify(state)}`),

@@ -19,7 +19,7 @@ export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }>
     ['$0 boot --quiet --timeout 10s', 'see only what is wrong after ten seconds'],
   ],
   notes:
-    'The exit code is 1 if the system does not come up, 2 if it runs without an open port or a successful operation, and 64 for a broken adapter.',
+    'For Linux programs it also measures what a run will cost, and names the changes that would save most. The exit code is 1 if the system does not come up, 2 if it runs without an open port or a successful operation, and 64 for a broken adapter.',
   read: (values) => ({
     name: 'boot',
     options: {
