@@ -29,7 +29,8 @@ export function cutOffAt<Plan, Options extends RunOptions, Outcome>(
 /** The end of a search that begins now. The preparation has used a part of the time, but even a short limit leaves room for a run. */
 export function searchEndsMs(forMs: number, beganMs = performance.now()): number {
   const limitMs = beganMs + forMs;
-  return Math.max(limitMs, Math.min(performance.now() + Math.min(forMs, GRACE_MS), limitMs + GRACE_MS));
+  const nowMs = performance.now();
+  return Math.max(limitMs, nowMs, Math.min(nowMs + Math.min(forMs, GRACE_MS), limitMs + GRACE_MS));
 }
 
 /** Systems are prepared behind the user's config, where no argument of a command reaches. */

@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { keepEntry } from '../../src/campaign/corpus.ts';
+import { LocalEngine } from '../../src/campaign/engine-local.ts';
 import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import { STRATEGIES } from '../../src/campaign/strategy.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
@@ -287,6 +288,13 @@ describe('firedrill fuzz', () => {
     expect(report.summary.runs % 256 === 0 || report.summary.leftOut === 0).toBe(true);
     expect(stored(path).length).toBeGreaterThan(0);
     expect(report.session.wallMs).toBeGreaterThanOrEqual(1_400);
+  });
+
+  it('begins its first seed although the preparation has used up the time', async () => {
+    const runs = vi.spyOn(LocalEngine.prototype, 'run');
+    await run(['--db', database(), '--for', '1s', '--strategy', 'swarm'], { beganMs: performance.now() - 3_600_000 });
+    expect(runs.mock.calls[0]![0]).toMatchObject({ firstIndex: 0 });
+    runs.mockRestore();
   });
 
   it('goes on with new time when its time was over', REPETITION, async () => {

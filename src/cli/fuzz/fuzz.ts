@@ -288,7 +288,11 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       search,
       engine,
       plans,
-      isOver: () => performance.now() >= endsMs || options.only === 'races' || system?.firstRun?.isFutile === true,
+      // The first seed begins even if the preparation has used up the time.
+      isOver: () =>
+        (performance.now() >= endsMs && search.count > 0) ||
+        options.only === 'races' ||
+        system?.firstRun?.isFutile === true,
       endsMs,
       news: session.news,
       signal: interrupt.signal,
