@@ -1,8 +1,8 @@
 /** Decides which of the files that a run has read may enter a pack. CI publishes packs, so a doubt keeps a file out. */
 import { attempt } from '../../plan/attempt.ts';
-import { zipMembers } from '../../plan/input/zip.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { secretSpans } from '../../plan/secrets/names.ts';
+import { zipMembers } from './zip.ts';
 
 /** Packages put their files here. The settings of Java, OpenSSL and the loader are theirs too, although they lie in /etc. */
 const INSTALLED =
