@@ -9,6 +9,8 @@ import type { RunResult } from '../plan/result.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 import { runOn } from '../system/prepare/system.ts';
 
+const NAMES_MAX = 3;
+
 export interface Kept {
   readonly path: string;
   readonly plan: RunPlan;
@@ -35,8 +37,9 @@ export async function corpusOf(system: System, given: string | undefined, config
     if (other !== undefined) omitted.push({ path, why: `because the system is ${other}` });
   }
   const omissions = [...Map.groupBy(omitted, ({ why }) => why)].map(([why, files]) => {
-    const names = files.map(({ path }) => basename(path)).join(', ');
-    return `not run, ${why}: corpus ${files.length === 1 ? 'entry' : 'entries'} ${names}`;
+    const more = files.length > NAMES_MAX ? ` and ${files.length - NAMES_MAX} more` : '';
+    const names = files.slice(0, NAMES_MAX).map(({ path }) => basename(path));
+    return `not run, ${why}: corpus ${files.length === 1 ? 'entry' : 'entries'} ${names.join(', ')}${more}`;
   });
   return { entries, omissions };
 }
