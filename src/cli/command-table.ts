@@ -9,6 +9,7 @@ import type { AcceptOptions } from './accept/accept.ts';
 import { ACCEPT } from './accept/row.ts';
 import { readFor, readInteger, readJobs, readNode, readRuns, readSeeds, readTimeUs } from './argument-values.ts';
 import type { BenchOptions } from './bench/bench.ts';
+import { BENCH } from './bench/row.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
 import { BISECT } from './bisect/row.ts';
 import type { BootOptions } from './boot/boot.ts';
@@ -333,23 +334,6 @@ function readCompareEvents(compares: boolean, eventsMax: string | undefined): nu
     'add --compare-strategies, or leave out --events-max',
   );
 }
-
-const BENCH: CommandRow = {
-  name: 'bench',
-  usage: 'bench [workload..]',
-  summary: 'measure events per second on this machine',
-  positionals: [['workload', 'names as the table shows them; all of them when none is named']],
-  options: [JSON_FLAG],
-  examples: [
-    ['$0 bench --json', 'measure every workload, and print JSON'],
-    ['$0 bench vsr-swarm', 'measure one workload'],
-  ],
-  notes: [
-    'Each workload runs in its own process, which is warmed up before it is measured. One column shows the cost of',
-    'the warm-up.',
-  ].join(' '),
-  read: (values) => ({ name: 'bench', options: { workloads: list(values, 'workload'), json: isSet(values, 'json') } }),
-};
 
 /** These never run a system of the user's. */
 const WITHOUT_CONFIG: readonly string[] = ['mutants', 'bench', 'check-history', 'bisect', 'init', 'record'];

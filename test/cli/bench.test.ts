@@ -1,6 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { bench } from '../../src/cli/bench/bench.ts';
 import { childrenSeconds } from '../../src/cli/bench/campaign.ts';
+import { needs } from '../linux/kit.ts';
+import { firedrill, firedrillIn } from '../support/firedrill.ts';
+import { userProject } from '../support/user-project.ts';
 import { listen } from './kit.ts';
 
 it('an unknown workload is refused before anything is measured, with the names that there are', async () => {
@@ -14,4 +17,47 @@ it('an unknown workload is refused before anything is measured, with the names t
 it('reads the CPU time of children as dash and bash print it', () => {
   expect(childrenSeconds('5m1.0s left\n0m0.010000s 0m0.000000s\n1m2.500000s 0m3.250000s\n')).toBe(65.75);
   expect(childrenSeconds('0m0,002s 0m0,001s\n0m41,100s 0m1,200s\n')).toBe(42.3);
+});
+
+it.each([
+  ['--seeds 3', /choose what --against compares/],
+  ['vsr-swarm --against .', /leave out vsr-swarm/],
+  ['--against . --seeds 3 --plan a.json', /exclude each other/],
+  ['--against /nowhere', /\/nowhere has no config/],
+])('bench %s is refused', async (words, message) => {
+  expect(await firedrill('bench', ...words.split(' '))).toMatchObject({
+    code: 64,
+    err: expect.stringMatching(message),
+  });
+});
+
+describe('--against', () => {
+  needs();
+  const project = (more: string) =>
+    userProject({
+      'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+        console.log('a config may print');
+        export default defineSystem({ name: 'idle', services: { a: { command: ['sleep', '999'] } }, requireWork: false,
+          durationMs: 2000, faults: [], strikes: [{ fault: 'process.crash', host: 'a', atMs: 500 }], ${more} });`,
+    });
+
+  it('runs the same plans in both projects', () => {
+    const other = project('');
+    const { code, out, err } = firedrillIn(
+      project('templates: true'),
+      'bench',
+      '--against',
+      other,
+      '--seeds',
+      '2..3',
+      '--json',
+    );
+    expect(code, err).toBe(0);
+    const [here, there] = JSON.parse(out).paired;
+    expect([here, there]).toMatchObject([
+      { name: '.', runs: 2, faults: 2 },
+      { name: other, runs: 2, faults: 2 },
+    ]);
+    expect(here.ratio).toBeCloseTo(there.cpuSeconds / here.cpuSeconds);
+  });
 });

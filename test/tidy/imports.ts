@@ -76,10 +76,11 @@ export function importsOf(source: Source): Import[] {
     if (specifier === undefined) {
       // Scripts stand outside the layers and load what has been built.
       if (node.type !== 'ImportExpression' || source.path.startsWith('scripts/')) return;
-      // And a user's own module has no place in them.
+      // And a user's own module, or the firedrill of another project, has no place in them.
       if (
         [
           'src/campaign/config.ts',
+          'src/cli/bench/paired-worker.ts',
           'src/servers/outside/serve.ts',
           'src/replicated/adapters/functions.ts',
           'src/setup/init/observer.ts',

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { makePuts } from '../../assembly/bench/puts.ts';
 import { simulatedPuts } from '../../assembly/bench/workloads.ts';
-import { watch } from './workloads.ts';
+import { watch } from './watch.ts';
 
 export const AGAINST_REAL = 'linux-against-real';
 const PUTS = 1_500;

@@ -9,17 +9,25 @@ import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { AGAINST_REAL, type Comparison, compareWithReal } from './against-real.ts';
 import { campaignCost } from './campaign.ts';
+import { comparePaired, type Pairing } from './paired.ts';
 import { type BenchResult, runWorkload } from './workloads.ts';
 
 export interface BenchOptions {
   /** Empty: all that need no real server. */
   readonly workloads: readonly string[];
   readonly json: boolean;
+  /** It takes the place of the workloads. */
+  readonly against?: Pairing;
 }
 
 /** Measures workloads on this machine, those of R29 among them. A figure is no verdict: the exit code is 0. */
-export async function bench({ json, workloads }: BenchOptions, out: CommandOutput): Promise<number> {
+export async function bench({ json, workloads, against }: BenchOptions, out: CommandOutput): Promise<number> {
   const report = (line: string): void => out.stderr(`${line}\n`);
+  if (against !== undefined) {
+    const paired = await comparePaired(against, report);
+    out.stdout(`${json ? JSON.stringify({ results: [], paired }, null, 2) : benchTable(paired, columnsOf(out))}\n`);
+    return EXIT.expected;
+  }
   const offered = [...allSystems().flatMap((system) => system.workloads ?? []), ...NODE_WORKLOADS];
   const known = [...offered.map(({ name }) => name), 'campaign', AGAINST_REAL];
   const unknown = workloads.find((name) => !known.includes(name));

@@ -1,6 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { performance } from 'node:perf_hooks';
-import { cpuUsage, memoryUsage } from 'node:process';
+import { memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemOf } from '../../cluster/registry/registry.ts';
@@ -10,6 +8,7 @@ import type { Workload } from '../../engine/workload.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
 import { HOUR } from '../../sim/time.ts';
+import { watch } from './watch.ts';
 
 /** One line of the benchmark. Rates are those of a warm process: the median of its measured passes. */
 export interface BenchResult {
@@ -82,25 +81,6 @@ function build(plan: RunPlan): Engine {
 function workOf({ failed, findings, plan, subject, world }: Engine): Pick<Sample, 'events' | 'committed'> {
   if (failed) throw new Error(`${plan.scenario} failed at seed ${plan.seed}: ${JSON.stringify(findings[0])}`);
   return { events: world.events, committed: subject.committed() };
-}
-
-/** The CPU time of the child processes that have ended. The threads of Linux programs are among them. */
-function childrensSeconds(): number {
-  if (!existsSync('/proc/self/stat')) return 0;
-  const [userTicks, systemTicks] = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ').slice(13);
-  return (Number(userTicks) + Number(systemTicks)) / 100;
-}
-
-/** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads and of Linux programs. */
-export function watch(): () => Pick<Sample, 'seconds' | 'cpuSeconds'> {
-  const start = performance.now();
-  const cpu = cpuUsage();
-  const ofChildren = childrensSeconds();
-  return () => {
-    const { user, system } = cpuUsage(cpu);
-    const cpuSeconds = (user + system) / 1_000_000 + childrensSeconds() - ofChildren;
-    return { seconds: (performance.now() - start) / 1_000, cpuSeconds };
-  };
 }
 
 function load(plan: RunPlan): Sample {
