@@ -14,6 +14,8 @@ export interface Narrator {
   readonly violations?: Readonly<Record<string, string>>;
   /** The safeguards that are off in this run and may matter to the property, each with its consequence. */
   weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
+  /** What a reader should rule out before blaming the system. */
+  caveats?(plan: RunPlan): readonly string[];
   /** Its servers keep copies of one log and elect a leader, so views call them replicas and show their terms. */
   readonly isReplicated?: true;
   /** The text of a file that the `source` of a moment on this host names. */

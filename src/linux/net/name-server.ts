@@ -3,6 +3,7 @@ import type { NameRecord } from '../../kernel/names.ts';
 import { addressOn, hostAmong } from '../../kernel/packet.ts';
 import type { Surroundings } from '../surroundings.ts';
 import { ipBytes } from './addresses.ts';
+import type { SocketOwner } from './socket.ts';
 
 export const NAME_SERVER = { address: '127.0.0.53', port: 53 } as const;
 
@@ -36,7 +37,8 @@ function dataOf({ world, around }: Surroundings, type: number, record: NameRecor
 }
 
 /** Answers a query of RFC 1035 a little later. A malformed one gets no answer. */
-export function answerQuery(host: Surroundings, query: Buffer, reply: (bytes: Buffer) => void): void {
+export function answerQuery(asker: SocketOwner, query: Buffer, reply: (bytes: Buffer) => void): void {
+  const host = asker.surroundings;
   const labels: string[] = [];
   let at = HEADER_BYTES;
   for (; query[at]; at += 1 + query[at]!) labels.push(query.toString('latin1', at + 1, at + 1 + query[at]!));
@@ -51,5 +53,6 @@ export function answerQuery(host: Surroundings, query: Buffer, reply: (bytes: Bu
   );
   const header = Buffer.of(query[0]!, query[1]!, 0x85, 0x80 | code, 0, 1, 0, records.length, 0, 0, 0, 0);
   const answer = Buffer.concat([header, query.subarray(HEADER_BYTES, at + 5), ...records]);
-  host.agenda.after(LOOKUP_US + Math.max(0, failsUs), () => reply(answer));
+  if (asker.isInFixedStart && failsUs < 0) reply(answer);
+  else host.agenda.after(LOOKUP_US + Math.max(0, failsUs), () => reply(answer));
 }

@@ -1,5 +1,6 @@
 import type { Thread } from '../tasks/tasks.ts';
 import { Memory } from '../tracing/memory.ts';
+import type { ThreadControl } from '../tracing/real-thread.ts';
 
 /**
  * The memory of a program, as one of its requests sees it. Paths, addresses and lists of buffers are copied at the submission,
@@ -11,14 +12,14 @@ export class RequestMemory extends Memory {
   private isCopying = false;
 
   constructor(thread: Thread) {
-    super(thread.tracee.addon, thread.tracee.memory.pid, thread.tracee.space);
+    super(thread.tracee.control, thread.tracee.space);
     this.thread = thread;
   }
 
   /** A request can outlive the thread that has submitted it. */
-  override get pid(): number {
-    const [living] = this.thread.hasEnded ? this.thread.process.threads : [this.thread];
-    return living?.tracee.memory.pid ?? -1;
+  protected override get control(): ThreadControl {
+    const [living = this.thread] = this.thread.hasEnded ? this.thread.process.threads : [this.thread];
+    return living.tracee.control;
   }
 
   /** Whatever `reading` reads stays as it is now. */

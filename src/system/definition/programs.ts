@@ -180,6 +180,11 @@ export interface SystemDefinition
    * if the services load 400 files or more (docs/reference/speed.md).
    */
   readonly shareBoots?: boolean;
+  /**
+   * Whether three of four seeds fork Linux programs from templates, which is cheaper. Each start on a host then begins with the
+   * same time, pid and random bytes, so a program must not make an id of those (docs/reference/speed.md). The default is false.
+   */
+  readonly templates?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
   readonly writeBack?: boolean;
   /** With `true`, any sync commits all earlier changes of names. With `false`, it commits only its own. The default is up to `fileSystem`. */

@@ -2,6 +2,7 @@ import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { usesTemplates } from '../faults/program-faults.ts';
 import { withCode } from './code-moments.ts';
 import { endingMoments } from './ending-moments.ts';
 import { discardedMoments, undoneMoments } from './file-moments.ts';
@@ -32,9 +33,13 @@ export function narratorWith(
   return {
     moments: (run) => withCode(run, moments(run, replication, source, fixedAddresses)),
     violations: VIOLATIONS,
+    caveats: (plan) => (usesTemplates(plan) ? [OF_TEMPLATES] : []),
     ...(source && { source }),
   };
 }
+
+const OF_TEMPLATES =
+  'The programs started from templates, so each start on a host began with the same time, pid and random bytes. If a program makes an id of those, remove `templates` from the definition.';
 
 const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-AT-END': 'the check at the end failed with "{site}"',

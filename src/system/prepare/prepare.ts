@@ -12,7 +12,7 @@ import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import { programsForm, programsOf } from '../definition/programs-form.ts';
 import { withSources } from '../explain/sources.ts';
 import { CALL_SETTINGS } from '../faults/call-kinds.ts';
-import { PROGRAM_FAULTS, TWO_CORES } from '../faults/program-faults.ts';
+import { PROGRAM_FAULTS, STARTS, TWO_CORES } from '../faults/program-faults.ts';
 import { endingsAtAnswers } from '../planner/aimed-endings.ts';
 import { diskErrorsInCalls } from '../planner/call-steps.ts';
 import { HEAD_START_US, withFewerEpisodes } from '../planner/episodes.ts';
@@ -151,6 +151,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         ...BOOT_SETTINGS,
         ...CALL_SETTINGS,
         [TWO_CORES]: -1,
+        [STARTS]: 'real',
         episodes: 1,
       },
       shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
