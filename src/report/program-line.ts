@@ -14,5 +14,7 @@ export function printedIn(text: string): string | undefined {
 }
 
 export function isLifeLine(text: string): boolean {
+  // Only the kubelet's lines say which probe or hook has stopped a container.
+  if (text.startsWith('kubelet: ')) return true;
   return /^(starts again$|exits with |gets SIG|crashes: |is denied |is lost )/.test(whatIn(text));
 }

@@ -113,6 +113,7 @@ it('no command writes a Secret', { timeout: 900_000 }, () => {
   expect(keysIn(inputs['log.yaml'].replace(/\s/g, ''))).toEqual(everyKey);
   for (const key of everyKey) expect(outputs.get('replay --logs')).toContain(`<secret:${key}>`);
   expect(outputs.get('replay --logs'), 'a binary key that is read as text').not.toContain('\uFFFD');
+  expect(outputs.get('replay --logs')).toContain('kubelet: starts the container side');
   expect(globSync('reports/runs/pack/*', { cwd })).not.toEqual([]);
   const { files } = JSON.parse(outputs.get(globSync('reports/runs/*.json', { cwd })[0]!)!);
   expect(files, 'the files of a sidecar').toContainEqual(

@@ -179,13 +179,16 @@ it('starts an ordered set after its hook and pod by pod, and upgrades it from th
     ...object('Job', 'format', { spec: { template } }),
     metadata: { name: 'format', annotations: { 'helm.sh/hook': 'pre-install' } },
   };
-  const set = statefulSet({ containers: [shell('store', `${AT}at; ${IDLE}`, { readinessProbe })] }, { replicas: 2 });
+  const set = statefulSet(
+    { containers: [shell('store', `${AT}at; ${IDLE}`, { readinessProbe })] },
+    { replicas: 2, minReadySeconds: 2 },
+  );
   const { services, jobs } = read([set, hook], { images: { store: image } });
   const upgraded = Object.entries(services).map(([name, program]) => [name, { ...program, upgradeTo: image }]);
   const { logs, verdict } = await run({ services: Object.fromEntries(upgraded), jobs });
   const [first = [], second = []] = ['log-0', 'log-1'].map((host) => logs(host).map(Number));
-  expect([verdict, logs('format'), first[0], second[0]]).toEqual(['passed', ['done'], 2, 5]);
-  expect(first[1]! - second[1]!).toBeGreaterThanOrEqual(4);
+  expect([verdict, logs('format'), first[0], second[0]]).toEqual(['passed', ['done'], 2, 7]);
+  expect(first[1]! - second[1]!).toBeGreaterThanOrEqual(6);
 });
 
 it('fills each claim alone, and renames nothing between two', async () => {

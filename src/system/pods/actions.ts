@@ -16,7 +16,7 @@ const REDIRECTS = [301, 302, 303, 307, 308];
 const REQUESTS_MAX = 10;
 
 /** An HTTP hook succeeds with any status, and a probe only with one below 400. */
-export type Purpose = 'probe' | 'lifecycle';
+type Purpose = 'probe' | 'lifecycle';
 
 export interface Attempt {
   /** Undefined while it lasts, '' after a success, and otherwise a phrase such as `has exited with 1`. */
