@@ -15,7 +15,7 @@ import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { planHash } from '../../campaign/expand.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
-import { cutOffAt, searchEndsMs } from '../../campaign/time-limit.ts';
+import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
@@ -95,8 +95,9 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     }
     out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);
   }
-  // The run that records the result takes about as long as the first one.
-  const seconds = (endsMs - performance.now() - (performance.now() - beganMs)) / 1_000;
+  // The run that records the result needs its time too, and a margin if it can be cut off.
+  const keptMs = (options.forMs === undefined ? 1 : RECORDING_FACTOR) * (performance.now() - beganMs);
+  const seconds = (endsMs - performance.now() - keptMs) / 1_000;
   const shrunk = await search(whole, { ...options, seconds }, out, engine);
   if (shrunk === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
