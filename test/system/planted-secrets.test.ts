@@ -1,13 +1,26 @@
 /** A secret in each place of a definition is printed in many forms, and must be in no file and no line of any command. */
-import { globSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
 import { unpacked } from '../support/unpacked.ts';
 import { userProject } from '../support/user-project.ts';
 
-const PLACES = ['variable', 'address', 'option', 'joined', 'dotenv', 'yaml', 'file', 'client', 'setup', 'release'];
+const PLACES = [
+  'variable',
+  'address',
+  'option',
+  'joined',
+  'dotenv',
+  'yaml',
+  'file',
+  'alone',
+  'client',
+  'setup',
+  'release',
+];
 const SECRETS = Object.fromEntries(PLACES.map((place, at) => [place, `q${at}Zx7${place.toUpperCase()}k9Wm3vT5`]));
 
 const SERVER = `import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -22,20 +35,41 @@ if (existsSync('started') && process.env.FAILS) throw new Error('no login with '
 writeFileSync('started', '');
 setInterval(() => {}, 1000);`;
 
-const configOf = (fails: string): string => `import { defineSystem } from 'firedrill/node';
+/** The same as a Linux program. It has a secret of its own, which must keep it out of the pack. */
+const SCRIPT = `#!/bin/bash
+OWN=${SECRETS['variable']}
+while read -r secret; do
+  echo "ERROR $secret"; echo "$secret" >> copy
+  printf 'TypeError: %0140d%s\\n' 0 "$secret"
+done < list
+if [ -e started ] && [ ! -e failed ] && [ "$FAILS" ]; then : > failed; echo "FATAL no login with" $(< list); exit 1; fi
+: > started
+exec sleep 1000`;
+
+const PROGRAMS = {
+  node: "entry: new URL('./server.js', import.meta.url)",
+  linux: "command: ['./server.sh'], tools: ['bash', 'sleep']",
+};
+
+const configOf = (
+  runtime: keyof typeof PROGRAMS,
+  fails: string,
+): string => `import { defineSystem } from 'firedrill/node';
 const all = ${JSON.stringify(SECRETS)};
 const idle = (TOKEN) => ({ entry: new URL('./idle.js', import.meta.url), env: { TOKEN } });
 const n1 = {
-  entry: new URL('./server.js', import.meta.url),
+  ${PROGRAMS[runtime]},
   env: { FAILS: '${fails}', DB_PASSWORD: all.variable, STORE: 'postgres://me:' + all.address + '@db/app' },
-  args: ['--token', all.option, '--api-key=' + all.joined],
   files: {
     '.env': 'API_KEY=' + all.dotenv,
     'app.yaml': 'password: ' + all.yaml,
     'app.conf': new URL('./app.conf', import.meta.url),
+    'db-password': all.alone + '\\n',
     all: JSON.stringify(all),
+    list: Object.values(all).join('\\n') + '\\n',
   },
 };
+(n1.command ?? (n1.args = [])).push('--token', all.option, '--api-key=' + all.joined);
 export default defineSystem({
   services: { n1 },
   clients: { client: idle(all.client) },
@@ -44,6 +78,7 @@ export default defineSystem({
   faults: [],
   strikes: [{ fault: 'process.crash', host: 'n1', atMs: 50 }],
   durationMs: 500,
+  timeoutMs: 3_000,
   requireWork: false,
   finalRestart: false,
 });`;
@@ -55,47 +90,81 @@ function placesIn(text: string): string[] {
   );
 }
 
-it.each(['', 'yes'])('no command writes a planted secret (failing: %j)', { timeout: 600_000 }, (fails) => {
+/** The commands that write files. `init` and `record` have a test of their own, and `replay --export` and `--core` do not mask. */
+function furtherLines(bundle: string, runtime: string, fails: string): string[] {
+  const ofAll = [
+    ...['html', 'json', 'junit', 'markdown', 'perfetto', 'shiviz', 'github'].map(
+      (as) => `report ${bundle} --format ${as} --out reports/as.${as}`,
+    ),
+    `replay ${bundle} --logs`,
+    `replay ${bundle} --raw`,
+    ...(runtime === 'linux' ? [`replay ${bundle} --strace`, `replay ${bundle} --strace --rerun`] : []),
+    'run app-swarm --seed 1 --jobs 1 --bundle --json',
+    'explore --seeds 1 --jobs 1 --shrink-for 1s',
+  ];
+  const ofFailure = [
+    `shrink ${bundle} --runs 2 --save-scenario reports/small.yaml`,
+    `why ${bundle} --runs 2`,
+    'report --format html --out reports/campaign.html',
+    `corpus add ${bundle} --note known --runs 2 --jobs 1`,
+    'corpus run --jobs 1',
+    'gate --commit a --jobs 1',
+    `accept ${bundle} --reason known --force`,
+  ];
+  const ofPass = [
+    'gate --verify reports/gate/attestation.json',
+    'fuzz --seeds 1 --jobs 1 --keep night --coverage --json',
+    'boot',
+  ];
+  return [...ofAll, ...(fails ? ofFailure : ofPass)];
+}
+
+const CASES: [keyof typeof PROGRAMS, string][] = [
+  ['node', ''],
+  ['node', 'yes'],
+  ['linux', 'yes'],
+  ['linux', ''],
+];
+
+function check(runtime: keyof typeof PROGRAMS, fails: string): void {
   const inputs = {
     'server.js': SERVER,
+    'server.sh': SCRIPT,
     'idle.js': '',
     'app.conf': `requirepass ${SECRETS['file']}`,
-    'firedrill.config.js': configOf(fails),
+    'firedrill.config.js': configOf(runtime, fails),
     'firedrill.gate.yaml': 'version: 1\nname: g\ndrawn: { seeds: 1 }\nfaults: none\n',
   };
   const cwd = userProject(inputs);
+  chmodSync(join(cwd, 'server.sh'), 0o755);
   const outputs = new Map<string, string>();
   const run = (line: string): void => {
     const { code, out, err } = firedrillIn(cwd, ...line.split(' '));
     expect(code, line + out + err).toBeLessThan(3);
     outputs.set(line, out + err);
+    // A later command may replace a file.
+    for (const name of globSync('**', { cwd, exclude: ['node_modules'] }))
+      if (!(name in inputs) && statSync(join(cwd, name)).isFile())
+        outputs.set(name, unpacked(readFileSync(join(cwd, name))));
+    expect(
+      [...outputs].flatMap(([name, text]) => placesIn(text).map((place) => `${place} in ${name}`)),
+      line,
+    ).toEqual([]);
   };
   run(fails ? 'fuzz --seeds 1 --jobs 1 --keep night' : 'gate --commit a --jobs 1');
-  const [bundle] = globSync(fails ? 'reports/runs/*.json' : 'reports/gate/logged/*.json', { cwd });
-  const ofBundle = ['html', 'json', 'junit', 'markdown', 'perfetto'].map(
-    (as) => `report ${bundle} --format ${as} --out reports/as.${as}`,
-  );
-  const ofFailure = [
-    `shrink ${bundle}`,
-    `why ${bundle}`,
-    `corpus add ${bundle} --note known --jobs 1`,
-    'gate --commit a --jobs 1',
-  ];
-  const ofPass = ['gate --verify reports/gate/attestation.json', 'fuzz --seeds 1 --jobs 1 --keep night --json', 'boot'];
-  const more = [
-    ...ofBundle,
-    `replay ${bundle} --logs`,
-    'run app-swarm --seed 1 --jobs 1',
-    'explore --seeds 1 --jobs 1',
-  ];
-  for (const line of sweep([], [...more, ...(fails ? [...ofFailure, `accept ${bundle} --reason known`] : ofPass)]))
-    run(line);
-  for (const name of globSync('**', { cwd, exclude: ['node_modules'] }))
-    if (!(name in inputs) && statSync(join(cwd, name)).isFile())
-      outputs.set(name, unpacked(readFileSync(join(cwd, name))));
-  expect([...outputs].flatMap(([name, text]) => placesIn(text).map((place) => `${place} in ${name}`))).toEqual([]);
   expect(outputs.get(fails ? 'reports/campaigns.db' : 'reports/gate/attestation.json')).toContain(
     '<secret:DB_PASSWORD>',
   );
+  const [bundle] = globSync(fails ? 'reports/runs/*.json' : 'reports/gate/logged/*.json', { cwd });
+  if (runtime === 'linux' && fails) {
+    expect(outputs.get(bundle!.replace(/json$/, 'recording'))).toContain('<secret:DB_PASSWORD>');
+    expect(globSync('reports/runs/pack/*', { cwd })).not.toEqual([]);
+  }
+  for (const line of sweep([], furtherLines(bundle!, runtime, fails))) run(line);
   expect(placesIn(inputs['firedrill.config.js'])).toEqual(PLACES);
+}
+
+describe.each(CASES.slice(0, sweep(3, 4)))('%s, failing: %j', (runtime, fails) => {
+  if (runtime === 'linux') needs();
+  it('no command writes a planted secret', { timeout: 1_200_000 }, () => check(runtime, fails));
 });
