@@ -48,7 +48,10 @@ it('a crash does not spare the exits before it', async () => {
 });
 
 it('a lost write is tied to the file that a run must be spared, and the headline names it', async () => {
-  const system = await systemOf(defineSystem(kvStore(root, 'diary')));
+  const store = kvStore(root, 'diary');
+  // A second node loses a file that nobody needs, in the same power loss.
+  const n0 = { command: ['bash', '-c', 'echo x >> harmless; exec sleep 999'], tools: ['sleep'] };
+  const system = await systemOf(defineSystem({ ...store, services: { n0, ...store.services }, passive: ['n0'] }));
   const drawn = system.draw(1);
   const plan = { ...drawn, faults: [], settings: { ...drawn.settings, unsynced: 'lost' } };
   const recorded = await runOn(system, plan, { recording: true });
@@ -57,7 +60,10 @@ it('a lost write is tied to the file that a run must be spared, and the headline
   const finding = await withNeededFiles(recorded.result, guessed!, (each, how) => runOn(system, each, how));
   const { key } = failuresOf(system, { ...recorded.result, findings: [finding] })[0]!;
   expect([key.files, key.needs]).toEqual([['*.log'], ['the loss of a write to *.log in append < main']]);
-  expect(explain(system, recorded, finding).headline).toContain('a write to 1.log');
+  const { headline } = explain(system, recorded, finding);
+  expect(guessed!.args['causes']).toContain('harmless');
+  expect(headline).toContain('a write to 1.log');
+  expect(headline).not.toMatch(/harmless|LOG/);
   // An entry for another file leaves the failure to the run that spares it.
   const verdictWith = async (files: string[]) => {
     const spared = sparedPlan(
