@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { smallText } from '../scenarios/small-scenario.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
@@ -91,4 +92,14 @@ it('mutants keeps a mutant that it has not killed', { ...REPETITION, timeout: 20
   const missed = /: (survived|not exercised)/;
   const { code, said } = await interrupted('mutants --seeds-max 1 --starts 1', 'SIGTERM', 1, userProject({}), missed);
   expect([code, said.split('interrupted')[1]]).toEqual([1, expect.stringMatching(missed)]);
+});
+
+it('drill keeps a procedure that has failed', { ...REPETITION, timeout: 200_000 }, async () => {
+  const cwd = userProject({
+    'a.yaml': smallText({ id: 'bad', covers: ['bad'], resolve: [{ id: 'no', run: 'true' }] }),
+    'b.yaml': smallText({ id: 'good', covers: ['good'] }),
+  });
+  const line = 'drill a.yaml b.yaml --seeds 1..1000 --runs 100000 --json';
+  const { code, said } = await interrupted(line, 'SIGINT', 1, cwd, /drilling good/);
+  expect([code, said]).toEqual([1, expect.stringMatching(/bad: the unchanged procedure fails \S+\n.*replay /)]);
 });

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool } from '../../campaign/pool.ts';
+import { firedrill } from '../../campaign/project.ts';
 import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
@@ -14,14 +15,17 @@ import { drillText } from '../../report/drill-table.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { incidentSteps } from '../../scenarios/controls/edits.ts';
 import { drillProcedure } from '../../scenarios/drill/drill.ts';
+import type { FoundDanger } from '../../scenarios/drill/evidence.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { refuseBroken, selectEntries } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import { foundText } from '../found-failure.ts';
+import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import { againOf } from '../report/context.ts';
 import { viewOf, writeOwnReport } from '../report/of-runs.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import { untestedText } from '../time-limit.ts';
 
 export interface DrillOptions {
@@ -47,7 +51,11 @@ export async function drill(options: DrillOptions, out: CommandOutput, engine: E
   const session = new Session(options, out, engine, source);
   try {
     for (const entry of drillable(options, source))
-      await session.drill(entry).catch((error: unknown) => session.giveUp(entry, error));
+      await reportingOnInterrupt(
+        out,
+        () => session.soFar(),
+        () => session.drill(entry),
+      ).catch((error: unknown) => session.giveUp(entry, error));
   } finally {
     session.pool.close();
   }
@@ -109,6 +117,7 @@ class Session {
   private readonly engine: Engine;
   private readonly source: ScenarioSource;
   private readonly jobs: number;
+  private readonly watched: { unchanged: readonly RunResult[]; dangers: readonly FoundDanger[] }[] = [];
   private readonly wallMs = new WeakMap<RunResult, number>();
 
   constructor(options: DrillOptions, out: CommandOutput, engine: Engine, source: ScenarioSource) {
@@ -158,6 +167,7 @@ class Session {
       batch: this.jobs === 1 ? 1 : 2 * this.jobs,
       planOf: (seed) => this.source.plan(entry.id, 'safe', seed),
       keep: (result) => this.keep(result),
+      watch: (unchanged, dangers) => this.watched.push({ unchanged, dangers }),
       runPlans: runWhole,
       unchecked: (result, { step, mistake }) => {
         out.stderr(
@@ -183,6 +193,24 @@ class Session {
     if (!(error instanceof OutOfTime)) throw error;
     this.hasGivenUp = true;
     this.out.stderr(`firedrill drill: ${id}: ${untestedText(error)}\n`);
+  }
+
+  /** Saves the failures of all drills so far, as they were found. */
+  soFar(): FoundSoFar {
+    const failed = this.watched.flatMap(({ unchanged }) => unchanged.filter(({ verdict }) => verdict === 'failed'));
+    const linesOf = (what: string, result: RunResult): string[] => {
+      const path = this.keep(result);
+      const replay = path === null ? [] : [`  ${firedrill()} replay ${targetWords(path)}`];
+      return [`${result.plan.scenario}: ${what}`, ...replay];
+    };
+    const dangers = this.watched.flatMap((each) => each.dangers);
+    const lines = [
+      ...failed.flatMap((result) => linesOf(`the unchanged procedure fails ${result.property}`, result)),
+      ...dangers.flatMap(({ variation: { step, mistake }, property, result }) =>
+        linesOf(`step ${step.id} fails ${property} when ${mistake}`, result),
+      ),
+    ];
+    return { lines, isUnexpected: failed.length > 0 };
   }
 
   private keep(result: RunResult): string | null {

@@ -18,6 +18,8 @@ export interface DrillOrder extends DrillLimits {
   unchecked?(result: RunResult, variation: Variation): void;
   /** Keeps the run of a counterexample, and returns the path of its bundle or null. */
   keep(result: RunResult): string | null;
+  /** Is called at the start with two lists that grow while the drill goes on. */
+  watch?(unchanged: readonly RunResult[], dangers: readonly FoundDanger[]): void;
 }
 
 /** The share of the budget after which no new variation begins, once there are counterexamples to make small. */
@@ -30,6 +32,7 @@ export async function drillProcedure(order: DrillOrder): Promise<{ drill: Drill;
   const maySearch = (): boolean => budget.isBelow(evidence.dangers.length > 0 ? SEARCH_SHARE : 1);
   const { from, to } = order.seeds;
   const unchanged: RunResult[] = [];
+  order.watch?.(unchanged, evidence.dangers);
   let isComplete = true;
   for (let seed = from; seed <= to && isComplete; seed++) {
     isComplete = seed === from || maySearch();
