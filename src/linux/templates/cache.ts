@@ -3,7 +3,7 @@ import type { Template } from './template.ts';
 
 const [TEMPLATES_MAX, TEMPLATE_BYTES_MAX, STEP_BYTES_MAX] = [64, 1 << 30, 192 << 20];
 /** About what a step takes beside its two buffers. */
-const BYTES_OF_STEP = 500;
+const BYTES_OF_STEP = 900;
 /** Where starts part in more ways than this, something differs in each of them. */
 const BRANCHES_MAX = 16;
 

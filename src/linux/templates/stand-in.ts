@@ -3,6 +3,8 @@ import { REGISTERS_BYTES, STATE_BYTES, type ThreadControl } from '../tracing/rea
 import type { Action, Outcome } from './cache.ts';
 import { type CachedStart, NO_BYTES } from './cached-start.ts';
 
+const S_IWUSR = 0o200;
+
 /** A thread of a cached start. Once that is over, it hands everything to its real thread. */
 export class StandIn implements ThreadControl {
   readonly state: Buffer;
@@ -45,10 +47,10 @@ export class StandIn implements ThreadControl {
   }
 
   open(path: string, flags: number): number {
-    // Files in /proc hold the memory of one run.
-    const status =
-      this.start.isOver || path.startsWith('/proc/') ? undefined : statSync(path, { throwIfNoEntry: false });
-    if (status === undefined) return this.real().open(path, flags);
+    const status = this.start.isOver ? undefined : statSync(path, { throwIfNoEntry: false });
+    // Files in /proc are memory. Unless that is read-only, it belongs to one run.
+    if (status === undefined || (path.startsWith('/proc/') && status.mode & S_IWUSR))
+      return this.real().open(path, flags);
     const { dev, ino, size, mtimeMs, ctimeMs } = status;
     return this.take('open', [flags, dev, ino, size, mtimeMs, ctimeMs], Buffer.from(path)).result;
   }
