@@ -17,6 +17,8 @@ const CHANGES_MAX = 3;
 const SHARE_MIN = 0.05;
 /** These only put the changes in order: the part of a JVM's start that an archive saves, and the calls for a printed line. */
 const [ARCHIVE_SHARE, CALLS_PER_LINE] = [0.4, 2];
+/** No setting of the user's program gives these threads of a JVM less to do. */
+const OF_RUNTIME = /^(C\d CompilerThre|VM |Sweeper)/;
 
 interface Phase {
   readonly cpuSeconds: number;
@@ -154,13 +156,14 @@ export class CostMeter {
   private *ofWork(from: Moment, to: Moment, seconds: number, durationMs: number): Generator<Weighed> {
     const { world, faults, servers } = this.subject;
     if (durationMs >= 2 * SHORT_MS) {
-      const text = `Halve durationMs, which is ${durationMs}. That saves ${cpuText(seconds / 2)}, and leaves less time for faults.`;
+      const text = `Halve durationMs, which is ${durationMs}. At the measured rate that saves ${cpuText(seconds / 2)}, and leaves less time for faults.`;
       yield { kind: 'duration', text, seconds: seconds / 2 };
     }
     const names = new Map<string, string>();
     for (const host of servers)
       for (const { threads } of faults.code.processesOn(host))
-        for (const { tid, name } of threads) names.set(`${host} ${tid}`, name.replace(/\d+/g, '#'));
+        for (const { tid, name } of threads)
+          if (!OF_RUNTIME.test(name)) names.set(`${host} ${tid}`, name.replace(/\d+/g, '#'));
     const [hosts, tids, calls] = (['host', 'thread', 'call'] as const).map((name) =>
       this.column(name, from.systemCalls, to.systemCalls),
     ) as [number[], number[], number[]];

@@ -112,7 +112,7 @@ function costLines({ start, work, run, changes }: Cost): string[] {
   const ofWork = work && `, and a simulated second of work ${cpuText(work.cpuSeconds / work.simulatedSeconds)}`;
   const ofRun =
     run &&
-    `A run without faults has ${countText(run.starts, 'start')} and ${run.workSeconds} s of work, which makes about ${cpuText(run.cpuSeconds)}. Faults add restarts and time.`;
+    `A run without faults has ${countText(run.starts, 'start')} and ${run.workSeconds} s of work, which makes ${cpuText(run.cpuSeconds)} at these rates. Code gets cheaper as it warms up, and faults add restarts and time.`;
   return [
     `The start took ${cpuText(start.cpuSeconds)} and ${countText(start.systemCalls, 'system call')}${ofWork ?? ''}.`,
     ...(ofRun === null ? [] : [ofRun]),

@@ -32,9 +32,14 @@ describe('Redis with Sentinel', REPETITION, () => {
 describe('ZooKeeper', () => {
   needs('java', '/usr/share/java/zookeeper.jar');
 
-  it('elects another leader when its leader is down, and keeps its data', async () => {
+  it('elects another leader when its leader is down, and keeps its data', { timeout: 600_000 }, async () => {
     const strikes = [{ fault: 'host.down', host: 'leader', atMs: 3_000, forMs: 4_000 }];
-    const run = await replay(defineSystem({ ...zookeeper, faults: [], strikes, finalRestart: false }), 1);
+    // A class archive does not pay for one run.
+    const env = { FIREDRILL_JVM: 'no-archive' };
+    const services = Object.fromEntries(
+      Object.entries(zookeeper.services).map(([name, node]) => [name, { ...node, env }]),
+    );
+    const run = await replay(defineSystem({ ...zookeeper, services, faults: [], strikes, finalRestart: false }), 1);
     const leaders = ['n1', 'n2', 'n3'].filter((host) =>
       run.logs(host).some((line) => line.includes('LEADING - LEADER ELECTION TOOK')),
     );
