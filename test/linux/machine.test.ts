@@ -102,6 +102,15 @@ describe('generated code', () => {
     for (let at = 500; at < table.length; at += 1_000) table.set([0x0f, 0xa2], at);
     expect(questionsIn(table, 0)).toEqual([]);
   });
+
+  it.each(['b808000080', 'b80700000031c9', 'b80d000000b901000000'])(
+    'is found after %s, wherever decoding begins',
+    (leaf) => {
+      // These bytes are `mov rax` with a constant of eight bytes, or an invalid instruction.
+      const code = Buffer.from(`${'48b806'.repeat(40)}${leaf}0fa2c3`, 'hex');
+      expect(questionsIn(code, 0)).toEqual([{ kind: 'cpuid', address: code.length - 3 }]);
+    },
+  );
 });
 
 describe('a run says that it is tied to its machine', () => {

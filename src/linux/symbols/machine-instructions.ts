@@ -53,6 +53,9 @@ const WITHOUT_ASKING: readonly Pattern[] = [
   ),
 ];
 
+/** `mov eax` with the number of a leaf, and perhaps the setting of `ecx`, in hexadecimal. No table has these by chance. */
+const SETS_LEAF = /^(..)*b8[0-2].0000[048]0(31c9|b9..000000)?$/;
+const SETS_LEAF_BYTES = 10;
 const FOLLOWING_BYTES = 128;
 const PREFIX_BYTES_MAX = 2;
 /** Decoding that begins inside an instruction finds the true boundaries after a few instructions. */
@@ -105,6 +108,9 @@ function looksLikeCode(code: Buffer, at: number): boolean {
 
 /** For code whose functions are not known. A wrong guess would change a table, so most of several decodings must agree. */
 function seemsToBegin(code: Buffer, at: number, pattern: Pattern): boolean {
+  // In a series of stores, a decoding that begins at the wrong byte can stay wrong for long.
+  const before = code.toString('hex', Math.max(0, at - SETS_LEAF_BYTES), at);
+  if (pattern.kind === 'cpuid' && SETS_LEAF.test(before)) return true;
   const parts = LEADS.map((wanted) => Math.min(wanted, at)).map(
     (lead) => [code.subarray(at - lead, at + TRAIL_BYTES + 2 * INSTRUCTION_BYTES_MAX), lead] as const,
   );
