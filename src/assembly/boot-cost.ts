@@ -26,7 +26,7 @@ interface Phase {
   readonly systemCalls: number;
 }
 
-export interface Change {
+interface Change {
   readonly kind: 'duration' | 'last-restart' | 'threads' | 'clients' | 'output' | 'class-archive';
   readonly text: string;
 }

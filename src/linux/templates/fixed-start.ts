@@ -7,7 +7,8 @@ import type { Process, Thread } from '../tasks/tasks.ts';
 import type { WaitQueue } from '../waiting.ts';
 
 /** The ids of the process and of its further threads lie below those of all boots. */
-export const [FIRST_TID, FIXED_PID] = [100, 999];
+export const FIXED_PID = 999;
+const FIRST_TID = 100;
 /** Its time ends where that of a host begins, so no clock goes back. */
 const DURATION_NS = 300_000_000;
 /** It goes on through shorter sleeps. */
