@@ -1,7 +1,7 @@
 /** The real files that a bundle lists, the pack beside it, and what a replay says when it differs. */
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -18,9 +18,11 @@ const original = compiled({});
 const SECRET = 'Zq81xKp02LmWv77';
 const KEY = `-----BEGIN PRIVATE KEY-----\n${'MIIEvQIBADANBgkqhkiG9w0BAQEFAASC'.repeat(2)}\n`;
 // It reads `late` only after a restart, so the run without faults does not show that file.
-const NODE = `int answer(void);
+const NODE = `#include <dirent.h>
+  int answer(void);
   int main(void) {
     char text[99];
+    readdir(opendir("plugins"));
     read(open("settings", 0), text, sizeof text);
     if (access("started", 0) == 0) { open("late", 0); if (answer()) abort(); }
     creat("started", 0644);
@@ -63,6 +65,7 @@ describe.skipIf(!needs())('a pack', () => {
     const config = `import { defineSystem } from ${library}; export default defineSystem(${JSON.stringify(DEFINITION)});`;
     const files = { 'firedrill.config.mjs': config, 'node.c': NODE, settings: 'a = 1', late: 'b' };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(original, name), text);
+    mkdirSync(join(original, 'plugins'));
     buildLibrary(original, 1);
     execFileSync('cc', ['-w', '-o', 'node', 'node.c', '-L.', '-lanswer', '-Wl,-rpath,/app'], { cwd: original });
     const words = ['--seeds', '1', '--jobs', '1', '--reports', join(original, 'reports'), ...configIn(original)];
@@ -81,7 +84,7 @@ describe.skipIf(!needs())('a pack', () => {
 
   it('replays a failure where its programs were never built', async () => {
     const folder = elsewhere();
-    for (const name of ['node', 'libanswer.so']) rmSync(join(folder, name));
+    for (const name of ['node', 'libanswer.so', 'plugins']) rmSync(join(folder, name), { recursive: true });
     const { code, out, err } = await replayIn(folder);
     expect([code, out], err).toEqual([1, expect.stringMatching(/^reproduced: hash/m)]);
     expect(err).toContain('Replaying a pack runs its programs');
