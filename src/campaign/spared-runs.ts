@@ -1,21 +1,32 @@
 /**
  * An entry for a lost write covers a run in which that file has lost data, even if another bug has lost data there too.
- * So such a run is made again with the files of the entries spared. What fails then is another bug.
+ * So such a run is made again with the files of the entries spared. A run that an accepted crash has ended before its data was
+ * read back is made again too, and goes on after the crash. What else fails then is another bug.
  */
 import type { Deriver, Outcome } from '../engine/deriver.ts';
+import { findSystem } from '../engine/systems/known.ts';
 import { OF_RETRIES } from '../faults/search/weights.ts';
-import { SPARES_DATA, sparing } from '../plan/losses.ts';
+import { SPARES_CRASH, SPARES_DATA, sparing } from '../plan/losses.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { countsAsTried } from '../plan/tried.ts';
 import type { Waiver } from './waivers.ts';
 
 export const SPARED = 'spared';
+const CRASH = 'INV-NO-EXCEPTION';
+
+/** Without a workload, the user's own checks would take the crash for a failure of its own. */
+function goingOn(plan: RunPlan): RunPlan | undefined {
+  if (plan.settings?.[SPARES_CRASH] || !findSystem(plan.system)?.hasWorkload) return undefined;
+  return { ...plan, settings: { ...plan.settings, [SPARES_CRASH]: 1 } };
+}
 
 /** The run that checks what an accepted failure may have hidden, if there is one. */
 export function sparedPlan(
   waivers: readonly Waiver[],
-  { isAccepted, property }: Pick<Outcome, 'isAccepted' | 'property'>,
+  { isAccepted, property, reached }: Pick<Outcome, 'isAccepted' | 'property' | 'reached'>,
   planOf: () => RunPlan,
 ): RunPlan | undefined {
+  if (isAccepted && property === CRASH && !countsAsTried({ reached, isAccepted })) return goingOn(planOf());
   if (!isAccepted || property !== 'INV-WORKLOAD') return undefined;
   const plan = planOf();
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));
@@ -34,5 +45,5 @@ export function sparedRuns(waivers: readonly Waiver[]): Deriver[] {
     },
     derive: () => waiting.shift() ?? null,
   };
-  return waivers.some(({ files }) => files !== undefined) ? [deriver] : [];
+  return waivers.some(({ files, signature }) => files !== undefined || signature.startsWith(CRASH)) ? [deriver] : [];
 }

@@ -26,6 +26,9 @@ export function neededFilesOf({ property, args }: Finding): string[] | undefined
 export const SPARES = 'spares';
 export const SPARES_DATA = 'sparesData';
 
+/** With this setting, a run goes on after a service has crashed, and reports the crash at its end. */
+export const SPARES_CRASH = 'goesOnAfterCrash';
+
 export const listIn = (lines: string | number | undefined): string[] => (lines ? `${lines}`.split('\n') : []);
 
 export function sparing(plan: RunPlan, files: readonly string[], setting: string): RunPlan {

@@ -30,6 +30,10 @@ describe('with one bug accepted', () => {
     expect(wrongOf(all)).toEqual([]);
     expect(shareOf(all, /^(failed|tested too little)$/)).toBeGreaterThanOrEqual(0.5);
   });
+
+  it('a crash does not hide the write that the same power loss has taken', TIME, () => {
+    expect(outcomes('pairs', '5306')).toEqual(['failed']);
+  });
 });
 
 describe('after an edit', () => {

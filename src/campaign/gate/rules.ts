@@ -1,6 +1,7 @@
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { runName } from '../../plan/run-name.ts';
 import { covers } from '../signature.ts';
+import { SPARED } from '../spared-runs.ts';
 import { hasExpired, type Waiver, waives } from '../waivers.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
@@ -176,7 +177,10 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures 
 function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   if (evidence.systems?.every(({ id }) => isBuiltIn(id))) return [];
   const waivers = waiversOf(policy, evidence);
-  const judged = evidence.runs.filter((run) => run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected));
+  // A run that was made again to go on after an accepted crash has that crash too, which has been counted already.
+  const judged = evidence.runs
+    .filter((run) => run.verdict === 'passed' || (run.verdict === 'failed' && !run.expected))
+    .filter((run) => !(run.derived?.startsWith(SPARED) && isWaived(waivers, run)));
   const waivedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isWaived(waivers, run));
   const check = (what: string, all: readonly GateRun[]): GateReason[] => {
     const seeds = all.filter(({ derived }) => derived === undefined);

@@ -115,7 +115,7 @@ class DistinctRuns {
       const { plan, verdict, reason, property, events, reached } = each.result;
       if (isAccepted && !countsAsTried({ reached, verdict, isAccepted }))
         this.cutShort.add(planHash(planText(fresh[at]!)));
-      const again = sparedPlan(this.ledger.waivers, { isAccepted, property }, () => plan);
+      const again = sparedPlan(this.ledger.waivers, { isAccepted, property, reached }, () => plan);
       if (again !== undefined) spared.push({ ...again, derived: `${SPARED}-${offset + at}` });
       if (systemOf(plan.system).derivers)
         this.outcomes.set(planHash(planText(fresh[at]!)), {

@@ -3,6 +3,7 @@ import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { asPlanned } from '../../plan/avoided.ts';
+import { SPARES_CRASH } from '../../plan/losses.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
@@ -152,6 +153,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         ...CALL_SETTINGS,
         [TWO_CORES]: -1,
         [STARTS]: 'real',
+        [SPARES_CRASH]: 0,
         episodes: 1,
       },
       shrinking: { ...system.shrinking, tighter: withFewerEpisodes },

@@ -127,7 +127,7 @@ export class Crashes implements CrashJudge {
     const pattern = firstMatch(this.logLines.fatal, plain) ?? firstMatch(this.logLines.fatal, error);
     if (pattern === undefined || this.isHarmless(plain) || this.isHarmless(error)) return;
     const on = this.engine.world.machines[host]!.name;
-    this.engine.report('INV-NO-EXCEPTION', `fatal-line: ${pattern.source}`, { on, line: error });
+    this.exits.addCrash(`fatal-line: ${pattern.source}`, { on, line: error });
   }
 
   exited(host: number, unit: Unit, exit: Exit, startedUs: Us, origin: Finding['args'] = {}): void {

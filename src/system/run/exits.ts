@@ -1,5 +1,6 @@
 /** The exits of services with an error code. Those that nothing excuses become findings. */
 import type { Engine } from '../../engine/engine.ts';
+import { SPARES_CRASH } from '../../plan/losses.ts';
 import { messageOf } from '../../plan/messages.ts';
 import type { Finding } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
@@ -10,6 +11,11 @@ type Args = Finding['args'];
 /** A finding may have only the beginning of a long line. */
 const COMPARED_LENGTH = 100;
 
+/** A service that has crashed so often may never get further. */
+const PUT_OFF_MAX = 8;
+/** A crash explains why a cluster does not serve. */
+const ABOUT_PROGRESS = ['INV-RECOVERS', 'INV-QUORUM-SERVES'];
+
 const kindOf = (line: unknown): string => messageOf(masked(String(line)));
 
 export class Exits {
@@ -17,6 +23,8 @@ export class Exits {
   private readonly latest = new Map<number, { readonly atUs: Us; readonly args: Args }>();
   /** The first of each kind. */
   private readonly unexplained = new Map<string, Pick<Finding, 'site' | 'args'>>();
+  /** The crashes that will be reported at the end. */
+  private readonly putOff: Pick<Finding, 'site' | 'args'>[] = [];
 
   constructor(engine: Engine) {
     this.engine = engine;
@@ -39,6 +47,13 @@ export class Exits {
     if (!this.unexplained.has(kind)) this.unexplained.set(kind, { site, args });
   }
 
+  /** Reports a crash or a fatal line. That ends the run, unless its plan is made to see what such a failure hides. */
+  addCrash(site: string, args: Args): void {
+    const { engine, putOff } = this;
+    putOff.push({ site, args });
+    if (!engine.plan.settings?.[SPARES_CRASH] || putOff.length >= PUT_OFF_MAX) this.reportCrashes();
+  }
+
   /** For a finding about a service that does not come back: how it has ended last. */
   latestOf(host: number): Args {
     const { world, subject } = this.engine;
@@ -52,6 +67,11 @@ export class Exits {
    */
   report(): boolean {
     const { engine } = this;
+    if (this.putOff.length > 0) {
+      const others = engine.findings.filter(({ property }) => !ABOUT_PROGRESS.includes(property));
+      engine.findings.splice(0, Infinity, ...others);
+      this.reportCrashes();
+    }
     const told = engine.findings
       .filter(({ property }) => property === 'INV-RECOVERS')
       .flatMap(({ args }) => [
@@ -65,5 +85,9 @@ export class Exits {
     }
     this.unexplained.clear();
     return engine.running;
+  }
+
+  private reportCrashes(): void {
+    for (const { site, args } of this.putOff.splice(0)) this.engine.report('INV-NO-EXCEPTION', site, args);
   }
 }
