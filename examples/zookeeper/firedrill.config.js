@@ -2,7 +2,9 @@ import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
 
 const names = ['n1', 'n2', 'n3'];
 
-const java = { env: { CLASSPATH: 'build/jars/*:build/classes' } };
+// firedrill adds a class archive and further options.
+const JDK_JAVA_OPTIONS = '-Xmx256m -Xbatch -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote';
+const java = { env: { CLASSPATH: 'build/jars/*:build/classes', JDK_JAVA_OPTIONS } };
 
 const SETTINGS = `
 tickTime=200
