@@ -66,6 +66,17 @@ describe('the standard incidents', { timeout }, () => {
     expect(restsOn!.join()).toMatch(/No node reports its role.*op_number` was not checked/);
   });
 
+  it('a power loss does not wait minutes for a long write of a node that writes seldom', async () => {
+    const workload = { ...definition.workload, clients: 1, everyMs: 2_000 };
+    const usual = systemOf('log');
+    onTestFinished(() => register(usual));
+    register((await prepared(defineSystem({ ...definition, name: 'seldom', workload, durationMs: 10_000 })))!);
+    const seldom = ownScenarios(readShelf({ named: ['torn-writes'], only: true, system: 'seldom' }, () => {}));
+    const { verdict, virtualUs } = await resultOf(seldom.plan('torn-writes', 'safe', 1));
+    expect(verdict).toBe('passed');
+    expect(virtualUs).toBeLessThan(90e6);
+  });
+
   it('an inconclusive incident names the fault that did not take effect', async () => {
     const plan = source.plan('quorum-loss', 'safe', 1);
     const never = { kind: 'on', mark: 'write-tried-without-quorum', nth: 1, host: -1, delayUs: 0 } as const;

@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
-import { MS } from '../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
 import { MARK, NO_SPACE, WRITE_INJECTORS } from './terms.ts';
@@ -10,13 +10,20 @@ const FOLLOWS_US = 600 * MS;
 
 /** A file can end inside a write only where that crosses a page. A power loss waits so many further writes for one. */
 const PATIENCE_WRITES = 400;
+/** A node that writes more seldom than this, such as an idle controller, would take minutes for those. */
+const [SLOW_WRITE_US, SLOW_PATIENCE_US] = [500 * MS, 10 * SECOND];
+
+/** A power loss that waits for its write. */
+interface Armed {
+  readonly sinceUs: Us;
+  writes: number;
+}
 
 /** Faults that take effect only when they hit a write of a node. */
 export class WriteFaults {
   private readonly engine: Engine;
   private readonly kernels: readonly Kernel[];
-  /** Each power loss that waits, with the number of writes that are still to come. */
-  private readonly armed = new Map<Strike, number>();
+  private readonly armed = new Map<Strike, Armed>();
   /** The hosts that lose power at their next write, each with the label of its fault. */
   private readonly doomed = new Map<number, string>();
 
@@ -32,10 +39,11 @@ export class WriteFaults {
   onWrite(host: number): void {
     const { engine } = this;
     if (this.kernels[host]!.machine.disk.queue.slowFactorPermille > 1_000) engine.world.mark(MARK.slowWrite, host);
-    for (const [strike, left] of this.armed) {
+    for (const [strike, armed] of this.armed) {
       if (!strike.hosts.includes(host)) continue;
-      this.armed.set(strike, left - 1);
-      if (left > 1 || (left > -PATIENCE_WRITES && !this.kernels[host]!.files.wasLongWrite)) continue;
+      const [beyond, waitedUs] = [++armed.writes - strike.number('nth'), engine.world.nowUs - armed.sinceUs];
+      const isSlow = waitedUs > Math.max(SLOW_PATIENCE_US, armed.writes * SLOW_WRITE_US);
+      if (beyond < 0 || (beyond <= PATIENCE_WRITES && !isSlow && !this.kernels[host]!.files.wasLongWrite)) continue;
       const { label } = strike.fault;
       engine.nemesis.onFired(label);
       engine.mend(label);
@@ -63,7 +71,7 @@ export class WriteFaults {
   }
 
   private armPowerLoss(strike: Strike): Outcome {
-    this.armed.set(strike, strike.number('nth'));
+    this.armed.set(strike, { sinceUs: this.engine.world.nowUs, writes: 0 });
     return { kind: 'armed', end: () => void this.armed.delete(strike) };
   }
 
