@@ -5,6 +5,9 @@ import { afterEach, expect, it } from 'vitest';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, explore, replay } from '../../src/library/node.ts';
 import { CACHE_USE, cacheSize, clearCache, keepTemplate } from '../../src/linux/templates/cache.ts';
+import { SWEEP } from '../../src/plan/crash-points.ts';
+import { POINTS_FROM } from '../../src/system/faults/call-kinds.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
 import { scratch } from '../support/scratch.ts';
 import { compiled } from './kit.ts';
 
@@ -80,6 +83,22 @@ it('a failure that repeated ids may have caused says so', async () => {
   await expect(explore(defined, { seeds: 2, corpus: false })).rejects.toThrow(
     /started from templates.*same time, pid and random bytes/s,
   );
+});
+
+it('a crash in the first part of a start ends it, although one of its threads sleeps', async () => {
+  const ready = await systemOf(system('ticks', { faults: ['process.crash'] }));
+  const plan = ready.draw(SEED);
+  const [target, trigger] = [
+    { kind: 'hosts', hosts: [0] },
+    { kind: 'at', atUs: 0 },
+  ];
+  const faults = [{ label: 'points', kind: SWEEP, trigger, target, durationUs: 0, params: { hits: 20, within: 1 } }];
+  const { result } = await runOn(
+    ready,
+    { ...plan, faults, settings: { starts: 'templates', [POINTS_FROM]: 0 } },
+    { recording: false },
+  );
+  expect([result.verdict, result.faultsFired.length > 5]).toEqual(['passed', true]);
 });
 
 it('a template does not hide a new build', async () => {

@@ -56,12 +56,14 @@ export class FixedStart {
   /** Takes the thread that follows `last` from the queue, or ends a short sleep. `held` is no part of the world. */
   next(last: Thread, queue: Thread[], held: WaitQueue): Thread | undefined {
     const waitsForWorld = last.wait?.on?.some((each) => each !== held) ?? false;
-    if (waitsForWorld || this.isOutOfTime) return undefined;
+    // A fault may have cut the program off, and its threads then stay as they are.
+    const { isStopped, job } = this.process;
+    if (waitsForWorld || this.isOutOfTime || isStopped || !job.isAlive) return undefined;
     if (queue.length > 0) return queue.shift();
     const [sleeper] = [...this.process.threads].sort(
       (one, other) => Math.sign(deadlineOf(one) - deadlineOf(other)) || 0,
     );
-    if (sleeper === undefined || this.process.isStopped) return undefined;
+    if (sleeper === undefined) return undefined;
     if (deadlineOf(sleeper) >= Math.min(this.endNs, this.clock.nowNs + SLEEP_NS_MAX)) return undefined;
     this.clock.nowNs = Math.max(this.clock.nowNs, deadlineOf(sleeper));
     sleeper.hasTimedOut = true;
