@@ -147,7 +147,19 @@ function placesOf({ scenarios, options }: CommandRow, values: Record<string, unk
   };
 }
 
-const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files', 'set', 'stub', 'env', 'header', 'words'];
+const LISTS: readonly string[] = [
+  '_',
+  'scenario',
+  'id',
+  'workload',
+  'files',
+  'set',
+  'stub',
+  'env',
+  'header',
+  'words',
+  'plans',
+];
 
 /** An option that is given twice arrives as a list. Only positionals and the options named here may be lists. */
 function single(values: Record<string, unknown>): Record<string, unknown> {

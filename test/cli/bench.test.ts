@@ -22,7 +22,7 @@ it('reads the CPU time of children as dash and bash print it', () => {
 it.each([
   ['--seeds 3', /choose what --against compares/],
   ['vsr-swarm --against .', /leave out vsr-swarm/],
-  ['--against . --seeds 3 --plan a.json', /exclude each other/],
+  ['--against . --seeds 3 --plans a.json --plans b.json', /exclude each other/],
   ['--against /nowhere', /\/nowhere has no config/],
 ])('bench %s is refused', async (words, message) => {
   expect(await firedrill('bench', ...words.split(' '))).toMatchObject({

@@ -6,16 +6,19 @@ import type { BenchOptions } from './bench.ts';
 const USUAL_SEEDS = { from: 1, to: 8 };
 
 function read(values: Record<string, unknown>): BenchOptions {
-  const [workloads, plans, folder] = [list(values, 'workload'), list(values, 'plan'), text(values, 'against')];
+  const [workloads, plans, folder] = [list(values, 'workload'), list(values, 'plans'), text(values, 'against')];
   const seeds = readSeeds(undefined, text(values, 'seeds'));
   const json = isSet(values, 'json');
   if (folder === undefined) {
     if (seeds.kind === 'unset' && plans.length === 0) return { workloads, json };
-    throw new UserError('--seeds and --plan choose what --against compares', 'add --against FOLDER, or leave them out');
+    throw new UserError(
+      '--seeds and --plans choose what --against compares',
+      'add --against FOLDER, or leave them out',
+    );
   }
   if (workloads.length > 0) throw new UserError('--against runs your own system', `leave out ${workloads.join(' ')}`);
   if (seeds.kind !== 'unset' && plans.length > 0)
-    throw new UserError('--seeds and --plan exclude each other', 'give one of them');
+    throw new UserError('--seeds and --plans exclude each other', 'give one of them');
   return { workloads, json, against: { folder, plans, seeds: seeds.kind === 'range' ? seeds : USUAL_SEEDS } };
 }
 
@@ -27,7 +30,7 @@ export const BENCH: Row<{ readonly name: 'bench'; readonly options: BenchOptions
   options: [
     value('against', 'the folder of a project with the same hosts, and another definition or release of firedrill'),
     value('seeds', 'the seeds whose plans --against compares (default: 1..8)'),
-    value('plan', 'a file with a plan that --against compares, in the place of seeds; may be repeated'),
+    value('plans', 'a file with a plan that --against compares, in the place of seeds; may be repeated'),
     JSON_FLAG,
   ],
   examples: [
