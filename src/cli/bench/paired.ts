@@ -33,6 +33,8 @@ export interface PairedSide {
 
 const OWN_FILE = fileURLToPath(import.meta.url);
 const REMEDY = 'name the folder of a project that has a firedrill.config.* and firedrill among its packages';
+const OTHER_PLANS = 'choose other --seeds, or give plans that its release has made with --plans';
+const HERE = '.';
 
 /** An entry point of the firedrill that a project has installed. */
 function installationOf(folder: string): string {
@@ -69,8 +71,9 @@ class Side {
       this.child.once('exit', onExit).once('message', (reply: Reply<Value>) => {
         this.child.off('exit', onExit);
         if ('value' in reply) settle(reply.value);
-        else if (reply.remedy === undefined) fail(new Error(`in ${this.folder}: ${reply.problem}`));
-        else fail(new UserError(`in ${this.folder}: ${reply.problem}`, reply.remedy));
+        else if (reply.remedy !== undefined) fail(new UserError(`in ${this.folder}: ${reply.problem}`, reply.remedy));
+        else if (this.folder === HERE) fail(new Error(reply.problem));
+        else fail(new UserError(`the firedrill in ${this.folder} cannot run a plan: ${reply.problem}`, OTHER_PLANS));
       });
       this.child.send(request);
     });
@@ -101,7 +104,7 @@ export async function comparePaired(pairing: Pairing, report: (line: string) => 
   const [other, given] = [installationOf(folder), pairing.plans.map(planIn)];
   if (findConfig() === undefined)
     throw new UserError('there is no firedrill.config.* here', 'run bench --against in the project of your system');
-  const sides = [new Side('.', join(OWN_FILE, `../../../library/node${extname(OWN_FILE)}`)), new Side(folder, other)];
+  const sides = [new Side(HERE, join(OWN_FILE, `../../../library/node${extname(OWN_FILE)}`)), new Side(folder, other)];
   try {
     const plans = given.length > 0 ? given : await sides[0]!.ask<RunPlan[]>({ seeds });
     for (const side of sides) await side.ask({ plan: plans[0]! });
