@@ -103,10 +103,24 @@ it('boot tries the adapter once it is edited, and init then writes the policy', 
   expect(firedrillIn(folder, 'list').out).toMatch(/^scenario .*\n( .*\n)?clock-skew +firedrill-project/);
 });
 
+it('init gives a cluster of Linux programs a short gate, and says so', () => {
+  const folder = userProject({
+    'adapter.mjs': 'export const add = () => {}, list = () => [];',
+    'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
+      export default defineSystem({ services: { a: { command: ['sleep', '999'] } }, durationMs: 300, timeoutMs: 1000,
+        workload: { kind: 'set', adapter: new URL('./adapter.mjs', import.meta.url) } });`,
+  });
+  expect(firedrillIn(folder, 'init', '--ci', 'none').out).toContain('random faults for five minutes');
+  expect(readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8')).toMatch(/time: 5m\n.*seeds: 1\n/s);
+});
+
 it('init keeps an adapter that has been edited', () => {
   const folder = userProject({ 'firedrill-adapter/adapter.py': 'mine' });
   expect(firedrillIn(folder, 'init', '--language', 'python').out).toMatch(/kept +firedrill-adapter\/adapter.py/);
   expect(readFileSync(join(folder, 'firedrill-adapter/adapter.py'), 'utf8')).toBe('mine');
+  const { out } = firedrillIn(folder, 'init', '--language', 'python');
+  expect(out).toContain('Leave --language out');
+  expect(out).not.toContain('must have adapter');
 });
 
 describe.each([

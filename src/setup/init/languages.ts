@@ -144,9 +144,10 @@ export function writeTemplates(language: Language, present: string | undefined, 
   const { written, kept } = files;
   const marked = [...texts.keys()].filter((path) => isFile(path) && readFileSync(path, 'utf8').includes('FILL IN'));
   const firedrill = commandOf({ tooling: toolingOf(options.manager) });
+  const hasAdapter = present === undefined || readFileSync(present, 'utf8').includes(adapter.expression);
   const missing = [
     ...(marked.length === 0 ? [] : [`Complete the places marked FILL IN in ${marked.join(', ')}.`]),
-    ...(present === undefined ? [] : [`The workload in ${present} must have adapter: ${adapter.expression}`]),
+    ...(hasAdapter ? [] : [`The workload in ${present} must have adapter: ${adapter.expression}`]),
     ...(kept.includes(BUILD_SCRIPT) ? template.build.slice(-1).map((line) => `${BUILD_SCRIPT} must run: ${line}`) : []),
     ...(isFile('package.json') ? [] : ['Install firedrill in this folder, because the config imports it.']),
     ...(build.length > 0 ? [`Build with sh ${BUILD_SCRIPT}.`] : []),
@@ -159,7 +160,7 @@ export function writeTemplates(language: Language, present: string | undefined, 
     written,
     kept,
     ...nothing,
-    notes: options.language === undefined ? [choice] : [],
+    notes: [options.language === undefined ? choice : 'Leave --language out when you run init again.'],
     firstRun: 'not run' as const,
     missing,
     next: `${firedrill} init`,

@@ -31,6 +31,10 @@ const INCIDENTS = `rehearsals:
 # upgrade: {from: last, rollback: true}
 `;
 
+const SHORT_GATE = `The policy runs each incident once, and random faults for five minutes, because a run of a real cluster costs many CPU seconds. Raise both in ${POLICY} for a release.`;
+
+const shortened = (policy: string): string => policy.replace('seeds: 300', 'time: 5m').replace('seeds: 5', 'seeds: 1');
+
 /** The project's usual build command, if it has one. Go puts its binaries where `programs` are. */
 export function usualBuild(programs: readonly string[]): string[] {
   const build = BUILDS.find(([sign]) => existsSync(sign))?.[1];
@@ -65,7 +69,9 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const ci = ciOf(options, tooling);
   const executables = executablesOf(definition).join(', ');
   const files = new Files();
-  files.write(POLICY, example(POLICY) + (definition.workload ? INCIDENTS : ''));
+  const isDear = definition.workload !== undefined && executables !== '';
+  const policy = example(POLICY) + (definition.workload ? INCIDENTS : '');
+  files.write(POLICY, isDear ? shortened(policy) : policy);
   if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
   const jobs = clusterJobs(definition, { ci, tooling });
   for (const [path, text] of jobs.texts) files.write(path, text.replaceAll(CONFIG, config));
@@ -90,7 +96,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     firstRun: verdict,
     writes: [],
     missing,
-    notes: run.notes,
+    notes: [...run.notes, ...(isDear && written.includes(POLICY) ? [SHORT_GATE] : [])],
     next,
   };
 }
