@@ -2,8 +2,12 @@ import { defineSystem, USUAL_FAULTS } from 'firedrill/node';
 
 const names = ['n1', 'n2', 'n3'];
 
-// firedrill adds a class archive and further options.
-const JDK_JAVA_OPTIONS = '-Xmx256m -Xbatch -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote';
+const JDK_JAVA_OPTIONS = [
+  // firedrill adds a class archive and further options.
+  '-Xmx256m -Xbatch -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote',
+  // By default a node that has found no leader for a while waits up to a minute before it asks again.
+  '-Dzookeeper.fastleader.maxNotificationInterval=2000',
+].join(' ');
 const java = { env: { CLASSPATH: 'build/jars/*:build/classes', JDK_JAVA_OPTIONS } };
 
 const SETTINGS = `
