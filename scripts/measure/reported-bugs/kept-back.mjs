@@ -1,6 +1,6 @@
 // The rows of table.mjs that were kept back from the work on crash points. install.sh installs their releases.
 // Each has a scenario in schedules/, which says what the bug is, and shows that it is in the release.
-// The causes were written before the first search.
+// The causes were written before the first search, except for the second way in which ZOOKEEPER-4925 shows.
 
 const ETCD = { set: 'kept-back', system: 'example', release: 'etcd-3.5.1', fixed: 'etcd-3.5.6' };
 const NATS = { set: 'kept-back', system: 'example', release: 'nats-2.14.0', fixed: 'nats-2.15.3' };
@@ -29,13 +29,15 @@ function restartsWithoutOtherCause(logs) {
   return ended.length > 0 && !hasReplacedDatabase && !logs.some(startsBelowCompaction);
 }
 
-/** Whether a process of ZooKeeper has caught up by a diff, and later has served that range from memory. */
+/** Whether a process of ZooKeeper has caught up by a diff, and later has served that range from memory, or missed it at the end. */
 function servesAcrossItsDiff(log) {
   const diffs = log.matchAll(/Getting a diff from the leader (0x\w+)(?:(?!Getting a ).)*?to persist and commit txns/gs);
   return diffs.some((diff) => {
     const end = BigInt(diff[1]);
-    const served = log.slice(diff.index).matchAll(/minCommittedLog=(0x\w+) .*peerLastZxid=(0x\w+)/g);
-    return served.some(([, oldest, peer]) => BigInt(oldest) < end && BigInt(peer) < end);
+    const served = log.slice(diff.index).matchAll(/maxCommittedLog=(\w+) minCommittedLog=(\w+) .*peerLastZxid=(\w+)/g);
+    return served.some(
+      ([, newest, oldest, peer]) => BigInt(oldest) < end && (BigInt(peer) < end || BigInt(newest) < end),
+    );
   });
 }
 
