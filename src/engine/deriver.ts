@@ -1,3 +1,4 @@
+import type { Targets } from '../faults/search/targets.ts';
 import type { Share } from '../faults/search/weights.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
@@ -22,6 +23,8 @@ export interface Outcome {
 export interface Lesson extends Omit<Outcome, 'plan'> {
   /** The name of a derived run. It is undefined for the run of a seed. */
   readonly derived: string | undefined;
+  /** A count that follows its CPU time. */
+  readonly cost: number;
   /** The plan of its result. That of a seed may be generated again at each call. */
   plan(): RunPlan;
 }
@@ -37,15 +40,11 @@ export interface Deriver {
   readonly strategy?: string;
   readonly share: Share;
   /** Hears of all runs in their order. The newest ones are held back, so that the workers stay busy. */
-  learn?(lesson: Lesson): void;
+  learn?(lesson: Lesson, targets: Targets): void;
   /** The plan of the run with this name. Null ends its turn. */
-  derive(name: string, draw: (label: string) => Stream): RunPlan | null;
+  derive(name: string, draw: (label: string) => Stream, targets: Targets): RunPlan | null;
   /** May change the plan of any derived run. */
   amend?(plan: RunPlan, draw: Stream): RunPlan;
   /** Whether this run has only repeated a failure that amended runs go around. */
   isRepeat?(lesson: Lesson): boolean;
-  /** What the next campaign is to know, as a JSON value. */
-  memory?(): unknown;
-  /** Gets the memory of an earlier campaign, before any other call. */
-  recall?(memory: unknown): void;
 }

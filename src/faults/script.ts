@@ -38,6 +38,12 @@ export function endOf(label: string, delayUs: Us = 0): Moment {
   return next(`${ENDED_MARK}${label}`, label, delayUs);
 }
 
+export function delayed<Some extends Trigger>(trigger: Some, byUs: Us): Some {
+  return trigger.kind === 'at'
+    ? { ...trigger, atUs: trigger.atUs + byUs }
+    : { ...trigger, delayUs: trigger.delayUs + byUs };
+}
+
 /** Faults that follow one another by state, while a system's generator draws them. `Own` are that system's kinds. */
 export class FaultScript<Own extends string = never> {
   readonly draw: Stream;

@@ -4,6 +4,7 @@ import type { RunPlan } from './plan.ts';
 
 /** The other keys are kinds of faults, and those of `keysOfPoint`. */
 export const LAST_RESTART_KEY = 'last-restart';
+export const WATCHES_KEY = 'watches';
 export const ANY_SITE = '*';
 
 /** The sets of crash points that this one belongs to: its site with its kind of fault, its fault anywhere, and its kind anywhere. */
@@ -12,7 +13,7 @@ export function keysOfPoint(point: string): string[] {
   return [pairOf(point), anywhere, pairOf(anywhere)];
 }
 
-const avoids = (plan: RunPlan, key: string): boolean => plan.avoids?.some((each) => each.key === key) === true;
+export const avoids = (plan: RunPlan, key: string): boolean => plan.avoids?.some((each) => each.key === key) === true;
 
 export const avoidsPoint = (plan: RunPlan, point: string): boolean =>
   plan.avoids !== undefined && keysOfPoint(point).some((key) => avoids(plan, key));

@@ -12,7 +12,7 @@ import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { stream } from '../../src/sim/random.ts';
 import { scratch } from '../support/scratch.ts';
 import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
-import { plansOf, searchOf } from './searches.ts';
+import { handOn, plansOf, searchOf } from './searches.ts';
 
 const addedTo = (plan: RunPlan, stem: RunPlan) => plan.faults.slice(stem.faults.length);
 
@@ -114,7 +114,7 @@ it('a later campaign branches off a rare run of an earlier one', () => {
   const earlier = searchOf(system, 1, 11);
   const later = searchOf(system, 1_001, 1_024);
   plansOf(earlier, (index) => ({ reached: [[index === 5 ? 'seen:rare' : 'seen:usual', 1]] }));
-  later.derivers[0]!.recall!(JSON.parse(JSON.stringify(earlier.derivers[0]!.memory!())));
+  handOn(earlier.targets, later.targets);
   const triggers = plansOf(later, () => ({ reached: [['seen:usual', 1]] }))
     .filter(({ seed }) => seed === 6)
     .map(({ faults }) => faults.map(({ trigger }) => trigger));

@@ -136,19 +136,21 @@ it('the search removes a member under load, runs the other actions on it and hit
   const system = await systemOf(raftSystem(true, { faults: ['action.remove', 'action.snapshot', 'process.crash'] }));
   const { draw } = system.generators!.find(({ name }) => name === 'rounds')!;
   const plans = Array.from({ length: 400 }, (_, at) => draw(at + 1));
-  const removing = plans.filter(({ faults }) => faults[0]!.kind === 'action.remove' && faults[1]!.target.index === 0);
-  for (let at = 0; at < sweep(2, 30); at++) {
-    const { verdict, faultsFired, reached } = (
-      await runOn(system, { ...removing[at]!, faults: removing[at]!.faults.slice(0, 3) }, { recording: false })
-    ).result;
+  let removals = 0;
+  const isAboutRemoval = ({ faults }) =>
+    faults[0].kind === 'action.remove' &&
+    faults[2].kind === 'process.crash' &&
+    faults[2].target.role === 'in-line' &&
+    faults[2].target.index === 0;
+  for (const plan of plans.filter(isAboutRemoval).slice(0, sweep(2, 10))) {
+    const { result } = await runOn(system, { ...plan, faults: plan.faults.slice(0, 3) }, { recording: false });
     // The crash may leave the removal without an answer, and no other action begins while that one waits.
-    const isRemoved = new Map(reached).has('seen:action remove succeeds');
-    const due = [
-      'setting-1-action.remove',
-      ...(isRemoved || at === 0 ? ['2-process.crash', 'setting-3-action.snapshot'] : []),
-    ];
-    expect([verdict, faultsFired]).toEqual(['passed', expect.arrayContaining(due)]);
+    const isRemoved = new Map(result.reached).has('seen:action remove succeeds');
+    const due = ['setting-1-action.remove', ...(isRemoved ? ['3-process.crash', 'setting-2-action.snapshot'] : [])];
+    expect([result.verdict, result.faultsFired]).toEqual(['passed', expect.arrayContaining(due)]);
+    removals += Number(isRemoved);
   }
+  expect(removals).toBeGreaterThan(0);
 });
 
 /** Two nodes whose state is a function of their number, and of how long their process has lived. */

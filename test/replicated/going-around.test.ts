@@ -7,6 +7,7 @@ import { defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { pointsOf } from '../../src/plan/crash-points.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
+import { LAST_RESTARTS } from '../../src/plan/work-marks.ts';
 import { KnownFailures } from '../../src/replicated/search/known-failures.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { stream } from '../../src/sim/random.ts';
@@ -14,10 +15,17 @@ import { runOn } from '../../src/system/prepare/system.ts';
 import { searchOf } from '../campaign/searches.ts';
 import { program } from '../node/programs.ts';
 import { sketched } from './members-store.ts';
+import { richSystem } from './rich-stores.ts';
 
 function lesson(marks: readonly string[], signature = '', isAccepted = false): Lesson {
   const reached = marks.map((mark) => [mark, 1] as const);
-  return { verdict: signature === '' ? 'passed' : 'failed', reached, signature, isAccepted } as unknown as Lesson;
+  return {
+    verdict: signature === '' ? 'passed' : 'failed',
+    reached,
+    signature,
+    isAccepted,
+    cost: 1,
+  } as unknown as Lesson;
 }
 
 describe('the runs of a known failure', () => {
@@ -95,6 +103,36 @@ it('a plan without a kind of fault stays valid, and keeps the faults that waited
     for (const plan of amended.slice(0, 4))
       expect((await runOn(system, plan, { recording: false })).result.verdict).toBe('passed');
   }
+});
+
+it('runs go to a known failure again when it has had little of the cost', async () => {
+  const system = await systemOf(sketched({ more: { faults: ['process.pause', 'net.partition'] } }));
+  const around = system.derivers!().find(({ amend }) => amend !== undefined)!;
+  const avoidsAfter = (each: Lesson) => {
+    around.learn!(each);
+    return around.amend!(system.draw(1), stream(1, 'test')).avoids?.map(({ key }) => key);
+  };
+  const failed = lesson(['fault:process.pause'], 'lost', true);
+  expect(avoidsAfter(failed)).toEqual(['process.pause']);
+  expect(avoidsAfter({ ...lesson([]), cost: 10 })).toBeUndefined();
+  expect(avoidsAfter(failed)).toEqual(['process.pause']);
+});
+
+it('a failure in a watch is gone around with and without the watches', async () => {
+  const system = await systemOf(richSystem({ kind: 'key-value', revisions: true, watch: true }));
+  const around = system.derivers!().find(({ amend }) => amend !== undefined)!;
+  around.learn!(lesson([LAST_RESTARTS], 'INV-WORKLOAD @ watch goes back', true));
+  const plans = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => around.amend!(system.draw(1), stream(seed, 'test')));
+  const polls = new Map<string, boolean>();
+  for (const [key, [plan]] of Map.groupBy(plans, ({ avoids }) => avoids![0]!.key)) {
+    const { result, subject } = await runOn(system, plan!, { recording: false });
+    expect(result.verdict).toBe('passed');
+    polls.set(
+      key,
+      subject.evidence.attempts.some(({ input }) => input.op === 'poll'),
+    );
+  }
+  expect(Object.fromEntries(polls)).toEqual({ watches: false, 'last-restart': true });
 });
 
 it('a crash point that is left out is passed, but neither hit nor counted as tried', async () => {

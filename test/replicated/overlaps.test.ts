@@ -3,11 +3,10 @@ import { strategyOf } from '../../src/campaign/strategy.ts';
 import type { System } from '../../src/engine/system.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
-import { OverlapTable } from '../../src/replicated/search/overlap-table.ts';
-import { markOf, type Overlap } from '../../src/replicated/search/overlaps.ts';
+import { markOf } from '../../src/replicated/search/overlaps.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
-import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { alone, handOn } from '../campaign/searches.ts';
 import { sketched } from './members-store.ts';
 import { richSystem } from './rich-stores.ts';
 import { LEASE_MS } from './stores.ts';
@@ -73,22 +72,20 @@ it('rounds promote only a learner, and add it first if it is a spare', async () 
   expect([...seen]).toEqual(['add n4', 'promote n4']);
 });
 
-it('the search goes for the pair that has met least, also in the next campaign', () => {
-  const pairs = ['process.pause', 'disk.slow'].map((kind): Overlap => ({ activity: 'election', kind, role: 'leader' }));
-  const chosen: string[] = [];
-  const newTable = () =>
-    new OverlapTable(pairs, (choose, seed) => {
-      chosen.push(choose(pairs, stream(seed, 'test')).kind);
-      return {} as RunPlan;
-    });
-  const first = newTable();
-  const lesson = { verdict: 'passed', reason: '', property: '', derived: undefined, plan: () => ({}) as RunPlan };
-  first.learn({ ...lesson, reached: [[markOf(pairs[0]!), 1]] });
-  const next = newTable();
-  next.recall(first.memory());
-  for (const seed of [1, 2, 3, 4]) next.derive('overlap', (label) => stream(seed, label));
-  expect(chosen.slice(0, 2)).toEqual(['disk.slow', 'disk.slow']);
-  expect(chosen).toContain('process.pause');
+it('the search goes for the overlaps that have come about least, also in the next campaign', async () => {
+  const system = await systemOf(sketched({ more: { faults: ['process.pause', 'clock.step', 'action.tidy'] } }));
+  const newSource = () => alone(system.derivers!().find(({ kind }) => kind === 'overlap')!);
+  const stepsOf = (source) =>
+    [1, 2, 3].flatMap((seed) => source.derive('overlap', seed).faults).filter(({ kind }) => kind === 'clock.step')
+      .length;
+  const reached = ['action.tidy', 'load.burst', 'catch-up', 'election'].flatMap((activity) =>
+    ['leader', 'follower', 'lagging'].map((role) => [markOf({ activity, kind: 'clock.step', role }), 1]),
+  );
+  const [first, next] = [newSource(), newSource()];
+  for (let runs = 0; runs < 20; runs++) first.learn({ reached });
+  handOn(first.targets, next.targets);
+  expect(stepsOf(newSource())).toBeGreaterThan(2);
+  expect(stepsOf(next)).toBe(0);
 });
 
 it('a plan can slow its watchers down, and keep a lease', async () => {

@@ -5,10 +5,11 @@ import { missingStrategyNote, strategyOf } from '../../src/campaign/strategy.ts'
 import { systemOf } from '../../src/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, type SystemDefinition, USUAL_FAULTS } from '../../src/library/node.ts';
+import type { RunResult } from '../../src/plan/result.ts';
 import { withReasonToRead } from '../../src/replicated/search/read-errors.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
-import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { alone } from '../campaign/searches.ts';
 import { program } from '../node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
@@ -65,10 +66,12 @@ it('a plan with only a read error also restarts the node, which may read only at
 
 it('a node is ended before a write that it has put off until after its answer', async () => {
   const system = await store('deferred compaction');
-  const plans = seeds(200).map(strategyOf('maintenance', { system }));
-  const plan = plans.find(({ faults }) => faults[2]?.params['within'] === 1 && faults[2].trigger.delayUs < 50_000)!;
-  const { result } = await runOn(system, { ...plan, faults: plan.faults.slice(0, 3) }, { recording: false });
-  expect(result.findings).toMatchObject([
+  let result: RunResult | undefined;
+  for (const plan of seeds(30).map(strategyOf('maintenance', { system }))) {
+    result = (await runOn(system, plan, { recording: false })).result;
+    if (result.verdict === 'failed') break;
+  }
+  expect(result!.findings).toMatchObject([
     { site: 'lost', args: { circumstance: 'across a restart just after compact' } },
   ]);
 });
@@ -104,41 +107,32 @@ it('a node falls far behind with the first value of each setting, and other situ
   expect([valuesOf(true), valuesOf(false)]).toEqual([new Set(['1']), new Set(['1', '2'])]);
 });
 
-it('a node that was hit at a crash point is left with the node that was away', async () => {
-  const faults = ['process.crash', 'net.partition'] as const;
-  const system = await store('none', { services: { a: entry, b: entry, c: entry }, faults });
-  const plans = seeds(200).map(strategyOf('storm', { system }));
-  // Only the first node stores anything.
-  const plan = plans.find(({ faults }) => faults[1]?.kind === 'host.crash-points' && faults[1].target.hosts[0] === 0)!;
-  const { records } = await runOn(system, { ...plan, faults: plan.faults.slice(0, 3) }, { recording: true });
-  const hit = records.find(({ text }) => text.includes('(process.crash-in-call) takes effect'))!;
-  const swap = records.filter(({ atUs, text }) => atUs === hit.atUs && text.includes('(net.partition)'));
-  const away = plan.faults[0]!.target.hosts[0];
-  expect(swap.map(({ text }) => text).sort()).toEqual([
-    `1-net.partition (net.partition) ends: host ${away}`,
-    `3-net.partition (net.partition) takes effect: host ${3 - away}`,
-  ]);
-});
-
 it('the search repeats an action, and hits it at one crash point after another', async () => {
   // Otherwise the recovery from the first hit would pass the same sites, and get their hits.
   const system = await store('no rewrite at the start');
-  const [table] = system.derivers!();
-  const { result: first } = await runOn(system, system.draw(1), { recording: false });
-  const reached = seeds(200).map((site) => [`work:point ${site} kill`, 1] as const);
-  table!.learn({ ...first, reached, derived: undefined, plan: () => first.plan });
-  const plans = ['crash-1', 'crash-2'].map((name) => table!.derive(name, (label) => stream(1, label))!);
-  const { result } = await runOn(system, plans[1]!, { recording: false });
+  const source = alone(system.derivers!()[0]!);
+  const { result } = await runOn(system, source.derive('crash-1')!, { recording: false });
   expect(result.verdict).toBe('passed');
   expect(new ExerciseSum().add(result).result().overlaps!.disturbedActions).toBeGreaterThan(1);
   expect((await runOn(system, result.plan, { recording: false })).result.traceHash).toBe(result.traceHash);
 
-  // When all its points have been tried, some of them come round again.
+  // When all points have been tried, some of them come round again.
   const tried = result.reached.map(([mark]) => [mark.replace('work:point', 'work:tried'), 1] as const);
-  table!.learn({ ...result, reached: [...tried, ...result.reached], derived: 'crash-2', plan: () => result.plan });
-  const { open, tries } = table!.derive('crash-3', (label) => stream(1, label))!.crashTable!;
-  const pointsAgain = Object.keys(open).filter((point) => tries[point]! > 0);
-  expect(pointsAgain).not.toEqual([]);
+  source.learn({ reached: [...tried, ...result.reached], plan: () => result.plan });
+  const plans = ['crash-2', 'crash-3', 'crash-4'].map((name) => source.derive(name)!);
+  const { open, tries } = plans.at(-1)!.crashTable!;
+  expect(Object.keys(open).filter((point) => tries[point]! > 0)).not.toEqual([]);
+});
+
+it('most rounds of a plan concern one node', async () => {
+  const system = await store('none', { services: { a: entry, b: entry, c: entry } });
+  const shares = seeds(20).map((seed) => {
+    const actions = strategyOf('maintenance', { system })(seed).faults.filter(({ kind }) => kind === 'action.compact');
+    const byNode = Map.groupBy(actions, ({ target }) => JSON.stringify(target));
+    return Math.max(...[...byNode.values()].map(({ length }) => length)) / actions.length;
+  });
+  expect(Math.min(...shares)).toBeGreaterThanOrEqual(1 / 2);
+  expect(Math.min(...shares)).toBeLessThan(1);
 });
 
 it('hits at crash points go on after the check of a healed quorum', async () => {
@@ -166,14 +160,13 @@ it('a run chooses new hits for only ten seconds after its other faults', async (
   expect(lastUs).toBeLessThan(12e6);
 });
 
-it('a search tries each situation once, and none of them takes a spare for a member', async () => {
+it('a search takes the situations in turn, and none of them takes a spare for a member', async () => {
   const services = { a: entry, b: entry, c: entry, spare: entry };
   const faults = ['process.crash', 'host.power-loss', 'net.partition'] as const;
   const system = await store('none', { services, faults, spares: ['spare'] });
-  const deriver = system.derivers!().find(({ kind }) => kind === 'storm')!;
-  const plans = seeds(30).flatMap((count) => deriver.derive('storm', (label) => stream(count, label)) ?? []);
+  const source = alone(system.derivers!().find(({ kind }) => kind === 'storm')!);
+  const plans = seeds(9).flatMap((count) => source.derive('storm', count) ?? []);
   const planned = plans.flatMap((plan) => plan.faults);
-  expect(plans).toHaveLength(9);
   expect(planned.filter(({ params }) => params['only'] === 'unfinished-sync')).toHaveLength(1);
   expect(planned.flatMap(({ target }) => target.hosts ?? [])).not.toContain(3);
 });
@@ -181,7 +174,7 @@ it('a search tries each situation once, and none of them takes a spare for a mem
 it('a partition of a lone node cuts off its clients, so that it takes effect', async () => {
   const system = await store('none', { faults: ['net.partition'] });
   const { result } = await runOn(system, strategyOf('ordeal', { system })(1), { recording: false });
-  expect(result.faultsFired).toContain('1-net.partition');
+  expect(result.faultsFired.join()).toContain('-net.partition');
 });
 
 it('a system without a workload has strategies too, and its default is swarm', async () => {

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { untriedCrashPoints } from '../../src/campaign/gate/work-rules.ts';
 import { serialisedPlan } from '../../src/campaign/second-run.ts';
-import type { Deriver } from '../../src/engine/deriver.ts';
 import type { System } from '../../src/engine/system.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { defineSystem, explore } from '../../src/library/node.ts';
@@ -13,11 +12,11 @@ import { countsAsTried } from '../../src/plan/tried.ts';
 import { crashPointLines } from '../../src/report/crash-points.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { mixString } from '../../src/sim/mix.ts';
-import { stream } from '../../src/sim/random.ts';
 import { plainName } from '../../src/system/code/callers.ts';
 import type { Outcome } from '../../src/system/definition/definition.ts';
 import { kindOfFile, withoutDispatch } from '../../src/system/faults/crash-points/sites.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
+import { alone, handOn } from '../campaign/searches.ts';
 import { logWith } from '../fixtures/linux/storage/system.mjs';
 import { compiled } from '../linux/kit.ts';
 import { program } from '../node/programs.ts';
@@ -199,16 +198,16 @@ describe('the table', () => {
     ['work:tried a kill', 1],
     ['work:tried a kill power-after', 1],
   ] as const;
-  const aimOf = (table: Deriver, name: string) => table.derive(name, (label) => stream(1, label))?.crashTable?.from;
+  const aimOf = (table, name: string) => table.derive(name)?.crashTable?.from;
 
   it('goes for the open point, also in the next campaign, and gives up one that is gone', async () => {
-    const system = await saver({});
-    const newTable = () => system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!;
+    const system = await saver({ faults: ['process.crash'] });
+    const newTable = () => alone(system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!);
     const lesson = { verdict: 'passed', reason: '', property: '', derived: undefined, plan: () => system.draw(1) };
     const first = newTable();
     first.learn({ ...lesson, reached });
     const next = newTable();
-    next.recall!(JSON.parse(JSON.stringify(first.memory!())));
+    handOn(first.targets, next.targets);
     expect([aimOf(first, 'crash-1'), aimOf(first, 'crash-2')]).toEqual(['a power-after', undefined]);
     const aims = ['crash-1', 'crash-2', 'crash-3'].map((derived) => {
       const aim = aimOf(next, derived);
@@ -219,10 +218,10 @@ describe('the table', () => {
   });
 
   it('returns to the hits of a run that an accepted failure has cut short, with fewer hits', async () => {
-    const system = await saver({});
-    const table = system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!;
+    const system = await saver({ faults: ['process.crash'] });
+    const table = alone(system.generators!.find(({ name }) => name === 'crash-points')!.derivers!()[0]!);
     const lesson = { verdict: 'failed', reason: '', property: 'INV-NO-EXCEPTION', plan: () => system.draw(1) };
-    const hitsOf = (name: string) => table.derive(name, (label) => stream(1, label))?.faults.at(-1)?.params['hits'];
+    const hitsOf = (name: string) => table.derive(name)?.faults.at(-1)?.params['hits'];
     const all = [...reached, ['work:tried a power-after', 9]] as const;
     table.learn({ ...lesson, derived: undefined, reached: all, isAccepted: true });
     expect(hitsOf('crash-1')).toBeGreaterThan(5);

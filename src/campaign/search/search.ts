@@ -1,5 +1,5 @@
 import type { Deriver, Outcome } from '../../engine/deriver.ts';
-import { targetsOf } from '../../faults/search/targets.ts';
+import { Targets, targetsOf } from '../../faults/search/targets.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { type CampaignOrder, SEED, type Slot } from '../order.ts';
@@ -18,12 +18,14 @@ const SEEDS_OF_RANGE_MAX = 1_000_000_000;
  */
 export class Search {
   readonly derivers: readonly Deriver[];
+  readonly targets = new Targets();
   /** How many runs have been handed out, and how many of them belong to seeds. */
   count = 0;
   seeds = 0;
   private readonly order: CampaignOrder;
   private readonly planOfSeed: (seed: number) => RunPlan;
   private readonly scheduler: Scheduler;
+  private readonly isTimed: boolean;
   private readonly reached = new Set<string>();
   /** The derivers that may still add runs before the next seed. */
   private due: readonly Deriver[] = [];
@@ -36,6 +38,7 @@ export class Search {
     this.order = order;
     this.planOfSeed = planOfSeed;
     this.derivers = derivers;
+    this.isTimed = order.total > SEEDS_OF_RANGE_MAX;
     this.scheduler = new Scheduler(derivers);
   }
 
@@ -77,7 +80,9 @@ export class Search {
 
   private nextSeed(): Slot {
     const slot = { ...this.order.slot(this.seeds++), index: this.count++ };
-    const hasTurn = ({ share }: Deriver): boolean => this.seeds >= share.from && this.seeds % share.every === 0;
+    // Seeds may become rare in a search that ends with its time.
+    const done = this.isTimed ? this.count : this.seeds;
+    const hasTurn = ({ share }: Deriver): boolean => done >= share.from && this.seeds % share.every === 0;
     this.due = this.derivers.filter((deriver) => hasTurn(deriver) || this.isUnlimited(deriver));
     this.scheduler.begin(SEED);
     return slot;
@@ -92,7 +97,7 @@ export class Search {
     const first = this.order.slot(0);
     const name = `${kind}-${this.count}`;
     const key = (first.seed + this.count) >>> 0;
-    const made = deriver.derive(name, (label) => stream(key, label));
+    const made = deriver.derive(name, (label) => stream(key, label), this.targets);
     if (made === null) return undefined;
     const plan = this.derivers.reduce((each, other) => other.amend?.(each, stream(key, 'amend')) ?? each, made);
     this.scheduler.begin(kind);
@@ -111,14 +116,14 @@ export class Search {
       this.unlearned.delete(this.learned++);
       const { slot } = run;
       const { plan, ...outcome } = run.outcome;
-      const lesson = { ...outcome, derived: slot.derived?.plan.derived, plan: () => plan ?? this.planOf(slot) };
-      for (const deriver of this.derivers) deriver.learn?.(lesson);
+      const [cost, derived] = [costOf(outcome), slot.derived?.plan.derived];
+      const lesson = { ...outcome, cost, derived, plan: () => plan ?? this.planOf(slot) };
+      for (const deriver of this.derivers) deriver.learn?.(lesson, this.targets);
       const known = this.reached.size;
       for (const target of targetsOf(outcome)) this.reached.add(target);
       // A search that ends with its last seed runs all of them anyway, and would only take longer.
-      const mayYield = slot.derived ? 'avoids' in slot.derived.plan : this.order.total > SEEDS_OF_RANGE_MAX;
-      const isRepeat = mayYield && this.derivers.some((deriver) => deriver.isRepeat?.(lesson));
-      this.scheduler.charge(slot.derived?.kind ?? SEED, costOf(outcome), this.reached.size - known, isRepeat);
+      const isRepeat = !slot.derived && this.isTimed && this.derivers.some((deriver) => deriver.isRepeat?.(lesson));
+      this.scheduler.charge(slot.derived?.kind ?? SEED, cost, this.reached.size - known, isRepeat);
     }
     return true;
   }

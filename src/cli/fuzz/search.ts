@@ -1,3 +1,4 @@
+import { memoryIn } from '../../campaign/earlier-memory.ts';
 import { deriversOf, deriversOfStrategy } from '../../campaign/search/derivers.ts';
 import { Search } from '../../campaign/search/search.ts';
 import { sparedRuns } from '../../campaign/spared-runs.ts';
@@ -5,6 +6,7 @@ import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
 import type { Waiver } from '../../campaign/waivers.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { SORTS } from '../../faults/search/targets.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { OpenCampaign } from './campaign.ts';
@@ -26,19 +28,18 @@ export function beginSearch(
   const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
   const search = new Search(order, planOf, [...derivers, ...spared]);
   const digest = system.learning ?? system.planningDigest;
-  const lasting = derivers.filter(({ kind }) => kind !== 'branch' || system.learning !== undefined);
-  if (digest === undefined || lasting.length === 0 || unrestricted) return { search, remember: () => search.finish() };
-  const stored = JSON.parse(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
-  // Earlier versions stored the memory of the branches alone.
-  const byKind = 'stems' in stored ? { branch: stored } : stored;
-  for (const deriver of lasting) if (deriver.kind in byKind) deriver.recall?.(byKind[deriver.kind]);
-  const stems: number = byKind.branch?.stems.length ?? 0;
-  if (stems > 0 && DEFAULT_NAMES.includes(strategy))
-    say(`the search goes on from ${countText(stems, 'run')} of earlier campaigns`);
+  if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
+  // Without a workload, the marks are places in the code, which the next build may not have.
+  const sorts = SORTS.filter((sort) => sort !== 'pair of marks' && (sort !== 'mark' || system.learning !== undefined));
+  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
+  for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
+  const runs = memory.mark?.runs.length ?? 0;
+  if (runs > 0 && DEFAULT_NAMES.includes(strategy))
+    say(`the search goes on from ${countText(runs, 'run')} of earlier campaigns`);
   const remember = (): void => {
     search.finish();
-    const learned = Object.fromEntries(lasting.map((each) => [each.kind, each.memory?.()]));
-    store.endMemory(id, JSON.stringify({ ...byKind, ...learned }));
+    const targets = Object.fromEntries(sorts.map((sort) => [sort, search.targets.memory(sort)]));
+    store.endMemory(id, JSON.stringify({ targets }));
   };
   return { search, remember };
 }

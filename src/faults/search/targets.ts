@@ -1,10 +1,123 @@
 /** A target is something that a search wants its runs to get to: a crash point, an overlap or a coverage point. */
 import { pointsOf } from '../../plan/crash-points.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { countsAsTried, type MarkedRun } from '../../plan/tried.ts';
 import { workMark } from '../../plan/work-marks.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
-const OVERLAP = workMark('overlap', '');
+export const OVERLAP = workMark('overlap', '');
+
+/** A circumstance is a crash point together with what came before it, such as a kill. */
+export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks'] as const;
+export type Sort = (typeof SORTS)[number];
+
+/** Plans and databases hold the table, so no sort may grow without end. */
+const TARGETS_MAX = 20_000;
+const RUNS_KEPT = 64;
+/** A target that no run of so many campaigns has reached is no longer in the program. */
+const CAMPAIGNS_KEPT = 7;
+/** A run that passes a crash point so often can try most faults of its site. */
+const USEFUL_PASSES = 8;
+
+/** A run that can be repeated to get to its targets. */
+export interface Run {
+  plan(): RunPlan;
+  readonly cost: number;
+  /** How many branches lie between it and a seed. */
+  readonly depth: number;
+  /** How often it has passed each of its targets. */
+  readonly passed: ReadonlyMap<string, number>;
+}
+
+export class Target {
+  readonly key: string;
+  /** Over all campaigns, and the number of campaigns since the last one that has reached it. */
+  tries = 0;
+  age = 0;
+  /** In this search: the runs that have reached it, their passes, and the runs that were made for it in vain. */
+  runs = 0;
+  passes = 0;
+  misses = 0;
+  isTriedNow = false;
+  run: Run | undefined;
+  private leastCost = Infinity;
+
+  constructor(key: string) {
+    this.key = key;
+  }
+
+  /** A newer run has other data, so it takes the place of the cheapest one unless it costs twice as much. */
+  reach(passes: number, run?: Run): this {
+    this.runs++;
+    this.passes += passes;
+    this.age = 0;
+    if (run === undefined) return this;
+    const cost = run.cost / Math.min(passes, USEFUL_PASSES);
+    if (this.misses > 0 || cost <= 2 * this.leastCost) this.run = run;
+    this.leastCost = Math.min(cost, this.leastCost);
+    return this;
+  }
+
+  try(count = 1): this {
+    this.tries += count;
+    this.age = 0;
+    this.isTriedNow = true;
+    return this;
+  }
+}
+
+/** What a campaign hands on to the next, for each sort. */
+export type Memory = Partial<Record<Sort, SortMemory>>;
+
+interface SortMemory {
+  readonly targets: readonly (readonly [key: string, tries: number, age: number])[];
+  readonly runs: readonly { plan: RunPlan; depth: number; passed: readonly (readonly [string, number])[] }[];
+}
+
+/** The one table of a search. Its sources enter what runs have reached, and go for what has been tried least. */
+export class Targets {
+  private readonly sorts = new Map(
+    SORTS.map((sort) => [sort, { byKey: new Map<string, Target>(), all: [] as Target[] }]),
+  );
+
+  all(sort: Sort): readonly Target[] {
+    return this.sorts.get(sort)!.all;
+  }
+
+  get(sort: Sort, key: string): Target {
+    const { byKey, all } = this.sorts.get(sort)!;
+    const target = byKey.get(key) ?? new Target(key);
+    if (byKey.size < TARGETS_MAX && byKey.set(key, target).size > all.length) all.push(target);
+    return target;
+  }
+
+  memory(sort: Sort): SortMemory {
+    const kept = rarestFirst(this.all(sort).filter(({ age }) => age < CAMPAIGNS_KEPT));
+    const byRun = [...Map.groupBy(kept, ({ run }) => run)].filter(([run]) => run !== undefined).slice(0, RUNS_KEPT);
+    return {
+      targets: kept.map(({ key, tries, age }) => [key, tries, age]),
+      runs: byRun.map(([run, targets]) => ({
+        plan: run!.plan(),
+        depth: run!.depth,
+        passed: targets.map(({ key }) => [key, run!.passed.get(key) ?? 1]),
+      })),
+    };
+  }
+
+  /** With a new build a kept plan may take another way, so any run of this search takes its place. */
+  recall(sort: Sort, { targets, runs }: SortMemory): void {
+    for (const [key, tries, age] of targets) Object.assign(this.get(sort, key), { tries, age: age + 1 });
+    for (const { plan, depth, passed } of runs) {
+      const run = { plan: () => plan, cost: Infinity, depth, passed: new Map(passed) };
+      for (const [key] of passed) this.get(sort, key).run = run;
+    }
+  }
+}
+
+/** Those with the fewest tries come first, and among them those that runs seldom pass. */
+export function rarestFirst(targets: readonly Target[]): Target[] {
+  return targets.toSorted((one, other) => one.tries - other.tries || one.passes - other.passes);
+}
 
 /** The crash points that a run has tried, the overlaps that it has had, and the coverage points that it has met. */
 export function targetsOf(run: MarkedRun): string[] {

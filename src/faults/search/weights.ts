@@ -14,13 +14,13 @@ export const SEED_WEIGHT = 32;
 
 /** The sources of a system with a workload. */
 export const OF_CLUSTERS = {
-  crash: { weight: 24, from: 3, every: 1 },
-  storm: { weight: 32, from: 4, every: 1 },
-  walk: { weight: 8, from: 6, every: 1 },
-  maintenance: { weight: 8, from: 10, every: 1 },
+  crash: { weight: 40, from: 3, every: 1 },
+  storm: { weight: 40, from: 4, every: 1 },
+  walk: { weight: 12, from: 4, every: 1 },
+  maintenance: { weight: 16, from: 6, every: 1 },
   overlap: { weight: 6, from: 8, every: 1 },
-  branch: { weight: 10, from: 12, every: 1 },
-  around: { weight: 24, from: 4, every: 1 },
+  branch: { weight: 6, from: 12, every: 1 },
+  around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
 
 /** The sources of the other systems. */
@@ -38,29 +38,21 @@ export const AFTER_LAST_SEED: Share = { weight: Infinity, from: Infinity, every:
 /** The source that has lately reached most new targets for its cost has its weight multiplied by this. */
 export const GAIN_MAX = 2;
 
-/** A run that repeats a failure which others go around is charged this many times. */
+/** A seed that repeats a failure which others go around is charged this many times. */
 export const REPEAT_FACTOR = 12;
-/** One in so many derived runs leaves nothing out. */
-export const GOES_THERE_ONE_IN = 32;
+/** Derived runs leave nothing out while known failures have had less than this share of the cost. */
+export const KNOWN_SHARE = 1 / 10;
 
 /** How many seeds of a cluster each strategy gets in turn. */
 export const SEEDS_OF = {
   swarm: 3,
   // Only this strategy has damage to disks, and faults of clients.
   swarmWithOwnFaults: 9,
-  maintenance: 3,
-  maintenanceWithoutActions: 1,
+  maintenance: 2,
   storm: 3,
   rounds: 2,
   ordeal: 1,
 } as const;
 
-/** One in so many plans of each strategy also walks through the minimal quorums. `series` makes runs for crash points. */
-export const WALKS_ONE_IN: Readonly<Record<string, number>> = {
-  series: 4,
-  swarm: 4,
-  ordeal: 8,
-  maintenance: 8,
-  rounds: 8,
-  storm: 8,
-};
+/** One in so many plans of the default search also walks through the minimal quorums. */
+export const WALKS_ONE_IN = 6;

@@ -1,12 +1,11 @@
 import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
 import type { Incidents } from '../../runbooks/system.ts';
-import { nodeHostsOf } from '../../system/definition/hosts.ts';
+import { maintenanceOf, nodeHostsOf } from '../../system/definition/hosts.ts';
 import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { programsOf } from '../../system/definition/programs-form.ts';
 import { burstMaxOf } from '../load.ts';
-import { maintenanceOf } from '../search/repertoire.ts';
 import type { ClusterSubject } from './subject.ts';
 import {
   CRASH_IN_MAINTENANCE,

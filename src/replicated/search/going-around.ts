@@ -1,8 +1,9 @@
 /** Keeps known failures from ending most runs, so that they hide no other. */
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { FaultScript, LASTING_LABEL } from '../../faults/script.ts';
-import { GOES_THERE_ONE_IN, OF_CLUSTERS } from '../../faults/search/weights.ts';
+import { KNOWN_SHARE, OF_CLUSTERS } from '../../faults/search/weights.ts';
 import { awaitedLabel } from '../../faults/triggers.ts';
+import { WATCHES_KEY } from '../../plan/avoided.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import { SECOND } from '../../sim/time.ts';
@@ -22,6 +23,8 @@ export class GoingAround implements Deriver {
   private readonly known: KnownFailures;
   /** The kinds of faults that take effect whatever the nodes do. */
   private readonly sure: readonly string[];
+  /** What the runs have cost, by the signatures of their failures. */
+  private readonly costs = new Map<string, number>();
 
   constructor(repertoire: Repertoire, planOfSeed: (seed: number) => RunPlan) {
     const { faults = USUAL_FAULTS, strikes = [] } = repertoire.ground.definition;
@@ -34,6 +37,8 @@ export class GoingAround implements Deriver {
   }
 
   learn(lesson: Lesson): void {
+    const signature = lesson.verdict === 'failed' ? (lesson.signature ?? '') : '';
+    this.costs.set(signature, (this.costs.get(signature) ?? 0) + lesson.cost);
     this.known.learn(lesson);
   }
 
@@ -46,8 +51,17 @@ export class GoingAround implements Deriver {
   }
 
   amend({ avoids: _ofEarlierRun, ...plan }: RunPlan, draw: Stream): RunPlan {
-    const all = this.known.avoided();
-    if (all.length === 0 || draw.chance(1, GOES_THERE_ONE_IN)) return plan;
+    const causes = this.known.avoided();
+    const failures = new Set(causes.map(({ failure }) => failure));
+    const costOf = (keys: Iterable<string>): number => [...keys].reduce((sum, key) => sum + this.costs.get(key)!, 0);
+    // What is left out may be what another bug needs, so runs go there as often as that is cheap.
+    if (costOf(failures) <= KNOWN_SHARE * costOf(this.costs.keys())) return plan;
+    // Without watches, a failure in a watch does not come either. The two ways hide different bugs.
+    const inWatches = draw.chance(1, 2) ? [...failures].filter((failure) => /\bwatch\b/.test(failure)) : [];
+    const all = [
+      ...causes.filter(({ failure }) => !inWatches.includes(failure)),
+      ...inWatches.map((failure) => ({ key: WATCHES_KEY, words: 'the watches', failure })),
+    ];
     const others = this.sure.filter((kind) => !all.some(({ key }) => key === kind));
     // A run without any fault would prove nothing.
     const left = others.length > 0 ? others : draw.shuffle(this.sure).slice(0, 1);

@@ -67,12 +67,8 @@ export class KnownFailures {
     const causes: string[] = [];
     let left = runs;
     for (let count = 0; count < CAUSES_MAX; count++) {
-      const candidates = [
-        ...Map.groupBy(
-          left.flatMap((keys) => [...keys]),
-          (key) => key,
-        ),
-      ]
+      const had = left.flatMap((keys) => [...keys]);
+      const candidates = [...Map.groupBy(had, (key) => key)]
         .map(([key, { length }]) => ({ key, failed: length, share: length / this.runs.get(key)! }))
         .filter(({ failed, share }) => failed >= (isAccepted ? 1 : 2) && share >= SHARE_MIN)
         .map(({ key, failed, share }) => ({ key, score: failed * share }));

@@ -1,10 +1,10 @@
 /** What the planner needs of the working phase of a run. */
 import type { Us } from '../../sim/time.ts';
+import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { CALM } from '../../system/planner/strategy.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import { AFTERMATH_US } from '../circumstances.ts';
-import { maintenanceOf } from './repertoire.ts';
 
 interface Acting<Node> {
   readonly nodes: readonly Node[];
@@ -33,13 +33,19 @@ export function outlastFaults({ engine, waitFor }: ClusterRun, beganUs: Us, last
   const { plan, world, nemesis } = engine;
   const calmUs = Number(plan.settings?.[CALM] ?? 0);
   if (calmUs === 0) return;
-  const delays = plan.faults.map(({ trigger }) =>
-    trigger.kind === 'on' && trigger.mark === MOMENTS.acknowledgement ? trigger.delayUs : 0,
+  const ofWrites = plan.faults.flatMap(({ trigger }) =>
+    trigger.kind === 'on' && trigger.mark === MOMENTS.acknowledgement ? trigger : [],
   );
-  const dueUs = beganUs + Math.max(0, ...delays);
+  const dueUs = beganUs + Math.max(0, ...ofWrites.map(({ delayUs }) => delayUs));
+  const dueWrites = Math.max(0, ...ofWrites.map(({ nth, after }) => (after === undefined ? nth : 0)));
+  const isWriting = (): boolean =>
+    (world.marks.get(MOMENTS.acknowledgement) ?? 0) < dueWrites && world.nowUs - lastWriteUs() < 4 * calmUs;
   // The next fault may wait for the system to come back, which shows in a write.
   const isCalm = (): boolean =>
     world.nowUs - engine.disturbedUs >= (lastWriteUs() > engine.disturbedUs ? 1 : 4) * calmUs;
   const isLasting = (): boolean => [...nemesis.inForce].some(({ fault }) => fault.durationUs > 0);
-  waitFor(() => world.nowUs > dueUs && isCalm() && !isLasting(), Math.max(dueUs + calmUs, beganUs + plan.faultPhaseUs));
+  waitFor(
+    () => world.nowUs > dueUs && isCalm() && !isLasting() && !isWriting(),
+    Math.max(dueUs + calmUs, beganUs + plan.faultPhaseUs),
+  );
 }

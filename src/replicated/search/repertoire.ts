@@ -1,6 +1,7 @@
 /** What the strategies for replicated logs are made of. */
 
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
+import { faultKind } from '../../faults/kinds.ts';
 import { RARE_MARK } from '../../faults/rare-points.ts';
 import { following, inLine, type Moment, next, REACHER } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
@@ -8,13 +9,17 @@ import type { Move } from '../../faults/search/moves.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
-import { ACTION, ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
-import { MOMENTS } from '../../system/definition/roles.ts';
+import { DISK_ERRORS } from '../../system/definition/definition.ts';
+import { ACTION, ADD, clientNames, maintenanceOf, PROMOTE } from '../../system/definition/hosts.ts';
+import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
+import { programFault } from '../../system/faults/fault-kinds.ts';
 import { fileCallOf, UNUSUAL } from '../../system/faults/sightings.ts';
 import { CrashPlans } from '../../system/planner/crash-plans.ts';
+import { recipesOf } from '../../system/planner/draw.ts';
 import { type Moves, onHost, type Script } from '../../system/planner/moves.ts';
 import type { Ground } from '../../system/planner/strategy.ts';
+import { AFTERMATH_US } from '../circumstances.ts';
+import { burstMaxOf } from '../load.ts';
 import { ABSENCES } from './overlaps.ts';
 
 const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
@@ -30,19 +35,28 @@ const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
   'host.down': { bootUs: 50 * MS },
 };
 
-const JOIN_US: Us = 2 * SECOND;
+/** What a node gets to come back from a fault, before the next action begins. */
+const COMEBACK_US: Us = 1_500 * MS;
+/** A kind of file operation has a few sites, and each site a few faults. */
+const POINTS_OF_OPERATION = 8;
 
-/** The names of the actions that may run at any time. */
-export function maintenanceOf({ faults = [] }: Definition<unknown>): string[] {
-  return faults.flatMap((kind) =>
-    kind.startsWith(ACTION) && kind !== ACTION + REMOVE ? kind.slice(ACTION.length) : [],
-  );
+export const isLasting = (kind: string): boolean => recipesOf([kind]).some(({ durationUs }) => durationUs !== 0);
+
+/** Programs often exit after an error of their disk. */
+export function keepsMemory(kind: string): boolean {
+  const { stops, restarts, disturbs } = faultKind(kind) ?? programFault(kind) ?? {};
+  return kind === '' || (stops === undefined && restarts === undefined && disturbs !== undefined);
 }
 
-/** The spares or learners of the definition, if this action is meant for them. */
-function newcomersFor({ spares = [], learners = [] }: Definition<unknown>, action: string): readonly string[] {
-  if (action === ADD) return spares;
-  return action === PROMOTE ? learners : [];
+/** How a fault can meet an activity that has been written. */
+export interface Course {
+  readonly during: Trigger;
+  /** The node that it concerns. By default, that is the one which gets to `during`. */
+  readonly node?: Target;
+  /** From when it passes crash points, and about how many. */
+  readonly points?: { readonly from: Trigger; readonly within: number };
+  /** Present if it takes so long that the next round has to wait for it. */
+  readonly over?: Trigger;
 }
 
 export class Repertoire {
@@ -54,17 +68,26 @@ export class Repertoire {
   /** The allowed kinds of faults that restart a node, and those that take it away for a while. */
   readonly endings: readonly string[];
   readonly absences: readonly string[];
-  readonly hasCrashPoints: boolean;
+  /** The endings, and the graceful shutdown. */
+  readonly restarts: readonly string[];
+  /** The kind that hits a crash point, if the nodes have any. */
+  readonly crashPoint: readonly string[];
+  readonly spares: readonly number[];
+  readonly burstMax: number;
 
   constructor(ground: Ground, moves: Moves) {
     this.ground = ground;
     this.moves = moves;
-    const names = maintenanceOf(ground.definition);
-    this.admissions = names.filter((name) => newcomersFor(ground.definition, name).length > 0);
+    const { definition } = ground;
+    const names = maintenanceOf(definition);
+    this.admissions = names.filter((name) => this.newcomersFor(name).length > 0);
     this.actions = names.filter((name) => !this.admissions.includes(name));
     this.endings = moves.allowed('process.crash', 'host.power-loss');
     this.absences = moves.nodes.length > 1 ? moves.allowed(...ABSENCES) : [];
-    this.hasCrashPoints = this.endings.length > 0 && new CrashPlans(ground).areWanted;
+    this.restarts = [...this.endings, ...moves.allowed('process.terminate')];
+    this.crashPoint = this.endings.length > 0 && new CrashPlans(ground).areWanted ? [SWEEP] : [];
+    this.spares = this.newcomersFor(ADD);
+    this.burstMax = burstMaxOf(definition.workload!);
   }
 
   /** A moment when the nodes have some data. */
@@ -76,6 +99,28 @@ export class Repertoire {
     return Math.ceil((this.ground.definition.durationMs ?? 10_000) * MS);
   }
 
+  /** How many writes the run without faults has acknowledged in a third of a second, and at least three. */
+  get writesPerRound(): number {
+    const marks = this.ground.baseline.marks.filter(({ mark }) => mark === MOMENTS.acknowledgement);
+    return Math.max(3, Math.floor((marks.reduce((sum, { count }) => sum + count, 0) * SECOND) / (3 * this.workUs)));
+  }
+
+  /** Several times as long as the slowest action took without faults. */
+  get actionTimeoutMs(): number {
+    const trials = [...this.actions, ...this.admissions].flatMap((name) => this.trialOf(name) ?? []);
+    return Math.ceil(Math.max(COMEBACK_US, ...trials.map(({ fromUs, untilUs }) => 4 * (untilUs - fromUs))) / MS);
+  }
+
+  /** About how many crash points an action has, by the kinds of file operations that it made without faults. */
+  pointsOfAction(name: string): number {
+    const { host = -1, fromUs = 0, untilUs = 0 } = this.trialOf(name) ?? {};
+    // Node programs show their asynchronous writes only by the second mark.
+    const operations = this.ground.baseline.marks
+      .filter((each) => each.host === host && (fileCallOf(each.mark) !== undefined || each.mark === 'file-changed'))
+      .filter(({ timesUs }) => timesUs.some((atUs) => atUs >= fromUs && atUs <= untilUs + AFTERMATH_US));
+    return POINTS_OF_OPERATION * Math.max(1, operations.length);
+  }
+
   /** A fault of one of these kinds. Like all below, it returns the label of what it has added. */
   hit(script: Script, kinds: readonly string[], trigger: Trigger, target: Target, lastsUs?: Us): string {
     const kind = script.draw.pick(kinds);
@@ -84,64 +129,49 @@ export class Repertoire {
     return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : PARAMS[kind])(script, place);
   }
 
-  /** Keeps a node from finishing what it is doing, mostly by ending it. */
+  /** Keeps a node from finishing what it is doing, mostly by ending it at once or a few file calls later. */
   readonly interrupt: Move<Script> = (script, { trigger, target, lastsUs }) => {
+    const { draw } = script;
     const { moves, endings } = this;
-    const errors = moves.allowed('disk.full', ...DISK_ERRORS);
-    const groups = [endings, endings, endings, errors, moves.kinds].filter(({ length }) => length > 0);
-    return this.hit(script, script.draw.pick(groups), trigger, target, lastsUs);
+    if (this.crashPoint.length > 0 && draw.chance(1, 3))
+      return this.crashSoon(script, trigger, target.kind === 'hosts' ? target : REACHER, draw.pick([4, 16]));
+    const groups = [endings, endings, endings, moves.allowed('disk.full', ...DISK_ERRORS), moves.kinds];
+    return this.hit(script, draw.pick(groups.filter(({ length }) => length > 0)), trigger, target, lastsUs);
   };
 
   /** Hits a node at one of its next crash points, before it has passed about `within` different ones. */
-  crashSoon(script: Script, trigger: Trigger, target: Target, within: number, only?: string): string {
-    return script.add(SWEEP, trigger, target, { within, ...(only && { only }) });
+  crashSoon(script: Script, trigger: Trigger, target: Target, within: number): string {
+    return script.add(SWEEP, trigger, target, { within });
   }
 
-  /** Interrupts a node at once, or a few file calls later. */
-  readonly interruptSoon: Move<Script> = (script, place) => {
-    const { draw } = script;
-    if (!this.hasCrashPoints || draw.chance(1, 2)) return this.interrupt(script, place);
-    const target = place.target.kind === 'hosts' ? place.target : REACHER;
-    return this.crashSoon(script, place.trigger, target, draw.pick([4, 16]));
-  };
-
-  /** Interrupts a node that is back from the fault `after`, while it replays its log or catches up. */
-  interruptRecovery(script: Script, after: string, host: number): string {
-    const { draw } = script;
-    // A program may recover in its first turn, so that only a fault which is waiting already can hit it.
-    if (this.hasCrashPoints && draw.chance(1, 2))
-      return this.crashSoon(script, following(after), onHost(host), draw.pick([16, 64]));
+  /** How a fault meets a node that is back from the fault `after`, while it replays its log or catches up. */
+  recovery({ draw }: Script, after: string, node: Target): Course {
     const steps: [mark: string, nthMax: number][] = [[RARE_MARK, 8]];
     if (this.ground.baseline.marks.some(({ mark }) => fileCallOf(mark)))
       steps.push([UNUSUAL.newFile, 6], [UNUSUAL.file, 12], [UNUSUAL.line, 48]);
     const [mark, nthMax] = draw.pick(steps);
-    const trigger = { ...next(mark, after, 0, draw.int(1, draw.int(1, nthMax))), host };
-    return this.interruptSoon(script, { trigger, target: onHost(host), lastsUs: anyDurationUs(draw) });
+    const host = node.kind === 'hosts' ? node.hosts[0]! : -1;
+    const during = { ...next(mark, after, 0, draw.int(1, draw.int(1, nthMax))), host };
+    // A program may recover in its first turn, so that only a fault which is waiting already can hit it.
+    return { during, ...(draw.chance(2, 3) && { points: { from: following(after), within: draw.pick([16, 64]) } }) };
   }
 
   /** When a node has just been elected after that fault, or has acknowledged its first write. */
   takeover(script: Script, after: string): Moment {
-    const isElection = this.ground.definition.state !== undefined && script.draw.chance(2, 3);
+    const isElection = this.ground.baseline.hasLeader && script.draw.chance(2, 3);
     return next(isElection ? MOMENTS.election : MOMENTS.acknowledgement, after, script.soon());
   }
 
-  act(script: Script, name: string, trigger: Trigger, host: number): string {
-    return script.setting(ACTION + name, trigger, onHost(host), {});
+  act(script: Script, name: string, trigger: Trigger, node: Target): string {
+    return script.setting(ACTION + name, trigger, node, {});
   }
 
-  /**
-   * The spare or learner that is to get this action from `trigger` on, if it is one of the admissions. A spare is added
-   * some time before it is promoted, so that it can catch up.
-   */
-  newcomerFor(script: Script, action: string, trigger: Trigger): Target | undefined {
-    if (!this.admissions.includes(action)) return undefined;
-    const { definition } = this.ground;
-    const name = script.draw.pick(newcomersFor(definition, action));
-    const host = Object.keys(definition.services).indexOf(name);
-    const isOutside = action === PROMOTE && this.admissions.includes(ADD) && definition.spares!.includes(name);
-    if (isOutside && trigger.kind === 'on')
-      this.act(script, ADD, { ...trigger, delayUs: Math.max(0, trigger.delayUs - JOIN_US) }, host);
-    return onHost(host);
+  /** A spare or learner takes the place of any other node, if this action is meant for them. */
+  nodeFor({ draw }: Script, action: string, node: Target): Target {
+    const hosts = this.newcomersFor(action);
+    return hosts.length === 0 || (node.kind === 'hosts' && hosts.includes(node.hosts[0]!))
+      ? node
+      : onHost(draw.pick(hosts));
   }
 
   /** Delays only the messages between a node and its peers, so that clients reach it before their news does. */
@@ -157,7 +187,7 @@ export class Repertoire {
   }
 
   /** No client writes for a while. A busy log hides what has happened to its end behind newer entries. */
-  idle(script: Script, trigger: Trigger, forUs: Us = 2 * SECOND): string {
+  idle(script: Script, trigger: Trigger, forUs: Us): string {
     return script.setting('load.idle', trigger, this.client, { forUs });
   }
 
@@ -170,6 +200,20 @@ export class Repertoire {
 
   burst(script: Script, trigger: Trigger, writes: number): string {
     return script.setting('load.burst', trigger, this.client, { writes });
+  }
+
+  private newcomersFor(action: string): number[] {
+    const { services, spares = [], learners = [] } = this.ground.definition;
+    const names = action === ADD ? spares : action === PROMOTE ? learners : [];
+    return names.map((name) => Object.keys(services).indexOf(name));
+  }
+
+  /** Where and when an action succeeded in the run without faults. */
+  private trialOf(name: string): { host: number; fromUs: Us; untilUs: Us } | undefined {
+    const { marks } = this.ground.baseline;
+    const end = marks.find(({ mark }) => mark === actionMarks(name).succeeds);
+    const begin = marks.find(({ mark, host }) => mark === actionMarks(name).begins && host === end?.host);
+    return end && begin && { host: end.host, fromUs: begin.timesUs[0]!, untilUs: end.timesUs[0]! };
   }
 
   private get client(): Target {

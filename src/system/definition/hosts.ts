@@ -68,3 +68,10 @@ export function lanesOf(workload: Workload<unknown>, host: string): number {
 export function partsOf<Part>({ services, clients, auditors }: Definition<Part>): [name: string, part: Part][] {
   return Object.entries({ ...services, ...clients, ...auditors });
 }
+
+/** The names of the actions that may run at any time. */
+export function maintenanceOf({ faults = [] }: Definition<unknown>): string[] {
+  return faults.flatMap((kind) =>
+    kind.startsWith(ACTION) && kind !== ACTION + REMOVE ? kind.slice(ACTION.length) : [],
+  );
+}

@@ -1,4 +1,4 @@
-/** The crash points in the plan of a seed. They follow from the seed alone, and crash-table.ts makes the other runs. */
+/** The crash points in the plan of a seed. They follow from the seed alone, and crash-runs.ts makes the other runs. */
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import { OF_CLUSTERS, OF_OTHERS, type Share } from '../../faults/search/weights.ts';
 import { SWEEP } from '../../plan/crash-points.ts';

@@ -96,7 +96,7 @@ export class Moves {
   withTime(plan: RunPlan): RunPlan {
     const { definition, baseline } = this.ground;
     const faultPhaseUs = Math.max(plan.faultPhaseUs, baseline.untilUs + 2 * this.longestUs + CHAIN_US);
-    return { ...plan, faultPhaseUs, ...(definition.workload && { settings: { ...plan.settings, [CALM]: CALM_US } }) };
+    return { ...plan, faultPhaseUs, ...(definition.workload && { settings: { [CALM]: CALM_US, ...plan.settings } }) };
   }
 
   /** Any node takes the place of a role that nobody has, and of a target that this kind cannot hit. */

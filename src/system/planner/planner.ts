@@ -14,8 +14,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { Aimed } from './aimed.ts';
 import { CrashPlans } from './crash-plans.ts';
-import { CrashSeries } from './crash-series.ts';
-import { CrashTable } from './crash-table.ts';
+import { CrashRuns } from './crash-runs.ts';
 import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
@@ -91,16 +90,13 @@ export function plannerOf(planning: Planning): Planner {
   const strategyOf = (seed: number): string => turnOf(strategies, seed).name;
   const named = strategies.map(({ name }) => ({ name, share: 0, draw: (seed: number) => planOf(name, seed, seed) }));
   const derivedPlan = (strategy: Strategy, seed: number): RunPlan => finished(strategy.plan(blank(seed), 0));
-  const tableOf = (isExhaustive: boolean): Deriver => {
-    const learning = series.map((each) => new CrashSeries(each, derivedPlan));
-    return new CrashTable(crashPlans, learning, isExhaustive);
-  };
+  const activities = series.map((each) => (seed: number) => derivedPlan(each, seed));
   const exhaustive: Generator = {
     name: CRASH_POINTS,
     share: 0,
     draw: (seed) => crashPlans.surelyHitting(draw(seed)),
     strategyOf,
-    derivers: () => [tableOf(true)],
+    derivers: () => [new CrashRuns(crashPlans, activities, true)],
   };
   const generators = [
     { name: 'portfolio', share: 1, draw, strategyOf },
@@ -108,7 +104,7 @@ export function plannerOf(planning: Planning): Planner {
     ...(crashPlans.areWanted ? [exhaustive] : []),
   ];
   const derivers = (): Deriver[] => [
-    ...(crashPlans.areWanted ? [tableOf(false)] : []),
+    ...(crashPlans.areWanted ? [new CrashRuns(crashPlans, activities, false)] : []),
     ...ofCluster(derivedPlan, draw),
   ];
   const hasFaults = definition.faults?.length !== 0;
@@ -168,10 +164,7 @@ function searchOf(stage: Stage): StageSearch {
   });
   return {
     strategies: strategies.map(completed),
-    series: series.map((each) => ({
-      ...each,
-      strategy: (rounds, isFirst) => completed(each.strategy(rounds, isFirst)),
-    })),
+    series: series.map(completed),
     derivers: (planOf, draw) => derivers?.((strategy, seed) => planOf(completed(strategy), seed), draw) ?? [],
     branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
   };

@@ -1,6 +1,6 @@
 import type { Deriver } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
-import type { RunPlan, Trigger } from '../../plan/plan.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { Traffic } from './aimed.ts';
 import type { Baseline, Generated } from './draw.ts';
@@ -26,25 +26,14 @@ export interface Strategy {
 /** Makes the plan of a derived run. */
 export type PlanOf = (strategy: Strategy, seed: number) => RunPlan;
 
-/** Repeats one activity of a cluster, so that a run can hit it at many crash points. */
-export interface Series {
-  readonly roundsMax: number;
-  /** It has so many steps that hits would keep a first run from ever showing the last ones. */
-  readonly isLong?: boolean;
-  readonly isOfAction?: boolean;
-  /** The work before this moment only prepares the activity. */
-  readonly hitsFrom?: Trigger;
-  strategy(rounds: number, isFirst: boolean): Strategy;
-}
-
 /** What a replicated system adds to the planner. */
 export interface ClusterSearch {
   /** Aims randomly generated faults at roles and elections. */
   aim(generated: Generated): RunPlan;
   /** Completes a plan of the strategy with this name. */
   complete(plan: RunPlan, strategy: string): RunPlan;
-  /** Only a system with a workload has these four. */
-  readonly series?: readonly Series[];
+  /** Only a system with a workload has these four. A series repeats activities, so that a run can hit their crash points. */
+  readonly series?: readonly Strategy[];
   derivers?(planOf: PlanOf, planOfSeed: System['draw']): Deriver[];
   readonly strategies?: readonly Strategy[];
   readonly branch?: NonNullable<System['branch']>;
