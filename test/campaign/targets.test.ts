@@ -18,6 +18,8 @@ it('a target goes when seven campaigns have not reached it', () => {
     const last = targets;
     targets = new Targets();
     handOn(last, targets);
+    // Planning a run for it does not keep it.
+    targets.all('crash point')[0]?.try();
     return targets.all('crash point').length;
   });
   expect(counts).toEqual([1, 1, 1, 1, 1, 1, 1, 0]);

@@ -124,6 +124,15 @@ it('the search repeats an action, and hits it at one crash point after another',
   expect(Object.keys(open).filter((point) => tries[point]! > 0)).not.toEqual([]);
 });
 
+it('no fault of a round waits for a client to reach something', async () => {
+  const faults = ['process.crash', 'net.partition'] as const;
+  const system = await store('none', { services: { a: entry, b: entry, c: entry }, faults });
+  const plans = ['storm', 'rounds'].flatMap((name) => seeds(200).map(strategyOf(name, { system })));
+  const ofReachers = plans.flatMap(({ faults }) => faults).filter(({ target }) => target.role === 'reacher');
+  expect(ofReachers.length).toBeGreaterThan(100);
+  expect(ofReachers.filter(({ trigger }) => /^struck:.*load\./.test(trigger.mark))).toEqual([]);
+});
+
 it('most rounds of a plan concern one node', async () => {
   const system = await store('none', { services: { a: entry, b: entry, c: entry } });
   const shares = seeds(20).map((seed) => {

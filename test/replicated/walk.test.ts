@@ -63,6 +63,13 @@ it('the walk takes in a spare once it has been added, and leaves out a node that
   );
 });
 
+it('a learner does not count among the three voters that a walk needs', async () => {
+  const namesOf = async (size: number) =>
+    (await cluster(size, { learners: ['n3'] })).generators!.map(({ name }) => name);
+  expect(await namesOf(3)).not.toContain('walk');
+  expect(await namesOf(4)).toContain('walk');
+});
+
 it('some plans of every default strategy walk, but none of two nodes', async () => {
   const [three, two] = [await cluster(3), await cluster(2)];
   for (const name of ['swarm', 'maintenance', 'storm', 'rounds', 'ordeal'])

@@ -6,7 +6,7 @@ import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../../campaign/strategy.ts';
 import type { Waiver } from '../../campaign/waivers.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
-import { SORTS } from '../../faults/search/targets.ts';
+import type { Sort } from '../../faults/search/targets.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { countText } from '../../report/explain/words.ts';
 import type { OpenCampaign } from './campaign.ts';
@@ -29,17 +29,18 @@ export function beginSearch(
   const search = new Search(order, planOf, [...derivers, ...spared]);
   const digest = system.learning ?? system.planningDigest;
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
+  const isDefault = DEFAULT_NAMES.includes(strategy);
   // Without a workload, the marks are places in the code, which the next build may not have.
-  const sorts = SORTS.filter((sort) => sort !== 'pair of marks' && (sort !== 'mark' || system.learning !== undefined));
+  const others: Sort[] = isDefault && system.learning !== undefined ? ['overlap', 'mark'] : [];
+  const sorts: Sort[] = ['crash point', 'circumstance', ...others];
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
   const runs = memory.mark?.runs.length ?? 0;
-  if (runs > 0 && DEFAULT_NAMES.includes(strategy))
-    say(`the search goes on from ${countText(runs, 'run')} of earlier campaigns`);
+  if (runs > 0 && isDefault) say(`the search goes on from ${countText(runs, 'run')} of earlier campaigns`);
   const remember = (): void => {
     search.finish();
     const targets = Object.fromEntries(sorts.map((sort) => [sort, search.targets.memory(sort)]));
-    store.endMemory(id, JSON.stringify({ targets }));
+    store.endMemory(id, JSON.stringify({ targets: { ...memory, ...targets } }));
   };
   return { search, remember };
 }

@@ -60,7 +60,6 @@ export class Target {
 
   try(count = 1): this {
     this.tries += count;
-    this.age = 0;
     this.isTriedNow = true;
     return this;
   }

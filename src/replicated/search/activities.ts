@@ -90,7 +90,7 @@ export const CATCHING_UP: Activity = {
     // The steps of a recovery are counted from the start of a fault, so a moment's idleness marks the end of the absence.
     const course = draw.chance(1, 2)
       ? { during: endOf(away, script.soon()) }
-      : repertoire.recovery(script, repertoire.idle(script, endOf(away), 1), node);
+      : repertoire.recovery(script, repertoire.idle(script, endOf(away), 1), node, endOf(away));
     if (!isHeavy && actions.length > 0 && draw.chance(1, 3))
       repertoire.act(script, draw.pick(actions), endOf(away, script.soon()), REACHER);
     return { ...course, ...(over && { over }) };

@@ -73,6 +73,7 @@ export class Repertoire {
   /** The kind that hits a crash point, if the nodes have any. */
   readonly crashPoint: readonly string[];
   readonly spares: readonly number[];
+  readonly learners: readonly number[];
   readonly burstMax: number;
 
   constructor(ground: Ground, moves: Moves) {
@@ -87,6 +88,7 @@ export class Repertoire {
     this.restarts = [...this.endings, ...moves.allowed('process.terminate')];
     this.crashPoint = this.endings.length > 0 && new CrashPlans(ground).areWanted ? [SWEEP] : [];
     this.spares = this.newcomersFor(ADD);
+    this.learners = this.newcomersFor(PROMOTE);
     this.burstMax = burstMaxOf(definition.workload!);
   }
 
@@ -145,7 +147,7 @@ export class Repertoire {
   }
 
   /** How a fault meets a node that is back from the fault `after`, while it replays its log or catches up. */
-  recovery({ draw }: Script, after: string, node: Target): Course {
+  recovery({ draw }: Script, after: string, node: Target, from: Trigger = following(after)): Course {
     const steps: [mark: string, nthMax: number][] = [[RARE_MARK, 8]];
     if (this.ground.baseline.marks.some(({ mark }) => fileCallOf(mark)))
       steps.push([UNUSUAL.newFile, 6], [UNUSUAL.file, 12], [UNUSUAL.line, 48]);
@@ -153,7 +155,7 @@ export class Repertoire {
     const host = node.kind === 'hosts' ? node.hosts[0]! : -1;
     const during = { ...next(mark, after, 0, draw.int(1, draw.int(1, nthMax))), host };
     // A program may recover in its first turn, so that only a fault which is waiting already can hit it.
-    return { during, ...(draw.chance(2, 3) && { points: { from: following(after), within: draw.pick([16, 64]) } }) };
+    return { during, ...(draw.chance(2, 3) && { points: { from, within: draw.pick([16, 64]) } }) };
   }
 
   /** When a node has just been elected after that fault, or has acknowledged its first write. */

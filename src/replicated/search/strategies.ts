@@ -4,11 +4,13 @@ import { FaultScript } from '../../faults/script.ts';
 import { branch } from '../../faults/search/branch.ts';
 import { OVERLAP, type Targets, targetsOf } from '../../faults/search/targets.ts';
 import { OF_CLUSTERS, SEEDS_OF } from '../../faults/search/weights.ts';
+import { SWEEP } from '../../plan/crash-points.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import type { Moves } from '../../system/planner/moves.ts';
 import type { ClusterSearch, Ground, PlanOf, Strategy } from '../../system/planner/strategy.ts';
 import { withLoad } from '../load.ts';
 import { forCluster, withLastingFaults } from '../plans.ts';
+import { RESTARTING } from './activities.ts';
 import { GoingAround } from './going-around.ts';
 import { type RowsName, strategiesOf } from './mixtures.ts';
 import { CATCH_UP, markOf } from './overlaps.ts';
@@ -70,6 +72,7 @@ function runsOf(kind: keyof typeof OF_CLUSTERS, all: readonly Strategy[], planOf
 }
 
 function overlapRuns(strategiesWith: (choose: Chooser) => Strategy[], planOf: PlanOf): Deriver {
+  const isCounted = ({ activity, fault }: Round): boolean => activity !== RESTARTING && fault !== SWEEP;
   const targetOf = ({ activity: { name }, fault, role }: Round, targets: Targets) => {
     const counted = role === 'leader' ? role : role === 'own node' && name === CATCH_UP ? 'lagging' : 'follower';
     return targets.get('overlap', markOf({ activity: name, kind: fault, role: counted }));
@@ -79,15 +82,17 @@ function overlapRuns(strategiesWith: (choose: Chooser) => Strategy[], planOf: Pl
     strategy: 'rounds',
     share: OF_CLUSTERS.overlap,
     learn(lesson, targets) {
-      for (const key of targetsOf(lesson)) if (key.startsWith(OVERLAP)) targets.get('overlap', key).try();
+      for (const key of targetsOf(lesson)) if (key.startsWith(OVERLAP)) targets.get('overlap', key).reach(1).try();
     },
     derive(name, drawOf, targets) {
       const rarest: Chooser = (anyRound) => {
-        const rounds = Array.from({ length: CANDIDATES }, anyRound);
-        const [round] = rounds.sort((one, other) => targetOf(one, targets).tries - targetOf(other, targets).tries);
+        const rounds = Array.from({ length: CANDIDATES }, anyRound).filter(isCounted);
+        const [round = anyRound()] = rounds.sort(
+          (one, other) => targetOf(one, targets).tries - targetOf(other, targets).tries,
+        );
         // A planned round counts a little, so that an overlap which cannot come about does not get all of them.
-        targetOf(round!, targets).try(1 / 2);
-        return round!;
+        targetOf(round, targets).try(1 / 2);
+        return round;
       };
       return runsOf('overlap', strategiesWith(rarest), planOf).derive(name, drawOf, targets);
     },

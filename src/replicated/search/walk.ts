@@ -17,7 +17,8 @@ import type { Repertoire } from './repertoire.ts';
 const STEPS = 3;
 const BEGINNINGS = 3;
 
-export const canWalk = ({ absences, moves }: Repertoire): boolean => absences.length > 0 && moves.nodes.length > 2;
+export const canWalk = ({ absences, moves, learners }: Repertoire): boolean =>
+  absences.length > 0 && moves.nodes.filter((host) => !learners.includes(host)).length > 2;
 
 /** Some plans of each strategy walk while their own faults happen. */
 export function withWalk(plan: RunPlan, strategy: string, repertoire: Repertoire): RunPlan {
@@ -38,6 +39,7 @@ export function walk(script: Script, repertoire: Repertoire): void {
   // Each run uses one kind of absence, and half of the runs end no process.
   const kind = draw.pick([...absences, ...moves.allowed('net.partition')]);
   const crashes = crashPoint.length > 0 && draw.chance(1, 2);
+  const hasFiles = (repertoire.ground.baseline.lastFileCallUs ?? -1) >= 0;
   const leave = (trigger: Trigger): string => repertoire.hit(script, [kind], trigger, inTurn(0), awayUs);
   const eventAfter = (label: string, isWrite: boolean, afterUs: Us): Moment => {
     if (isWrite) return next(MOMENTS.acknowledgement, label, afterUs, draw.int(1, 4));
@@ -50,7 +52,7 @@ export function walk(script: Script, repertoire: Repertoire): void {
     const away = Array.from({ length: minority }, () => leave(start));
     let overlapUs = 0;
     for (let step = 0; step < STEPS * minority; step++) {
-      const isWrite = step === 0 || (minority > 1 && !crashes) || draw.chance(1, 2);
+      const isWrite = step === 0 || (!crashes && (minority > 1 || !hasFiles)) || draw.chance(1, 2);
       const turn = eventAfter(away.at(-1)!, isWrite, overlapUs + MS);
       // Sometimes there is no quorum for a while, so that a leader collects entries that nobody else has.
       overlapUs = isWrite && draw.chance(2, 3) ? draw.int(0, awayUs >> 1) : 0;

@@ -63,7 +63,8 @@ export class CrashRuns implements Deriver {
     const points = [...passed].map(([key, passes]) => targets.get('crash point', key).reach(passes, run));
     this.runs++;
     const news = points.filter(({ key, isTriedNow }) => !isTriedNow && tried.has(key)).length;
-    for (const [key, count] of tried) targets.get(passed.has(key) ? 'crash point' : 'circumstance', key).try(count);
+    for (const [key, count] of tried)
+      (passed.has(key) ? targets.get('crash point', key) : targets.get('circumstance', key).reach(count)).try(count);
     if (lesson.derived === undefined && passed.size > 0 && lesson.verdict !== 'failed')
       this.recent = [...this.recent, run].slice(-RECENT_SEEDS);
     const purpose = this.underWay.get(lesson.derived ?? '');
