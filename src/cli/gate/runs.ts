@@ -182,14 +182,13 @@ export async function runDrawn(
   while (seeds === undefined ? performance.now() < endsMs : done < seeds) {
     // A batch cannot be cut short, so a turn gets only the seeds that fit into half of the time that is left.
     const fitting = Math.floor((done * (endsMs - performance.now())) / (2 * (performance.now() - beganMs + 1)));
-    done =
-      seeds === undefined
-        ? done + Math.max(options.jobs, Math.min(done, fitting, GENERATION))
-        : Math.min(seeds, done + GENERATION);
+    const step = seeds === undefined ? Math.max(options.jobs, Math.min(done, fitting, GENERATION)) : GENERATION;
+    done = Math.min(seeds ?? Infinity, done + step);
     for (const [place, search] of searches.entries())
       await runSearch(search, {
         width: () => 1,
-        batch: () => GENERATION,
+        // Derived runs come on top of the seeds, and must not make a batch longer.
+        batch: () => step,
         seedsMax: done,
         isOver: () => seeds === undefined && counts[place]! > 0 && performance.now() >= endsMs,
         async run(slots) {

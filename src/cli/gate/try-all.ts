@@ -60,7 +60,8 @@ interface Tried {
 function poolOf({ context: { engine }, builds, progress, inputs, out }: Setting, jobs: number, total: number): Pool {
   const searchUs = inputs.policy.drawn?.time ?? 0;
   const estimate = new Estimate(total, jobs, searchUs / 1_000);
-  if (searchUs > 0) out.stderr(`gate: the search will take ${durationText(searchUs)}\n`);
+  if (searchUs > 0)
+    out.stderr(`gate: the search will take ${durationText(searchUs)}, and then finish the runs that it has begun\n`);
   const counted = new Set<string>();
   return new Pool({
     jobs,
