@@ -29,15 +29,16 @@ function restartsWithoutOtherCause(logs) {
   return ended.length > 0 && !hasReplacedDatabase && !logs.some(startsBelowCompaction);
 }
 
-/** Whether a process of ZooKeeper has caught up by a diff, and later has served that range from memory, or missed it at the end. */
+/** Whether a process of ZooKeeper has caught up by a diff, and later has served that range from memory, or truncated a peer to before it. */
 function servesAcrossItsDiff(log) {
   const diffs = log.matchAll(/Getting a diff from the leader (0x\w+)(?:(?!Getting a ).)*?to persist and commit txns/gs);
   return diffs.some((diff) => {
     const end = BigInt(diff[1]);
     const served = log.slice(diff.index).matchAll(/maxCommittedLog=(\w+) minCommittedLog=(\w+) .*peerLastZxid=(\w+)/g);
-    return served.some(
-      ([, newest, oldest, peer]) => BigInt(oldest) < end && (BigInt(peer) < end || BigInt(newest) < end),
-    );
+    return served.some((line) => {
+      const [newest, oldest, peer] = line.slice(1).map(BigInt);
+      return oldest < end && (peer < end || (newest < end && peer > end));
+    });
   });
 }
 
