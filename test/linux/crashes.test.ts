@@ -189,6 +189,26 @@ describe('a refused system call', () => {
     async (script) => expect(await afterCall(script)).toMatchObject(failedWith('crash at')),
   );
 
+  it.each([
+    ['run', 'db-swarm', '--seed', '1'],
+    ['gate', '--commit', 'a'],
+  ])('is named by %s', (...words) => {
+    const db = { command: ['sh', '-c', './cases unknown_calls; sleep 999'] };
+    const definition = {
+      name: 'db',
+      root,
+      services: { db },
+      faults: ['process.pause'],
+      durationMs: 200,
+      requireWork: false,
+    };
+    const folder = userProject({
+      'firedrill.config.js': `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`,
+      'firedrill.gate.yaml': '{version: 1, name: test, drawn: {seeds: 1}}',
+    });
+    expect(firedrillIn(folder, ...words, '--jobs', '1').err).toContain('got an error for these calls and went on');
+  });
+
   it('is blamed if the program names its error', async () => {
     await expect(afterCall('echo panic: function not implemented; exit 2')).rejects.toThrow(/is not simulated/);
   });

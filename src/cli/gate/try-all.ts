@@ -16,6 +16,7 @@ import { runTitle } from '../../plan/run-name.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText } from '../../report/explain/words.ts';
+import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import type { Progress } from '../terminal/progress.ts';
@@ -89,6 +90,7 @@ class DistinctRuns {
   repeated = 0;
   /** The hashes of the plans that an accepted failure has ended before their data was read back. */
   readonly cutShort = new Set<string>();
+  readonly uses = new UnsupportedUses();
   private readonly seen = new Set<string>();
   private readonly outcomes = new Map<string, Outcome>();
   private readonly seconds = new SecondRuns();
@@ -114,6 +116,7 @@ class DistinctRuns {
     for (const [at, each] of gated.entries()) {
       const isAccepted = this.ledger.add(each);
       const { plan, verdict, reason, property, events, reached } = each.result;
+      this.uses.addMarked(reached);
       if (isAccepted && !countsAsTried({ reached, verdict, isAccepted }))
         this.cutShort.add(planHash(planText(fresh[at]!)));
       const again = sparedPlan(this.ledger.waivers, { isAccepted, property, reached }, () => plan);
@@ -195,7 +198,8 @@ export async function tryAll(setting: Setting, from: number, found: readonly Run
     await distinct.run(corpus.failing);
     // A canary may be the candidate's own binary, and what only it has reached was not tested.
     setting.endCounting();
-    const { repeated } = distinct;
+    const { repeated, uses } = distinct;
+    for (const line of uses.warning()) setting.out.stderr(`${line}\n`);
     return {
       corpus,
       canaries: await huntCanaries(policy, { pool, jobs, context, passed: ledger.passed, waivers: ledger.waivers }),

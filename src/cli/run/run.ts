@@ -34,6 +34,7 @@ import {
   type Selection,
   selectJobs,
 } from '../../scenarios/selection/select.ts';
+import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import { InterruptedFailures } from '../interrupted-failures.ts';
@@ -111,6 +112,8 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
     );
   }
+  for (const line of new UnsupportedUses().addMarked(runs.flatMap(({ result }) => result.reached)).warning())
+    out.stderr(`${line}\n`);
   await addAccounts(judged, engine, out);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   return exitOf(judged, divergences ?? [], problem !== null);
