@@ -123,7 +123,9 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
     const isSuspect = atUs >= fromUs || group.some((loss) => sought.includes(loss));
     return { place, host, kind: 'event', text, weight: isSuspect ? 12 : 6, topic: text };
   });
-  const cause = `the loss of unsynced changes to ${listText(sought.map(({ file }) => briefPath(file)))}, which the restarted program looked for`;
+  const [files, briefs] = [sought.map(({ file }) => file), sought.map(({ file }) => briefPath(file))];
+  const named = new Set(briefs).size === briefs.length ? briefs : [...new Set(files)];
+  const cause = `the loss of unsynced changes to ${listText(named)}, which the restarted program looked for`;
   const lookups = sought.map(
     ({ lookup, host, file }): Moment => ({
       place: lookup!,
