@@ -6,7 +6,7 @@
 //
 // tuned      The planner and the workloads were written with these in mind.
 // hard       These are known too, and most need much more luck.
-// kept-back  These were hidden from the work on the planner. Tune nothing to them.
+// kept-back  These were hidden from the first work on the planner. The walk was written with ZOOKEEPER-4925 in view.
 import { KEPT_BACK } from './kept-back.mjs';
 
 export const MINUTES = { tuned: 5, hard: 20, 'kept-back': 10 };
