@@ -10,7 +10,7 @@ import type { Stream } from '../../sim/random.ts';
 const PAIRED = 8;
 /** Branches of branches, up to this depth. Each adds faults, and a run with too many does little work. */
 const DEPTH_MAX = 3;
-/** Of so many targets, drawn at random, the least tried one is taken. */
+/** Of so many random targets, the least tried one is taken. */
 const CANDIDATES = 12;
 /** A target may have no run, or one that bears no more faults. */
 const ATTEMPTS = 8;

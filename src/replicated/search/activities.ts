@@ -77,7 +77,7 @@ export const CATCHING_UP: Activity = {
     const isHeavy = load === 'heavy' && burstMax > 0;
     const away = repertoire.hit(script, absences, start, node, isHeavy ? moves.longestUs : lastsUs);
     if (load === 'quiet') repertoire.idle(script, following(away), lastsUs);
-    // Nobody has told us how many entries the system keeps for its followers.
+    // It is not known how many entries the system keeps for its followers.
     const [least, most] = isHeavy ? [Math.ceil(0.6 * burstMax), burstMax] : load === 'quiet' ? [2, 3] : [20, 100];
     const writes = Math.min(draw.int(least, most), burstMax);
     const burst = writes > 0 ? repertoire.burst(script, following(away), writes) : '';

@@ -1,4 +1,4 @@
-/** What the rounds of each strategy are drawn from. docs/internals/search.md describes them. */
+/** What the rounds of each strategy are chosen from. docs/internals/search.md describes them. */
 import { inLine } from '../../faults/script.ts';
 import { SECOND } from '../../sim/time.ts';
 import { DISK_ERRORS } from '../../system/definition/definition.ts';

@@ -17,11 +17,11 @@ export interface Round {
   readonly role: 'own node' | 'leader' | 'follower' | 'everybody';
 }
 
-/** What the rounds of a plan are drawn from. What stands in a list twice is twice as likely. */
+/** What the rounds of a plan are chosen from. What stands in a list twice is twice as likely. */
 export interface Mixture {
   readonly rounds: number;
   readonly activities: readonly Activity[];
-  /** One of these groups is drawn, and then one of its kinds. */
+  /** One of these groups is chosen, and then one of its kinds. */
   readonly faults: readonly (readonly string[])[];
   readonly roles?: readonly Round['role'][];
   readonly loads?: readonly Place['load'][];
@@ -32,7 +32,7 @@ export interface Mixture {
   readonly mayKeepMemory?: boolean;
 }
 
-/** Takes one of the rounds that `anyRound` draws. */
+/** Takes one of the rounds that `anyRound` generates. */
 export type Chooser = (anyRound: () => Round) => Round;
 
 /** Most systems notice within this time that a node is away. A long `faultMsMax` says that it may take twice as long. */

@@ -19,7 +19,7 @@ import { Repertoire } from './repertoire.ts';
 import type { Chooser, Round } from './rounds.ts';
 import { canWalk, walk, withWalk } from './walk.ts';
 
-/** Of so many rounds, drawn at random, the source `overlap` takes the one that has come about least often. */
+/** Of so many random rounds, the source `overlap` takes the one that has come about least often. */
 const CANDIDATES = 16;
 
 export function clusterSearch(ground: Ground, moves: Moves): ClusterSearch {
