@@ -28,7 +28,7 @@ const LONG = [
   'test/examples/!(tickets).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
-  'test/linux/{retest,spinning}.test.ts',
+  'test/linux/{buggy-store,retest,spinning}.test.ts',
   'test/node/{children,fallbacks,like-node}.test.ts',
   'test/node/loading/loose-forms.test.ts',
   'test/system/{false-alarms,shared-boots}.test.ts',

@@ -7,7 +7,7 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../..');
-const RELEASES = ['da30141', 'b6d08ba', 'c391ae5', '975853b', 'fad6499', '5c53849'];
+const RELEASES = ['da30141', 'b6d08ba', 'c391ae5', '975853b', 'fad6499', '5c53849', '0a392b5'];
 
 const INCIDENTS = 'firedrill run quorum-loss clock-skew torn-writes disk-full --seed 1';
 const OWN_TESTS = 'node --test *.test.ts';
@@ -27,8 +27,10 @@ const CHECKS = {
     needs: 'command -v etcd',
   },
   'etcd-client': { script: `cp -r "$ETCD_CLIENT_BIN" bin; ${INCIDENTS}`, needs: 'test "$ETCD_CLIENT_BIN"' },
+  'go-store': { script: 'go build -o bin/ ./cmd/...; firedrill run quorum-loss --seed 1', needs: 'command -v go' },
   kafka: { script: `./build.sh; ${INCIDENTS}`, needs: 'test "$KAFKA_JARS" && javac --release 25 --version' },
   kimberlite: { script: failsAsDocumented('quorum-loss'), needs: 'test "$KIMBERLITE"' },
+  log: { script: INCIDENTS },
   nats: { script: INCIDENTS, needs: 'test "$NATS_SERVER"' },
   orders: { script: 'npm test' },
   raft: { script: `firedrill explore --seeds 3; ${INCIDENTS}` },
@@ -41,12 +43,14 @@ const CHECKS = {
   shop: { script: OWN_TESTS },
   storage: { script: OWN_TESTS },
   tickets: { script: ourTest('tickets') },
+  tigerbeetle: { script: `${INCIDENTS} --jobs 1`, needs: 'test "$TIGERBEETLE"' },
   zookeeper: { script: `sh -e build.sh; ${INCIDENTS}`, needs: 'test "$ZOOKEEPER_JARS"' },
 };
 
 /** By example and the first release that has it in this form. */
 const LEFT_OUT = {
   'adapters 5c53849': 'it holds the templates of `init`, which do not run by themselves',
+  'adapters 0a392b5': 'it holds the templates of `init`, which do not run by themselves',
   'counter b6d08ba': "it is a patch to firedrill's own source, and imports two private files that 975853b has moved",
   'go-store 5c53849': 'it needs hashicorp/raft 1.8.0, which is not approved for use in this project',
 };
