@@ -26,7 +26,8 @@ const env = {
 const COLD_BUILD_MS = 1_200_000;
 
 const sh = (cwd: string, line: string) => execFileSync('sh', ['-c', line], { cwd, env, stdio: 'pipe' });
-const systemIn = async (folder: string) => (await readConfig(join(folder, 'firedrill.config.mjs')))[0] as DefinedSystem;
+const systemIn = async (folder: string, file = 'firedrill.config.mjs') =>
+  (await readConfig(join(folder, file)))[0] as DefinedSystem;
 
 function isFetched(example: string, fetch: string): boolean {
   try {
@@ -40,8 +41,11 @@ function isFetched(example: string, fetch: string): boolean {
 
 /** What the templates talk to before they are filled in. Only n1 serves, and it loses its data when it restarts. */
 const SERVER = `import { createServer } from 'node:http'; import { hostname } from 'node:os'; import { text } from 'node:stream/consumers';
-  const values = new Map();
+  const values = new Map(), log = [];
   createServer(async (request, response) => {
+    const [, path, from] = request.url.split('/');
+    if (path === 'log' && hostname() === 'n1')
+      return response.end(from ? log.slice(from, +from + 5).join('\\n') : String(log.push(await text(request)) - 1));
     if (request.method === 'PUT') values.set(request.url, await text(request));
     if (hostname() !== 'n1') return response.writeHead(503).end('not the "leader"\\n');
     response.writeHead(values.has(request.url) ? 200 : 404).end(values.get(request.url));
@@ -70,12 +74,16 @@ describe.each([
       .replace('cas: false,', '$& clients: 1,')
       .replace('ready:', 'faults: [], durationMs: 1000, $&');
     writeFileSync(config, filledIn);
-    const { result, subject } = await runSeed(await systemOf(await systemIn(folder)), 1, false);
-    // The history is checked before the last restart too, so it was right until then.
-    expect([result.findings[0]?.site, subject.world.machines[0]!.incarnation]).toEqual([
-      'not linearizable',
-      subject.world.machine('workload-1')!.incarnation + 1,
-    ]);
+    writeFileSync(join(folder, 'log.mjs'), filledIn.replace("'key-value', cas: false", "'log'"));
+    for (const [file, site] of [
+      [undefined, /^not linearizable$/],
+      ['log.mjs', /^(lost|diverged)$/],
+    ] as const) {
+      const { result, subject } = await runSeed(await systemOf(await systemIn(folder, file)), 1, false);
+      expect(result.findings[0]?.site).toMatch(site);
+      // The history is checked before the last restart too, so it was right until then.
+      expect(subject.world.machines[0]!.incarnation).toBe(subject.world.machine('workload-1')!.incarnation + 1);
+    }
   });
 });
 
@@ -100,7 +108,9 @@ it('boot tries the adapter once it is edited, and init then writes the policy', 
   const { out } = firedrillIn(folder, 'init');
   expect(out).toMatch(/wrote +firedrill.gate.yaml/);
   expect(out).toContain('The run without faults fails after the power loss of all services');
-  expect(firedrillIn(folder, 'list').out).toMatch(/^scenario .*\n( .*\n)?clock-skew +firedrill-project/);
+  const listed = firedrillIn(folder, 'list').out;
+  expect(listed).toMatch(/clock-skew .*firedrill-project.*firedrill run --system firedrill-project/s);
+  expect(listed).not.toContain('aitbc');
 });
 
 it('init gives a cluster of Linux programs a short gate, and says so', () => {
@@ -112,6 +122,13 @@ it('init gives a cluster of Linux programs a short gate, and says so', () => {
   });
   expect(firedrillIn(folder, 'init', '--ci', 'none').out).toContain('random faults for five minutes');
   expect(readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8')).toMatch(/time: 5m\n.*seeds: 1\n/s);
+});
+
+it('init writes the config of a log, and lets git ignore the built adapter', () => {
+  const folder = userProject();
+  firedrillIn(folder, 'init', '--workload', 'log', '--language', 'go');
+  expect(readFileSync(join(folder, 'firedrill.config.mjs'), 'utf8')).toContain("workload: { kind: 'log', adapter:");
+  expect(readFileSync(join(folder, 'firedrill-adapter/.gitignore'), 'utf8')).toBe('/adapter\n');
 });
 
 it('init keeps an adapter that has been edited', () => {

@@ -4,16 +4,37 @@
 
 #include <cstring>
 #include <netdb.h>
+#include <optional>
+#include <sstream>
 #include <sys/socket.h>
 
-static std::string call(const std::string &method, const Request &request);
+static std::optional<std::string> call(const std::string &method, const std::string &path, const Request &request);
 
 // Runs in a thread of its own for each request, and returns the result as JSON.
 std::string perform(const Request &request) {
-  // FILL IN: call your client library. You can also add "cas", "state" and "action".
+  // FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
   // Throw NotDone only if the operation certainly has had no effect, and never will.
-  if (request["op"] == "get") return call("GET", request); // The value, or null if the key has none.
-  if (request["op"] == "put") return call("PUT", request);
+  if (request["op"] == "get") {
+    const auto value = call("GET", "/kv/" + request["key"], request);
+    return value ? json_string(*value) : "null";
+  }
+  if (request["op"] == "put") {
+    call("PUT", "/kv/" + request["key"], request);
+    return "null";
+  }
+  // The entry's offset, or null if your log does not report it.
+  if (request["op"] == "append") return std::to_string(std::stol(call("POST", "/log", request).value()));
+  // The next entries from this offset on. The list is empty only at the end of the log.
+  if (request["op"] == "read") {
+    std::istringstream values(call("GET", "/log/" + request["from"], request).value());
+    long offset = std::stol(request["from"]);
+    std::string entries;
+    for (std::string value; std::getline(values, value); offset++) {
+      if (!entries.empty()) entries += ",";
+      entries += "{\"offset\":" + std::to_string(offset) + ",\"value\":" + json_string(value) + "}";
+    }
+    return "[" + entries + "]";
+  }
   throw Unsupported();
 }
 
@@ -46,9 +67,9 @@ static std::string round_trip(const std::string &node, long timeout_ms, const st
   return response;
 }
 
-static std::string call(const std::string &method, const Request &request) {
+static std::optional<std::string> call(const std::string &method, const std::string &path, const Request &request) {
   const std::string value = request["value"];
-  const std::string message = method + " /kv/" + request["key"] + " HTTP/1.0\r\n" +
+  const std::string message = method + " " + path + " HTTP/1.0\r\n" +
                               "Content-Length: " + std::to_string(value.size()) + "\r\n\r\n" + value;
   const std::string response = round_trip(request["node"], std::stol(request["timeoutMs"]), message);
   const size_t head_size = response.find("\r\n\r\n");
@@ -57,7 +78,7 @@ static std::string call(const std::string &method, const Request &request) {
   const char *length = strcasestr(response.c_str(), "\r\nContent-Length:");
   if (length && std::stoul(std::strchr(length, ':') + 1) > body.size()) throw std::runtime_error("the response is incomplete");
   const int status = std::stoi(response.substr(response.find(' ')));
-  if (status == 404 && method == "GET") return "null";
+  if (status == 404 && method == "GET") return std::nullopt;
   if (status >= 300) throw std::runtime_error(std::to_string(status) + ": " + body);
-  return json_string(body);
+  return body;
 }

@@ -2,6 +2,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Map;
 
 /**
@@ -11,13 +12,23 @@ import java.util.Map;
 public class Adapter {
     /** Runs in several threads at once. Returns null, a string, a number, a boolean, or lists and maps of these. */
     static Object perform(Map<String, String> request) throws Exception {
-        // FILL IN: call your client library. You can also add "cas", "state" and "action".
+        // FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
         switch (request.get("op")) {
             case "get":
                 // The value, or null if the key has none.
-                return call("GET", request);
+                return call("GET", "/kv/" + request.get("key"), request);
             case "put":
-                return call("PUT", request);
+                return call("PUT", "/kv/" + request.get("key"), request);
+            case "append":
+                // The entry's offset, or null if your log does not report it.
+                return Long.valueOf(call("POST", "/log", request));
+            case "read":
+                // The next entries from this offset on. The list is empty only at the end of the log.
+                long from = Long.parseLong(request.get("from"));
+                var entries = new ArrayList<Map<String, Object>>();
+                call("GET", "/log/" + from, request).lines()
+                    .forEach(value -> entries.add(Map.of("offset", from + entries.size(), "value", value)));
+                return entries;
             default:
                 throw new Lines.Unsupported();
         }
@@ -29,14 +40,14 @@ public class Adapter {
     }
 
     /** Stands in for a client library. */
-    static String call(String method, Map<String, String> request) throws IOException {
-        var url = URI.create("http://" + request.get("node") + ":8000/kv/" + request.get("key")).toURL();
+    static String call(String method, String path, Map<String, String> request) throws IOException {
+        var url = URI.create("http://" + request.get("node") + ":8000" + path).toURL();
         var connection = (HttpURLConnection) url.openConnection();
         int timeoutMs = Integer.parseInt(request.get("timeoutMs"));
         connection.setConnectTimeout(timeoutMs);
         connection.setReadTimeout(timeoutMs);
         connection.setRequestMethod(method);
-        if (method.equals("PUT")) {
+        if (!method.equals("GET")) {
             byte[] value = request.get("value").getBytes();
             connection.setDoOutput(true);
             // In any other mode Java silently repeats a request, which may then take effect twice.

@@ -12,12 +12,19 @@ from http.client import HTTPConnection
 
 def perform(request):
     """Runs in a thread of its own for each request."""
-    # FILL IN: call your client library. You can also add "cas", "state" and "action".
+    # FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
     if request["op"] == "get":
         # The value, or None if the key has none.
-        return call("GET", request)
+        return call("GET", "/kv/" + request["key"], request)
     if request["op"] == "put":
-        return call("PUT", request)
+        return call("PUT", "/kv/" + request["key"], request)
+    if request["op"] == "append":
+        # The entry's offset, or None if your log does not report it.
+        return int(call("POST", "/log", request))
+    if request["op"] == "read":
+        # The next entries from this offset on. The list is empty only at the end of the log.
+        values = call("GET", f"/log/{request['from']}", request).split()
+        return [{"offset": offset, "value": value} for offset, value in enumerate(values, request["from"])]
     raise NotImplementedError
 
 
@@ -26,10 +33,10 @@ def not_done(error):
     return isinstance(error, ConnectionRefusedError)
 
 
-def call(method, request):
+def call(method, path, request):
     """Stands in for a client library."""
     with closing(HTTPConnection(request["node"], 8000, timeout=request["timeoutMs"] / 1000)) as connection:
-        connection.request(method, "/kv/" + request["key"], request.get("value"))
+        connection.request(method, path, request.get("value"))
         response = connection.getresponse()
         body = response.read().decode()
     if response.status == 404 and method == "GET":

@@ -41,7 +41,7 @@ function nextStep({ firstRun, next }: InitReport): string {
   if (firstRun === 'passed') return `Next: ${next}. It writes to reports/, which git should ignore.`;
   if (firstRun === 'no write')
     return `Next: ${next}\nOr complete a request that writes in ${JOURNEY}, and run init again.`;
-  return `When that is fixed, run ${next} again. It keeps every file that you have edited.`;
+  return `When that is done, run ${next} again. It keeps every file that you have edited.`;
 }
 
 function reportText(report: InitReport): string {

@@ -19,6 +19,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'python',
       'javascript',
     ]),
+    value('workload', 'what the clients of the cluster do (default: key-value)', ['log', 'key-value']),
     value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),
     value(
       'kubernetes',
@@ -45,6 +46,7 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
   ],
   examples: [
     ['$0 init', 'read the project, and ask what it does not show'],
+    ['$0 init --workload log', 'a replicated log, with an adapter in the language of the project'],
     ['$0 init --language javascript', 'a cluster in any language, with an adapter in JavaScript'],
     ['$0 init --kubernetes ./chart --values prod.yaml', 'a cluster that a Helm chart deploys'],
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
@@ -63,6 +65,7 @@ function readInit(values: Record<string, unknown>): InitOptions {
   return {
     name: text(values, 'name'),
     language: text(values, 'language') as InitOptions['language'],
+    workload: text(values, 'workload') as InitOptions['workload'],
     compose: text(values, 'compose'),
     kubernetes: paths('kubernetes'),
     values: paths('values'),

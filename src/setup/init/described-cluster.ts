@@ -4,7 +4,7 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { InitOptions } from './answers.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
 import { Files } from './files.ts';
-import { adapterTemplate, CLUSTER_CONFIG, languageOf, readTemplate } from './languages.ts';
+import { adapterTemplate, CLUSTER_CONFIG, kindText, languageOf, readTemplate } from './languages.ts';
 import { buildScript } from './linux-project.ts';
 import { isFile, toolingOf } from './project.ts';
 import { commandOf, quoted } from './templates.ts';
@@ -27,7 +27,7 @@ export const quotedPath = (path: string): string =>
 
 export function initialiseDescribed(cluster: DescribedCluster, options: InitOptions) {
   const adapter = adapterTemplate(languageOf(options) ?? 'javascript');
-  const values: Record<string, string> = { ...cluster.values, ADAPTER: adapter.expression };
+  const values: Record<string, string> = { ...cluster.values, KIND: kindText(options), ADAPTER: adapter.expression };
   const files = new Files();
   files.write(
     CLUSTER_CONFIG,

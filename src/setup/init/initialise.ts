@@ -75,7 +75,8 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   if (composeFile !== undefined) return initialiseCompose(composeFile, given);
   const manifests = hasConfig ? undefined : manifestPathsOf(given);
   if (manifests !== undefined) return initialiseKubernetes(manifests, given);
-  const language = languageOf(given) ?? (!hasConfig && lacksNodeCode(given) ? 'javascript' : undefined);
+  const isCluster = !hasConfig && (given.workload !== undefined || lacksNodeCode(given));
+  const language = languageOf(given) ?? (isCluster ? 'javascript' : undefined);
   if (language !== undefined && (!hasConfig || given.language !== undefined))
     return writeTemplates(language, hasConfig ? config : undefined, given);
   // Such a project's broken config is the error to report, not its lack of a Node service.

@@ -16,6 +16,8 @@ type Language = NonNullable<InitOptions['language']>;
 interface Template {
   readonly files: readonly string[];
   readonly build: readonly string[];
+  /** What the build leaves among those files, and git should ignore. */
+  readonly built?: string;
   /** The command of the adapter, or its file if firedrill runs it itself. */
   readonly adapter: readonly string[] | string;
   /** How the command of a node usually begins. */
@@ -24,11 +26,13 @@ interface Template {
 
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
 const FOLDER = 'firedrill-adapter';
+const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
 
 const TEMPLATES: Readonly<Record<Language, Template>> = {
   go: {
     files: ['adapter.go', 'lines.go'],
     build: [`go build -o ${FOLDER}/adapter ${FOLDER}/*.go`],
+    built: 'adapter',
     adapter: [`${FOLDER}/adapter`],
     server: ['bin/YOUR-SERVER'],
   },
@@ -44,6 +48,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
       `# FILL IN: copy the JAR files of your client library to ${FOLDER}/lib.`,
       `javac -cp '${FOLDER}/lib/*' -d ${FOLDER}/classes ${FOLDER}/*.java`,
     ],
+    built: 'classes',
     adapter: ['java', '-cp', `${FOLDER}/classes:${FOLDER}/lib/*`, 'Adapter'],
     server: ['java', '-jar', 'YOUR-SERVER.jar'],
   },
@@ -53,6 +58,7 @@ const TEMPLATES: Readonly<Record<Language, Template>> = {
       '# FILL IN: add the headers and the library of your client.',
       `c++ -std=c++17 -pthread -o ${FOLDER}/adapter ${FOLDER}/adapter.cpp`,
     ],
+    built: 'adapter',
     adapter: [`${FOLDER}/adapter`],
     server: ['build/YOUR-SERVER'],
   },
@@ -100,6 +106,10 @@ export const readTemplate = (name: string): string =>
 const listed = (words: readonly string[]): string =>
   words.map((word) => quoted(word === SYSTEM_PYTHON && existsSync(OWN_PYTHON) ? OWN_PYTHON : word)).join(', ');
 
+/** The keys of the config's workload, except its adapter. */
+export const kindText = ({ workload }: InitOptions): string =>
+  workload === 'log' ? "kind: 'log'" : "kind: 'key-value', cas: false";
+
 interface AdapterTemplate {
   /** How a config names the adapter. */
   readonly expression: string;
@@ -109,11 +119,13 @@ interface AdapterTemplate {
 }
 
 export function adapterTemplate(language: Language): AdapterTemplate {
-  const { files, adapter, build } = TEMPLATES[language];
+  const { files, adapter, build, built } = TEMPLATES[language];
+  const texts = files.map((name): [string, string] => [`${FOLDER}/${name}`, readTemplate(`${language}/${name}`)]);
+  if (built !== undefined) texts.push([`${FOLDER}/.gitignore`, `/${built}\n`]);
   return {
     expression:
       typeof adapter === 'string' ? `new URL('./${adapter}', import.meta.url)` : `{ command: [${listed(adapter)}] }`,
-    texts: files.map((name) => [`${FOLDER}/${name}`, readTemplate(`${language}/${name}`)]),
+    texts,
     build,
   };
 }
@@ -136,6 +148,7 @@ export function writeTemplates(language: Language, present: string | undefined, 
   const config = readTemplate('config.template')
     .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))
     .replace('$SERVER', listed(template.server))
+    .replace('$KIND', kindText(options))
     .replace('$ADAPTER', adapter.expression);
   const texts = new Map([[present ?? CLUSTER_CONFIG, config], ...adapter.texts]);
   if (build.length > 0) texts.set(BUILD_SCRIPT, buildScript(build));
@@ -160,7 +173,10 @@ export function writeTemplates(language: Language, present: string | undefined, 
     written,
     kept,
     ...nothing,
-    notes: [options.language === undefined ? choice : 'Leave --language out when you run init again.'],
+    notes: [
+      options.language === undefined ? choice : 'Leave --language out when you run init again.',
+      ...(options.workload === undefined && present === undefined ? [FOR_A_LOG] : []),
+    ],
     firstRun: 'not run' as const,
     missing,
     next: `${firedrill} init`,

@@ -31,7 +31,7 @@ const INCIDENTS = `rehearsals:
 # upgrade: {from: last, rollback: true}
 `;
 
-const SHORT_GATE = `The policy runs each incident once, and random faults for five minutes, because a run of a real cluster costs many CPU seconds. Raise both in ${POLICY} for a release.`;
+const SHORT_GATE = `The policy runs four standard scenarios once each, and random faults for five minutes, because a run of a real cluster costs many CPU seconds. Raise both in ${POLICY} for a release.`;
 
 const shortened = (policy: string): string => policy.replace('seeds: 300', 'time: 5m').replace('seeds: 5', 'seeds: 1');
 
@@ -84,6 +84,8 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     missing.push(`Make sure that ${BUILD_SCRIPT} builds or installs ${executables}. Committed files need nothing.`);
   if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
     missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');
+  if (options.workload !== undefined && options.workload !== workload?.kind)
+    missing.push(`--workload does not change a config. Write kind: '${options.workload}' in ${config} yourself.`);
   missing.push(...jobs.missing);
   const next = `${commandOf({ tooling })} ${verdict === 'passed' ? `gate --policy ${POLICY}` : 'init'}`;
   const found = { programs: executables || Object.keys(services).join(', ') };

@@ -9,11 +9,21 @@ use std::{net::TcpStream, time::Duration};
 
 /// Runs in a thread of its own for each request. Returns None for an operation that the adapter does not have.
 fn perform(request: &Value) -> Result<Option<Value>, Error> {
-    // FILL IN: call your client library. You can also add "cas", "state" and "action".
+    let key = request["key"].as_str().unwrap_or_default();
+    // FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
     Ok(match request["op"].as_str() {
         // The value, or null if the key has none.
-        Some("get") => Some(call("GET", request)?),
-        Some("put") => Some(call("PUT", request)?),
+        Some("get") => Some(call("GET", &format!("/kv/{key}"), request)?),
+        Some("put") => Some(call("PUT", &format!("/kv/{key}"), request)?),
+        // The entry's offset, or null if your log does not report it.
+        Some("append") => Some(serde_json::from_str(call("POST", "/log", request)?.as_str().unwrap_or_default())?),
+        // The next entries from this offset on. The list is empty only at the end of the log.
+        Some("read") => {
+            let from = request["from"].as_u64().unwrap_or_default();
+            let body = call("GET", &format!("/log/{from}"), request)?;
+            let values = body.as_str().ok_or("there is no log")?.lines();
+            Some(values.zip(from..).map(|(value, offset)| json!({ "offset": offset, "value": value })).collect())
+        }
         _ => None,
     })
 }
@@ -24,12 +34,12 @@ fn not_done(error: &Error) -> bool {
 }
 
 /// Stands in for a client library.
-fn call(method: &str, request: &Value) -> Result<Value, Error> {
-    let [node, key, value] = ["node", "key", "value"].map(|name| request[name].as_str().unwrap_or_default());
+fn call(method: &str, path: &str, request: &Value) -> Result<Value, Error> {
+    let [node, value] = ["node", "value"].map(|name| request[name].as_str().unwrap_or_default());
     let mut stream = TcpStream::connect((node, 8000))?;
     stream.set_read_timeout(request["timeoutMs"].as_u64().map(Duration::from_millis))?;
     let length = value.len();
-    stream.write_all(format!("{method} /kv/{key} HTTP/1.0\r\nContent-Length: {length}\r\n\r\n{value}").as_bytes())?;
+    stream.write_all(format!("{method} {path} HTTP/1.0\r\nContent-Length: {length}\r\n\r\n{value}").as_bytes())?;
     let response = io::read_to_string(stream)?;
     let (head, body) = response.split_once("\r\n\r\n").ok_or("the response is incomplete")?;
     let announced = head.lines().find_map(|line| line.to_lowercase().strip_prefix("content-length: ")?.parse().ok());
