@@ -51,6 +51,8 @@ jobs:
           name: firedrill-nightly
           path: |
             reports/runs/
+            reports/excused/
+            reports/campaigns.db*
             reports/junit.xml
             reports/report.json
             reports/summary.md

@@ -27,6 +27,8 @@ firedrill-nightly:
     when: always
     paths:
       - reports/runs/
+      - reports/excused/
+      - reports/campaigns.db*
       - reports/report.json
       - reports/junit.xml
     reports:

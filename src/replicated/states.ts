@@ -29,6 +29,8 @@ const STATE = z
   .nullable();
 
 const REMEDY = 'return { role, term, commit_number, op_number }, or null while the node cannot say';
+const ROLE_REMEDY =
+  "translate each role of your server to one of these, such as 'follower' for any voter that does not lead";
 
 /** What the nodes have said about themselves, and the invariants of a replicated log on that. */
 export class NodeStates {
@@ -199,10 +201,12 @@ export class NodeStates {
 
   private validated({ name }: Machine, read: () => unknown): NodeState | null {
     let problem: string;
+    let remedy = REMEDY;
     try {
       const state = read();
       const { data, error } = STATE.safeParse(state);
       if (error === undefined) return data as NodeState | null;
+      if (error.issues.every(({ path }) => path[0] === 'role')) remedy = ROLE_REMEDY;
       problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
       problem += `; the state was ${masked(inspect(state, { breakLength: Infinity, maxArrayLength: 10 }))}`;
       if (state instanceof Promise) {
@@ -213,7 +217,7 @@ export class NodeStates {
       const place = /\n +at (?!.*status-requests).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
       problem = `${error}${place === undefined ? '' : ` at ${place}`}`;
     }
-    this.evidence.abandon(new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, REMEDY));
+    this.evidence.abandon(new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, remedy));
     return null;
   }
 

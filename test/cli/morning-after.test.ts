@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrill as commandWith, variablesOf } from '../../src/campaign/project.ts';
+import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 
 const MAIN = join(import.meta.dirname, '../../src/cli/main.ts');
@@ -59,6 +60,24 @@ it('a summary has the commit, the headline, what is new and a command that works
   expect(shell(`BUG=other npx firedrill report ${path} --format markdown`)).toMatch(/^# .*the lock is stale/m);
   expect(read('failures')).toBe('');
   expect(first + summary + read(path)).not.toContain(env.API_KEY);
+});
+
+it('the reports of a night that an error has stopped have that error', () => {
+  const cwd = userProject({
+    'firedrill.config.mjs': `import { defineProtocol } from 'firedrill';
+      const node = (host) => {
+        const tick = () => host.setTimer(1, 10_000, 20_000, 0);
+        return { life: host.incarnation, onStart: tick, onTimer: tick, onMessage() {}, onDisk() {} };
+      };
+      export default defineProtocol({ services: { a: node }, faults: ['process.crash'], finalRestart: false, durationMs: 2_000,
+        state: ({ life }) => ({ role: life > 1 ? 'snapshotting' : 'leader' }) });`,
+  });
+  const night = firedrillIn(cwd, 'fuzz', '--seeds', '20', '--jobs', '1');
+  expect([night.code, night.err]).toEqual([64, expect.stringContaining('translate each role of your server')]);
+  const report = (format) => firedrillIn(cwd, 'report', 'reports/campaigns.db', '--format', format).out;
+  expect(report('markdown')).toMatch(/^# Stopped by an error.*snapshotting/s);
+  expect(report('github')).toMatch(/^::error .*snapshotting/);
+  expect(report('junit')).toMatch(/<error message="STOPPED BY AN ERROR.*snapshotting/);
 });
 
 it('a printed command has the variables of the config and its own files, but no secret and no other variable', () => {

@@ -93,7 +93,7 @@ describe('markdown', () => {
     const written = markdownReport(modelOf([documentRun(), unexpected], { title: 'gate passed: a test', gate }));
     expect(written).toMatch(/^# gate passed: a test\n/);
     expect(written).toContain(', 1 not as expected but allowed by the policy; ');
-    expect(markdownReport(modelOf([unexpected]))).toMatch(/^# 1 runs did not end as expected: /);
+    expect(markdownReport(modelOf([unexpected]))).toMatch(/^# 1 run did not end as expected: /);
   });
 
   it('tables have as many cells as their head', () => {

@@ -181,9 +181,15 @@ export class CampaignStore {
   }
 
   /** `running` clears the end, the other two set it to now. */
-  setState(id: number, state: CampaignState): void {
+  /** `error` says what has ended the campaign before its time. */
+  setState(id: number, state: CampaignState, error = ''): void {
     const endedMs = state === 'running' ? 0 : Date.now();
     this.run('UPDATE campaign SET state = ?, ended_ms = ? WHERE id = ?', state, endedMs, id);
+    if (error !== this.errorOf(id)) this.run('INSERT OR REPLACE INTO error VALUES (?, ?)', id, error);
+  }
+
+  errorOf(id: number): string {
+    return this.all<{ text: string }>('SELECT text FROM error WHERE campaign = ?', id)[0]?.text ?? '';
   }
 
   /**

@@ -24,7 +24,8 @@ import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { ignoreOutOfTime, OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
 import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { painter } from '../../report/paint.ts';
@@ -210,7 +211,7 @@ async function runAndReport(
     });
   } catch (error) {
     // What ended it is told by the caller; the campaign can be resumed when that is mended.
-    markInterrupted(store, record.id);
+    markInterrupted(store, record.id, error);
     throw error;
   }
 }
@@ -277,7 +278,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
   );
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
-    setInterval(() => show(progress, meter), progress.everyMs),
+    setInterval(() => show(progress, session), progress.everyMs),
     setInterval(() => quietly(() => meter.point(performance.now())), POINT_MS),
   ];
   try {
@@ -314,8 +315,8 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
   }
 }
 
-function show(progress: FuzzProgress, meter: FuzzMeter): void {
-  quietly(() => progress.show(meter.state(performance.now())));
+function show(progress: FuzzProgress, { meter, news }: Session): void {
+  quietly(() => progress.show({ ...meter.state(performance.now()), hasPrintedFailure: news.hasPrinted }));
 }
 
 /** A store that refuses ends the campaign through its results; a timer that threw would end the process. */
@@ -327,8 +328,9 @@ function quietly(work: () => void): void {
   }
 }
 
-function markInterrupted(store: CampaignStore, id: number): void {
-  quietly(() => store.setState(id, 'interrupted'));
+function markInterrupted(store: CampaignStore, id: number, error: unknown): void {
+  const text = isUserError(error) ? error.message : `an error of firedrill itself: ${error}`;
+  quietly(() => store.setState(id, 'interrupted', masked(text)));
 }
 
 function commandText(): string {

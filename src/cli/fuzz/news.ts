@@ -47,6 +47,10 @@ export class FuzzNews implements FailureNews {
     this.runsPerJob = runsPerJob;
   }
 
+  get hasPrinted(): boolean {
+    return this.violations.size > 0;
+  }
+
   /** Saves and prints the first failure of each signature, unless it is expected or accepted. */
   tell(result: RunResult): void {
     const { out, bundles } = this.setting;

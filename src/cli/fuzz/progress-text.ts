@@ -10,13 +10,15 @@ const SIGNATURES_MAX = 6;
 export function progressLine(state: FuzzProgressState): string {
   const failures = state.signatures.reduce((sum, each) => sum + each.count, 0);
   const fresh = state.signatures.filter(({ known }) => !known).length;
+  const failuresText = `${failures} ${failures === 1 ? 'failure' : 'failures'}`;
+  const signaturesText = `${state.signatures.length} ${state.signatures.length === 1 ? 'signature' : 'signatures'}`;
   const parts = [
     `${state.runs}${state.total < 0 ? '' : `/${state.total}`} runs`,
-    ...speedParts(state),
+    ...(state.runs === 0 ? [] : speedParts(state)),
     ...(state.features > 0 ? [`${state.features} features`] : []),
     ...crashPointTexts(state),
     `${state.inconclusive} inconclusive`,
-    failures === 0 ? '0 failures' : `${failures} failures by ${state.signatures.length} signatures, ${fresh} new`,
+    failures > 0 ? `${failuresText} by ${signaturesText}, ${fresh} new` : unconfirmedText(state),
     leftText(state),
   ];
   return parts.filter((part) => part !== '').join(', ');
@@ -32,13 +34,17 @@ export function progressLines(state: FuzzProgressState): string[] {
     `  ${speedParts(state).join(', ')}`,
     ...(features === 0 ? [] : [`  coverage ${features} features ${sparkline(curve)}`]),
     ...crashPointTexts(state).map((text) => `  ${text}`),
-    `  ${inconclusive} inconclusive, failures: ${signatures.length === 0 ? 'none' : ''}`,
+    `  ${inconclusive} inconclusive, failures: ${signatures.length > 0 ? '' : state.hasPrintedFailure ? 'one is being confirmed' : 'none'}`,
     ...signatures
       .slice(0, SIGNATURES_MAX)
       .map(({ count, signature, known }) => `    ${count} x ${signature}${known ? ' (known)' : ' (new)'}`),
     ...(signatures.length > SIGNATURES_MAX ? [`    and ${signatures.length - SIGNATURES_MAX} more signatures`] : []),
   ];
 }
+
+/** A failure is printed at once, and counted when a second run has confirmed it. */
+const unconfirmedText = ({ hasPrintedFailure }: FuzzProgressState): string =>
+  hasPrintedFailure ? 'a failure is being confirmed' : '0 failures';
 
 function speedParts({ runsPerSecond, eventsPerSecond, virtualPerSecond }: FuzzProgressState): string[] {
   return [

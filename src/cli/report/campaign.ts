@@ -30,7 +30,7 @@ import type {
   ReportSignature,
 } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
-import { NOTHING_TESTED, PARTIAL } from '../../report/shortfall.ts';
+import { NOTHING_TESTED, PARTIAL, STOPPED } from '../../report/shortfall.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { TRIED_NOTHING } from '../../system/explain/race-summary.ts';
 import { targetWords } from '../terminal/shell-word.ts';
@@ -81,7 +81,7 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
     const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
     const races = store.racesOf(record.id);
     const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
-    const problems = shortfalls(record, hasTested, firstRun);
+    const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun);
     const parts = {
       kind: 'campaign',
       title: `campaign ${record.id} of ${options.db}`,
@@ -148,11 +148,13 @@ function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstR
 
 function shortfalls(
   { state }: CampaignRecord,
+  error: string,
   hasTested: boolean,
   firstRun: Pick<FirstRun, 'noWork'> | undefined,
 ): string[] {
   const untested = firstRun?.noWork || (hasTested ? '' : 'the campaign has no run');
   return [
+    ...(error === '' ? [] : [`${STOPPED}: ${error}`]),
     ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),
     ...(untested === '' ? [] : [`${NOTHING_TESTED}: ${untested}`]),
   ];

@@ -3,6 +3,7 @@ import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
 import { rankOf } from '../report-sums.ts';
+import { shortfallOf } from '../shortfall.ts';
 
 /** GitHub shows at most ten annotations of a step. */
 const ANNOTATIONS_MAX = 10;
@@ -15,7 +16,12 @@ interface Annotation {
 
 /** Workflow commands for GitHub Actions: at most ten annotations, worst first. Empty when nothing is to be said. */
 export function githubReport(model: ReportModel): string {
-  const all = [...gateAnnotations(model), ...signatureAnnotations(model), ...runAnnotations(model)];
+  const all = [
+    ...shortfallAnnotations(model),
+    ...gateAnnotations(model),
+    ...signatureAnnotations(model),
+    ...runAnnotations(model),
+  ];
   const shown = all.length <= ANNOTATIONS_MAX ? all : all.slice(0, ANNOTATIONS_MAX - 1);
   const left = all.length - shown.length;
   const rest: Annotation[] =
@@ -23,6 +29,13 @@ export function githubReport(model: ReportModel): string {
       ? []
       : [{ level: all[shown.length]!.level, title: `and ${left} more`, message: 'see the report for the rest' }];
   return [...shown, ...rest].map(commandLine).join('');
+}
+
+function shortfallAnnotations(model: ReportModel): Annotation[] {
+  const shortfall = shortfallOf(model);
+  if (shortfall === undefined) return [];
+  const { heading, text } = shortfall;
+  return [{ level: heading === 'Partial' ? 'warning' : 'error', title: `campaign: ${heading}`, message: text }];
 }
 
 function gateAnnotations({ gate }: ReportModel): Annotation[] {

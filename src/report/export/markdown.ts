@@ -89,7 +89,9 @@ function headPart(model: ReportModel): string {
   const { subject, title, made, totals, gate } = model;
   const { runs, passed, failed, inconclusive, unexpected, byReason } = totals;
   const asDeclared =
-    unexpected === 0 ? (shortfallOf(model)?.heading ?? 'As expected') : `${unexpected} runs did not end as expected`;
+    unexpected === 0
+      ? (shortfallOf(model)?.heading ?? 'As expected')
+      : `${unexpected} ${unexpected === 1 ? 'run' : 'runs'} did not end as expected`;
   const reasons = byReason.map(([reason, count]) => `${count} ${reason}`).join(', ');
   return [
     // A gate's title names its verdict, which may allow runs that ended not as expected.
@@ -127,8 +129,12 @@ function linesPart(title: string, lines: readonly string[] | undefined): string 
 
 function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
   const [heading, ...errors] = errorLines(firstRunErrors);
-  const items = (lines: readonly string[]): string => lines.map((line) => `- ${safe(line)}`).join('\n');
-  const parts = [items(exercised?.lines ?? []), heading ?? '', items(errors)].filter((part) => part !== '');
+  // An indented line is a detail of the one before it.
+  const item = (line: string): string => `${line.startsWith(' ') ? '  ' : ''}- ${safe(line.trim())}`;
+  const items = (lines: readonly string[]): string => lines.map(item).join('\n');
+  const parts = [items(exercised?.lines ?? []), heading ?? '', items(errors.map((line) => line.trim()))].filter(
+    (part) => part !== '',
+  );
   return parts.length === 0 ? '' : ['## What was exercised', ...parts].join('\n\n');
 }
 
@@ -150,8 +156,15 @@ function explanationParts({ comparison, steps, notes }: Explanation): string[] {
     const first = `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
     return [first, ...details.map(code), ...(jump === undefined ? [] : [`**${safe(jump)}**`])].join('<br>');
   });
-  return [...compared, items.join('\n'), ...notes.map(safe)];
+  return [...compared, items.join('\n'), ...notes.map(withCode)];
 }
+
+/** Notes have commands between backticks. */
+const withCode = (note: string): string =>
+  note
+    .split(/`([^`]+)`/)
+    .map((part, at) => (at % 2 === 0 ? safe(part) : code(part)))
+    .join('');
 
 function signaturesPart({ signatures }: ReportModel): string {
   if (signatures.length === 0) return '';
@@ -181,7 +194,15 @@ function groupsPart({ groups }: ReportModel): string {
       group.replay === '' ? '' : code(group.replay),
     ]),
   );
-  const head = ['scenario', 'seeds', 'passed', 'failed', 'inconclusive', 'unexpected', 'worst run again'];
+  const head = [
+    'scenario',
+    'seeds',
+    'passed',
+    'failed',
+    'inconclusive',
+    'unexpected',
+    'command that repeats the worst run',
+  ];
   return table('## Scenarios', head, rows);
 }
 
