@@ -111,7 +111,9 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       'writes' in params
         ? `a burst of ${params['writes']} writes`
         : `an idle stretch of ${durationText(Number(params['forUs']))}`;
-    return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause };
+    // The search uses an idle stretch without a length only to time the next fault.
+    const weight = params['forUs'] === 1 ? 0 : moment.weight;
+    return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause, weight };
   }
   const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
   if (event?.type !== 'interruption') return moment;

@@ -50,8 +50,10 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
     const value = args[name] ?? site;
     return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
   });
+  const isNews = (fact: string): boolean =>
+    fact !== `on ${args['on']}` || !String(args['pending']).startsWith(`${args['on']} `);
   // Rust's message begins with a verb of its own.
-  if (!used.includes('site')) return [sentence.replace(' crashed with panicked ', ' panicked '), facts];
+  if (!used.includes('site')) return [sentence.replace(' crashed with panicked ', ' panicked '), facts.filter(isNews)];
   // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
   const { on: _on, at: _at, assumes, ...given } = rest;
   const about = Object.entries(given)

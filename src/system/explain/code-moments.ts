@@ -33,7 +33,22 @@ function waitLines(waiters: readonly Waiter[]): string[] {
     .map(([where, { length }]) => `${length} ${length > 1 ? 'wait' : 'waits'} ${where}`);
 }
 
-function ownMoments({ records, plan, finding, nameOf }: FailedRun): Moment[] {
+const ONLY_OWN = "the other nodes wait there too; the service's `packages` adds the functions of libraries";
+
+/** Whether each of these waits is also that of every other node, as in a main function that serves requests. */
+function areUsual({ records, plan }: FailedRun, host: number, waiters: readonly Waiter[]): boolean {
+  const others = records.flatMap(({ event, host: other }) =>
+    event?.type === 'waits' && other !== host && other < plan.cluster.replicaCount
+      ? [new Set(event.waiters.map(({ stack }) => stackText(stack)))]
+      : [],
+  );
+  const isUsual = ({ stack, isAtLock }: Waiter): boolean =>
+    !isAtLock && others.every((each) => each.has(stackText(stack)));
+  return others.length > 0 && waiters.every(isUsual);
+}
+
+function ownMoments(run: FailedRun): Moment[] {
+  const { records, plan, finding, nameOf } = run;
   // Shrinking drops the holds after the last one that the failure needs.
   const lastHold = records.findLastIndex(({ event }) => event?.type === 'hold');
   return records.flatMap(({ event, host }, place): Moment[] => {
@@ -48,7 +63,12 @@ function ownMoments({ records, plan, finding, nameOf }: FailedRun): Moment[] {
     const isBlamed = String(finding.args['pending']).startsWith(`${nameOf(host)} `);
     if (host >= plan.cluster.replicaCount && !isBlamed) return [];
     const isSuspect = isBlamed || event.waiters.some(({ isAtLock }) => isAtLock);
-    const details = waitLines(event.waiters);
+    // The waits of healthy nodes say nothing about the one that is stuck.
+    if (!isSuspect && finding.args['on'] !== undefined && finding.args['on'] !== nameOf(host)) return [];
+    const details = [
+      ...waitLines(event.waiters),
+      ...(isBlamed && areUsual(run, host, event.waiters) ? [ONLY_OWN] : []),
+    ];
     // Hosts with one topic share a step, which shows the stacks of only one of them.
     const [weight, topic] = isSuspect ? [12, `waits ${host}`] : [4, details.join()];
     return [{ ...moment, text: sentenceOf(event), details, weight, topic }];

@@ -100,6 +100,20 @@ function recoveryMoment(run: FailedRun, restart: Restart): Moment[] {
   ];
 }
 
+/** A node that is stuck often says nothing that looks like an error, but its last words show where it has stopped. */
+function lastLineMoments(run: FailedRun, lines: readonly ProgramLine[], shown: readonly Moment[]): Moment[] {
+  const { property, args } = run.finding;
+  if (property !== 'INV-RECOVERS') return [];
+  const last = printed(run, lines).findLast(({ host }) => run.nameOf(host) === args['on']);
+  if (last === undefined || last.place < firstDisturbance(run)) return [];
+  const { place, host } = last;
+  const text = cut(withoutTime(last.text), LENGTH_MAX);
+  const says = (moment: Moment): boolean =>
+    [moment.text, ...(moment.details ?? [])].some((each) => each.endsWith(text));
+  if (shown.some((moment) => moment.host === host && says(moment))) return [];
+  return [{ place, host, kind: 'event', text: `prints its last line: ${text}`, weight: 12 }];
+}
+
 export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], restart: Restart | undefined): Moment[] {
   const untilUs = suspectUntilUs(run);
   const named = namedHosts(run);
@@ -129,5 +143,6 @@ export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], re
     return { place, host, kind: 'event', text, details, weight, topic: kindOfLine(first!) };
   });
   moments.sort((one, other) => other.weight - one.weight || other.place - one.place);
-  return [...recovery, ...moments.slice(0, EPISODES_MAX)];
+  const shown = [...recovery, ...moments.slice(0, EPISODES_MAX)];
+  return [...shown, ...lastLineMoments(run, lines, shown)];
 }
