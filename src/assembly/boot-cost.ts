@@ -38,6 +38,8 @@ export interface Cost {
   readonly work: Phase | null;
   /** Computed from these two, for a run without faults. */
   readonly run: { readonly cpuSeconds: number; readonly starts: number; readonly workSeconds: number } | null;
+  /** What a run costs in addition if it waits for `timeoutMs`, because the cluster does not recover. */
+  readonly stall: { readonly cpuSeconds: number; readonly timeoutMs: number } | null;
   /** Those that concern most of that time come first. */
   readonly changes: readonly Change[];
 }
@@ -116,7 +118,12 @@ export class CostMeter {
       .slice(0, CHANGES_MAX)
       .map(({ kind, text }) => ({ kind, text }));
     const run = work && { cpuSeconds: Number((ofStarts + ofWork).toFixed(1)), starts, workSeconds };
-    return { start, work, run, changes };
+    const timeoutMs = this.subject.restUsMax / MS;
+    const stall = work && {
+      cpuSeconds: Number(((work.cpuSeconds * this.subject.restUsMax) / SECOND / work.simulatedSeconds).toFixed(1)),
+      timeoutMs,
+    };
+    return { start, work, run, stall, changes };
   }
 
   private now(): Moment {

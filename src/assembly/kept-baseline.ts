@@ -1,4 +1,5 @@
 /** Keeps what the run without faults of a Linux cluster has shown, for as long as all that it read is unchanged. */
+import { announceWait } from '../campaign/run-progress.ts';
 import type { RealTree } from '../linux/files/real-tree.ts';
 import { readCached, writeCached } from '../node/cache-file.ts';
 import { masked } from '../plan/secrets/masking.ts';
@@ -48,6 +49,8 @@ function withReaderAsSource(given: SystemDefinition) {
 }
 
 async function runAnew(parts: Parts) {
+  if (parts.definition.workload !== undefined && canSkipFirstRun(parts.definition))
+    announceWait(`${parts.name} first runs once without faults`);
   await requireLoadableAdapter(parts);
   const run = await blamingCertificates(parts.hosts.flat(), runnableOf(parts, REPLICATION));
   // A run that does not pass may have met a limit of real time. The build of SQLite is read past the sources.

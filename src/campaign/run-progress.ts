@@ -12,9 +12,11 @@ const EVERY_MS = 5_000;
 const SHOWN_EVERY_MS = 15_000;
 
 let listener: ((line: string) => void) | undefined;
+let announcer: ((line: string) => void) | undefined;
 
 /** For a command. Tests that use the library stay silent. */
 export function showRunProgress(tell: (line: string) => void): void {
+  announcer = tell;
   let shownMs = performance.now();
   listener = (line) => {
     if (performance.now() - shownMs < SHOWN_EVERY_MS) return;
@@ -43,6 +45,11 @@ export function reportFurtherRun(plan: RunPlan): void {
 /** For long work that a run waits for, and that has no events of its own. */
 export function reportPreparation(what: string): void {
   listener?.(PREFIX + what);
+}
+
+/** Says at once why a command will be silent for a while. Workers and tests say nothing. */
+export function announceWait(line: string): void {
+  announcer?.(line);
 }
 
 function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {

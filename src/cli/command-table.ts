@@ -103,7 +103,7 @@ const LIST: CommandRow = {
     ['$0 list quorum', 'the scenarios about quorums'],
     ['$0 list --json', 'list the id, variants, recovery target and coverage points of every scenario'],
   ],
-  notes: '',
+  notes: 'With a config and without words, the table has only your own scenarios. The JSON always has all.',
   read: (values) => {
     const topic = list(values, 'words').join(' ');
     return { name: 'list', options: { json: isSet(values, 'json'), ...(topic !== '' && { topic }) } };
@@ -142,8 +142,9 @@ const RUN: CommandRow = {
     JSON_FLAG,
   ],
   examples: [
-    ['$0 run', 'every scenario and variant'],
+    ['$0 run', 'every scenario and variant, also those of the built-in models'],
     ['$0 run quorum-loss', 'one incident, from the fault to the recovery'],
+    ['$0 run --system my-log', 'all scenarios of the system with that name in your config'],
     ['$0 run crash-points', 'crash your services at each of their file calls'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
     ['$0 run --seeds 1..200 --jobs 2 --json', 'run many seeds, and print JSON'],

@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { setActiveConfig } from '../campaign/active-config.ts';
 import type { Versions } from '../campaign/bundles/versions.ts';
+import type { addSystems } from '../campaign/config.ts';
 import { showRunProgress } from '../campaign/run-progress.ts';
 import { limitPreparation } from '../campaign/time-limit.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
@@ -94,8 +95,7 @@ async function start(
   showRunProgress(tell);
   const { loadConfig } = await import('./load-config.ts');
   const run = async (): Promise<number> => {
-    const add = command.name === 'replay' ? (await import('./replay/one-run.ts')).adderFor(command.options) : undefined;
-    await loadConfig(command.name, places, tell, add).catch(async (error) => {
+    await loadConfig(command.name, places, tell, await adderOf(command, tell)).catch(async (error) => {
       const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
       if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
       throw error;
@@ -111,6 +111,13 @@ async function start(
   // Printed commands still name it.
   if (places.config !== undefined) setActiveConfig({ file: places.config, isFound: false });
   return runCommand(command, out, engine);
+}
+
+/** These commands can run the programs of a bundle's pack. */
+async function adderOf(command: Command, tell: (text: string) => void): Promise<typeof addSystems | undefined> {
+  if (command.name !== 'replay' && command.name !== 'accept') return undefined;
+  const { adderFor, adderForAccept } = await import('./replay/one-run.ts');
+  return command.name === 'replay' ? adderFor(command.options) : adderForAccept(command.options.bundle, tell);
 }
 
 /** Commands that may compute for a while before their first word, and let no timer through: they say so first. */

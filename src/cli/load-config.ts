@@ -17,6 +17,8 @@ const NEEDING: readonly string[] = ['run', 'fuzz', 'explore', 'boot'];
 /** These go on with many runs after the one without faults, so they say at once if that has failed. */
 const SEARCHING: readonly string[] = ['run', 'fuzz', 'explore', 'gate', 'drill'];
 
+const CI_BINARIES = 'reports/binaries.tar.gz';
+
 /** A gate vouches for a build, so it trusts nothing that an earlier process has left. */
 const BASELINE_USE: Readonly<Record<string, BaselineUse>> = {
   list: 'none',
@@ -67,6 +69,7 @@ export async function loadConfig(
       throw error;
     }
     tell(`warning: ${hint}:\n${error.message}`);
+    if (existsSync(CI_BINARIES)) tell(`if a program is missing, tar -xzf ${CI_BINARIES} unpacks those of the CI job`);
     register();
     setActiveConfig({ ...config, problem: error });
   }

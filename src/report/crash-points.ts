@@ -11,12 +11,13 @@ export function crashPointLines(count: CrashPointCount | undefined, most: number
   if (count === undefined) return [];
   const { sites, open, pairs, secondFaults } = count;
   const more = open.length - most;
+  const places = sites === 1 ? 'the one file call (site)' : `the ${sites} file calls (sites)`;
   const seconds =
     secondFaults === 0
       ? ''
-      : `, and ${secondFaults === 1 ? 'one second fault' : `${secondFaults} different second faults`}`;
+      : `, and ${secondFaults === 1 ? 'one sequence' : `${secondFaults} sequences`} of two faults on one host`;
   return [
-    `Files: ${triedText(count)}, counting only the ${sites === 1 ? 'one site' : `${sites} sites`} that some run reached`,
+    `Files: ${triedText(count)}, at ${places} that some run reached`,
     `Pairs: ${pairs.tried} of ${pairs.reached} pairs of a site and a kind of fault tried${seconds}`,
     ...open.slice(0, most).map(({ site, faults }) => `Not tried: ${site}: ${faultsText(faults, most)}`),
     ...(more > 0

@@ -236,8 +236,12 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
   const changing = routes.filter(({ changedData }) => changedData).map(({ route }) => route);
   const unnamed =
     exercised.otherChanges > 0 ? 'changed, but it is not known by which route' : 'no route was seen to change any';
+  // The nodes of a cluster write while they answer any request, so its routes explain no change.
+  const isCluster = readBackLines(exercised).length > 0;
   const data = [
-    ...(routes.length === 0 ? [] : [changing.length > 0 ? `changed by ${some(changing)}` : unnamed]),
+    ...(routes.length === 0 || (isCluster && changing.length === 0)
+      ? []
+      : [changing.length > 0 ? `changed by ${some(changing)}` : unnamed]),
     ...servers.map(serverText),
     ...(fileWrites > 0 ? [`${countText(fileWrites, 'write')} to disks`] : []),
   ];

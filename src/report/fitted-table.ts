@@ -103,13 +103,14 @@ function frameless(head: readonly string[], rows: readonly (readonly string[])[]
   );
   if (nameWidth < Math.min(width(0), NAME_MIN)) return undefined;
   const padded = (cell: string, to: number): string => cell + ' '.repeat(to - widthOf(cell));
+  const hasWords = rows.some((row) => row.at(-1) !== '');
   const body = lines.flatMap((row) => {
     const above = widthOf(row[0]!) > nameWidth ? wrappedLine(row[0]!, columns) : [];
     const cells = [
       padded(above.length > 0 ? '' : row[0]!, nameWidth),
       ...shown.map((each) => padded(row[each.index]!, each.width)),
     ];
-    const below = row.at(-1) === '' ? [] : wrappedCell(row.at(-1)!, columns - 4).split('\n');
+    const below = !hasWords || row.at(-1) === '' ? [] : wrappedCell(row.at(-1)!, columns - 4).split('\n');
     return [...above, cells.join('  ').trimEnd(), ...below.map((line) => `    ${line}`)];
   });
   const once = same.map((index) => `${head[index]} ${lines[1]![index]}`).join('; ');

@@ -71,7 +71,7 @@ const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
 /** The story of a shrunk failure: what happens in it, what little would make it pass, and how small it became. */
 export function storyText(story: Story, hostName: (host: number) => string): string {
   return [
-    headLine(story.plan),
+    headLine(story),
     ...explanationLines(story.explanation),
     '',
     ...neighbourLines(story, hostName),
@@ -82,13 +82,15 @@ export function storyText(story: Story, hostName: (host: number) => string): str
   ].join('\n');
 }
 
-function headLine({ scenario, variant, seed, derived, mutant }: RunPlan): string {
-  return `${runTitle({ scenario, variant, seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}, shrunk:`;
+function headLine({ plan, original, minimal }: Story): string {
+  const { scenario, variant, seed, derived, mutant } = plan;
+  const outcome = ROWS.every(([name]) => original[name] === minimal[name]) ? 'not made smaller' : 'shrunk';
+  return `${runTitle({ scenario, variant, seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}, ${outcome}:`;
 }
 
 function countsTable({ original, minimal }: Story): string {
   const table = new Table({
-    head: ['up to the failure', 'original', 'minimal'],
+    head: ['up to the failure', 'original', 'smallest found'],
     colAligns: ['left', 'right', 'right'],
     style: { head: [], border: [], compact: true },
   });
@@ -105,7 +107,7 @@ function endText(ended: Story['ended']): string {
     case 'runs':
       return 'stopped at the limit of runs: a longer search may find a smaller plan';
     case 'time':
-      return 'stopped at the limit of time: a longer search may find a smaller plan';
+      return 'stopped at the limit of time: a longer search may find a smaller plan, as with --for 10m';
     case 'cancelled':
       return 'interrupted: this is the best plan so far';
   }

@@ -215,7 +215,7 @@ describe('firedrill corpus', () => {
     const bundle = await bundleFile(join(folder, 'b'), samplePlan({ scenario: 'fake-broken' }));
     await expect(start(folder, { action: 'add', bundle })).rejects.toThrow('say what went wrong with --note TEXT');
     const added = await start(folder, { action: 'add', bundle, note: ' lost a vote ' });
-    expect(added.out).toMatch(/^kept: .*\.json \(must not fail by INV-DURABLE-ACK @ .*\)\nit still fails: /);
+    expect(added.out).toMatch(/^kept: .*\.json \(a regression test for INV-DURABLE-ACK @ .*\)\nit still fails: /);
     expect((await start(folder, { action: 'add', bundle, note: 'again' })).out).toContain('already kept, unchanged: ');
     expect((await start(folder, { action: 'list' })).out).toMatch(/\n {2}lost a vote\n1 entry in /);
     const listed = JSON.parse((await start(folder, { action: 'list', json: true })).out);
@@ -253,7 +253,7 @@ describe('firedrill corpus', () => {
     const plan = samplePlan({ scenario: 'fake-fine' });
     const bundle = await bundleFile(join(folder, 'b'), plan, { verdict: 'failed', property: 'INV-RECOVERS' });
     expect((await start(folder, { action: 'add', bundle, note: 'mended' })).out).toContain(
-      '(must not fail by INV-RECOVERS @ )',
+      '(a regression test for INV-RECOVERS @ )',
     );
     expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 entries end as expected\n' });
   });

@@ -90,6 +90,15 @@ describe.skipIf(!needs())('a pack', () => {
     expect(err).toContain('Replaying a pack runs its programs');
   });
 
+  it('lets accept run a failure where the programs were never built', async () => {
+    const folder = elsewhere();
+    for (const name of ['node', 'libanswer.so']) rmSync(join(folder, name));
+    const words = [bundleIn(folder), '--reason', 'r', '--force', ...configIn(folder)];
+    const { code, out, err } = await firedrill('accept', ...words);
+    expect([code, err], out).toEqual([0, expect.stringContaining('Replaying a pack runs its programs.')]);
+    expect(readFileSync(join(folder, 'firedrill.accepted.yaml'), 'utf8')).toContain('INV-NO-EXCEPTION');
+  });
+
   it('does not hide a fix', async () => {
     const folder = elsewhere();
     buildLibrary(folder, 0);

@@ -31,7 +31,9 @@ beforeAll(async () => {
 describe('the standard incidents', { timeout }, () => {
   it.each([...INCIDENTS.keys()])('%s passes on a correct log, and not without its faults', async (id) => {
     const plan = source.plan(id, 'safe', 1);
-    const { verdict, findings, course } = await resultOf(plan);
+    const { verdict, findings, course, restsOn = [] } = await resultOf(plan);
+    const isUsualBurst = id === 'lagging-follower' && definition.workload.burstMax === undefined;
+    expect(restsOn.join().includes('needed a snapshot only if')).toBe(isUsualBurst);
     expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
     expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
     const result = await resultOf(withoutFaults(plan));

@@ -259,8 +259,8 @@ describe('the table', () => {
     sum.add({ reached, verdict: 'passed' });
     sum.add({ reached: [...reached, ['work:tried a power-after', 1]], verdict: 'inconclusive' });
     expect(crashPointLines(sum.result(), 3)).toEqual([
-      'Files: 1 of 2 crash points tried, counting only the one site that some run reached',
-      'Pairs: 1 of 2 pairs of a site and a kind of fault tried, and one second fault',
+      'Files: 1 of 2 crash points tried, at the one file call (site) that some run reached',
+      'Pairs: 1 of 2 pairs of a site and a kind of fault tried, and one sequence of two faults on one host',
       'Not tried: fsync of log in save: a power loss after it',
     ]);
     const system = { id: 'log', runs: 2, faultsFired: 2, isDrawn: true, noWork: '', crashPoints: sum.result() };

@@ -84,7 +84,8 @@ export function changedSince(bundle: Written & Versions, own: Versions, hasOther
   }
   const change = variablesChange(bundle.project);
   if (change !== undefined) return `${change}, so this is another run`;
-  if (environmentChanges(bundle).length > 0) return 'the binaries or the machine differ, so this is another run';
+  if (environmentChanges(bundle).length > 0)
+    return 'the binaries or the machine differ, and perhaps the definition too, so this is another run';
   if (hasOtherFiles) return "a file that the bundle's run has read is not the same here";
   if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
   return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;

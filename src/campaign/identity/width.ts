@@ -38,7 +38,10 @@ function ofCrash(key: FailureKey, site: string): Width | undefined {
 function ofStall(key: FailureKey, site: string): Width | undefined {
   const printed = /^printing (.*)/.exec(key.circumstance ?? '')?.[1] ?? '';
   if (!GENERAL_STALL.test(site) || saysWhy(printed) || hasOrigin(key, true)) return undefined;
-  return { covers: `every bug that ends in ${site}`, remedy: 'let the node print an error that says why it is stuck' };
+  return {
+    covers: `every bug that fails the check "${site}"`,
+    remedy: 'let the node print an error that says why it is stuck',
+  };
 }
 
 function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site: string): Width | undefined {

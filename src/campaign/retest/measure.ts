@@ -84,7 +84,8 @@ async function improve(given: RunPlan, sampling: Sampling): Promise<RunPlan> {
   const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
   const trial = async (plan: RunPlan, words: string) => {
     const { results, failing, passed } = await sample(plan, numbers, sampling, isClear);
-    runner.say?.(`the plan ${words}: ${failing.length} of ${results.length} variations fail`);
+    if (results.length > 0)
+      runner.say?.(`trying the plan ${words}: ${failing.length} of ${results.length} variations fail`);
     const isMostlyValid = 2 * (failing.length + passed) > results.length;
     return { plan, rate: failing.length / Math.max(1, results.length), isMostlyValid };
   };
@@ -120,9 +121,12 @@ export async function measure(failed: RunResult, given: Sought, runner: Runner, 
   const plan = await improve(withoutIdleFaults(failed), { sought, runner, endsAtMs: trialsEndAtMs });
   const numbers = numbersFrom(1, runner.runs ?? MEASURED_RUNS);
   const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
+  runner.say?.(`measuring how often it fails, with up to ${numbers.length} new variations`);
   const { results, failing, passed } = await sample(plan, numbers, { sought, runner, endsAtMs }, isEnough);
   const runs = results.length;
   if (runs === 0) throw new UserError('the time ended before a variation of the plan was measured', 'raise --for');
+  if (runs < numbers.length && !isEnough(failing.length))
+    runner.say?.(`the time ended after ${runs} of them; raise --for to measure all`);
   const fired = (failing.length === 0 ? [failed] : failing.map((number) => results[number - 1]!)).map(firedIn);
   const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
   const sites = plan.faults.some(isAtSite) ? sitesIn([failed, ...results]) : undefined;

@@ -1,6 +1,7 @@
 /** Which failure a bundle stands for. */
 import type { Accepted } from '../../campaign/accepted.ts';
 import { readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
+import { announceWait } from '../../campaign/run-progress.ts';
 import {
   FAILURE_KEY,
   type FailureKey,
@@ -41,9 +42,10 @@ export async function failureIn(
 }
 
 async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, named?: FailureKey): Promise<Chosen> {
-  const { plan, expected } = readBundle(path);
+  const { plan, expected, environment } = readBundle(path);
   if (expected.verdict !== 'failed')
     throw new UserError(`${path}: nothing failed in this run`, 'name the bundle of a failure');
+  if (environment !== undefined) announceWait('running the bundle again, to find what tells its failure from others');
   const { result } = await run(plan, { recording: false });
   const system = systemOf(plan.system);
   const isSame = result.verdict === 'failed' && result.property === expected.property;

@@ -108,14 +108,18 @@ function verdictLine(name: string, booted: Booted): string {
   return `Nothing shows that ${name} works: after ${time}, no service listens on a TCP port, and no operation was tried.`;
 }
 
-function costLines({ start, work, run, changes }: Cost): string[] {
+function costLines({ start, work, run, stall, changes }: Cost): string[] {
   const ofWork = work && `, and a simulated second of work ${cpuText(work.cpuSeconds / work.simulatedSeconds)}`;
   const ofRun =
     run &&
     `A run without faults has ${countText(run.starts, 'start')} and ${run.workSeconds} s of work, which makes ${cpuText(run.cpuSeconds)} at these rates. Code gets cheaper as it warms up, and faults add restarts and time.`;
+  const ofStall =
+    stall &&
+    `A run in which a node is stuck also waits for timeoutMs, which is ${stall.timeoutMs}. That can add ${cpuText(stall.cpuSeconds)}, so lower it to the recovery time that you promise.`;
   return [
     `The start took ${cpuText(start.cpuSeconds)} and ${countText(start.systemCalls, 'system call')}${ofWork ?? ''}.`,
     ...(ofRun === null ? [] : [ofRun]),
+    ...(ofStall === null ? [] : [ofStall]),
     ...(changes.length === 0 ? [] : ['To make runs cheaper:', ...changes.map(({ text }) => `  - ${text}`)]),
     '',
   ];

@@ -125,7 +125,7 @@ async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): 
     return EXIT.expected;
   }
   out.stdout(
-    `${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (must ${expect === 'passes' ? 'not ' : ''}fail by ${entrySignature(entry)})\n`,
+    `${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (${expect === 'passes' ? 'a regression test for' : 'must fail by'} ${entrySignature(entry)})\n`,
   );
   for (const line of stateLines(entry, result)) out.stdout(`${line}\n`);
   return EXIT.expected;

@@ -19,6 +19,17 @@ export interface ListOptions {
 
 const isOwn = ({ system, file }: ScenarioEntry): boolean => file !== undefined || !isBuiltIn(system);
 
+function footerLines(own: readonly ScenarioEntry[], hidden: number): string[] {
+  const random = `random faults: firedrill run ${drawnId(addedSystem()?.id ?? FIRST_SYSTEM_ID)} --seeds 1..100`;
+  const incidents = [...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name));
+  if (own.length === 0) return [`incidents by name: firedrill run ${incidents.join(' ')}`, random];
+  return [
+    ...new Set(own.map(({ system }) => `all scenarios of ${system}: firedrill run --system ${system}`)),
+    random,
+    `${hidden} scenarios of the built-in models: firedrill list --no-config`,
+  ];
+}
+
 /** Prints the scenarios. The user's own come first. */
 export async function list(
   { json, topic = '' }: ListOptions,
@@ -46,9 +57,10 @@ export async function list(
     }));
     out.stdout(`${JSON.stringify(rows, null, 2)}\n`);
   } else {
-    out.stdout(
-      `${listTable(plainTexts(entries), columnsOf(out))}\n\nincidents by name: firedrill run ${[...INCIDENTS.keys()].filter((name) => INCIDENTS.get(name)).join(' ')}\nrandom faults: firedrill run ${drawnId(addedSystem()?.id ?? FIRST_SYSTEM_ID)} --seeds 1..100\n`,
-    );
+    const own = topic === '' && addedSystem() !== undefined ? entries.filter(isOwn) : [];
+    const shown = own.length > 0 ? own : entries;
+    const lines = footerLines(own, entries.length - shown.length);
+    out.stdout(`${listTable(plainTexts(shown), columnsOf(out))}\n\n${lines.join('\n')}\n`);
   }
   return EXIT.expected;
 }

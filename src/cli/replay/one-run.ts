@@ -11,7 +11,8 @@ import { isUserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { ReplayOptions } from './options.ts';
-import { hadRealAdapter, MachineFiles } from './pack.ts';
+import { hadRealAdapter, MachineFiles, type PackChoice } from './pack.ts';
+import { needsRun } from './recorded.ts';
 
 interface Preparation {
   readonly systems: readonly Defined[];
@@ -73,15 +74,29 @@ async function add({ systems, bundle, files }: Preparation): Promise<void> {
   else register(system);
 }
 
+async function compared(systems: readonly Defined[], named: string, choice: PackChoice): Promise<Preparation> {
+  const path = attempt(() => bundleOrNewest(named, 'reports', { stderr() {} }), '');
+  const bundle: Partial<BundleContent> = attempt(() => readIntact(path).content, {});
+  const defined = systems.find(({ name }) => name === bundle.plan?.system);
+  preparation = { systems, bundle, files: new MachineFiles() };
+  if (defined !== undefined) await preparation.files.compare(path, bundle, defined, choice).catch(ignoreForNow);
+  return preparation;
+}
+
 export function adderFor(options: ReplayOptions): typeof addSystems {
   preparation = undefined;
+  // Somebody who looks into a run with a new build of their program wants to see that build.
+  const prefersOwn = Boolean(needsRun(options) || options.logs || options.strace || options.raw);
+  return async (systems) => add(await compared(systems, options.bundle, { pack: options.pack, prefersOwn }));
+}
+
+/** An entry is about the code of this checkout, so `accept` takes from the pack only what this machine lacks. */
+export function adderForAccept(path: string, tell: (text: string) => void): typeof addSystems {
+  preparation = undefined;
   return async (systems) => {
-    const path = attempt(() => bundleOrNewest(options.bundle, 'reports', { stderr() {} }), '');
-    const bundle: Partial<BundleContent> = attempt(() => readIntact(path).content, {});
-    const defined = systems.find(({ name }) => name === bundle.plan?.system);
-    preparation = { systems, bundle, files: new MachineFiles() };
-    if (defined !== undefined) await preparation.files.compare(path, bundle, defined, options).catch(ignoreForNow);
-    await add(preparation);
+    const { bundle, files } = await compared(systems, path, { prefersOwn: true });
+    if (files.isOnPack) for (const line of files.notice(false)) tell(line);
+    await addWhole(systems, bundle.plan?.system);
   };
 }
 

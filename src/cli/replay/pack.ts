@@ -5,14 +5,19 @@ import { Pack } from '../../campaign/pack/pack.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
 import { definitionOf, folderOfDefinition } from '../../system/definition/defined.ts';
 import type { FileChange, PackedFiles } from '../../system/programs/from-pack.ts';
-import type { ReplayOptions } from './options.ts';
-import { needsRun } from './recorded.ts';
 
 const NAMED_MAX = 3;
 
 /** Node lies elsewhere on each machine. */
 export const hadRealAdapter = (environment: object): boolean =>
   Object.keys(environment).some((path) => basename(path) === basename(process.execPath));
+
+export interface PackChoice {
+  /** True runs only the programs of the pack, and false only those of this machine. */
+  readonly pack?: boolean | undefined;
+  /** Whether another build of the user's programs on this machine goes before that of the pack. */
+  readonly prefersOwn: boolean;
+}
 
 /** How the files of this machine compare with those that the bundle lists. */
 export class MachineFiles {
@@ -21,7 +26,7 @@ export class MachineFiles {
   private packed: PackedFiles | undefined;
 
   /** To be called before the system is prepared. */
-  async compare(path: string, bundle: Partial<BundleContent>, defined: Defined, options: ReplayOptions): Promise<void> {
+  async compare(path: string, bundle: Partial<BundleContent>, defined: Defined, options: PackChoice): Promise<void> {
     const definition = definitionOf(defined);
     if (bundle.files === undefined || definition === undefined) return;
     const { PackedFiles } = await import('../../system/programs/from-pack.ts');
@@ -32,9 +37,7 @@ export class MachineFiles {
     const hasRealAdapter = hadRealAdapter(bundle.environment ?? {});
     await packed.during(() => preparePrograms(defined.name, definition, 'none', { hasRealAdapter }));
     this.packed = packed;
-    // Somebody who looks into a run with a new build of their program wants to see that build.
-    const looksIntoRun = needsRun(options) || options.logs || options.strace || options.raw;
-    const prefersOwn = options.pack === undefined && this.hasOtherPrograms && looksIntoRun;
+    const prefersOwn = options.pack === undefined && this.hasOtherPrograms && options.prefersOwn;
     const lacksCode = this.changes.some(
       ({ path, isInPack }) => !isInPack && Object.hasOwn(bundle.environment ?? {}, path),
     );
@@ -75,13 +78,13 @@ export class MachineFiles {
       );
   }
 
-  notice(): string[] {
+  notice(hasOption = true): string[] {
     const paths = this.fromPack;
     if (paths.length === 0) return [];
     const more = paths.length > NAMED_MAX ? ` and ${paths.length - NAMED_MAX} more` : '';
     const what = `${paths.slice(0, NAMED_MAX).join(', ')}${more}`;
     const text = this.isOnPack
-      ? `This machine has other files than the bundle, so ${what} ${paths.length === 1 ? 'comes' : 'come'} from ${this.packed!.pack.folder}. Replaying a pack runs its programs; --no-pack leaves it out.`
+      ? `${what} ${paths.length === 1 ? 'comes' : 'come'} from ${this.packed!.pack.folder}, because this machine has other files or none in their place (/app is your project). Replaying a pack runs its programs${hasOption ? '; --no-pack leaves it out' : ''}.`
       : `This run uses the files of this machine. With --pack it runs the programs in ${this.packed!.pack.folder}.`;
     return [text];
   }

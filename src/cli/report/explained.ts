@@ -40,7 +40,7 @@ export const checksEndMs = (searchedMs: number): number =>
 
 function uncheckedNote(plan: RunPlan): string {
   const command = isRecorded(plan) ? 'report --rerun' : 'replay';
-  return `There was no time for all the runs that show what this failure needs. \`firedrill ${command}\` makes them.`;
+  return `The search had no time to check which faults this failure needs. \`firedrill ${command}\` checks that with further runs.`;
 }
 
 /** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */

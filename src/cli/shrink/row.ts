@@ -12,7 +12,10 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
   positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
   options: [
     value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same plan`),
-    value('for', 'the limit of real time, such as 60s or 5m (default: 60s)'),
+    value(
+      'for',
+      'the limit of real time for the whole command, such as 5m (default: no smaller plan is begun after 60s)',
+    ),
     value('out', 'file for the bundle of the small plan (default: reports/runs/...-shrunk.json)'),
     value('save-scenario', 'write the small plan as a scenario file, too'),
     value('reports', 'folder of the reports (default: reports)'),

@@ -14,6 +14,7 @@ import {
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { planHash } from '../../campaign/expand.ts';
 import { firedrill } from '../../campaign/project.ts';
+import { announceWait } from '../../campaign/run-progress.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
@@ -98,6 +99,10 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   // The run that records the result needs its time too, and a margin if it can be cut off.
   const keptMs = (options.forMs === undefined ? 1 : RECORDING_FACTOR) * (performance.now() - beganMs);
   const seconds = (endsMs - performance.now() - keptMs) / 1_000;
+  if (bundle.environment !== undefined)
+    announceWait(
+      `trying smaller plans for about ${Math.max(0, Math.round(seconds))} s, and then recording the smallest`,
+    );
   const shrunk = await search(whole, { ...options, seconds }, out, engine);
   if (shrunk === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');

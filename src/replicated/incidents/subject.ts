@@ -11,11 +11,20 @@ import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-kinds.ts';
 import type { Cluster } from '../cluster.ts';
+import { burstMaxOf } from '../load.ts';
 import { ApprovedLoss, lossText } from './approved-loss.ts';
 import { Health } from './health.ts';
 import { MaintenanceFaults } from './maintenance-faults.ts';
 import { QuorumChecks } from './quorum.ts';
-import { CLUSTER_MARKS, gapsOf, NEEDS_QUORUM, QUORUM_SERVES, tolerancesOf, WITHOUT_QUORUM } from './terms.ts';
+import {
+  CLUSTER_MARKS,
+  gapsOf,
+  NEEDS_QUORUM,
+  QUORUM_SERVES,
+  shortBurstText,
+  tolerancesOf,
+  WITHOUT_QUORUM,
+} from './terms.ts';
 import { WriteFaults } from './write-faults.ts';
 
 const LOOK_US = 50 * MS;
@@ -159,8 +168,11 @@ export class ClusterSubject extends ScenarioSubject {
     const loss = this.approved.find();
     const skipsQuorum =
       this.definition.writesNeedQuorum === false && this.engine.plan.properties.includes(NEEDS_QUORUM);
+    const workload = this.definition.workload!;
+    const isUsualBurst = this.engine.plan.scenario === 'lagging-follower' && workload.burstMax === undefined;
     return [
       ...gapsOf(this.cluster.states),
+      ...(isUsualBurst ? [shortBurstText(burstMaxOf(workload))] : []),
       ...(skipsQuorum ? [WITHOUT_QUORUM] : []),
       ...(loss ? [lossText(loss)] : []),
     ];

@@ -47,6 +47,10 @@ export function gapsOf(states: NodeStates | undefined): string[] {
   return gaps;
 }
 
+/** A follower that has missed too few writes catches up from the log, and the scenario then tests no snapshot. */
+export const shortBurstText = (writes: number): string =>
+  `The follower needed a snapshot only if your leader keeps fewer than about ${writes} entries. Set the workload's \`burstMax\` above the number that it keeps.`;
+
 export function tolerancesOf({ operations }: SystemDefinition): Required<Tolerances> {
   const { outageMs = 15_000, recoveryMs = 60_000, driftPpm = 500, clockJumpMs = 60_000 } = operations?.tolerates ?? {};
   return { outageMs, recoveryMs, driftPpm, clockJumpMs };

@@ -20,7 +20,7 @@ it('three nodes of etcd pass under the usual faults, with equal hashes from two 
     const { code, out, err } = firedrillIn(userProject({}, 'etcd'), 'explore', '--seeds', '1', '--json');
     expect(code, out + err).toBe(0);
     // A follower writes the leader's entries while it answers a read.
-    expect(out).toContain('it is not known by which route');
+    expect(out).toMatch(/"Data: \d+ writes to disks/);
     return /"hash": "(\w+)"/.exec(out)![1];
   };
   expect(explored()).toBe(explored());

@@ -14,6 +14,9 @@ const FAULT_TONES: Readonly<Record<(typeof FAULT_WORDS)[number], Tone>> = {
   waiting: 'quiet',
 };
 
+/** A fault without a duration is over as soon as it has happened. */
+const SHOWN: Readonly<Record<string, string>> = { active: 'ACTIVE', struck: 'done' };
+
 /** One line a fault, with its state as a word. */
 export function faultLines(run: Recording, state: Float64Array): Line[] {
   const rows = run.facts.faults.map((fault, index) => ({ fault, word: faultWord(run, state, index) }));
@@ -22,7 +25,7 @@ export function faultLines(run: Recording, state: Float64Array): Line[] {
     rows
       .filter(({ word }) => word === wanted)
       .map(({ fault, word }) => [
-        { text: cell(word === 'active' ? 'ACTIVE' : word, 8), tone: FAULT_TONES[word] },
+        { text: cell(SHOWN[word] ?? word, 8), tone: FAULT_TONES[word] },
         { text: `${cellText(faultText(fault, run))}`, tone: word === 'waiting' ? 'quiet' : 'plain' } as const,
       ]),
   );
@@ -41,9 +44,16 @@ function faultWord(run: Recording, state: Float64Array, index: number): (typeof 
 function faultText({ kind, label, target }: FaultPlan, run: Recording): string {
   const where =
     target.kind === 'role'
-      ? target.role
+      ? roleText(target.role, target.index)
       : target.hosts.map((host) => shortNames(run.layout.parts.hosts[host]?.name ?? String(host))).join(',');
-  return `${kind} ${where} (${label})`;
+  // The labels of random faults only number them.
+  return `${kind} ${where}${label.endsWith(`-${kind}`) ? '' : ` (${label})`}`;
+}
+
+/** The plan names no host for these, because the host depends on who leads at that moment. */
+function roleText(role: string, index: number): string {
+  if (role !== 'in-line') return role;
+  return index === 0 ? 'the leader' : `node ${index} after the leader`;
 }
 
 /** Alerts that fire or are pending; where none is, a word about that. */
