@@ -20,30 +20,35 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 
 /** Each of these takes about ten seconds or more. `npm test` leaves them to `npm run test:long`, and `.ci/run` runs both. */
 const LONG = [
-  'test/campaign/{bullmq,corpus,fuzz,own-system}.test.ts',
+  'test/campaign/{corpus,fuzz}.test.ts',
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/{bug-report,users-bundles}.test.ts',
   'test/system/boot.test.ts',
   'test/containers/{debian,evidence,jvm,pod-secrets,pod-sets}.test.ts',
-  'test/examples/!(tickets).test.ts',
+  'test/examples/!(tickets|counter).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
   'test/linux/{buggy-store,retest,spinning}.test.ts',
-  'test/node/{children,fallbacks,like-node}.test.ts',
-  'test/node/loading/loose-forms.test.ts',
-  'test/system/{false-alarms,shared-boots}.test.ts',
-  'test/system/{no-work,checks,examples}.test.ts',
-  'test/explore/{accept,explore-loop}.test.ts',
-  'test/runbooks/{containers,scenarios,strictness}.test.ts',
-  'test/report/page/{campaign,kinds,steps}.test.ts',
-  'test/scenarios/{controls,drill}.test.ts',
-  'test/explore/jobs.test.ts',
+  'test/system/false-alarms.test.ts',
+  'test/report/page/{kinds,steps}.test.ts',
   'test/replicated/{incidents,member-incidents,planner,programs}.test.ts',
   'test/system/no-secret-leaves.test.ts',
 ];
 
-/** Long tests of Node web services and their stores. `.ci/run` runs only the cases with the tag `end-to-end`. */
+/**
+ * Long tests of what a replicated log does not need: Node web services and their stores, runbooks, the models and the queue.
+ * `.ci/run` runs only the cases with the tag `end-to-end`.
+ */
 const SERVICES = [
+  'test/campaign/{bullmq,own-system}.test.ts',
+  'test/examples/counter.test.ts',
+  'test/explore/{accept,explore-loop,jobs}.test.ts',
+  'test/node/{children,fallbacks,freedoms,like-node}.test.ts',
+  'test/node/loading/loose-forms.test.ts',
+  'test/report/page/campaign.test.ts',
+  'test/runbooks/{containers,scenarios,strictness}.test.ts',
+  'test/scenarios/{controls,drill}.test.ts',
+  'test/system/{checks,examples,no-work,shared-boots}.test.ts',
   'test/cli/init.test.ts',
   'test/examples/tickets.test.ts',
   'test/tutorial.test.ts',

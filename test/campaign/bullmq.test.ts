@@ -220,7 +220,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     expect(said).toEqual([]);
   });
 
-  it('gives the verdicts of the local engine', async () => {
+  it('gives the verdicts of the local engine', { tags: ['end-to-end'] }, async () => {
     const jobs = [seedsJob(1, 2), seedsJob(3, 1), { ...seedsJob(2, 1), priority: 'retest' as const }];
     const engine = await coordinator('real');
     const stop = new AbortController();

@@ -278,7 +278,7 @@ describe('firedrill fuzz', () => {
     expect(pressed.said()).toContain('PARTIAL, interrupted; go on with --resume');
   });
 
-  it('goes on for a time, and leaves an incomplete generation out of its figures', async () => {
+  it('goes on for a time, and leaves an incomplete generation out of its figures', REPETITION, async () => {
     const path = database();
     const { report } = await run(['--db', path, '--for', '1500ms', '--strategy', 'swarm'], {
       entropy: () => 500,

@@ -1,4 +1,5 @@
 /** The recording beside the bundle of Linux programs, and the views that read it. */
+
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, globSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,6 +20,7 @@ import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
 import { compiled, needs } from '../linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { listen } from './kit.ts';
 
 const [root, folder, elsewhere] = [compiled({}), compiled({}), compiled({})];
@@ -173,7 +175,7 @@ describe.skipIf(!needs())('a recording', () => {
     expect((await firedrill('replay', copy, '--logs', ...CONFIG)).out).toContain('\nreproduced: hash');
   });
 
-  it('is written by run, fuzz and shrink', async () => {
+  it('is written by run, fuzz and shrink', REPETITION, async () => {
     const bundles = [
       await bundleBy('run', '--seed', '1', '--jobs', '1'),
       await bundleBy('fuzz', '--seeds', '1..1', '--jobs', '1', '--db', join(folder, 'campaigns.db')),

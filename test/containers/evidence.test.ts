@@ -85,7 +85,7 @@ it("masks the secrets in an image's variables and in a mounted folder", async ()
   expect(masked('vn81xk29qlzp zq47mw03hbtr')).toBe('<secret:API_TOKEN> <secret:store.conf>');
 });
 
-it('a program that hangs shows its stack', async () => {
+it('a program that hangs shows its stack', REPETITION, async () => {
   const clients = { db: { image: writeLayout(join(root, 'glibc'), onGlibc) } };
   const system = defineSystem({ root, services: { idle: IDLE }, clients, faults: [], timeoutMs: 1_000 });
   expect(await explanationOf(system)).toMatch(/in main \(\S*counter\.c:\d+\)/);

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { scratch } from '../support/scratch.ts';
-import { sweep } from '../support/sweep.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { needs } from './kit.ts';
 
 const SCRIPT = join(import.meta.dirname, '../../scripts/measure/buggy-store.mjs');
@@ -31,7 +31,7 @@ describe('with one bug accepted', () => {
     expect(shareOf(all, /^(failed|tested too little)$/)).toBeGreaterThanOrEqual(0.5);
   });
 
-  it('a crash does not hide the write that the same power loss has taken', TIME, () => {
+  it('a crash does not hide the write that the same power loss has taken', { ...REPETITION, ...TIME }, () => {
     expect(outcomes('pairs', '5306')).toEqual(['failed']);
   });
 });

@@ -66,7 +66,7 @@ it('a build that lacks the site of a crash is not called fixed', async () => {
   expect((await retest({ plan, sought }, { ...(await buildOf('renamed')), runs: 3 })).answer).toBe('not-reached');
 });
 
-it('a site without functions is found again after a fix that adds a sync', async () => {
+it('a site without functions is found again after a fix that adds a sync', REPETITION, async () => {
   const faulty = await buildOf('stripped');
   const first = await faulty.firstRun(() => true);
   const [site] = [...pointsOf(first).sites].find(([, words]) => words === 'write of *.log, after the write of *.log')!;

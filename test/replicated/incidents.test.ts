@@ -19,8 +19,10 @@ import log, { definition } from '../fixtures/incidents/config.ts';
 import { explained } from '../report/explain/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { resultOf } from '../support/on-call.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 
 const timeout = 600_000;
+const SAMPLE = ['quorum-loss', 'clock-skew', 'torn-writes', 'disk-full', 'lagging-follower'];
 let source: ScenarioSource;
 
 beforeAll(async () => {
@@ -29,27 +31,35 @@ beforeAll(async () => {
 }, timeout);
 
 describe('the standard incidents', { timeout }, () => {
-  it.each([...INCIDENTS.keys()])('%s passes on a correct log, and not without its faults', async (id) => {
-    const plan = source.plan(id, 'safe', 1);
-    const { verdict, findings, course, restsOn = [] } = await resultOf(plan);
-    const isUsualBurst = id === 'lagging-follower' && definition.workload.burstMax === undefined;
-    expect(restsOn.join().includes('needed a snapshot only if')).toBe(isUsualBurst);
-    expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
-    expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
-    const result = await resultOf(withoutFaults(plan));
-    expect(result.reason).toBe('vacuous');
-    expect(proceduresOf([{ result, expected: false }])).toEqual([]);
-  });
+  it.each(sweep(SAMPLE, [...INCIDENTS.keys()]))(
+    '%s passes on a correct log, and not without its faults',
+    async (id) => {
+      const plan = source.plan(id, 'safe', 1);
+      const { verdict, findings, course, restsOn = [] } = await resultOf(plan);
+      const isUsualBurst = id === 'lagging-follower' && definition.workload.burstMax === undefined;
+      expect(restsOn.join().includes('needed a snapshot only if')).toBe(isUsualBurst);
+      expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
+      expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
+      const result = await resultOf(withoutFaults(plan));
+      expect(result.reason).toBe('vacuous');
+      expect(proceduresOf([{ result, expected: false }])).toEqual([]);
+    },
+  );
 
   it.each([
     ['quorum-loss', 'answers-alone', /INV-WRITE-NEEDS-QUORUM/],
     ['clock-skew', 'wall-clock-lease', /INV-WORKLOAD/],
     ['torn-writes', 'rewrites-in-place', /INV-WORKLOAD|INV-ALWAYS/],
-    ['torn-writes', 'needs-whole-records', /INV-RECOVERS|INV-NO-EXCEPTION/],
     ['disk-full', 'ignores-enospc', /INV-WORKLOAD|INV-ALWAYS/],
-    ['one-way-partition', 'no-quorum-check', /INV-QUORUM-SERVES/],
-    ['lagging-follower', 'cannot-catch-up', /INV-RECOVERS/],
-    ['crash-in-maintenance', 'compacts-in-place', /INV-RECOVERS|INV-NO-/],
+    ...sweep(
+      [],
+      [
+        ['torn-writes', 'needs-whole-records', /INV-RECOVERS|INV-NO-EXCEPTION/],
+        ['one-way-partition', 'no-quorum-check', /INV-QUORUM-SERVES/],
+        ['lagging-follower', 'cannot-catch-up', /INV-RECOVERS/],
+        ['crash-in-maintenance', 'compacts-in-place', /INV-RECOVERS|INV-NO-/],
+      ],
+    ),
   ])('%s finds the bug %s within ten seeds', async (id, bug, expected) => {
     let property = '';
     for (let seed = 1; seed <= 10 && property === ''; seed++)
@@ -68,7 +78,7 @@ describe('the standard incidents', { timeout }, () => {
     expect(restsOn!.join()).toMatch(/No node reports its role.*op_number` was not checked/);
   });
 
-  it('a power loss does not wait minutes for a long write of a node that writes seldom', async () => {
+  it('a power loss does not wait minutes for a long write of a node that writes seldom', REPETITION, async () => {
     const workload = { ...definition.workload, clients: 1, everyMs: 2_000 };
     const usual = systemOf('log');
     onTestFinished(() => register(usual));
@@ -109,7 +119,7 @@ describe('upgrades', { timeout }, () => {
       ({ scenario }) => scenario === id,
     )!;
 
-  it('only a mixed cluster shows a new wire format', async () => {
+  it('only a mixed cluster shows a new wire format', REPETITION, async () => {
     const alone = onRelease(source.plan('leader-loss', 'safe', 1), 'new-wire-format');
     expect((await resultOf(alone)).verdict).toBe('passed');
     expect((await resultOf(planOf('rolling-upgrade', 'new-wire-format'))).property).toBe('INV-RECOVERS');

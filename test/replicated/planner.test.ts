@@ -12,7 +12,7 @@ import { runOn } from '../../src/system/prepare/system.ts';
 import { alone } from '../campaign/searches.ts';
 import { program } from '../node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
-import { sweep } from '../support/sweep.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const entry = new URL('../fixtures/replicated/compacting-store.mjs', import.meta.url);
@@ -64,7 +64,7 @@ it('a plan with only a read error also restarts the node, which may read only at
   expect(withReasonToRead(system.draw(1), moves)).toEqual(system.draw(1));
 });
 
-it('a node is ended before a write that it has put off until after its answer', async () => {
+it('a node is ended before a write that it has put off until after its answer', REPETITION, async () => {
   const system = await store('deferred compaction');
   let result: RunResult | undefined;
   for (const plan of seeds(30).map(strategyOf('maintenance', { system }))) {

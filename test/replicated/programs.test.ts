@@ -15,6 +15,7 @@ import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { program } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
+import { everyNth, REPETITION } from '../support/sweep.ts';
 import { endings } from './runs.ts';
 
 const fixture = (name: string) => new URL(`../fixtures/replicated/${name}`, import.meta.url);
@@ -46,7 +47,7 @@ it('a node may refuse damaged data, but must not serve it', async () => {
   expect(await endings(fileStore('trusts', { strikes }), 5, 'invented')).toContain('invented');
 });
 
-it.each(STORAGE_FAULTS)('%s hits no more nodes than `damage` allows', async (fault) => {
+it.each(everyNth(2, STORAGE_FAULTS))('%s hits no more nodes than `damage` allows', async (fault) => {
   const node = program(`import { appendFileSync } from 'node:fs';
     setInterval(() => appendFileSync('log', 'x'.repeat(9000), { flush: true }), 200);`);
   const strikes = ['a', 'b', 'c'].map((host, at) => ({ fault, host, atMs: 500 + 400 * at }));
@@ -147,7 +148,7 @@ describe('Maelstrom', () => {
   });
 });
 
-describe('PostgreSQL', () => {
+describe('PostgreSQL', REPETITION, () => {
   skipWithout(POSTGRES);
 
   it.each<[string, Isolation, string]>([

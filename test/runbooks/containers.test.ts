@@ -41,7 +41,7 @@ const ROLLED = 'kubectl rollout status deploy/shop-web --timeout 60s | tail -1';
 const PROBE = { port: 8080, path: '/' };
 
 describe('kubectl on real programs', () => {
-  it('scales, spreads requests, and replaces pods without losing one', async () => {
+  it('scales, spreads requests, and replaces pods without losing one', { tags: ['end-to-end'] }, async () => {
     const run = await terminal('kubernetes');
     const hosts = 'for i in $(seq 30); do curl -s shop-web.default.svc:8080/host; done | sort -u | wc -l';
     expect(run(`${hosts}; kubectl scale deploy/shop-web --replicas 4; ${ROLLED}; ${hosts}`)).toMatch(

@@ -47,7 +47,9 @@ recovered: {within: 4m}
 `;
 
 describe('a scenario of a system of programs', () => {
-  it('passes with its repair, fails without it, and proves nothing without its fault', async () => {
+  it('passes with its repair, fails without it, and proves nothing without its fault', {
+    tags: ['end-to-end'],
+  }, async () => {
     const plan = await planOn(SHOP, incident('v2', 'WebErrors'));
     const passed = await resultOf(plan);
     expect([passed.verdict, passed.alerts[0]?.name]).toEqual(['passed', 'WebErrors']);

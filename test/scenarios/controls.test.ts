@@ -135,7 +135,9 @@ it('a safe variant says whose steps it follows, and whether it uses mend', () =>
   expect(procedureOf(smallScenario({ resolve: [{ id: 'say', run: 'echo we mend it' }] })).repair).toBe('commands');
 });
 
-it('every shipped literal variant has stored controls that fit it, and a changed one has none', () => {
+it('every shipped literal variant has stored controls that fit it, and a changed one has none', {
+  tags: ['end-to-end'],
+}, () => {
   const source = ownScenarios();
   const stored = storedClasses();
   const ids = source.list().flatMap(({ id, variants }) => (variants.includes('literal') ? [id] : []));

@@ -23,7 +23,7 @@ async function reasonOf(api: string, more: Partial<SystemDefinition> = {}): Prom
 }
 
 describe('built-in checks', () => {
-  it('requestsAnswered finds an error path without an answer', async () => {
+  it('requestsAnswered finds an error path without an answer', { tags: ['end-to-end'] }, async () => {
     const api = serving(`await ${WRITE}.then(() => response.end(), () => {});`);
     expect(await reasonOf(api)).toMatch(/^requestsAnswered: GET \/notes\/:id is never answered.*assumes: /);
     expect(await reasonOf(api, { checks: { requestsAnswered: false } })).toBe('');

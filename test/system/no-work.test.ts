@@ -168,7 +168,7 @@ describe('the commands', () => {
 export default defineSystem({ services: { api: 'api.js' }, clients: { client: 'client.js' }, faults: [] });`,
     });
 
-  it('end with 2 and name the cause, and the report of the campaign is not green', () => {
+  it('end with 2 and name the cause, and the report of the campaign is not green', { tags: ['end-to-end'] }, () => {
     const cwd = project(server('answer(401)'));
     for (const command of [...sweep([], [['explore']]), ['fuzz', '--jobs', '1'], GATE])
       expect(firedrillIn(cwd, ...command)).toMatchObject({

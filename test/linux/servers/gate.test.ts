@@ -8,6 +8,7 @@ import { canaryLines } from '../../../src/cli/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 import { scratch } from '../../support/scratch.ts';
+import { REPETITION } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
 import { needs } from '../kit.ts';
 
@@ -163,6 +164,6 @@ it("bisect builds the commits of a user's repository, which are older than its c
   expect([code, readFileSync(join(folder, 'recover.sh'), 'utf8')]).toEqual([0, 'echo panic: bad log\n']);
 });
 
-it("bisect is not sure of a failure that only the bundle's own plan has", () => {
+it("bisect is not sure of a failure that only the bundle's own plan has", REPETITION, () => {
   expect(missChance({ runs: 29, failing: [] }, 30)).toBeCloseTo(0.5);
 });

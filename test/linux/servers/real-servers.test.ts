@@ -32,7 +32,10 @@ describe('Redis with Sentinel', REPETITION, () => {
 describe('ZooKeeper', () => {
   needs('java', '/usr/share/java/zookeeper.jar');
 
-  it('elects another leader when its leader is down, and keeps its data', { timeout: 600_000 }, async () => {
+  it('elects another leader when its leader is down, and keeps its data', {
+    ...REPETITION,
+    timeout: 600_000,
+  }, async () => {
     const strikes = [{ fault: 'host.down', host: 'leader', atMs: 3_000, forMs: 4_000 }];
     // A class archive does not pay for one run.
     const env = { FIREDRILL_JVM: 'no-archive' };

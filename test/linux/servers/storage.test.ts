@@ -48,12 +48,9 @@ describe('a small log', { timeout }, () => {
   const NEEDS_POSIX = 'unlink-before-folder-sync';
   const others: string[] = BUGS.filter((bug: string) => bug !== NEEDS_POSIX);
 
-  it.each(sweep(['short-tail', 'overwrite-in-place', 'commit-before-data', 'retry-fsync'], others))(
-    'fails with the bug %s',
-    async (bug) => {
-      await expect(search(logWith(bug, { root }), SEEDS)).rejects.toThrow(BROKEN);
-    },
-  );
+  it.each(sweep(['short-tail', 'retry-fsync'], others))('fails with the bug %s', async (bug) => {
+    await expect(search(logWith(bug, { root }), SEEDS)).rejects.toThrow(BROKEN);
+  });
 
   const on = (fileSystem: string, bug: string) => search(logWith(bug, { root, fileSystem }), SEEDS);
 
@@ -68,8 +65,8 @@ describe('a small log', { timeout }, () => {
   it('passes at every crash point', REPETITION, () => expectToPassCrashPoints(logWith('', { root })));
 
   it('passes without a bug', async () => {
-    await expectToPass(logWith('', { root }), sweep(15, 500));
-    await expectToPass(logWith('', { root, fileSystem: 'posix' }), sweep(10, 200));
+    await expectToPass(logWith('', { root }), sweep(5, 500));
+    await expectToPass(logWith('', { root, fileSystem: 'posix' }), sweep(5, 200));
   });
 });
 
@@ -85,23 +82,23 @@ describe('a log in Node', { timeout }, () => {
     await expect(search(logOf(bug, fault), 100)).rejects.toThrow(/BAD/);
   });
 
-  it('passes without a bug', () => expectToPass(logOf('', 'process.crash', 'host.power-loss'), 20));
+  it('passes without a bug', () => expectToPass(logOf('', 'process.crash', 'host.power-loss'), sweep(5, 20)));
 });
 
 describe.each([
   { name: 'SQLite with a WAL', source: 'sqlite', library: 'sqlite3', needed: '/usr/include/sqlite3.h', JOURNAL: 'wal' },
-  {
-    name: 'SQLite with a journal',
-    source: 'sqlite',
-    library: 'sqlite3',
-    needed: '/usr/include/sqlite3.h',
-    JOURNAL: 'delete',
-  },
   { name: 'LMDB', source: 'lmdb', library: 'lmdb', needed: '/usr/include/lmdb.h' },
-  // These need a large package and a Go module.
+  // The last two need a large package and a Go module.
   ...sweep(
     [],
     [
+      {
+        name: 'SQLite with a journal',
+        source: 'sqlite',
+        library: 'sqlite3',
+        needed: '/usr/include/sqlite3.h',
+        JOURNAL: 'delete',
+      },
       { name: 'RocksDB', source: 'rocksdb', library: 'rocksdb', needed: '/usr/include/rocksdb/c.h' },
       { name: 'bbolt', source: 'bbolt', library: '', needed: 'go' },
     ],
@@ -115,7 +112,7 @@ describe.each([
     if (needed === 'go') execFileSync('go', ['build', '-buildvcs=false', ...output], { cwd: join(FIXTURES, source) });
     else execFileSync('cc', ['-w', ...output, `${source}.c`, `-l${library}`], { cwd: FIXTURES });
     const withSync = (SYNC: string) => storeOf({ command: ['./store'], env: { SYNC, JOURNAL } }, { root });
-    await expectToPass(withSync('on'), sweep(8, 300));
+    await expectToPass(withSync('on'), sweep(5, 300));
     if (sweep(false, true)) await expectToPassCrashPoints(withSync('on'));
     await expect(search(withSync('off'), 20)).rejects.toThrow(/fails: (BAD|an acknowledged|crash|service-stays-down)/);
   });

@@ -80,9 +80,7 @@ export default defineSystem({
 });
 `;
 
-it("turns a project's tests into verified journeys without secrets, and keeps the user's edits", {
-  tags: ['end-to-end'],
-}, () => {
+it("turns a project's tests into verified journeys without secrets, and keeps the user's edits", () => {
   const folder = project({ 'firedrill.config.ts': EDITED });
   const { status, stdout, stderr } = firedrill(folder, 'record', '--json', '--', 'node', '--test', 'club.spec.js');
   expect(status, stderr + stdout).toBe(0);
