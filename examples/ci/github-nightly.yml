@@ -25,23 +25,30 @@ jobs:
           key: firedrill-campaigns-${{ github.run_id }}
           restore-keys: firedrill-campaigns-
       - name: campaign
-        run: npx firedrill fuzz --config firedrill.config.ts --for "$FIREDRILL_FOR" --db reports/campaigns.db
+        run: |
+          mkdir -p reports && touch reports/began
+          npx firedrill fuzz --config firedrill.config.ts --for "$FIREDRILL_FOR" --db reports/campaigns.db
       # A night that found something fails, and its database is the one that matters. After a kill it has a -wal file.
       - uses: actions/cache/save@v6
         if: always()
         with:
           path: reports/campaigns.db*
           key: firedrill-campaigns-${{ github.run_id }}-${{ github.run_attempt }}
-      - name: summary
+      # If fuzz could not start, the database has only earlier nights, which must not pass for this one.
+      - name: a campaign has begun
+        id: begun
         if: always()
+        run: test reports/campaigns.db -nt reports/began
+      - name: summary
+        if: always() && steps.begun.outcome == 'success'
         run: |
           npx firedrill report reports/campaigns.db --format markdown --out reports/summary.md
           cat reports/summary.md >> "$GITHUB_STEP_SUMMARY"
       - name: annotations
-        if: always()
+        if: always() && steps.begun.outcome == 'success'
         run: npx firedrill report reports/campaigns.db --format github
       - name: files
-        if: always()
+        if: always() && steps.begun.outcome == 'success'
         run: |
           npx firedrill report reports/campaigns.db --format junit --out reports/junit.xml
           npx firedrill report reports/campaigns.db --format json --out reports/report.json

@@ -93,7 +93,7 @@ async function start(
   tell: (text: string) => void,
 ): Promise<number> {
   showRunProgress(tell);
-  const { loadConfig } = await import('./load-config.ts');
+  const { blameConfig, loadConfig } = await import('./load-config.ts');
   const run = async (): Promise<number> => {
     await loadConfig(command.name, places, tell, await adderOf(command, tell)).catch(async (error) => {
       const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
@@ -102,7 +102,7 @@ async function start(
     });
     const doing = SILENT.get(command.name);
     if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
-    return runCommand(command, out, engine);
+    return runCommand(command, out, engine).catch(blameConfig);
   };
   if (command.name !== 'replay' && command.name !== 'tui' && command.name !== 'report') return run();
   const { orWhatWasKept, readsRecordings } = await import('./without-run.ts');

@@ -1,14 +1,14 @@
 /** Decides which systems of the user's config a command gets. */
 
 import { existsSync } from 'node:fs';
-import { type ActiveConfig, setActiveConfig } from '../campaign/active-config.ts';
+import { type ActiveConfig, activeConfig, setActiveConfig } from '../campaign/active-config.ts';
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import type { BaselineUse } from '../engine/systems/defined.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
-import { isUserError } from '../plan/user-error.ts';
+import { isUserError, UserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
@@ -73,6 +73,14 @@ export async function loadConfig(
     register();
     setActiveConfig({ ...config, problem: error });
   }
+}
+
+/** Throws the error of a command again. If it misses a system, the remedy is to correct the broken config, and not to name one. */
+export function blameConfig(error: unknown): never {
+  const config = activeConfig();
+  const [missing] = isUserError(error) ? (/^.*system \S+ is not known/.exec(error.message) ?? []) : [];
+  if (missing === undefined || config?.problem === undefined) throw error;
+  throw new UserError(`${missing}, and ${config.file} cannot be used`, 'correct the error of that config above');
 }
 
 async function tellFailedFirstRuns(tell: (text: string) => void): Promise<void> {

@@ -20,12 +20,18 @@ function isOfCluster({ finding: { property, site }, records }: FailedRun): boole
 function nodeMoments({ plan, finding }: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const values = String(finding.args['problem']).match(/\bv\d{3,}\b/g) ?? [];
   const seen = new Set<string>();
+  const isAboutCrash = finding.property === 'INV-NO-EXCEPTION';
+  const crashed = new Set<number>();
   return lines.flatMap(({ place, host, site, text }): Moment[] => {
     if (host >= plan.cluster.replicaCount) return [];
     const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
     const value = /^(p?write|append)/.test(text) ? values.find((each) => text.includes(each)) : undefined;
     if (value !== undefined && seen.size < seen.add(`${host} ${value}`).size) return [{ ...moment, weight: 7 }];
-    if (text.startsWith('crashes: ')) return [{ ...moment, weight: 10 }];
+    const isCrash = text.startsWith('crashes: ');
+    if (isCrash && isAboutCrash) return [{ ...moment, weight: 10 }];
+    // A crash that is not the failure gets one step, without its stack and its exit.
+    if (isCrash) return crashed.size < crashed.add(host).size ? [{ ...moment, weight: 10 }] : [];
+    if (text.startsWith('exits with') && crashed.delete(host)) return [];
     const isTrouble = /^(exits with|is lost )|^(?!prints ).*\b(EIO|ENOSPC|FATAL)\b/.test(text);
     return isTrouble ? [{ ...moment, weight: 6 }] : [];
   });

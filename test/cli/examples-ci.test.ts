@@ -81,10 +81,13 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     const summary = join(project, 'step-summary.md');
     const env = { GITHUB_STEP_SUMMARY: summary };
     const wanted = scripts(yaml('github-nightly.yml') as Workflow);
-    expect(wanted).toHaveLength(4);
+    expect(wanted).toHaveLength(5);
     for (const script of wanted) run(withSeeds(script, '1..10'), env);
     expect(readFileSync(summary, 'utf8')).toContain('campaign 1 of reports/campaigns.db');
     for (const file of ['junit.xml', 'report.json']) expect(existsSync(join(project, 'reports', file))).toBe(true);
+    // A night that cannot start must not report the one before.
+    run(withSeeds(wanted[0]!, 'none'), env, 64);
+    run(wanted[1]!, env, 1);
   });
 
   it('the gate of GitHub', () => {

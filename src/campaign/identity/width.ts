@@ -57,7 +57,7 @@ function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site
   if (circumstance !== undefined && !isGeneral) return undefined;
   return {
     covers: `every bug that shows as "${name}"${circumstance === undefined ? '' : ` ${circumstance}`}`,
-    remedy: 'accept a bundle in which a crash point or a lost write causes it, if a search finds one',
+    remedy: 'shrink the bundle, or find one in which a crash point or a lost write causes the failure',
   };
 }
 
@@ -87,7 +87,9 @@ export function coverageLines(key: FailureKey): string[] {
     ...conditions.map((each) => `  ${each}`),
     ...(key.files === undefined ? [] : [`The same run passes if power losses spare ${key.files.join(' and ')}.`]),
     ...(isSymptom
-      ? ['The entry does not name a cause, so it also covers another bug that shows in the same way.']
+      ? [
+          'The entry names no lost file, so it would also cover any other bug that shows in the same way. No run is repeated to look behind it.',
+        ]
       : []),
   ];
 }

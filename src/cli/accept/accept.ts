@@ -21,6 +21,9 @@ export interface AcceptOptions {
   readonly json: boolean;
 }
 
+/** More faults than this are hardly all needed, so the bundle has not been shrunk. */
+const FEW_FAULTS = 6;
+
 const COVERS_OTHERS: Width = {
   covers: 'other failures of the search, which look like other bugs',
   remedy: 'give these failures different messages or functions',
@@ -32,7 +35,7 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
     throw new UserError(`--expires ${expires} is not today or a later day`, 'write it as YYYY-MM-DD');
   const accepted = await Accepted.read(activeConfig()?.file);
   const { file } = accepted;
-  const { failure, others } = await failureIn(bundle, accepted, () => engine.runPlan());
+  const { failure, others, faults = 0 } = await failureIn(bundle, accepted, () => engine.runPlan());
   const { key } = failure;
   const comparison = await compare(key, failure, bundle, db);
   const width = widthOf(key) ?? (comparison.alsoCovered.length > 0 ? COVERS_OTHERS : undefined);
@@ -51,6 +54,10 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   if (json) out.stdout(`${JSON.stringify(document, null, 2)}\n`);
   else out.stdout(`${added ? 'Accepted' : 'Updated'} in ${file}: ${waiverText(key)}\n`);
   if (width !== undefined) out.stderr(`firedrill: warning: the entry is not specific: it covers ${width.covers}\n`);
+  if (faults > FEW_FAULTS && key.needs !== undefined && key.files === undefined)
+    out.stderr(
+      `This run has ${faults} faults, so its entry may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,
+    );
   if (others > 0)
     out.stderr(`This run has ${countText(others, 'further failure')}. Each \`accept\` of its bundle adds one.\n`);
   return EXIT.expected;

@@ -15,11 +15,14 @@ import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { withNeededFiles } from '../../report/explain/needed-files.ts';
+import { withoutNeedlessHits } from '../../report/explain/needed-hits.ts';
 
 interface Chosen {
   readonly failure: Matched;
   /** How many further failures of the run are not accepted. */
   readonly others: number;
+  /** How many faults have taken effect, if the run has been made again. */
+  readonly faults?: number;
 }
 
 /** For these, a replay may show more than a bundle says. */
@@ -61,7 +64,8 @@ async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, 
       `${path}: the run no longer fails with ${expected.property}`,
       'search again, and accept the bundle of a failure that the present code has',
     );
-  const finding = await withNeededFiles(result, meant.finding, run);
+  const finding = await withoutNeedlessHits(result, await withNeededFiles(result, meant.finding, run), run);
   const [failure = meant] = finding === meant.finding ? [] : failuresOf(system, { ...result, findings: [finding] });
-  return { failure, others: open.filter((each) => !waives(failure.key, each)).length };
+  const others = open.filter((each) => !waives(failure.key, each)).length;
+  return { failure, others, faults: result.faultsFired.length };
 }

@@ -36,7 +36,10 @@ export function beginSearch(
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
   const runs = memory.mark?.runs.length ?? 0;
-  if (runs > 0 && isDefault) say(`the search goes on from ${countText(runs, 'run')} of earlier campaigns`);
+  if (runs > 0 && isDefault)
+    say(
+      `the search goes on from ${countText(runs, 'run')} of earlier campaigns, but counts only its own runs and crash points`,
+    );
   const remember = (): void => {
     search.finish();
     const targets = Object.fromEntries(sorts.map((sort) => [sort, search.targets.memory(sort)]));

@@ -53,7 +53,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
   ].join('\n');
 }
 
-function verdictLine({ exitCode, campaign, signatures, lost }: FuzzReport, paint: Painter): string {
+function verdictLine({ exitCode, campaign, signatures, lost, summary }: FuzzReport, paint: Painter): string {
   const count = signatures.filter(({ unexpected }) => unexpected).length;
   const when = campaign.state === 'interrupted' ? ' before it was interrupted' : '';
   if (exitCode === EXIT.nondeterminism) return paint.bad('fuzz FAILED: a run ended differently when it ran again');
@@ -61,6 +61,10 @@ function verdictLine({ exitCode, campaign, signatures, lost }: FuzzReport, paint
   if (exitCode === EXIT.unexpected) return paint.bad('fuzz FAILED: not all runs ended as expected');
   if (lost.length > 0) return paint.bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
   if (exitCode !== EXIT.expected) return paint.doubtful('fuzz INCONCLUSIVE');
+  if (summary.passed === 0 && (summary.accepted ?? 0) > 0)
+    return paint.doubtful(
+      `fuzz PASSED: no unexpected failure${when}, but no run passed, so an accepted failure may hide others`,
+    );
   return paint.good(`fuzz PASSED: no unexpected failure${when}`);
 }
 

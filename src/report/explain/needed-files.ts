@@ -6,7 +6,7 @@ import type { Finding, RunResult } from '../../plan/result.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 
-type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>;
+export type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>;
 
 /** A run that is spared one loss goes on, and may then lose other files. */
 const WIDENINGS_MAX = 3;
@@ -31,7 +31,8 @@ async function passes(spared: RunResult, { plan, faultsFired }: Failed, finding:
   return control?.result.verdict === 'failed' && control.result.findings.some((each) => isLike(each, finding));
 }
 
-const isLike = (one: Finding, other: Finding): boolean => one.property === other.property && one.site === other.site;
+export const isLike = (one: Finding, other: Finding): boolean =>
+  one.property === other.property && one.site === other.site;
 
 /**
  * Returns the finding with `files`, the kinds of files that a run must be spared to pass, and with `needs` that name only

@@ -100,6 +100,7 @@ function headPart(model: ReportModel): string {
     safe(subject),
     '',
     `${runs} runs: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +
+      `${gate === null && failed > 0 && unexpected === 0 ? ', and every failure is accepted or expected' : ''}` +
       `${gate === null || unexpected === 0 ? '' : `, ${unexpected} not as expected${gate.verdict === 'passed' ? ' but allowed by the policy' : ''}`}; ` +
       `commit ${code(made.commit)}${made.dirty ? ' with changed files' : ''}, firedrill ${safe(made.firedrill)}, Node ${safe(made.node)}`,
   ].join('\n');

@@ -1,6 +1,5 @@
 /** What a well-formed plan names that there is not. A run would either ignore such a name or break on it. */
 
-import { activeConfig } from '../../campaign/active-config.ts';
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
@@ -17,8 +16,6 @@ export function unknownName(path: string, what: string, name: string, names: rea
 }
 
 function missingSystemRemedy(id: string): string {
-  const config = activeConfig();
-  if (config?.problem !== undefined) return `correct the error of ${config.file} above, if that file defines it`;
   return `${suggestion(id, systemIds()).replace(/[^?]$/, '$&.')} If it is your own system, add --config FILE with the module that exports it`;
 }
 

@@ -120,14 +120,14 @@ export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], re
   const recovery = restart === undefined ? [] : recoveryMoment(run, restart);
   const told = new Set((restart === undefined ? [] : recoveryLines(run, restart)).map(({ text }) => kindOfLine(text)));
   // A crash has steps of its own, and its stack is no news.
-  const crash = lines.findLast(({ text }) => text.startsWith('crashes: '));
+  const crashes = lines.filter(({ text }) => text.startsWith('crashes: '));
   const episodes: Episode[] = [];
   for (const line of newLines(run, lines)) {
     const { place, host, text } = line;
     const { atUs } = run.records[place]!;
     if (atUs > untilUs) break;
     if (told.has(kindOfLine(text)) && (host === restart?.host || levelOf(text) !== 'error')) continue;
-    if (host === crash?.host && Math.abs(run.records[crash.place]!.atUs - atUs) < MS) continue;
+    if (crashes.some((crash) => host === crash.host && Math.abs(run.records[crash.place]!.atUs - atUs) < MS)) continue;
     const open = episodes.findLast((each) => each.host === host && atUs <= each.untilUs);
     open?.lines.push(line);
     if (open === undefined) episodes.push({ host, lines: [line], untilUs: atUs + EPISODE_US });

@@ -127,7 +127,7 @@ function conflict({ offset, value, by }: Sighting, there?: Sighting, same?: Sigh
   if (there?.by.input.op === 'append')
     return anomaly(
       'lost',
-      `${there.value} was acknowledged at offset ${offset}, where ${value} is later`,
+      `${there.value} was acknowledged at offset ${offset}, but later ${value} is at that offset`,
       there.by,
       by,
     );

@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { workMark } from '../../../src/plan/work-marks.ts';
+import { withoutNeedlessHits } from '../../../src/report/explain/needed-hits.ts';
+
+const needs = 'an error at the write of conf in save < apply < serve';
+const finding = { property: 'INV-WORKLOAD', site: 'lost', args: { circumstance: 'across a power loss', needs } };
+const faults = [
+  { label: 'named', params: { site: 's1' } },
+  { label: 'other site', params: { site: 's2' } },
+  { label: 'no site', params: {} },
+];
+const reached = ['s1 write of conf in save < apply < serve < main', 's2 write of log in append < main'].map((site) => [
+  workMark('site', site),
+  1,
+]);
+
+it.each([
+  ['the same failure', [finding], undefined],
+  ['no failure', [], needs],
+  ['another failure', [{ ...finding, site: 'duplicated' }], needs],
+])('a run without the named crash point has %s', async (_, findings, kept) => {
+  const tried = [];
+  const run = async (plan) => {
+    tried.push(plan.faults.map(({ label }) => label));
+    return { result: { findings } };
+  };
+  const { args } = await withoutNeedlessHits({ plan: { faults }, reached, verdict: 'failed' }, finding, run);
+  expect([args['needs'], tried]).toEqual([kept, [['other site', 'no site']]]);
+});
