@@ -77,5 +77,5 @@ export class Accepted {
 const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
 
 export function absenceText(failure: string, file = FILE_NAME): string {
-  return `The accepted failure ${failure} did not occur in these runs. If it is fixed, remove it from ${file}.`;
+  return `The accepted failure ${failure} did not occur in these runs, which does not show that it is gone. Remove it from ${file} with its fix.`;
 }

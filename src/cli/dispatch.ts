@@ -95,7 +95,9 @@ async function start(
   showRunProgress(tell);
   const { blameConfig, loadConfig } = await import('./load-config.ts');
   const run = async (): Promise<number> => {
-    await loadConfig(command.name, places, tell, await adderOf(command, tell)).catch(async (error) => {
+    // Listing a corpus needs no run without faults either.
+    const name = command.name === 'corpus' && command.options.action === 'list' ? 'list' : command.name;
+    await loadConfig(name, places, tell, await adderOf(command, tell)).catch(async (error) => {
       const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
       if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
       throw error;

@@ -22,5 +22,6 @@ export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
     `${runs} ${runs === 1 ? 'run' : 'runs'} reached ${functionsReached} of ${functions} functions${ofLines} of ${binary}.`,
     ...(lack === '' ? [] : [`It ${lack}.`]),
     ...(untested.length === 0 ? [] : ['The largest untested functions:', ...untestedLines(coverage)]),
+    'Libraries count only if you choose them, as docs/guides/inside-binaries.md says.',
   ].map(plainText);
 }

@@ -240,7 +240,9 @@ describe('a configuration fails by what happens', () => {
 
 it('says early how long the rest will take, and does not say so at every run', () => {
   const estimate = new Estimate(11, 2, 0);
-  expect(estimate.add(6_000, 1)).toBe('at the pace of the first 1 of 11 runs, the rest will take about 30 s');
+  expect(estimate.add(6_000, 1)).toBe(
+    'at the pace of the first 1 of 11 runs, the other runs will take about 30 s, without retests and explanations',
+  );
   expect(estimate.add(6_000, 2)).toBeUndefined();
 });
 

@@ -95,7 +95,7 @@ function countsText({ passed, nearby, before, others, open, movedTo }: Retest): 
   const example =
     open === undefined
       ? others[0] && `the first with ${signatureOf(others[0])}`
-      : `one with ${signatureOf(open)}, which is not accepted`;
+      : `such as one with ${signatureOf(open)}, which is not accepted`;
   return [
     `it reached the trigger in ${runsText(passed)} and failed in none${rate}`,
     ...(nearby === 0 ? [] : [`${runsText(nearby)} with changed faults passed too`]),

@@ -4,6 +4,7 @@ import type { GateReason } from '../../campaign/gate/rules.ts';
 import { onRelease, UPGRADE_SCENARIOS } from '../../campaign/gate/upgrade-plans.ts';
 import type { Pool } from '../../campaign/pool.ts';
 import { isRetested, retest, retestText } from '../../campaign/retest/retest.ts';
+import { announceWait } from '../../campaign/run-progress.ts';
 import { type KeyedFailure, waives } from '../../campaign/waivers.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
@@ -46,6 +47,7 @@ export async function retestCorpus(
   const groups = Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
   for (const { name, entry } of groups.get('') ?? []) {
     checkPlanNames(entry.plan, `${name}: plan`);
+    announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
     const tested = await retest(storedFailure(entry), { execute, width, forMs, isAccepted });
     const text = `corpus entry ${name}: ${retestText(tested)}`;
     if (tested.answer === 'passes' || tested.answer === 'fails') gated.lines.push(text);

@@ -25,6 +25,6 @@ export class Estimate {
     if (this.workedMs < this.dueMs || done === 0 || done >= this.total) return undefined;
     this.dueMs = this.workedMs * GROWTH;
     const leftMs = ((this.total - done) * this.workedMs) / done + this.searchMs;
-    return `at the pace of the first ${done} of ${this.total} runs, the rest will take about ${durationText(Math.round(leftMs) * 1_000)}`;
+    return `at the pace of the first ${done} of ${this.total} runs, the other runs will take about ${durationText(Math.round(leftMs) * 1_000)}, without retests and explanations`;
   }
 }

@@ -31,6 +31,11 @@ export function withNews(
   if (last !== null && failsFor(last.reasons, row))
     return { ...row, known: true, note: 'known: the last gate failed with this signature too' };
   const kept = [...explained(corpus)].find(([signature]) => isSame(signature))?.[1];
-  if (kept !== undefined) return { ...row, known: true, note: `known: corpus entry ${kept.name} has this signature` };
+  if (kept !== undefined)
+    return {
+      ...row,
+      known: true,
+      note: `corpus entry ${kept.name} has the same signature, but this may be another bug`,
+    };
   return { ...row, known: false, note: last === null ? 'new (there is no earlier gate to compare with)' : 'new' };
 }

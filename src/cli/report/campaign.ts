@@ -8,7 +8,6 @@ import { hasRecording } from '../../campaign/bundles/recording-file.ts';
 import { completeSystem } from '../../campaign/config.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
-import { announceWait } from '../../campaign/run-progress.ts';
 import { derivedName } from '../../campaign/run-row.ts';
 import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../campaign/store/rows.ts';
@@ -18,7 +17,6 @@ import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
-import { runTitle } from '../../plan/run-name.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { isWorkMark } from '../../plan/work-marks.ts';
 import { ExerciseSum } from '../../report/exercised.ts';
@@ -33,7 +31,6 @@ import type {
 } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { recordingBeside } from '../../report/recording/load.ts';
-import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import { NOTHING_TESTED, PARTIAL, STOPPED } from '../../report/shortfall.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { TRIED_NOTHING } from '../../system/explain/race-summary.ts';
@@ -248,8 +245,6 @@ async function detailOfRow(
   const runsAgain =
     stored === undefined ||
     (untilMs === Infinity && !hasRecording(bundle) && !isOtherBuild(stored.bundle, context.engine.versions));
-  if (stored === undefined && isRecorded(plan))
-    announceWait(`running ${runTitle(plan)} again, because the campaign ended before it had explained that failure`);
   if (runsAgain) await completeSystem(plan.system);
   const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
   if (explained === null) {

@@ -2,8 +2,10 @@ import { Accepted } from '../../campaign/accepted.ts';
 import { withOpenFirst } from '../../campaign/accepted-runs.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { announceWait } from '../../campaign/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { runTitle } from '../../plan/run-name.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Account } from '../../report/account.ts';
@@ -87,6 +89,7 @@ export async function explainAgain(
   engine: Engine,
   untilMs: number,
 ): Promise<ExplainedNow | null> {
+  if (isRecorded(plan)) announceWait(`running ${runTitle(plan)} again, to record and explain its failure`);
   const runPlan = await engine.runPlan();
   const traced = await traceRun(plan, runPlan);
   if (traced.result.traceHash !== traceHash) return null;
