@@ -38,7 +38,12 @@ it.each(sweep([4], [2, 3, 4, 5, 6, 7]))(
     if (sweep(false, true)) expect(run().code).toBe(0);
     const raft = join(cwd, 'raft.ts');
     const tooFew = `peers + (this.role === 'leader' ? 2 : 1)`;
-    writeFileSync(raft, readFileSync(raft, 'utf8').replace('2 * (peers + 1) >', `2 * (${tooFew}) >`));
+    // With up to three nodes such a leader needs no answer at all, so it must also commit when none comes.
+    const alone = 'if (this.isQuorum(0)) this.commitUpTo(this.log.length);\n$&';
+    const buggy = readFileSync(raft, 'utf8')
+      .replace('2 * (peers + 1) >', `2 * (${tooFew}) >`)
+      .replace('if (this.ticks % ', alone);
+    writeFileSync(raft, buggy);
     expect(run().out).toContain('INV-WRITE-NEEDS-QUORUM: ');
   },
 );

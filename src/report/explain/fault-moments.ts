@@ -37,6 +37,8 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   return turns.flatMap(([place, { a, c, host, atUs, text }]): FaultMoment[] => {
     const fault = faults.get(c | 0);
     if (fault === undefined || a % 2 === 1) return [];
+    // The search uses an idle stretch without a length only to time the next fault.
+    if (fault.kind === 'load.idle' && fault.params['forUs'] === 1) return [];
     const kind = faultKind(fault.kind, ownKinds);
     const hosts = hostsIn(text);
     const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
@@ -111,9 +113,7 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       'writes' in params
         ? `a burst of ${params['writes']} writes`
         : `an idle stretch of ${durationText(Number(params['forUs']))}`;
-    // The search uses an idle stretch without a length only to time the next fault.
-    const weight = params['forUs'] === 1 ? 0 : moment.weight;
-    return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause, weight };
+    return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause };
   }
   const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
   if (event?.type !== 'interruption') return moment;

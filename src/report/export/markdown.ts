@@ -161,11 +161,7 @@ function explanationParts({ comparison, steps, notes }: Explanation): string[] {
 }
 
 /** Notes have commands between backticks. */
-const withCode = (note: string): string =>
-  note
-    .split(/`([^`]+)`/)
-    .map((part, at) => (at % 2 === 0 ? safe(part) : code(part)))
-    .join('');
+const withCode = (note: string): string => safe(note).replace(/&#96;(.+?)&#96;/g, '<code>$1</code>');
 
 function signaturesPart({ signatures }: ReportModel): string {
   if (signatures.length === 0) return '';

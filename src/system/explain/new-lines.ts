@@ -108,9 +108,10 @@ function lastLineMoments(run: FailedRun, lines: readonly ProgramLine[], shown: r
   if (last === undefined || last.place < firstDisturbance(run)) return [];
   const { place, host } = last;
   const text = cut(withoutTime(last.text), LENGTH_MAX);
-  const says = (moment: Moment): boolean =>
-    [moment.text, ...(moment.details ?? [])].some((each) => each.endsWith(text));
-  if (shown.some((moment) => moment.host === host && says(moment))) return [];
+  const isNear = (moment: Moment): boolean =>
+    moment.host === host && run.records[place]!.atUs - run.records[moment.place]!.atUs <= EPISODE_US;
+  const said = shown.filter(isNear).flatMap((moment) => [moment.text, ...(moment.details ?? [])]);
+  if (said.some((each) => each.endsWith(text))) return [];
   return [{ place, host, kind: 'event', text: `prints its last line: ${text}`, weight: 12 }];
 }
 
