@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { workerFlags } from './src/campaign/worker-flags.ts';
+import { sweep } from './test/support/sweep.ts';
 
 // Hundreds of processes load the same sources: their types are stripped once.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compiled');
@@ -99,7 +100,7 @@ export default defineConfig({
     ],
     tags: [{ name: 'end-to-end' }],
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
-    testTimeout: 180_000,
+    testTimeout: sweep(180_000, 1_800_000),
     hookTimeout: 180_000,
     // A process for each file would load and warm up the simulator again each time.
     isolate: false,
