@@ -23,7 +23,7 @@ firedrill-nightly:
     - npx firedrill fuzz --config firedrill.config.ts --for "$FIREDRILL_FOR" --db reports/campaigns.db
   after_script:
     # If fuzz could not start, the database has only earlier nights, which must not pass for this one.
-    - test reports/campaigns.db -nt reports/began || exit 0
+    - test -e reports/began && test reports/campaigns.db -nt reports/began || exit 0
     - npx firedrill report reports/campaigns.db --format junit --out reports/junit.xml
     - npx firedrill report reports/campaigns.db --format json --out reports/report.json
   artifacts:

@@ -37,7 +37,7 @@ describe('the standard incidents', { timeout }, () => {
       const plan = source.plan(id, 'safe', 1);
       const { verdict, findings, course, restsOn = [] } = await resultOf(plan);
       const isUsualBurst = id === 'lagging-follower' && definition.workload.burstMax === undefined;
-      expect(restsOn.join().includes('needed a snapshot only if')).toBe(isUsualBurst);
+      expect(restsOn.join().includes('tests a snapshot only if')).toBe(isUsualBurst);
       expect([plan.system, verdict, findings]).toEqual(['log', 'passed', []]);
       expect(course!.service!.outageUs).toBeGreaterThan(id === 'quorum-loss' ? 3e6 : 0);
       const result = await resultOf(withoutFaults(plan));

@@ -24,6 +24,9 @@ export interface AcceptOptions {
 /** More faults than this are hardly all needed, so the bundle has not been shrunk. */
 const FEW_FAULTS = 6;
 
+const NEEDLESS =
+  'The same failure comes without the crash points that this run has hit near it, so the entry names none.';
+
 const COVERS_OTHERS: Width = {
   covers: 'other failures of the search, which look like other bugs',
   remedy: 'give these failures different messages or functions',
@@ -35,12 +38,12 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
     throw new UserError(`--expires ${expires} is not today or a later day`, 'write it as YYYY-MM-DD');
   const accepted = await Accepted.read(activeConfig()?.file);
   const { file } = accepted;
-  const { failure, others, faults = 0 } = await failureIn(bundle, accepted, () => engine.runPlan());
+  const { failure, others, faults = 0, hasNeedlessHits } = await failureIn(bundle, accepted, () => engine.runPlan());
   const { key } = failure;
   const comparison = await compare(key, failure, bundle, db);
   const width = widthOf(key) ?? (comparison.alsoCovered.length > 0 ? COVERS_OTHERS : undefined);
   const covers = coverageLines(key);
-  const shown = `${[...covers, ...comparisonLines(comparison)].join('\n')}\n`;
+  const shown = `${[...covers, ...(hasNeedlessHits ? [NEEDLESS] : []), ...comparisonLines(comparison)].join('\n')}\n`;
   if (json) out.stderr(shown);
   else out.stdout(shown);
   if (width !== undefined && !force)

@@ -23,6 +23,7 @@ interface Chosen {
   readonly others: number;
   /** How many faults have taken effect, if the run has been made again. */
   readonly faults?: number;
+  readonly hasNeedlessHits?: boolean;
 }
 
 /** For these, a replay may show more than a bundle says. */
@@ -48,7 +49,7 @@ async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, 
   const { plan, expected, environment } = readBundle(path);
   if (expected.verdict !== 'failed')
     throw new UserError(`${path}: nothing failed in this run`, 'name the bundle of a failure');
-  if (environment !== undefined) announceWait('running the bundle again, to find what tells its failure from others');
+  if (environment !== undefined) announceWait('running the bundle again, to find what distinguishes its failure');
   const { result } = await run(plan, { recording: false });
   const system = systemOf(plan.system);
   const isSame = result.verdict === 'failed' && result.property === expected.property;
@@ -64,8 +65,9 @@ async function replayed(path: string, accepted: Accepted, run: RunPlanFunction, 
       `${path}: the run no longer fails with ${expected.property}`,
       'search again, and accept the bundle of a failure that the present code has',
     );
-  const finding = await withoutNeedlessHits(result, await withNeededFiles(result, meant.finding, run), run);
+  const withFiles = await withNeededFiles(result, meant.finding, run);
+  const finding = await withoutNeedlessHits(result, withFiles, run);
   const [failure = meant] = finding === meant.finding ? [] : failuresOf(system, { ...result, findings: [finding] });
   const others = open.filter((each) => !waives(failure.key, each)).length;
-  return { failure, others, faults: result.faultsFired.length };
+  return { failure, others, faults: result.faultsFired.length, hasNeedlessHits: finding !== withFiles };
 }

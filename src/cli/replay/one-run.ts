@@ -90,7 +90,7 @@ export function adderFor(options: ReplayOptions): typeof addSystems {
   return async (systems) => add(await compared(systems, options.bundle, { pack: options.pack, prefersOwn }));
 }
 
-/** An entry is about the code of this checkout, so `accept` takes from the pack only what this machine lacks. */
+/** An entry is about the code of this checkout, so another build on this machine goes before the pack. */
 export function adderForAccept(path: string, tell: (text: string) => void): typeof addSystems {
   preparation = undefined;
   return async (systems) => {

@@ -49,7 +49,7 @@ export function gapsOf(states: NodeStates | undefined): string[] {
 
 /** A follower that has missed too few writes catches up from the log, and the scenario then tests no snapshot. */
 export const shortBurstText = (writes: number): string =>
-  `The follower needed a snapshot only if your leader keeps fewer than about ${writes} entries. Set the workload's \`burstMax\` above the number that it keeps.`;
+  `This scenario tests a snapshot only if your leader drops entries within a burst of \`burstMax\` writes, which is ${writes}.`;
 
 export function tolerancesOf({ operations }: SystemDefinition): Required<Tolerances> {
   const { outageMs = 15_000, recoveryMs = 60_000, driftPpm = 500, clockJumpMs = 60_000 } = operations?.tolerates ?? {};
