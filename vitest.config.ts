@@ -30,26 +30,25 @@ const LONG = [
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
   'test/linux/{buggy-store,retest,spinning}.test.ts',
-  'test/system/false-alarms.test.ts',
   'test/report/page/{kinds,steps}.test.ts',
   'test/replicated/{incidents,member-incidents,planner,programs}.test.ts',
-  'test/system/no-secret-leaves.test.ts',
 ];
 
 /**
- * Long tests of what a replicated log does not need: Node web services and their stores, runbooks, the models and the queue.
+ * Long tests of what a replicated log needs least: Node web services and their stores, runbooks, the models, the queue and details of the page.
  * `.ci/run` runs only the cases with the tag `end-to-end`.
  */
 const SERVICES = [
-  'test/campaign/{bullmq,own-system}.test.ts',
+  'test/campaign/{bullmq,own-system,strategy}.test.ts',
+  'test/cli/profiles.test.ts',
   'test/examples/counter.test.ts',
   'test/explore/{accept,explore-loop,jobs}.test.ts',
-  'test/node/{children,fallbacks,freedoms,like-node}.test.ts',
+  'test/node/{call-faults,children,fallbacks,freedoms,hosts,like-node}.test.ts',
   'test/node/loading/loose-forms.test.ts',
-  'test/report/page/campaign.test.ts',
+  'test/report/page/{campaign,interactions,reader}.test.ts',
   'test/runbooks/{containers,scenarios,strictness}.test.ts',
-  'test/scenarios/{controls,drill}.test.ts',
-  'test/system/{checks,examples,no-work,shared-boots}.test.ts',
+  'test/scenarios/{controls,drill,vacuity}.test.ts',
+  'test/system/{aimed,checks,examples,false-alarms,no-secret-leaves,no-work,shared-boots}.test.ts',
   'test/cli/init.test.ts',
   'test/examples/tickets.test.ts',
   'test/tutorial.test.ts',

@@ -30,7 +30,8 @@ it('a summary has the commit, the headline, what is new and a command that works
   const cwd = userProject({ 'server.mjs': SERVER, 'firedrill.config.mjs': CONFIG });
   const read = (path: string): string => readFileSync(join(cwd, path), 'utf8');
   const git = (...words: string[]): string => execFileSync('git', words, { cwd, encoding: 'utf8' }).trim();
-  const env = { PATH: process.env['PATH'], API_KEY: 'Zq81xKp02LmWv77' };
+  const { PATH, FIREDRILL_PREBUILT, NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH, FIREDRILL_PREBUILT, NODE_COMPILE_CACHE, API_KEY: 'Zq81xKp02LmWv77' };
   const shell = (line: string): string =>
     spawnSync('sh', ['-c', `${line.replace('npx firedrill', `${process.execPath} ${MAIN}`)} 2>&1`], {
       cwd,

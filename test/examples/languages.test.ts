@@ -75,10 +75,8 @@ describe.each([
       .replace('ready:', 'faults: [], durationMs: 1000, $&');
     writeFileSync(config, filledIn);
     writeFileSync(join(folder, 'log.mjs'), filledIn.replace("'key-value', cas: false", "'log'"));
-    for (const [file, site] of [
-      [undefined, /^not linearizable$/],
-      ['log.mjs', /^(lost|diverged)$/],
-    ] as const) {
+    const ofLog = ['log.mjs', /^(lost|diverged)$/] as const;
+    for (const [file, site] of sweep([ofLog], [ofLog, [undefined, /^not linearizable$/]])) {
       const { result, subject } = await runSeed(await systemOf(await systemIn(folder, file)), 1, false);
       expect(result.findings[0]?.site).toMatch(site);
       // The history is checked before the last restart too, so it was right until then.

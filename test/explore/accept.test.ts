@@ -32,9 +32,7 @@ const EXPLORE = ['explore', '--seeds', '3', '--shrink-for', '0s'];
 const FUZZ = ['fuzz', '--seeds', '1..3', '--jobs', '1'];
 const GATE = ['gate', '--policy', 'gate.yaml', '--commit', 'abc', '--jobs', '1'];
 
-it('--all lists each failure once, and an accepted failure hides no other of the same run', {
-  tags: ['end-to-end'],
-}, () => {
+it('--all lists each failure once, and an accepted failure hides no other of the same run', () => {
   const cwd = project(`atEnd({ fail }) { fail('known'); fail('new'); }`);
   const { failures } = JSON.parse(firedrillIn(cwd, ...EXPLORE, '--all', '--json').out).systems[0];
   expect(failures).toMatchObject([

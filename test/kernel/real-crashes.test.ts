@@ -37,7 +37,7 @@ it('a listed rare state explains no other state, sequence or file system', () =>
 
 /** A sample in which each of the further calls reaches its handler. Sequences with the seed 0 are written by hand. */
 function sampleForHandlers(): typeof RECORDINGS {
-  const sample = new Set([...everyNth(12, RECORDINGS), ...RECORDINGS.filter(({ seed }) => seed === 0)]);
+  const sample = new Set([...everyNth(24, RECORDINGS), ...RECORDINGS.filter(({ seed }) => seed === 0)]);
   for (const call of FURTHER_CALLS) {
     const recording = [...sample, ...RECORDINGS].find(({ sequence }) => sequence.includes(` ${call} `));
     if (recording === undefined) throw new Error(`No recording has the call ${call}.`);

@@ -7,6 +7,7 @@ import { runOn } from '../../src/system/prepare/system.ts';
 import { searchOf } from '../campaign/searches.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { compiled } from './kit.ts';
 
@@ -168,7 +169,7 @@ describe('after a disk error', () => {
     expect(exercised.lines).toContain('  2 after a disk error: panic: cannot save');
   });
 
-  it('a campaign saves one run that shows such a crash', () => {
+  it('a campaign saves one run that shows such a crash', REPETITION, () => {
     const script =
       'sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo panic: cannot save ../wal; exit 2; }; sleep 999';
     const definition = { services: { db: { command: ['sh', '-c', script] } }, faults: [], strikes, requireWork: false };

@@ -88,7 +88,7 @@ it('a site without functions is found again after a fix that adds a sync', REPET
   ]);
 });
 
-it('each rewrite gives a plan that a correct store passes, and the added faults take effect', async () => {
+it('each rewrite gives a plan that a correct store passes, and the added faults take effect', REPETITION, async () => {
   const fixed = await buildOf('fixed');
   const found = await fixed.firstRun(({ plan }) => plan.faults.filter(isAtSite).length > 1);
   let plan: RunPlan = { ...found.plan, faults: found.plan.faults.filter(isAtSite).slice(0, 1) };

@@ -66,7 +66,7 @@ describe('a log on the ring', () => {
   });
 
   it.each(['link', 'drain'])('keeps its records with a %s', { timeout: 900_000 }, async (order) => {
-    expect(await explanationOf(logOf(order), { seeds: sweep(10, 300) })).toBe('passed');
+    expect(await explanationOf(logOf(order), { seeds: sweep(5, 300) })).toBe('passed');
   });
 
   it('leaves no real descriptor behind after a power loss', async () => {

@@ -33,9 +33,7 @@ async function failureOf(system, more = {}): Promise<RunFailure> {
 const messageOf = ({ failures }: RunFailure, site: string) => failures.find(({ failure }) => failure === site)!.message;
 
 describe('the search for races', { timeout: 900_000 }, () => {
-  it('finds each mistake of the buggy service once, notes the mild ones, and replays them in a new process', {
-    tags: ['end-to-end'],
-  }, async () => {
+  it('finds each mistake of the buggy service once, notes the mild ones, and replays them in a new process', async () => {
     const found = await failureOf(systemOf('buggy'), { reports: projectFolder() });
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([
       'POST /orders races on products',

@@ -39,7 +39,7 @@ it('coverage follows exec, fork and libraries, survives crashes, and does not ch
   expect(covered).toEqual(plain);
 });
 
-it('a policy can demand functions', () => {
+it('a policy can demand functions', REPETITION, () => {
   const folder = project(APPENDING);
   const gate = (functions: string) => {
     const policy = `version: 1\nname: test\ndrawn: {seeds: 2}\ncoverage: {functions: [${functions}]}\n`;
