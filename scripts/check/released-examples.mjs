@@ -30,7 +30,8 @@ const CHECKS = {
   'go-store': { script: 'go build -o bin/ ./cmd/...; firedrill run quorum-loss --seed 1', needs: 'command -v go' },
   kafka: { script: `./build.sh; ${INCIDENTS}`, needs: 'test "$KAFKA_JARS" && javac --release 25 --version' },
   kimberlite: { script: failsAsDocumented('quorum-loss'), needs: 'test "$KIMBERLITE"' },
-  log: { script: INCIDENTS },
+  // Its root is the folder above it, from which it imports the example raft.
+  log: { script: `cd log; ${INCIDENTS}`, folders: ['log', 'raft'] },
   nats: { script: INCIDENTS, needs: 'test "$NATS_SERVER"' },
   orders: { script: 'npm test' },
   raft: { script: `firedrill explore --seeds 3; ${INCIDENTS}` },
@@ -82,7 +83,9 @@ function bash(cwd, script) {
 }
 
 function install(folder, name, release) {
-  const archive = execFileSync('git', ['archive', `${release}:examples/${name}`], { cwd: ROOT, maxBuffer: Infinity });
+  const { folders } = CHECKS[name];
+  const tree = folders ? [`${release}:examples`, ...folders] : [`${release}:examples/${name}`];
+  const archive = execFileSync('git', ['archive', ...tree], { cwd: ROOT, maxBuffer: Infinity });
   execFileSync('tar', ['-x'], { cwd: folder, input: archive });
   // These tests make a project of their own from the bare files.
   if (CHECKS[name].script === ourTest(name)) return;
