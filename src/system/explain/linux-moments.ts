@@ -100,9 +100,9 @@ function lastPair({ records }: FailedRun, { writes, answers }: Life): Pair {
 }
 
 /** The answer to a write that no node had even begun to store. That shows only where values are readable in the files. */
-function answerBeforeWrite(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
-  const { client, callUs = 0, returnUs, value } = contradictionOf(run).findLast(({ isWrite }) => isWrite) ?? {};
-  if (client === undefined || value === undefined) return [];
+function answerBeforeWrite(run: FailedRun, lines: readonly ProgramLine[], operation: OperationEvent): Moment[] {
+  const { client, callUs, returnUs, value, isWrite } = operation;
+  if (!isWrite || value === undefined) return [];
   const timeOf = ({ place }: ProgramLine): number => run.records[place]!.atUs;
   const answer = lines.findLast(
     (line) => line.event?.type === 'answer' && line.event.address === addressOf(client) && timeOf(line) <= returnUs!,
@@ -156,5 +156,6 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
       step(answer.place, `answers ${clients.get(answer.address)} before that write is synced: ${contentOf(answer)}`),
     ];
   });
-  return moments.length > 0 ? moments : answerBeforeWrite(run, lines);
+  // The last write may be the one that has shown the loss, such as a compare-and-set.
+  return moments.length > 0 ? moments : operations.flatMap((each) => answerBeforeWrite(run, lines, each)).slice(-1);
 }
