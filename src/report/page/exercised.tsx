@@ -40,7 +40,9 @@ export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { m
     <Section title="What was exercised">
       <ul>
         {exercised.lines.map((line) => (
-          <li key={line}>{line}</li>
+          <li key={line} class={line.startsWith(' ') ? 'detail' : undefined}>
+            {line}
+          </li>
         ))}
       </ul>
       {firstRunErrors.length === 0 ? null : (
