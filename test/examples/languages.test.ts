@@ -7,7 +7,6 @@ import { readConfig } from '../../src/campaign/config.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import type { DefinedSystem } from '../../src/library/firedrill.ts';
 import { needs } from '../linux/kit.ts';
-import { endings } from '../replicated/runs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
@@ -138,6 +137,9 @@ it('init keeps an adapter that has been edited', () => {
   expect(out).not.toContain('must have adapter');
 });
 
+/** A bug of hashicorp/raft that docs/findings/hashicorp-raft.md explains. No other failure is allowed. */
+const REJECTS_FOR_EVER = /raft: failed to get log entry: index=1 error="log not found"/;
+
 describe.each([
   ['go-store', 'go', 'go mod download', 'go build -o bin/ ./...'],
   [
@@ -153,6 +155,13 @@ describe.each([
     skip(!isFetched(example, fetch), `run ${fetch} in examples/${example}`);
     const folder = userProject({}, example);
     sh(folder, build);
-    expect(await endings(await systemIn(folder), sweep(1, 20))).toEqual(['passed']);
+    const system = await systemOf(await systemIn(folder));
+    for (let seed = 1; seed <= sweep(1, 20); seed++) {
+      const { result, subject } = await runSeed(system, seed, false);
+      const { site, args } = result.findings[0] ?? {};
+      const stuck = site === 'nodes converge' && subject.world.machines.find(({ name }) => name === args['on']);
+      if (stuck && REJECTS_FOR_EVER.test(subject.evidence.logs(stuck.id).at(-1))) continue;
+      expect([seed, site ?? result.verdict]).toEqual([seed, 'passed']);
+    }
   });
 });
