@@ -19,6 +19,8 @@ const UNIX_PORT = 0;
 
 /** The ports and connections of a host. They outlast its programs, but not its power. */
 export class Sockets implements Wire {
+  /** The ports on which firedrill asks an agent inside a program for its coverage. */
+  readonly agentPorts = new Set<number>();
   readonly host: Machine;
   readonly agenda: Agenda;
   readonly due: Connection[] = [];
@@ -55,6 +57,11 @@ export class Sockets implements Wire {
   /** The TCP ports on which something listens. */
   get ports(): number[] {
     return this.listening.numbers.filter((port) => port !== UNIX_PORT);
+  }
+
+  /** Those of them that wait for clients, and not for firedrill. */
+  get servicePorts(): number[] {
+    return this.ports.filter((port) => !this.agentPorts.has(port));
   }
 
   get listeningAddresses(): string[] {

@@ -86,6 +86,7 @@ export function watchJacoco(process: Process): void {
     includes,
     excludes,
   });
+  job.surroundings.sockets.agentPorts.add(Number(port));
   poll(process, Number(port));
 }
 
