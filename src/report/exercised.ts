@@ -1,6 +1,7 @@
 /** What runs have exercised, from the counts in their marks. */
 
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
+import { excusedKeyOf } from '../plan/excused-line.ts';
 import { readBackIn } from '../plan/read-back.ts';
 import { countsAsTried, type MarkedRun } from '../plan/tried.ts';
 import { type Counted, isWorkMark, workMark } from '../plan/work-marks.ts';
@@ -180,7 +181,7 @@ export class ExerciseSum {
     const distinct = new Map<string, ExcusedLine>();
     for (const [name, count] of this.after(workMark('excused-line', ''))) {
       const cut = name.indexOf(': ');
-      const key = name.replace(/\w*\d\w*/g, '0');
+      const key = excusedKeyOf(name);
       const first = distinct.get(key) ?? { reason: name.slice(0, cut), line: name.slice(cut + 2), count: 0 };
       distinct.set(key, { ...first, count: first.count + count });
     }

@@ -169,6 +169,29 @@ describe('after a disk error', () => {
     expect(exercised.lines).toContain('  2 after a disk error: panic: cannot save');
   });
 
+  it('a campaign lists and saves each panic of a library once, whatever its thread', () => {
+    const file =
+      '/home/ci/.cargo/registry/src/index.crates.io-1949cf8c6b5b557f/paxos-0.2.4/src/node/roles/voter/log.rs';
+    const service = (thread: number, verb: string) => {
+      const line = `thread 'main' (${thread}) panicked at ${file}:9:5: cannot ${verb}:${' no room'.repeat(30)}`;
+      const script = `sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo "${line}"; exit 101; }; sleep 999`;
+      return { command: ['sh', '-c', script] };
+    };
+    const services = { a: service(7, 'append'), b: service(1400000, 'append'), c: service(7, 'vote') };
+    const onAll = Object.keys(services).map((host) => ({ ...strikes[0], host }));
+    const definition = { services, faults: [], strikes: onAll, requireWork: false };
+    const config = `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`;
+    const folder = userProject({ 'firedrill.config.js': config });
+    const { exercised, excusedBundles } = JSON.parse(
+      firedrillIn(folder, 'fuzz', '--seeds', '1', '--jobs', '1', '--json').out,
+    );
+    expect(exercised.excusedLines).toMatchObject([
+      { count: 2, line: expect.stringMatching(/ at paxos-0.2.4\/src.*cannot append.* (no|room) \.\.\.$/) },
+      { count: 1, line: expect.stringContaining('cannot vote') },
+    ]);
+    expect(excusedBundles).toEqual([expect.any(String), excusedBundles[0].replace('.json', '-2.json')]);
+  });
+
   it('a campaign saves one run that shows such a crash', REPETITION, () => {
     const script =
       'sleep 0.3; head -c 9000 /dev/zero >wal 2>&- || { echo panic: cannot save ../wal; exit 2; }; sleep 999';

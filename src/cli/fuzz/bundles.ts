@@ -12,6 +12,7 @@ import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
 import type { RunRow } from '../../campaign/store/rows.ts';
+import { excusedKeyOf } from '../../plan/excused-line.ts';
 import { kindOfLine } from '../../plan/line-kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -31,6 +32,7 @@ export class FuzzBundles {
   private readonly reports: string;
   private readonly versions: Versions;
   private readonly seen: Set<string>;
+  private readonly excusedKeys = new Set<string>();
   /** The bundles of the first runs in which each kind of line was excused. */
   readonly excused: string[] = [];
   /** Why the folder took none; null while it does. */
@@ -84,10 +86,14 @@ export class FuzzBundles {
   private keepExcused(result: RunResult): void {
     for (const [mark] of result.reached) {
       if (!mark.startsWith(EXCUSED_LINE) || this.excused.length >= EXCUSED_BUNDLES_MAX) continue;
+      const key = excusedKeyOf(mark);
+      if (this.excusedKeys.has(key)) continue;
+      this.excusedKeys.add(key);
       const words = kindOfLine(mark.slice(mark.indexOf(': '))) || 'no message';
       const name = words.toLowerCase().replaceAll(' ', '-').slice(0, NAME_LENGTH_MAX);
-      const path = join(this.reports, 'excused', `${name}.json`);
-      if (this.excused.includes(path)) continue;
+      const stem = join(this.reports, 'excused', name);
+      let path = `${stem}.json`;
+      for (let nth = 2; this.excused.includes(path); nth++) path = `${stem}-${nth}.json`;
       if (this.write(path, () => writeBundle(path, bundleOf(result, this.versions)))) this.excused.push(path);
     }
   }

@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import { ACCIDENT, type Exit } from '../../linux/last-words.ts';
-import { withoutTime } from '../../plan/line-kinds.ts';
+import { excusedLineOf } from '../../plan/excused-line.ts';
 import { readableLine, withoutColours } from '../../plan/log-line.ts';
 import type { Finding } from '../../plan/result.ts';
 import { masked } from '../../plan/secrets/masking.ts';
@@ -22,9 +22,8 @@ const FROM_DISK = /database or disk is full|disk I\/O error/;
 const STEADY_US = 500 * MS;
 /** A life that is longer has not failed in its recovery. */
 const RECOVERY_US_MAX = 15 * SECOND;
-/** These bound what a result keeps of the excused lines. */
+/** This bounds what a result keeps of the excused lines. */
 const EXCUSED_LINES_MAX = 50;
-const LINE_LENGTH_MAX = 200;
 
 /** Stands before a fact in the place of a `code`, for a message that is listed under `logLines.givesUp`. */
 const GAVE_UP = 'gave up ';
@@ -105,10 +104,7 @@ export class Crashes implements CrashJudge {
 
   count(excuse: string, printed: string): void {
     const { marks } = this.engine.world;
-    const [first = ''] = masked(printed).split('\n', 1);
-    const line = withoutTime(first)
-      .replace(/\p{Cc}/gu, ' ')
-      .slice(0, LINE_LENGTH_MAX);
+    const line = excusedLineOf(masked(printed));
     const name = `${excuse}: ${line || '(no output)'}`;
     if (this.excusedLines.size < EXCUSED_LINES_MAX) this.excusedLines.add(name);
     const kept = this.excusedLines.has(name) ? name : `${excuse}: (further lines)`;
