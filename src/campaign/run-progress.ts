@@ -58,7 +58,10 @@ function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): 
   const fired = nemesis.fired.length;
   const faults = plan.faults.length === 0 ? '' : `, ${fired} ${fired === 1 ? 'fault' : 'faults'} injected`;
   const done = subject.isBooting ? 'not ready yet' : `${acknowledged} operations acknowledged${faults}`;
-  return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}`;
+  // A scenario may wait for the end of such a fault.
+  const labels = plan.alerts === null ? [] : nemesis.activeLabels;
+  const lasting = labels.length === 0 ? '' : `; still in effect: ${labels.join(', ')}`;
+  return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}${lasting}`;
 }
 
 /** Real time decides only when a line is written, and never reaches the run. */

@@ -18,7 +18,12 @@ function needOf({ plan, findings: [finding], faultsFired }: RunResult): string[]
 /** Later faults wait for earlier ones, so the first that is missing explains the rest. */
 function missingFault({ plan, reason, faultsFired }: RunResult): string[] {
   const fault = plan.faults.find(({ label }) => !faultsFired.includes(label));
-  return reason === 'vacuous' && fault ? [`The fault ${fault.label} (${fault.kind}) did not take effect.`] : [];
+  if (reason !== 'vacuous' || fault === undefined) return [];
+  const missing = `The fault ${fault.label} (${fault.kind}) did not take effect.`;
+  if (fault.trigger.kind === 'at') return [missing];
+  const { mark, after } = fault.trigger;
+  const rule = mark === 'cluster-healthy' ? ' A cluster does not count as healthy while any fault is in effect.' : '';
+  return [missing, `Its trigger is the mark ${mark}${after === undefined ? '' : `, after the fault ${after}`}.${rule}`];
 }
 
 const APPROVAL =

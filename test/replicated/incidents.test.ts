@@ -94,6 +94,15 @@ describe('the standard incidents', { timeout }, () => {
     const never = { kind: 'on', mark: 'write-tried-without-quorum', nth: 1, host: -1, delayUs: 0 } as const;
     const result = await resultOf({ ...plan, faultPhaseUs: 2e6, faults: [{ ...plan.faults[0]!, trigger: never }] });
     expect(incidentNotes(result)).toContain('The fault followers-down (host.down) did not take effect.');
+    expect(incidentNotes(result)).toContain('Its trigger is the mark write-tried-without-quorum.');
+  });
+
+  it('a disk error without an end is over when it has hit, so the next fault comes', async () => {
+    const plan = source.plan('torn-writes', 'safe', 1);
+    const [first, second] = plan.faults;
+    const faults = [{ ...first!, kind: 'disk.write-error', params: {}, durationUs: 0 }, second!];
+    const { faultsFired } = await resultOf({ ...plan, faults, faultPhaseUs: 30e6 });
+    expect(faultsFired).toEqual(['follower', 'leader']);
   });
 
   it('a cluster is healthy again after a kill inside a call, so the next fault comes', async () => {

@@ -7,6 +7,7 @@ import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
+import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { killsInCall } from '../../system/faults/call-kinds.ts';
@@ -194,7 +195,17 @@ export class ClusterSubject extends ScenarioSubject {
     return operator === null && alerts?.mustFire.length === 0;
   }
 
+  /** A disk error without an end would keep the cluster from counting as healthy, although it cannot hit again. */
+  private endSpentErrors(): void {
+    for (const { fault, hosts } of this.engine.nemesis.inForce) {
+      const { kind, label, durationUs, endsOn } = fault;
+      if (durationUs > 0 || endsOn !== undefined || !DISK_ERRORS.some((each) => each === kind)) continue;
+      if (!hosts.some((host) => this.machine(host).disk.faults.isArmed(label))) this.engine.mend(label);
+    }
+  }
+
   private observeNodes(): void {
+    this.endSpentErrors();
     this.maintenance.update();
     this.quorum.update();
     this.health.update();

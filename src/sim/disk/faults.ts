@@ -55,6 +55,10 @@ export class DiskFaults extends DiskDamage {
     this.armed = this.list.length;
   }
 
+  isArmed(label: string): boolean {
+    return this.list.some((fault) => fault.label === label);
+  }
+
   private find(file: DiskFile, kinds: readonly ArmedFault['kind'][], canBeShort = true): ArmedFault | null {
     for (const fault of this.list) {
       if (fault.storedPercent > 0 && !canBeShort) continue;
