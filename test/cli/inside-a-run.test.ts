@@ -66,6 +66,13 @@ it('--logs and the report have all lines in one order, with the faults, and with
   expect(signatures[0].detail.output).toEqual(expect.arrayContaining(logs));
 });
 
+it('--logs does not blame an injected kill on memory', async () => {
+  const on = await failing({ ...COUNTERS, strikes: [{ fault: 'process.crash', host: 'n2', atMs: 2_500 }] });
+  const { out } = await on('replay', '--logs');
+  expect(out).toContain('n2 * process ends: killed with SIGKILL');
+  expect(out).not.toContain('oom');
+});
+
 it('--exec sees a node as it is at that moment, and says what keeps it from working', async () => {
   const on = await failing(COUNTERS);
   const exec = (until: string, ...words: string[]) =>

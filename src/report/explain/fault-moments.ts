@@ -89,6 +89,8 @@ export function faultTurn(
 }
 
 function described(fault: FaultPlan, kind: FaultKind | null, names: string): string {
+  // Plans give an injected kill this cause, although no memory is short.
+  if (fault.params['cause'] === 'oom-kill') return 'the server process is killed';
   const words = wordsOf(fault, kind, names);
   return hitWords(fault, words) ?? (words === kind?.words ? words + paramsText(fault, kind) : words);
 }

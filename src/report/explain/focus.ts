@@ -2,7 +2,9 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import { SECOND } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
 import type { FaultMoment } from './fault-moments.ts';
+import { LOSS } from './on-ext4.ts';
 import { isFault, KEY_WEIGHT } from './workload-faults.ts';
 
 /** Writes that are under way may still be acknowledged so long after the fault that ends them. */
@@ -34,6 +36,16 @@ export function fromOnset({ records }: FailedRun, moments: readonly Moment[]): r
   });
 }
 
+/** The last hit, and the latest before it. Among those, a power loss that has undone nothing gives way to any other hit. */
+function latestHits(records: FailedRun['records'], hits: readonly FaultMoment[]): FaultMoment[] {
+  const losses = records.filter(({ kind, text }) => kind === RECORD.note && text.startsWith(LOSS));
+  const isHarmless = (hit: FaultMoment): boolean =>
+    hit !== hits.at(-1) &&
+    hit.fault.kind === 'host.power-loss-in-call' &&
+    !losses.some(({ atUs }) => atUs === records[hit.place]!.atUs);
+  return [...hits.filter(isHarmless), ...hits.filter((hit) => !isHarmless(hit))].slice(-HITS_MAX);
+}
+
 /** A run may hit dozens of crash points. Those are kept that come first after the evidence begins, and the last one. */
 export function withFewHits({ records }: FailedRun, moments: readonly Moment[]): readonly Moment[] {
   const hits = moments.filter(isFault).filter(({ fault }) => isAtSite(fault));
@@ -42,7 +54,7 @@ export function withFewHits({ records }: FailedRun, moments: readonly Moment[]):
   const writtenUs = records.flatMap(({ event }) => (event?.type === 'operation' && event.isWrite ? event.callUs : []));
   const after = hits.filter(({ place }) => place >= fromPlace && records[place]!.atUs >= (writtenUs.at(-1) ?? 0));
   const kept: FaultMoment[] =
-    after.length > 0 ? [...after.slice(0, HITS_MAX - 1), after.at(-1)!] : hits.slice(-HITS_MAX);
+    after.length > 0 ? [...after.slice(0, HITS_MAX - 1), after.at(-1)!] : latestHits(records, hits);
   const instantOf = ({ host, place }: Moment): string => `${host} ${records[place]!.atUs}`;
   const others = new Set(hits.filter((hit) => !kept.includes(hit)).map(instantOf));
   return moments.map((moment) =>

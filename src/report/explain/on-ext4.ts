@@ -2,7 +2,6 @@ import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import type { Recorded } from './explain.ts';
 
 /** Begins a note of the trace about something that a power loss has taken. */
 export const LOSS = 'never synced: ';
@@ -16,7 +15,7 @@ const FULL_DISK = ['disk.full', 'disk.full-in-call', 'disk.no-space'];
  * There is no note for a run in which the disk neither lost nor refused anything.
  */
 export async function notesOnExt4(
-  { result: { plan }, records }: Recorded,
+  { result: { plan }, records }: Pick<RunOutcome, 'result' | 'records'>,
   finding: Finding,
   run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
 ): Promise<string[]> {

@@ -14,12 +14,15 @@ import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 
 type Said = Pick<OutputLine, 'kind' | 'text'>;
 
-function saidIn({ kind, text }: TraceRecord, hasPrograms: boolean): Said | undefined {
+function saidIn({ kind, text, event }: TraceRecord, hasPrograms: boolean): Said | undefined {
   if (kind === RECORD.log) {
     const printed = hasPrograms ? printedIn(text) : text;
     if (printed !== undefined) return { kind: 'output', text: masked(withoutColours(printed)) };
     return isLifeLine(text) ? { kind: 'event', text } : undefined;
   }
+  // Every injected SIGKILL of a program has this cause, although no memory is short.
+  if (hasPrograms && event?.type === 'stop' && event.cause === 'oom-kill')
+    return { kind: 'event', text: 'process ends: killed with SIGKILL' };
   if (kind === RECORD.start || kind === RECORD.crash || kind === RECORD.operator) return { kind: 'event', text };
   if (kind !== RECORD.note) return undefined;
   if (text.startsWith(LOSS)) return { kind: 'event', text: `the power loss undoes ${text.slice(LOSS.length)}` };
