@@ -56,8 +56,10 @@ export async function orWhatWasKept(
     const isTold = activeConfig()?.problem !== undefined;
     if (saved === undefined) {
       const code = isTold && options.bundle !== '' ? showAccount(options, out, engine) : undefined;
-      if (code === undefined) throw error;
-      return code;
+      if (code !== undefined) return code;
+      if (isTold && isView(options) && existsSync(options.bundle))
+        out.stderr(`firedrill: ${options.bundle} has no recording beside it, so showing it needs a run\n`);
+      throw error;
     }
     const code = showRecording(saved, options, out, engine);
     if (!isTold) out.stderr(`firedrill: the plan cannot run here: ${error.message}\n`);

@@ -21,7 +21,9 @@ export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
   return [
     `${runs} ${runs === 1 ? 'run' : 'runs'} reached ${functionsReached} of ${functions} functions${ofLines} of ${binary}.`,
     ...(lack === '' ? [] : [`It ${lack}.`]),
-    ...(untested.length === 0 ? [] : ['The largest untested functions:', ...untestedLines(coverage)]),
+    ...(untested.length === 0
+      ? []
+      : ['The largest untested functions, by what their names suggest:', ...untestedLines(coverage)]),
     'Libraries count only if you choose them, as docs/guides/inside-binaries.md says.',
   ].map(plainText);
 }

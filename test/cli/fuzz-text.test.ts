@@ -32,6 +32,12 @@ describe('progress of a campaign', () => {
     expect(progressLine({ ...state, runsPerSecond: 0.02 })).toContain('1.2 runs/min');
   });
 
+  it('says that a printed failure is not counted yet, also beside one that is', () => {
+    const lineAfter = (printed: string) => progressLine({ ...state, printedSignatures: [printed] });
+    expect(lineAfter('INV-OTHER')).toContain('another failure is being confirmed');
+    expect(lineAfter(state.signatures[0]!.signature)).not.toContain('being confirmed');
+  });
+
   it('is a line in a log', () => {
     expect(progressLine(state)).toBe(
       '500/2000 runs, 38.3 runs/s, 956.3k events/s, 25 min 30 s of simulated time a second, 4512 features, ' +
@@ -174,5 +180,11 @@ describe('the report of a campaign', () => {
     const text = fuzzText(fuzzReport({ ...parts, signatures: [signature] }), painter(false));
     expect(text).toMatch(new RegExp(`│ ${words} *│ 5 `));
     expect(text.includes('  a.json: lost a vote')).toBe(triage.seen === 'corpus');
+  });
+
+  it('does not print the corpus entry of an accepted failure below another failure', () => {
+    const triage = { seen: 'corpus', entry: 'a.json', note: 'lost a vote' } as const;
+    const accepted = { ...state.signatures[0]!, unexpected: false, bundle: null, replay: null, shrink: null, triage };
+    expect(fuzzText(fuzzReport({ ...parts, signatures: [accepted] }), painter(false))).not.toContain('lost a vote');
   });
 });

@@ -316,7 +316,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
 }
 
 function show(progress: FuzzProgress, { meter, news }: Session): void {
-  quietly(() => progress.show({ ...meter.state(performance.now()), hasPrintedFailure: news.hasPrinted }));
+  quietly(() => progress.show({ ...meter.state(performance.now()), printedSignatures: news.printedSignatures }));
 }
 
 /** A store that refuses ends the campaign through its results; a timer that threw would end the process. */

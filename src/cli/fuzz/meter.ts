@@ -20,7 +20,7 @@ export interface FuzzProgressState {
   /** Those of this session. */
   readonly crashPoints?: CrashPointCount | undefined;
   readonly isResumed?: boolean;
-  readonly hasPrintedFailure?: boolean;
+  readonly printedSignatures?: readonly string[];
   readonly signatures: readonly SignatureRow[];
   /** -1: not known yet. */
   readonly secondsLeft: number;

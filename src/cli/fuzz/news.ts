@@ -47,8 +47,8 @@ export class FuzzNews implements FailureNews {
     this.runsPerJob = runsPerJob;
   }
 
-  get hasPrinted(): boolean {
-    return this.violations.size > 0;
+  get printedSignatures(): string[] {
+    return [...this.violations.keys()];
   }
 
   /** Saves and prints the first failure of each signature, unless it is expected or accepted. */

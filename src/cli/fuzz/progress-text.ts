@@ -18,7 +18,9 @@ export function progressLine(state: FuzzProgressState): string {
     ...(state.features > 0 ? [`${state.features} features`] : []),
     ...crashPointTexts(state),
     `${state.inconclusive} inconclusive`,
-    failures > 0 ? `${failuresText} by ${signaturesText}, ${fresh} new` : unconfirmedText(state),
+    ...(failures > 0 ? [`${failuresText} by ${signaturesText}, ${fresh} new`] : []),
+    ...(isConfirming(state) ? [`${failures > 0 ? 'another' : 'a'} failure is being confirmed`] : []),
+    ...(failures === 0 && !isConfirming(state) ? [failuresText] : []),
     leftText(state),
   ];
   return parts.filter((part) => part !== '').join(', ');
@@ -34,7 +36,7 @@ export function progressLines(state: FuzzProgressState): string[] {
     `  ${speedParts(state).join(', ')}`,
     ...(features === 0 ? [] : [`  coverage ${features} features ${sparkline(curve)}`]),
     ...crashPointTexts(state).map((text) => `  ${text}`),
-    `  ${inconclusive} inconclusive, failures: ${signatures.length > 0 ? '' : state.hasPrintedFailure ? 'one is being confirmed' : 'none'}`,
+    `  ${inconclusive} inconclusive, failures: ${isConfirming(state) ? 'one is being confirmed' : signatures.length > 0 ? '' : 'none'}`,
     ...signatures
       .slice(0, SIGNATURES_MAX)
       .map(({ count, signature, known }) => `    ${count} x ${signature}${known ? ' (known)' : ' (new)'}`),
@@ -43,8 +45,8 @@ export function progressLines(state: FuzzProgressState): string[] {
 }
 
 /** A failure is printed at once, and counted when a second run has confirmed it. */
-const unconfirmedText = ({ hasPrintedFailure }: FuzzProgressState): string =>
-  hasPrintedFailure ? 'a failure is being confirmed' : '0 failures';
+const isConfirming = ({ printedSignatures = [], signatures }: FuzzProgressState): boolean =>
+  printedSignatures.some((printed) => !signatures.some(({ signature }) => signature === printed));
 
 function speedParts({ runsPerSecond, eventsPerSecond, virtualPerSecond }: FuzzProgressState): string[] {
   return [

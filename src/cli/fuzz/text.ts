@@ -91,7 +91,7 @@ function shareOfCost(some: readonly SourceCount[], all: readonly SourceCount[]):
 
 function excusedBundleLines({ excusedBundles: [first] = [] }: FuzzReport): string[] {
   if (first === undefined) return [];
-  return [`  ${dirname(first)} has bundles that are named after these lines, for firedrill replay FILE --logs`];
+  return [`${dirname(first)} has bundles that are named after the excused lines, for firedrill replay FILE --logs`];
 }
 
 function commitLines({ campaign: { project } }: FuzzReport): string[] {
@@ -188,7 +188,8 @@ function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, co
   });
   const lines = signatures.flatMap(({ triage, replay, shrink, headline, unexpected }) => [
     ...(headline && unexpected ? [plainText(`${seenText(triage)}: ${headline}`)] : []),
-    ...(triage.seen === 'corpus' ? [`  ${triage.entry}: ${triage.note}`] : []),
+    // An accepted failure has no other line here, so its entry would seem to belong to the failure above it.
+    ...(triage.seen === 'corpus' && (unexpected || replay !== null) ? [`  ${triage.entry}: ${triage.note}`] : []),
     ...(replay === null ? [] : [`  replay: ${replay}`]),
     ...(shrink === null ? [] : [`  shrink: ${shrink}`]),
   ]);

@@ -42,7 +42,8 @@ export const checksEndMs = (searchedMs: number): number =>
 
 function uncheckedNote(plan: RunPlan): string {
   const command = isRecorded(plan) ? 'report --rerun' : 'replay';
-  return `The search had no time to check which faults this failure needs. \`firedrill ${command}\` checks that with further runs.`;
+  const what = plan.faults.length === 0 ? 'what this failure depends on' : 'which faults this failure needs';
+  return `The search gives explanations only a small share of its time, which was too little to check ${what}. \`firedrill ${command}\` checks that with further runs.`;
 }
 
 /** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */
