@@ -59,6 +59,7 @@ jobs:
           path: |
             reports/runs/
             reports/excused/
+            reports/logged/
             reports/campaigns.db*
             reports/junit.xml
             reports/report.json

@@ -31,6 +31,7 @@ firedrill-nightly:
     paths:
       - reports/runs/
       - reports/excused/
+      - reports/logged/
       - reports/campaigns.db*
       - reports/report.json
       - reports/junit.xml
