@@ -29,7 +29,7 @@ const LONG = [
   'test/examples/!(tickets|counter).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
-  'test/linux/{buggy-store,retest,spinning}.test.ts',
+  'test/linux/{buggy-store,regressions,retest,spinning}.test.ts',
   'test/report/page/{kinds,steps}.test.ts',
   'test/replicated/{incidents,member-incidents,planner,programs}.test.ts',
 ];
