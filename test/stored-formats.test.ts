@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { readBundle } from '../src/campaign/bundles/bundle.ts';
 import { readCorpus } from '../src/campaign/corpus.ts';
 import { CampaignStore } from '../src/campaign/store/campaign-store.ts';
-import { readAttestation } from '../src/cli/gate/attestation.ts';
+import { readAttestation } from '../src/gate/attestation.ts';
 import { readPlanFile, readPlanScenario } from '../src/scenarios/selection/plan-files.ts';
 import { firedrill } from './support/firedrill.ts';
 import { scratch } from './support/scratch.ts';

@@ -1,4 +1,5 @@
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
+import type { FuzzOptions } from '../fuzz/options.ts';
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
@@ -24,7 +25,6 @@ import type { ExplainOptions } from './explain/explain.ts';
 import { EXPLAIN } from './explain/row.ts';
 import type { ExploreCommandOptions } from './explore/explore.ts';
 import { EXPLORE } from './explore/row.ts';
-import type { FuzzOptions } from './fuzz/options.ts';
 import { FUZZ } from './fuzz/row.ts';
 import type { GateOptions } from './gate/gate.ts';
 import { GATE } from './gate/row.ts';

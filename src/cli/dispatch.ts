@@ -5,15 +5,15 @@ import type { Versions } from '../campaign/bundles/versions.ts';
 import type { addSystems } from '../campaign/config.ts';
 import { showRunProgress } from '../campaign/run-progress.ts';
 import { limitPreparation } from '../campaign/time-limit.ts';
+import { EXIT } from '../plan/exit-codes.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
+import { ownEngine } from '../results/own-engine.ts';
+import { lastMsOf, tellOutOfTime } from '../results/time-limit.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
-import { EXIT } from './exit-codes.ts';
-import { ownEngine } from './own-engine.ts';
 import type { CommandOutput } from './terminal/output.ts';
-import { lastMsOf, tellOutOfTime } from './time-limit.ts';
 
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
@@ -131,6 +131,16 @@ const SILENT: ReadonlyMap<Command['name'], string> = new Map([
   ['bench', 'measuring'],
 ]);
 
+async function runOrSearch(
+  { options }: Extract<Command, { name: 'run' }>,
+  out: CommandOutput,
+  engine: ReturnType<typeof ownEngine>,
+): Promise<number> {
+  const campaign = await (await import('./run/crash-points.ts')).crashPointCampaign(options, engine);
+  if (campaign !== undefined) return (await import('./fuzz/fuzz.ts')).fuzz(campaign, out, engine);
+  return (await import('./run/run.ts')).run(options, out, engine);
+}
+
 async function runCommand(command: Command, out: CommandOutput, engine: ReturnType<typeof ownEngine>): Promise<number> {
   switch (command.name) {
     case 'init':
@@ -150,7 +160,7 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
     case 'lint':
       return (await import('./lint/lint.ts')).lint(command.options, out, engine);
     case 'run':
-      return (await import('./run/run.ts')).run(command.options, out, engine);
+      return runOrSearch(command, out, engine);
     case 'drill':
       return (await import('./drill/drill.ts')).drill(command.options, out, engine);
     case 'fuzz':

@@ -1,6 +1,6 @@
 /** What a command that reports only at its end has found when Ctrl-C or SIGTERM comes. */
-import { EXIT } from './exit-codes.ts';
-import type { TextOutput } from './terminal/output.ts';
+import { EXIT } from '../plan/exit-codes.ts';
+import type { TextOutput } from '../report/text-output.ts';
 
 export interface FoundSoFar {
   readonly lines: readonly string[];

@@ -7,10 +7,10 @@ import { DamagedPack } from '../campaign/pack/pack.ts';
 import { attempt } from '../plan/attempt.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { recordingBeside } from '../report/recording/load.ts';
+import type { Engine } from '../results/engine.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
-import { bundleOrNewest } from './bundles/newest-bundle.ts';
 import type { Command } from './command-table.ts';
-import type { Engine } from './engine.ts';
+import { bundleOrNewest } from './newest-bundle.ts';
 import { isView, needsRun, showAccount, showRecording } from './replay/recorded.ts';
 import type { CommandOutput } from './terminal/output.ts';
 

@@ -3,11 +3,11 @@ import { createElement } from 'react';
 import { describe, expect, it } from 'vitest';
 import type { CampaignSummary } from '../../src/campaign/summary.ts';
 import type { TriagedSignature } from '../../src/campaign/triage.ts';
-import type { FuzzProgressState } from '../../src/cli/fuzz/meter.ts';
 import { countText, progressLine, progressLines, sparkline } from '../../src/cli/fuzz/progress-text.ts';
-import { fuzzReport, type ReportParts } from '../../src/cli/fuzz/report.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
+import type { FuzzProgressState } from '../../src/fuzz/meter.ts';
+import { fuzzReport, type ReportParts } from '../../src/fuzz/report.ts';
 import { painter } from '../../src/report/paint.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bugReport, dispatch } from '../../src/cli/dispatch.ts';
-import { worstExit } from '../../src/cli/exit-codes.ts';
+import { worstExit } from '../../src/plan/exit-codes.ts';
 import { listen } from './kit.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

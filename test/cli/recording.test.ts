@@ -13,11 +13,11 @@ import {
   recordingBytes,
   recordingPath,
 } from '../../src/campaign/bundles/recording-file.ts';
-import { ownEngine } from '../../src/cli/own-engine.ts';
 import { sessionOf } from '../../src/cli/tui/tui.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
+import { ownEngine } from '../../src/results/own-engine.ts';
 import { compiled, needs } from '../linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';

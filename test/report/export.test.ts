@@ -3,8 +3,6 @@ import { join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { detailOfTrace } from '../../src/cli/report/detail.ts';
-import { runOfResult } from '../../src/cli/report/run.ts';
 import { githubReport } from '../../src/report/export/github.ts';
 import { junitReport } from '../../src/report/export/junit.ts';
 import { MARKDOWN_BYTES_MAX, markdownReport } from '../../src/report/export/markdown.ts';
@@ -12,6 +10,8 @@ import { type ChromeEvent, perfettoReport } from '../../src/report/export/perfet
 import { SHIVIZ_REGEX, shivizReport } from '../../src/report/export/shiviz.ts';
 import { traceRun } from '../../src/report/recording/trace-of-run.ts';
 import { windowAround } from '../../src/report/trace-window.ts';
+import { detailOfTrace } from '../../src/results/detail.ts';
+import { runOfResult } from '../../src/results/run.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { ROOT } from '../tidy/source.ts';

@@ -41,7 +41,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|containers|kernel|linux|node|supervisor|toolchain|servers|campaign(?!\/selfcheck\/))\//,
+      /^src\/(cli|results|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign(?!\/selfcheck\/))\//,
       USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
@@ -138,6 +138,7 @@ function judgeOwn({ from, target, kind }: Import): string | undefined {
   if (fromLayer === undefined) return `${from} stands in no layer; see ARCHITECTURE.md and test/tidy/layers.ts`;
   const layer = target.startsWith('src/') ? layerOf(target) : undefined;
   if (layer === undefined) return `${fromLayer} may not import ${target}; see ARCHITECTURE.md`;
+  if (layer === 'cli' && fromLayer === 'cli') return judgeInCli(from, target);
   if (layer === fromLayer) return layer === 'system' ? judgeInSystem(from, target) : undefined;
   if (fromLayer === 'cluster/<protocol>/properties' && OBSERVATIONS.test(target)) return undefined;
   const row = rows.get(rowOf(fromLayer));
@@ -146,6 +147,15 @@ function judgeOwn({ from, target, kind }: Import): string | undefined {
     return kind === 'type' ? undefined : `${fromLayer} may import only types of ${layer}; see ARCHITECTURE.md`;
   }
   return `${fromLayer} may not import ${layer}; see ARCHITECTURE.md`;
+}
+
+/** Every folder of src/cli but `terminal` is that of a command. */
+const commandOf = (path: string): string | undefined => /^src\/cli\/(?!terminal\/)([^/]+)\//.exec(path)?.[1];
+
+function judgeInCli(from: string, target: string): string | undefined {
+  const [importing, imported] = [commandOf(from), commandOf(target)];
+  if (importing === undefined || imported === undefined || importing === imported) return undefined;
+  return `the command ${importing} may not import the command ${imported}; move what they share to a lower layer`;
 }
 
 /** The two files at the top of src/system hold public types and functions, and count as a part of the definition. */

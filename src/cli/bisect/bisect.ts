@@ -7,9 +7,9 @@ import type { BisectStep } from '../../campaign/bisect/replay.ts';
 import { readTested, type UsersStep } from '../../campaign/bisect/users-step.ts';
 import { type BundleContent, readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
 import { systemIds } from '../../cluster/registry/registry.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type Certainty, certaintyLines, certaintyOf, type ProjectOptions, projectOf } from './users.ts';
 

@@ -3,6 +3,7 @@ import { type Booted, bootOnce } from '../../assembly/boot.ts';
 import { type Cost, cpuText } from '../../assembly/boot-cost.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
@@ -11,7 +12,6 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { HostDiagnosis } from '../../system/run/diagnosis.ts';
-import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface BootOptions {

@@ -26,8 +26,8 @@ import {
   REGISTER_WORDS,
   type Words,
 } from '../../report/histories/words.ts';
-import type { TextOutput } from '../terminal/output.ts';
-import { peekLines, readHistoryFile } from './read.ts';
+import type { TextOutput } from '../../report/text-output.ts';
+import { peekLines, readHistoryFile } from '../read-history.ts';
 import { checkWorkloadFile } from './workloads.ts';
 
 export interface CheckHistoryOptions extends Partial<Reading> {

@@ -1,7 +1,7 @@
 import { checkWorkload } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
 import { readWorkloadHistory } from '../../replicated/history-file.ts';
-import type { TextOutput } from '../terminal/output.ts';
+import type { TextOutput } from '../../report/text-output.ts';
 
 /** Returns the exit code. */
 export function checkWorkloadFile(file: string, lines: Iterable<string>, json: boolean, out: TextOutput): number {

@@ -21,16 +21,16 @@ import { endOf, type Limits, type Runner } from '../../campaign/retest/runner.ts
 import { soughtIn } from '../../campaign/retest/sought.ts';
 import { siteOf } from '../../campaign/signature.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import { targetWords } from '../../campaign/target-words.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
+import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import type { Engine } from '../../results/engine.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT, worstExit } from '../exit-codes.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { targetWords } from '../terminal/shell-word.ts';
 
 export interface CorpusOptions extends Limits {
   readonly action: 'add' | 'list' | 'run';

@@ -1,12 +1,12 @@
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { scenarioNamed } from '../../cluster/registry/incidents.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';
-import { EXIT } from '../exit-codes.ts';
+import type { ScenarioPages } from '../../results/scenario-pages.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { isPropertyId, propertyPage, propertyPageText } from './property-page.ts';
-import type { ScenarioPages } from './scenario-pages.ts';
 
 export interface ExplainOptions {
   readonly scenario: string;

@@ -3,15 +3,15 @@ import { readConfig } from '../../campaign/config.ts';
 import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { Variables } from '../../explore/budget.ts';
 import { exploreSeeds } from '../../explore/exploration.ts';
+import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
+import { untestedText } from '../../results/time-limit.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
-import { EXIT, worstExit } from '../exit-codes.ts';
-import { interruptOfProcess } from '../fuzz/interrupt.ts';
+import { interruptOfProcess } from '../interrupt.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { untestedText } from '../time-limit.ts';
 
 export interface ExploreCommandOptions {
   readonly system: string | undefined;

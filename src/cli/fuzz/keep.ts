@@ -1,10 +1,10 @@
 import { dirname, join } from 'node:path';
 import type { Commit } from '../../campaign/commit.ts';
+import type { FuzzReport } from '../../fuzz/report.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
 import { paceText } from './progress-text.ts';
-import type { FuzzReport } from './report.ts';
 import { fuzzText, percent } from './text.ts';
 
 /**

@@ -1,7 +1,7 @@
+import type { FuzzProgressState } from '../../fuzz/meter.ts';
 import { triedText } from '../../report/crash-points.ts';
 import { durationText } from '../../report/duration.ts';
 import { barText } from '../terminal/progress-text.ts';
-import type { FuzzProgressState } from './meter.ts';
 
 /** Signatures that are drawn; the report has all. */
 const SIGNATURES_MAX = 6;

@@ -1,5 +1,5 @@
+import type { FuzzProgressState } from '../../fuzz/meter.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import type { FuzzProgressState } from './meter.ts';
 import { progressLine, progressLines } from './progress-text.ts';
 
 /** Where a campaign shows how far it is. */

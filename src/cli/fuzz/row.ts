@@ -1,8 +1,8 @@
+import type { FuzzOptions } from '../../fuzz/options.ts';
 import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readFor, readJobs, readSeeds } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
-import type { FuzzOptions } from './options.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
 export const STRATEGY_NAMES = [

@@ -5,9 +5,12 @@ import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import type { SourceCount } from '../../campaign/search/source-sum.ts';
 import { covers } from '../../campaign/signature.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
+import { targetWords } from '../../campaign/target-words.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import type { FuzzReport, ReportedOdd } from '../../fuzz/report.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { briefWorkLines } from '../../report/brief-work.ts';
@@ -16,10 +19,7 @@ import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
-import { EXIT } from '../exit-codes.ts';
-import { targetWords } from '../terminal/shell-word.ts';
 import { countText, paceText } from './progress-text.ts';
-import type { FuzzReport, ReportedOdd } from './report.ts';
 
 /** The report of a campaign for a terminal or a log. */
 export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.POSITIVE_INFINITY, rare = false): string {

@@ -4,19 +4,19 @@ import { readWaivers, wideEntriesIn } from '../../campaign/accepted-file.ts';
 import { readBundle } from '../../campaign/bundles/bundle.ts';
 import { readConfig } from '../../campaign/gate/config.ts';
 import { readPolicy } from '../../campaign/gate/read-policy.ts';
+import { policyNames } from '../../gate/inputs.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { FILE_KINDS, type FileKind, kindOfText } from '../../plan/input/file-kind.ts';
 import { readLines, readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { loadRuleSet } from '../../platform/alerts/rule-file.ts';
+import type { TextOutput } from '../../report/text-output.ts';
+import type { Engine } from '../../results/engine.ts';
 import { ignoredKeys } from '../../scenarios/format/ignored-keys.ts';
 import { holdsPlan, readPlanFile, readPlanScenario } from '../../scenarios/selection/plan-files.ts';
 import { OwnReader } from '../../scenarios/selection/shelf.ts';
-import { readHistoryFile } from '../check-history/read.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT } from '../exit-codes.ts';
-import { policyNames } from '../gate/inputs.ts';
-import type { TextOutput } from '../terminal/output.ts';
+import { readHistoryFile } from '../read-history.ts';
 
 export interface LintOptions {
   readonly files: readonly string[];

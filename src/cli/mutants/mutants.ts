@@ -4,16 +4,16 @@ import { compareStrategies } from '../../campaign/selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../campaign/selfcheck/harness-mutants.ts';
 import type { Execute } from '../../campaign/selfcheck/hunt.ts';
 import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
-import { MODEL_STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
-import { plantedBugs, systemOf } from '../../cluster/registry/registry.ts';
+import { MODEL_STRATEGIES, strategyInAnySystem } from '../../campaign/strategy.ts';
+import { plantedBugs } from '../../cluster/registry/registry.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { mutantTable } from '../../report/mutant-table.ts';
 import { painter } from '../../report/paint.ts';
 import { strategyTable } from '../../report/strategy-table.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT } from '../exit-codes.ts';
+import type { Engine } from '../../results/engine.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 
@@ -45,7 +45,7 @@ export async function mutants(
 ): Promise<number> {
   const { seedsMax, starts, json, strategy, compareEvents } = options;
   const ids = idsOf(options);
-  const planOf = planOfSeed(strategy);
+  const planOf = strategyInAnySystem(strategy);
   const source = await engine.source();
   const rehearsal = (scenario: string, seed: number): RunPlan => source.plan(scenario, 'safe', seed);
   const lanes = options.jobs ?? availableParallelism();
@@ -68,7 +68,7 @@ export async function mutants(
   try {
     if (compareEvents !== null) {
       const duels = await compareStrategies(
-        MODEL_STRATEGIES.map((name) => ({ name, planOf: planOfSeed(name) })),
+        MODEL_STRATEGIES.map((name) => ({ name, planOf: strategyInAnySystem(name) })),
         { ids, repetitions: starts, eventsMax: compareEvents, batch },
         execute,
         ({ mutant, strategy, killed, trials, medianRuns }) => {
@@ -119,10 +119,6 @@ function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOu
   const count = ids.length > 0 ? ids.length : all;
   const bugs = `${count} ${count === 1 ? 'mutant' : 'mutants'}`;
   out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is reported when its search ends\n`);
-}
-
-export function planOfSeed(strategy: string): (seed: number, system: string) => RunPlan {
-  return (seed, system) => strategyOf(strategy, { system: systemOf(system) })(seed);
 }
 
 /** Strategies are compared by the bugs of the protocol only: those of firedrill itself need no plan. */

@@ -2,11 +2,11 @@ import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import type { ParamSpec } from '../../faults/kind.ts';
 import { FAULT_KINDS } from '../../faults/kind-table.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { healthyPlan, visit } from '../../scenarios/rehearsal/visit.ts';
 import { knownMarks } from '../../scenarios/selection/known-names.ts';
 import { DEFAULT_SEED } from '../../scenarios/selection/select.ts';
-import { EXIT } from '../exit-codes.ts';
-import { chosenSystem, hostOf } from '../shell/place.ts';
+import { chosenSystem, hostOf } from '../shell-place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface ReferenceOptions {

@@ -8,10 +8,10 @@ import type { Defined } from '../../engine/systems/defined.ts';
 import { register } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { hadRealAdapter, MachineFiles, type PackChoice } from '../../results/machine-files.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
-import { bundleOrNewest } from '../bundles/newest-bundle.ts';
+import { bundleOrNewest } from '../newest-bundle.ts';
 import type { ReplayOptions } from './options.ts';
-import { hadRealAdapter, MachineFiles, type PackChoice } from './pack.ts';
 import { needsRun } from './recorded.ts';
 
 interface Preparation {

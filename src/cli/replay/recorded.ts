@@ -1,6 +1,7 @@
 /** `replay` without a run: it shows a bundle's recording, or else the little that the bundle itself has kept. */
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { readIntact } from '../../campaign/bundles/bundle.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { isAccount } from '../../report/account.ts';
 import { explanationLines } from '../../report/explanation.ts';
@@ -9,8 +10,7 @@ import { plainText } from '../../report/plain-text.ts';
 import type { Kept, SavedRun } from '../../report/recording/load.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { type TraceLine, traceTable } from '../../report/trace-table.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT } from '../exit-codes.ts';
+import type { Engine } from '../../results/engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { logLines, logsWithin } from './logs.ts';
 import type { ReplayOptions } from './options.ts';

@@ -8,13 +8,13 @@ import { isRetested, type Retest, retest, retestText } from '../../campaign/rete
 import { type Limits, oneByOne } from '../../campaign/retest/runner.ts';
 import { soughtFinding, soughtIn } from '../../campaign/retest/sought.ts';
 import { isVariationOf } from '../../campaign/retest/variations.ts';
+import { targetWords } from '../../campaign/target-words.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT } from '../exit-codes.ts';
+import type { Engine } from '../../results/engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { targetWords } from '../terminal/shell-word.ts';
 
 export interface Retested extends Retest {
   /** The bundle of the variation that has failed. */

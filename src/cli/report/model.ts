@@ -5,13 +5,13 @@ import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { SavedRun } from '../../report/recording/load.ts';
-import { bundleModel, cannotRun, keptModel } from './bundle.ts';
-import { campaignModel } from './campaign.ts';
-import type { ReportContext } from './context.ts';
-import { modelOfRuns } from './of-runs.ts';
+import { bundleModel, cannotRun, keptModel } from '../../results/bundle.ts';
+import { campaignModel } from '../../results/campaign.ts';
+import type { ReportContext } from '../../results/context.ts';
+import { modelOfRuns } from '../../results/of-runs.ts';
+import { readMutants, readReportSource } from '../../results/read.ts';
+import { recordedModel } from '../../results/recorded.ts';
 import type { ReportOptions } from './options.ts';
-import { readMutants, readReportSource } from './read.ts';
-import { recordedModel } from './recorded.ts';
 
 /** Reads what is to be reported, whatever it is. */
 export async function reportModel(options: ReportOptions, context: ReportContext | SavedRun): Promise<ReportModel> {

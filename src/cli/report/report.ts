@@ -1,4 +1,5 @@
 import { basename, extname, join } from 'node:path';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
@@ -6,17 +7,16 @@ import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { windowAround } from '../../report/trace-window.ts';
-import { bundleOrNewest } from '../bundles/newest-bundle.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT } from '../exit-codes.ts';
-import type { ScenarioPages } from '../explain/scenario-pages.ts';
+import { onlyBundles, tracedBundle } from '../../results/bundle.ts';
+import { type ReportContext, reportContext } from '../../results/context.ts';
+import type { Engine } from '../../results/engine.ts';
+import { readReportSource } from '../../results/read.ts';
+import type { ScenarioPages } from '../../results/scenario-pages.ts';
+import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { onlyBundles, tracedBundle } from './bundle.ts';
-import { type ReportContext, reportContext } from './context.ts';
 import { isDatabase, reportModel } from './model.ts';
 import { openFile } from './open-file.ts';
 import type { ReportFormat, ReportOptions } from './options.ts';
-import { readReportSource } from './read.ts';
 
 /** Writes a report. Returns 0 for one that was written, whatever it says; throws a `UserError` for a source it cannot read. */
 export async function report(
@@ -68,7 +68,7 @@ async function modelText(options: ReportOptions, source: ReportContext | SavedRu
   const model = await reportModel(options, source);
   switch (options.format) {
     case 'html':
-      return (await import('./html.ts')).htmlReport(model);
+      return (await import('../../results/html.ts')).htmlReport(model);
     case 'junit':
       return (await import('../../report/export/junit.ts')).junitReport(model);
     case 'markdown':

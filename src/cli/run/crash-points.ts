@@ -1,9 +1,10 @@
 /** `firedrill run crash-points` is a campaign with the strategy of that name. */
+
+import type { FuzzOptions } from '../../fuzz/options.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Engine } from '../../results/engine.ts';
 import type { Selection } from '../../scenarios/selection/select.ts';
-import type { Engine } from '../engine.ts';
-import type { FuzzOptions } from '../fuzz/options.ts';
 
 /** Enough for each strategy to show its sites. */
 const SEEDS = { kind: 'range', from: 1, to: 12 } as const;

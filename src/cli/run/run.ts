@@ -4,9 +4,11 @@ import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { signatureOf } from '../../campaign/signature.ts';
+import { targetWords } from '../../campaign/target-words.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -24,6 +26,8 @@ import { runSummary } from '../../report/run-summary.ts';
 import { runTable, runVerdicts } from '../../report/run-table.ts';
 import { serviceLines } from '../../report/service-times.ts';
 import { subjectOf } from '../../report/subject.ts';
+import type { Engine } from '../../results/engine.ts';
+import { InterruptedFailures } from '../../results/interrupted-failures.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import {
@@ -35,15 +39,10 @@ import {
   selectJobs,
 } from '../../scenarios/selection/select.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT, worstExit } from '../exit-codes.ts';
-import { InterruptedFailures } from '../interrupted-failures.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
-import { targetWords } from '../terminal/shell-word.ts';
 import { findDivergences } from './check-determinism.ts';
 import { type Described, describeRuns } from './classes.ts';
-import { crashPointCampaign } from './crash-points.ts';
 
 export interface RunCommandOptions extends Selection {
   /** Runs this plan file and nothing else. */
@@ -71,8 +70,6 @@ const SUMMARY_PROGRESS_LINES = 3;
 
 /** Runs plans, judges them against what they declare, reports, and returns the exit code. */
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
-  const campaign = await crashPointCampaign(options, engine);
-  if (campaign !== undefined) return (await import('../fuzz/fuzz.ts')).fuzz(campaign, out, engine);
   const jobs = await jobsOf(options, out, engine);
   await writeHistory(jobs, options, engine);
   const scenarios = new Set(jobs.map(({ plan }) => plan.scenario));
@@ -106,7 +103,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   report(judged, divergences, { json: options.json, isBrief, course }, out);
   if (!options.json) for (const line of loggedLines(runs, options, engine)) out.stdout(`${line}\n`);
   if (isBrief) {
-    const { writeOwnReport } = await import('../report/of-runs.ts');
+    const { writeOwnReport } = await import('../../results/of-runs.ts');
     const about = { name: 'run', title: `runs of ${scenarios.size} scenarios`, source: 'firedrill run' };
     out.stdout(
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
@@ -136,7 +133,7 @@ async function addAccounts(judged: readonly JudgedRun[], engine: Engine, out: Co
   );
   if (own.length === 0) return;
   out.stderr('firedrill: the bundles are saved; each distinct failure now runs again, to add its explanation\n');
-  const { checksEndMs, explainBundled } = await import('../report/explained.ts');
+  const { checksEndMs, explainBundled } = await import('../../results/explained.ts');
   const untilMs = checksEndMs(0);
   for (const [first] of Map.groupBy(own, ({ result }) => signatureOf(result)).values()) {
     const { result, bundle } = first!;

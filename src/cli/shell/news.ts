@@ -1,7 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
-import { EXIT } from '../exit-codes.ts';
-import type { TextOutput } from '../terminal/output.ts';
+import type { TextOutput } from '../../report/text-output.ts';
 
 /** What happens to the run while somebody works in it. */
 export class News {

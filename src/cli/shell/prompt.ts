@@ -1,11 +1,12 @@
 import { createInterface, type Interface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { formatTime } from '../../platform/shell/text/dates.ts';
+import type { TextOutput } from '../../report/text-output.ts';
 import { complete } from '../../scenarios/operator/completion.ts';
 import { isIncomplete, Terminal } from '../../scenarios/operator/terminal.ts';
 import type { Visit } from '../../scenarios/rehearsal/visit.ts';
 import { SECOND } from '../../sim/time.ts';
-import { printable, type TextOutput } from '../terminal/output.ts';
+import { printable } from '../terminal/output.ts';
 import { News } from './news.ts';
 
 /** Handed in so that tests can hand in others. */

@@ -3,13 +3,13 @@ import { text as readStream } from 'node:stream/consumers';
 import { readText } from '../../plan/input/text.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Engine } from '../../results/engine.ts';
 import { lineOf } from '../../scenarios/operator/judge-step.ts';
 import { type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
 import { isScenarioPath } from '../../scenarios/selection/select.ts';
-import type { Engine } from '../engine.ts';
+import { hostOf, loginHosts, type Place, planOf } from '../shell-place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { News } from './news.ts';
-import { hostOf, loginHosts, type Place, planOf } from './place.ts';
 import { Prompt, type Streams } from './prompt.ts';
 
 export interface ShellOptions extends Place {

@@ -1,19 +1,8 @@
+import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { maskedDocument } from '../../plan/secrets/masking.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { plainPainted, plainText, withoutOrders } from '../../report/plain-text.ts';
-import { EXIT, worstExit } from '../exit-codes.ts';
-
-/**
- * What a text is: `plain` may hold anything from files and commands, of which nothing may give orders to a terminal or a CI service;
- * `painted` has the colours of `painter` beside; a `document` is for a program, and only its secrets are changed.
- */
-export type TextKind = 'plain' | 'painted' | 'document';
-
-/** Where a command writes; handed in so that tests can listen. */
-export interface TextOutput {
-  stdout(text: string, kind?: TextKind): void;
-  stderr(text: string): void;
-}
+import type { TextKind, TextOutput } from '../../report/text-output.ts';
 
 export interface CommandOutput extends TextOutput {
   /** Whether stdout may carry colours, and whether stderr is a terminal on which progress may be drawn. */

@@ -1,4 +1,5 @@
 import { readBundle } from '../../campaign/bundles/bundle.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
@@ -6,11 +7,10 @@ import { UserError } from '../../plan/user-error.ts';
 import { recordingBeside } from '../../report/recording/load.ts';
 import type { Recording } from '../../report/tui/recording/recording.ts';
 import type { Session } from '../../report/tui/view.ts';
+import type { Engine } from '../../results/engine.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../../scenarios/selection/select.ts';
-import { bundleOrNewest } from '../bundles/newest-bundle.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT } from '../exit-codes.ts';
+import { bundleOrNewest } from '../newest-bundle.ts';
 import { type CommandOutput, canDraw, wantsColour } from '../terminal/output.ts';
 
 export interface TuiOptions {

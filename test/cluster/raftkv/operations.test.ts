@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { ownPages } from '../../../src/cli/explain/scenario-pages.ts';
-import { rehearsalPlans } from '../../../src/cli/gate/runs.ts';
 import { PROCEDURE_MEANINGS, PROCEDURE_MUTANTS } from '../../../src/cluster/raftkv/operations/judges/table.ts';
+import { rehearsalPlans } from '../../../src/gate/runs.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { scenarioPageText } from '../../../src/report/scenario-page.ts';
+import { ownPages } from '../../../src/results/scenario-pages.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
 import { ownScenarios } from '../../../src/scenarios/selection/own-scenarios.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { entryText } from '../../../src/campaign/corpus.ts';
 import { missChance } from '../../../src/campaign/retest/chance.ts';
-import { canaryLines } from '../../../src/cli/gate/canaries.ts';
+import { canaryLines } from '../../../src/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 import { scratch } from '../../support/scratch.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
-import { htmlReport } from '../../../src/cli/report/html.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
+import { htmlReport } from '../../../src/results/html.ts';
 
 /** The headless shell first: it opens a page without building a browser's window around it. */
 export const CHROMIUM = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome']

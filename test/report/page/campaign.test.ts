@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { htmlReport } from '../../../src/cli/report/html.ts';
+import { htmlReport } from '../../../src/results/html.ts';
 import { CHROMIUM, inChromium, soon } from './browser.ts';
 import { campaignModel, SIGNATURES } from './campaign-model.ts';
 

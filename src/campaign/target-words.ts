@@ -1,0 +1,10 @@
+import { shellWord } from '../plan/shell-word.ts';
+import { activeConfig } from './active-config.ts';
+
+/** A file or scenario in a command that is printed for people to type, with the `--config` that it needs. */
+export function targetWords(target: string): string {
+  const config = activeConfig();
+  return config === undefined || config.isFound
+    ? shellWord(target)
+    : `${shellWord(target)} --config ${shellWord(config.file)}`;
+}

@@ -1,0 +1,153 @@
+import type { AcceptedCount } from '../campaign/accepted.ts';
+import { type RareMark, rareMarks } from '../campaign/rare-marks.ts';
+import type { CampaignRecord } from '../campaign/store/rows.ts';
+import type { CampaignSummary, OddRun } from '../campaign/summary.ts';
+import type { TriagedSignature } from '../campaign/triage.ts';
+import { systemDrawnAs } from '../cluster/registry/drawn.ts';
+import { CRASH_POINTS } from '../plan/crash-points.ts';
+import { EXIT, worstExit } from '../plan/exit-codes.ts';
+import type { Exercised } from '../report/exercised.ts';
+import { subjectOf } from '../report/subject.ts';
+import type { ScenarioEntry } from '../scenarios/selection/scenario-source.ts';
+import { hasSearched } from '../system/explain/race-summary.ts';
+import type { RaceSearch } from '../system/results.ts';
+import type { SessionFigures } from './meter.ts';
+
+/** A signature with what is needed to look at its first failure. */
+export type ReportedSignature = TriagedSignature & {
+  /** False where all its failures are declared by their scenarios, or accepted. */
+  readonly unexpected: boolean;
+  /** The name of the first run, if no seed gives it. `firstSeed` is then only the seed of its random choices. */
+  readonly firstRun?: string;
+  readonly headline?: string | undefined;
+  readonly bundle: string | null;
+  readonly replay: string | null;
+  readonly shrink: string | null;
+};
+
+/** A crashed, hung or nondeterministic run, with the line that makes it again. */
+export interface ReportedOdd extends OddRun {
+  readonly again: string | null;
+}
+
+/** R19: what no failure in so many runs says about the next one. */
+interface Bound {
+  readonly runs: number;
+  /** 3/N, the upper end of the 95 % interval of the probability that a run fails (rule of three). */
+  readonly probabilityMax: number;
+  readonly text: string;
+}
+
+/** The one JSON document of `firedrill fuzz`, and what its text is made from. Wall times stand in `session` only. */
+export interface FuzzReport {
+  readonly subject: string;
+  readonly campaign: {
+    readonly id: number;
+    readonly db: string;
+    readonly state: 'finished' | 'interrupted';
+    readonly engine: string;
+    readonly jobs: number;
+  } & Omit<CampaignRecord['spec'], 'campaignSeed'>;
+  readonly summary: CampaignSummary;
+  readonly features: number;
+  readonly exercised?: Exercised;
+  /** Bundles of passed runs of this session in which a crash was excused. Absent if there are none. */
+  readonly excusedBundles?: readonly string[];
+  /** Present if the search for races has run in this session. */
+  readonly races?: RaceSearch;
+  /** The errors of the system's run without faults. */
+  readonly firstRunErrors: readonly string[];
+  /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
+  readonly nothingTested: string;
+  readonly bound: Bound | null;
+  readonly signatures: readonly ReportedSignature[];
+  readonly lost: readonly ReportedOdd[];
+  readonly nondeterministic: readonly ReportedOdd[];
+  /** The entries of `firedrill.accepted.yaml` for this campaign, and what the terminal says about them. */
+  readonly accepted: { readonly counts: readonly AcceptedCount[]; readonly lines: readonly string[] };
+  readonly rareMarks: readonly RareMark[];
+  readonly session: SessionFigures & { readonly runsPerSecond: number; readonly eventsPerSecond: number };
+  readonly problems: readonly string[];
+  readonly exitCode: number;
+}
+
+/** What a report is made from beside the store. */
+export interface ReportParts
+  extends Partial<
+    Pick<FuzzReport, 'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested'>
+  > {
+  readonly record: CampaignRecord;
+  readonly db: string;
+  readonly state: 'finished' | 'interrupted';
+  readonly engine: string;
+  readonly jobs: number;
+  readonly summary: CampaignSummary;
+  readonly features: number;
+  readonly signatures: readonly ReportedSignature[];
+  readonly lost: readonly ReportedOdd[];
+  readonly nondeterministic: readonly ReportedOdd[];
+  readonly session: SessionFigures;
+  readonly scenarios: readonly ScenarioEntry[];
+  readonly problems: readonly string[];
+}
+
+export function fuzzReport(parts: ReportParts): FuzzReport {
+  const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
+  const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
+  const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
+  const { campaignSeed: _, firstRun: _shownApart, ...spec } = record.spec;
+  const seconds = Math.max(1, session.wallMs) / 1_000;
+  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
+  return {
+    subject: subjectOf([spec]),
+    campaign: { id: record.id, db: parts.db, state: parts.state, engine: parts.engine, jobs: parts.jobs, ...spec },
+    summary,
+    features: parts.features,
+    ...(exercised && { exercised }),
+    ...(excusedBundles.length > 0 && { excusedBundles }),
+    ...(races && { races }),
+    firstRunErrors,
+    nothingTested,
+    bound: boundOf(summary),
+    signatures: parts.signatures,
+    lost: parts.lost,
+    nondeterministic: parts.nondeterministic,
+    accepted: parts.accepted ?? { counts: [], lines: [] },
+    rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
+    session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
+    problems,
+    exitCode: worstExit([
+      exitOf(summary, problems),
+      nothingTested === '' && !leavesPointsOpen(parts) ? EXIT.expected : EXIT.inconclusive,
+    ]),
+  };
+}
+
+/** Only the strategy of that name promises to try all crash points. */
+function leavesPointsOpen({ record, exercised }: ReportParts): boolean {
+  return record.spec.strategy === CRASH_POINTS && exercised?.crashPoints?.open.length !== 0;
+}
+
+/** Only seeds with a verdict count. An inconclusive run could not fail, and a derived one depends on earlier runs. */
+function boundOf({ runs, passedSeeds: judged, failed, unexpected, failedLeftOut }: CampaignSummary): Bound | null {
+  if (failed > 0 || unexpected > 0 || failedLeftOut > 0 || judged <= 0) return null;
+  const text =
+    judged <= 3
+      ? `0 of ${judged} failed, and these are too few runs to estimate a failure rate`
+      : `0 of ${judged} failed, so with 95 % confidence fewer than 3 in ${judged} such runs fail`;
+  const counted = judged < runs ? ' (only seeds with a verdict count)' : '';
+  return { runs: judged, probabilityMax: 3 / judged, text: text + counted };
+}
+
+/** R31. Within the bars of R19 inconclusive runs are reported and exit 0. */
+function exitOf(summary: CampaignSummary, problems: readonly string[]): number {
+  const { lost, nondeterministic, unexpected, leftOut, failedLeftOut, bars } = summary;
+  const codes: number[] = [EXIT.expected];
+  if (lost.length > 0) codes.push(EXIT.internal);
+  if (problems.length > 0) codes.push(EXIT.usage);
+  if (nondeterministic.length > 0) codes.push(EXIT.nondeterminism);
+  // What failed in an incomplete generation is in no figure, but it failed.
+  if (unexpected > 0 || (leftOut > 0 && failedLeftOut > 0)) codes.push(EXIT.unexpected);
+  if (bars.some(({ within }) => !within)) codes.push(EXIT.inconclusive);
+  return worstExit(codes);
+}

@@ -1,0 +1,49 @@
+import { memoryIn } from '../campaign/earlier-memory.ts';
+import { deriversOf, deriversOfStrategy } from '../campaign/search/derivers.ts';
+import { Search } from '../campaign/search/search.ts';
+import { sparedRuns } from '../campaign/spared-runs.ts';
+import type { CampaignStore } from '../campaign/store/campaign-store.ts';
+import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../campaign/strategy.ts';
+import type { Waiver } from '../campaign/waivers.ts';
+import { systemOf } from '../cluster/registry/registry.ts';
+import type { Sort } from '../faults/search/targets.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { countText } from '../report/explain/words.ts';
+import type { OpenCampaign } from './campaign.ts';
+
+/** The search of a campaign, which goes on from what earlier ones have kept. `remember` stores its own memory at the end. */
+export function beginSearch(
+  { record: { id, spec }, order }: OpenCampaign,
+  store: CampaignStore,
+  waivers: readonly Waiver[],
+  say: (line: string) => void,
+): { readonly search: Search; remember(): void } {
+  const { strategy, unrestricted } = spec;
+  const system = systemOf(spec.system);
+  const note = spec.variants.includes('swarm') ? missingStrategyNote(strategy, system) : undefined;
+  if (note !== undefined) say(note);
+  const profile = spec.profile === 'intended' ? undefined : spec.profile;
+  const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
+  const spared = spec.variants.includes('swarm') ? sparedRuns(waivers) : [];
+  const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
+  const search = new Search(order, planOf, [...derivers, ...spared]);
+  const digest = system.learning ?? system.planningDigest;
+  if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
+  const isDefault = DEFAULT_NAMES.includes(strategy);
+  // Without a workload, the marks are places in the code, which the next build may not have.
+  const others: Sort[] = isDefault && system.learning !== undefined ? ['overlap', 'mark'] : [];
+  const sorts: Sort[] = ['crash point', 'circumstance', ...others];
+  const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
+  for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
+  const runs = memory.mark?.runs.length ?? 0;
+  if (runs > 0 && isDefault)
+    say(
+      `the search goes on from ${countText(runs, 'run')} of earlier campaigns, but counts only its own runs and crash points`,
+    );
+  const remember = (): void => {
+    search.finish();
+    const targets = Object.fromEntries(sorts.map((sort) => [sort, search.targets.memory(sort)]));
+    store.endMemory(id, JSON.stringify({ targets: { ...memory, ...targets } }));
+  };
+  return { search, remember };
+}

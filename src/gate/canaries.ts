@@ -1,0 +1,78 @@
+import type { Canary } from '../campaign/gate/evidence.ts';
+import type { GatePolicy } from '../campaign/gate/policy.ts';
+import { HARNESS_MUTANTS, runHarnessMutants } from '../campaign/selfcheck/harness-mutants.ts';
+import { type MutantRow, runMutants } from '../campaign/selfcheck/mutants.ts';
+import { DEFAULT_STRATEGY, strategyInAnySystem } from '../campaign/strategy.ts';
+import { addedSystems, plantedBugs } from '../cluster/registry/registry.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { type CanaryRow, type Hunt, huntRelease } from './own-canaries.ts';
+
+/** Seeds that are tried at a time. */
+const BATCH = 8;
+const SIMULATOR = 'firedrill';
+
+/** Every planted bug that a policy may name. */
+export function canaryNames(): string[] {
+  return [...plantedBugs(), ...HARNESS_MUTANTS].map(({ id }) => id);
+}
+
+/** Looks for the known bugs that a policy names, to show that the tests can fail. */
+export async function huntCanaries({ canaries }: GatePolicy, hunt: Hunt): Promise<CanaryRow[]> {
+  if (canaries === undefined) return [];
+  const { releases = [], mutants = [], seeds_max: seedsMax } = canaries;
+  const rows = await huntMutants(mutants, seedsMax, hunt);
+  for (const release of new Set(releases)) {
+    const owners = addedSystems().filter(({ own }) => own?.releases.includes(release));
+    const tested = owners.filter(({ id }) => hunt.passed.some(({ system }) => system === id));
+    for (const system of tested.length > 0 ? tested : owners)
+      rows.push(await huntRelease(system, release, seedsMax, hunt));
+  }
+  return rows;
+}
+
+function placeOf(system: string | undefined): string {
+  if (addedSystems().some(({ id }) => id === system)) return `in ${system}`;
+  const place = system === SIMULATOR ? "in firedrill's own simulator" : `in the built-in model ${system}`;
+  return addedSystems().length === 0 ? place : `${place}, which says nothing about your system`;
+}
+
+export const foundText = (canaries: readonly Canary[]): string =>
+  `${canaries.filter(({ killed }) => killed).length} of ${canaries.length} canaries found`;
+
+/** A line for each system with canaries, and how each of the user's releases has failed. */
+export function canaryLines(canaries: readonly Canary[]): string[] {
+  return [...Map.groupBy(canaries, ({ system }) => system)].flatMap(([system, own]) => [
+    `${foundText(own)} ${placeOf(system)}`,
+    ...own.flatMap(({ id, status, replay }) => (replay === undefined ? [] : [`  ${id}: ${status}`, `    ${replay}`])),
+  ]);
+}
+
+/** Reports have no column for the system, so a mutant's status names it. */
+export function withPlace(row: CanaryRow): CanaryRow {
+  return row.part === 'release' ? row : { ...row, status: `${row.status} ${placeOf(row.system)}` };
+}
+
+async function huntMutants(
+  mutants: readonly string[],
+  seedsMax: number,
+  { pool, context }: Hunt,
+): Promise<CanaryRow[]> {
+  const rehearsal = (scenario: string, seed: number): RunPlan => context.source.plan(scenario, 'safe', seed);
+  const options = {
+    seedsMax,
+    starts: 1,
+    batch: BATCH,
+    rehearsal,
+    planOf: strategyInAnySystem(DEFAULT_STRATEGY),
+  };
+  const planted = mutants.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
+  const harness = mutants.filter((id) => !planted.includes(id));
+  const rows: MutantRow[] = [];
+  if (planted.length > 0) {
+    const execute: Parameters<typeof runMutants>[1] = async (plans) =>
+      (await pool.run(plans)).map(({ result }) => result);
+    rows.push(...(await runMutants({ ...options, ids: planted }, execute, () => {})));
+  }
+  if (harness.length > 0) rows.push(...runHarnessMutants({ ...options, ids: harness }, () => {}));
+  return rows.map((row) => ({ ...row, system: plantedBugs().find(({ id }) => id === row.id)?.system ?? SIMULATOR }));
+}

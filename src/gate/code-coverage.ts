@@ -1,0 +1,44 @@
+/** What the runs of a gate have reached in the binaries of the user's services. */
+import { BinaryFolder } from '../campaign/code-coverage/binary-folder.ts';
+import type { BinaryTally } from '../campaign/code-coverage/binary-tally.ts';
+import type { GatePolicy } from '../campaign/gate/policy.ts';
+import type { GateReason } from '../campaign/gate/rules.ts';
+import { addedSystems } from '../cluster/registry/registry.ts';
+import type { BinaryCoverage } from '../plan/own-code.ts';
+
+export interface GateCoverage {
+  readonly binaries: readonly BinaryCoverage[];
+  readonly lcov: readonly string[];
+  readonly reasons: readonly GateReason[];
+}
+
+/** `run` must start its own workers. What they reach after it has called `endCounting` is left out. */
+export async function withCoverage<Ran>(
+  { coverage }: GatePolicy,
+  run: (endCounting: () => void) => Promise<Ran>,
+): Promise<Ran & { readonly code: GateCoverage }> {
+  const folder = new BinaryFolder(addedSystems());
+  try {
+    const demanded = coverage?.functions ?? [];
+    let tallies: BinaryTally[] = [];
+    let checked: BinaryTally[] = [];
+    const ran = await run(() => {
+      tallies = folder.read();
+      if (demanded.length > 0) checked = folder.read(({ isCutShort }) => !isCutShort);
+    });
+    const reasons = demanded
+      .filter((name) => !checked.some((tally) => tally.hasReached(name)))
+      .map((name): GateReason => {
+        const text = tallies.some((tally) => tally.hasReached(name))
+          ? `${name} was reached only in runs that failed before their data was read back`
+          : `no run reached ${name}`;
+        return { rule: 'coverage-too-low', text, replay: null };
+      });
+    return {
+      ...ran,
+      code: { binaries: tallies.map((each) => each.summary()), lcov: tallies.flatMap((each) => each.lcov()), reasons },
+    };
+  } finally {
+    folder.close();
+  }
+}

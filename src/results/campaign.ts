@@ -1,0 +1,301 @@
+import { existsSync } from 'node:fs';
+import { Accepted } from '../campaign/accepted.ts';
+import { waiverNote, waiverOfRow } from '../campaign/accepted-runs.ts';
+import { activeConfig } from '../campaign/active-config.ts';
+import { builtBy, isOtherBuild } from '../campaign/bundles/built-by.ts';
+import { bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
+import { hasRecording } from '../campaign/bundles/recording-file.ts';
+import { completeSystem } from '../campaign/config.ts';
+import { type KeptEntry, readCorpus } from '../campaign/corpus.ts';
+import { RARE_SHARE } from '../campaign/rare-marks.ts';
+import { derivedName } from '../campaign/run-row.ts';
+import { CampaignStore, FIRST_INDEX } from '../campaign/store/campaign-store.ts';
+import type { CampaignRecord, RunRow } from '../campaign/store/rows.ts';
+import { DEFAULT_NAMES } from '../campaign/strategy.ts';
+import { targetWords } from '../campaign/target-words.ts';
+import { seenText, Triage } from '../campaign/triage.ts';
+import { systemDrawnAs } from '../cluster/registry/drawn.ts';
+import type { FirstRun } from '../engine/first-run.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import type { Finding, InconclusiveReason } from '../plan/result.ts';
+import { ignoreUserError, UserError } from '../plan/user-error.ts';
+import { isWorkMark } from '../plan/work-marks.ts';
+import { ExerciseSum } from '../report/exercised.ts';
+import { propertyMeaning, reasonMeaning } from '../report/findings.ts';
+import type {
+  ReportCoverage,
+  ReportDetail,
+  ReportMark,
+  ReportModel,
+  ReportRun,
+  ReportSignature,
+} from '../report/model.ts';
+import type { MutantFate } from '../report/mutant-table.ts';
+import { recordingBeside } from '../report/recording/load.ts';
+import { NOTHING_TESTED, PARTIAL, STOPPED } from '../report/shortfall.ts';
+import { requireSystem } from '../scenarios/format/plan-names.ts';
+import { TRIED_NOTHING } from '../system/explain/race-summary.ts';
+import { ReportAssembly } from './assemble.ts';
+import { againOf, type ReportContext, withProject } from './context.ts';
+import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from './explained.ts';
+import { runId } from './run.ts';
+
+const CHUNK = 1_024;
+/** Points of the coverage curve. */
+const POINTS_MAX = 200;
+
+export interface CampaignReportOptions {
+  readonly db: string;
+  /** Null: the newest of the database. */
+  readonly campaign: number | null;
+  readonly mutants: readonly MutantFate[];
+  /** The page checks each headline in full, and shows what `why` has found since. Other formats take what is stored. */
+  readonly runsAgain?: boolean;
+}
+
+/** Reads a campaign, and writes the bundles of the first failures of its worst signatures. */
+export async function campaignModel(options: CampaignReportOptions, present: ReportContext): Promise<ReportModel> {
+  const accepted = await Accepted.read(activeConfig()?.file);
+  const store = CampaignStore.read(options.db);
+  try {
+    const record = campaignOf(store, options);
+    requireSystem(record.spec.system, options.db);
+    if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
+    const context = withProject(present, record.spec.project);
+    const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
+    const assembly = new ReportAssembly(context);
+    if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
+    const indexOf = new Map<string, number>();
+    const notes = new Map<string, string>();
+    const exercised = new ExerciseSum();
+    const last = lastIndex(store, record.id);
+    for (let from = FIRST_INDEX; from <= last; from += CHUNK) {
+      for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
+        const run = runOfRow(row, record, context);
+        if (run.signature !== '') indexOf.set(run.id, row.index);
+        const waiver = waiverOfRow(accepted, row);
+        exercised.add({ ...row, isAccepted: waiver !== undefined });
+        if (waiver !== undefined) notes.set(run.signature, waiverNote(waiver, 'accepted'));
+        assembly.add(waiver === undefined ? run : { ...run, expected: true });
+      }
+    }
+    const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
+    const races = store.racesOf(record.id);
+    const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
+    const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun);
+    const parts = {
+      kind: 'campaign',
+      title: `campaign ${record.id} of ${options.db}`,
+      source: options.db,
+      coverage: coverageOf(store, record.id),
+      marks: marksOf(store, record, context),
+      mutants: options.mutants,
+      problems,
+    } as const;
+    const model = await assembly.model(parts, (run) =>
+      detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
+    );
+    const signatures = triaged(model.signatures, store, record, accepted, notes);
+    const restsOn = { exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
+    const binaries = store.binariesOf(record.id);
+    return {
+      ...model,
+      made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill }) },
+      signatures,
+      ...restsOn,
+      ...(races.length > 0 && { races }),
+      ...(binaries.length > 0 && { binaries }),
+    };
+  } finally {
+    store.close();
+  }
+}
+
+/** A folder called corpus may hold anything, which must not cost the report. */
+function usualCorpus(): readonly KeptEntry[] {
+  try {
+    return readCorpus('corpus', true);
+  } catch (error) {
+    ignoreUserError(error);
+    return [];
+  }
+}
+
+/** `notes` has the notes of accepted failures. The others say whether they are new. */
+function triaged(
+  rows: readonly ReportSignature[],
+  store: CampaignStore,
+  { id, spec }: CampaignRecord,
+  accepted: Accepted,
+  notes: ReadonlyMap<string, string>,
+): ReportSignature[] {
+  const kept = usualCorpus().filter(({ entry }) => entry.plan.system === spec.system);
+  const seen = new Map(
+    new Triage(store, id, kept, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
+  );
+  return rows.map((row) => {
+    const triage = seen.get(row.signature);
+    if (row.unexpected && triage)
+      return { ...row, known: triage.seen === 'earlier' || triage.seen === 'noted', note: seenText(triage) };
+    return notes.has(row.signature) ? { ...row, known: true, note: notes.get(row.signature)! } : row;
+  });
+}
+
+/** Earlier versions did not store the run without faults, so it is known only while the code is the one that the campaign ran. */
+function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstRun | undefined {
+  const isSame = builtBy(engine.versions, spec.system) === spec.firedrill;
+  return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
+}
+
+function shortfalls(
+  { state }: CampaignRecord,
+  error: string,
+  hasTested: boolean,
+  firstRun: Pick<FirstRun, 'noWork'> | undefined,
+): string[] {
+  const untested = firstRun?.noWork || (hasTested ? '' : 'the campaign has no run');
+  return [
+    ...(error === '' ? [] : [`${STOPPED}: ${error}`]),
+    ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),
+    ...(untested === '' ? [] : [`${NOTHING_TESTED}: ${untested}`]),
+  ];
+}
+
+function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOptions): CampaignRecord {
+  const all = store.campaigns();
+  const found = campaign === null ? all.at(-1) : all.find(({ id }) => id === campaign);
+  if (found !== undefined) return found;
+  if (all.length === 0) throw new UserError(`${db} holds no campaign`, 'run firedrill fuzz first');
+  throw new UserError(`${db} holds no campaign ${campaign}`, `it has ${all.map(({ id }) => id).join(', ')}`);
+}
+
+function lastIndex(store: CampaignStore, id: number): number {
+  return [...store.storedIndexes(id)].reduce((last, index) => Math.max(last, index), -1);
+}
+
+function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext): ReportRun {
+  const { index, seed, scenario, variant, verdict, expected, reason, property, signature, traceHash, events } = row;
+  const profile = spec.profile;
+  const named = { scenario, variant, profile, seed } as RunPlan;
+  const derived = derivedName(row);
+  const bundle =
+    row.planJson === '' ? null : bundlePath(context.reports, { plan: JSON.parse(row.planJson), traceHash });
+  const there = bundle !== null && existsSync(bundle);
+  return {
+    id: `${runId(named)}-${index}`,
+    system: context.entries.get(scenario)?.system ?? spec.system,
+    scenario,
+    variant,
+    profile,
+    seed,
+    ...(derived && { derived }),
+    verdict,
+    expected,
+    reason,
+    property,
+    signature,
+    explanation: explanationOf(row),
+    traceHash,
+    events,
+    virtualUs: row.virtualUs,
+    wallMs: row.wallMs,
+    alertToRecoveryUs: row.recoveryUs ?? -1,
+    bundle: there ? bundle : null,
+    replay: there
+      ? `${context.firedrill} replay ${targetWords(bundle)}`
+      : spec.unrestricted
+        ? ''
+        : seedLine(row, named, context),
+  };
+}
+
+/** Only plans of the default strategy and of scenario files follow from their seed; others need their bundle. */
+function seedLine({ scenario, origin }: RunRow, named: RunPlan, { entries, firedrill }: ReportContext): string {
+  return systemDrawnAs(scenario) !== undefined && !DEFAULT_NAMES.includes(origin)
+    ? ''
+    : againOf(named, entries, firedrill);
+}
+
+function explanationOf({ verdict, property, reason, detail }: RunRow): string {
+  if (verdict === 'passed') return '';
+  if (verdict === 'failed') return propertyMeaning(property);
+  const { pending = '' } = detail.startsWith('{') ? (JSON.parse(detail) as { pending?: string }) : {};
+  const meaning =
+    reason === 'nondeterminism'
+      ? 'it ended differently when it was run again'
+      : reasonMeaning(reason as InconclusiveReason);
+  return pending === '' ? meaning : `${meaning} (${pending})`;
+}
+
+/** A failure runs again only if there is no time limit and no recording, or if the campaign has not explained it. */
+async function detailOfRow(
+  store: CampaignStore,
+  { id }: CampaignRecord,
+  index: number,
+  run: ReportRun,
+  context: ReportContext,
+  problems: string[],
+  untilMs: number,
+): Promise<ReportDetail | null> {
+  const [row] = store.runs(id, index, index);
+  if (row === undefined || row.planJson === '' || row.verdict !== 'failed') return null;
+  const plan = JSON.parse(row.planJson) as RunPlan;
+  const bundle = bundlePath(context.reports, { plan, traceHash: row.traceHash });
+  const stored = store.explained<Explained>(id, index) ?? recordedBeside(bundle);
+  const runsAgain =
+    stored === undefined ||
+    (untilMs === Infinity && !hasRecording(bundle) && !isOtherBuild(stored.bundle, context.engine.versions));
+  if (runsAgain) await completeSystem(plan.system);
+  const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
+  if (explained === null) {
+    problems.push(
+      `${run.id}: made again, the run differs from the stored one (${storedFinding(row)}); was it another build?`,
+    );
+    return null;
+  }
+  if (runsAgain || !existsSync(bundle)) writeBundle(bundle, explained.bundle, explained.recording);
+  return { ...explained.detail, run: { ...run, bundle, replay: `${context.firedrill} replay ${targetWords(bundle)}` } };
+}
+
+/** A report does not change the database, so what an earlier one has explained is only in the recording. */
+function recordedBeside(bundle: string): Explained | undefined {
+  try {
+    const saved = recordingBeside(bundle);
+    return saved && { detail: saved.report().detail, bundle: saved.bundle };
+  } catch (error) {
+    return ignoreUserError(error);
+  }
+}
+
+function storedFinding({ detail, property }: RunRow): string {
+  const { findings = [] } = detail.startsWith('{') ? (JSON.parse(detail) as { findings?: readonly Finding[] }) : {};
+  return `stored: ${property} at ${findings[0]?.site ?? 'an unknown site'}`;
+}
+
+function coverageOf(store: CampaignStore, id: number): ReportCoverage | null {
+  const features = store.featureCount(id);
+  if (features === 0) return null;
+  const all = store.throughputOf(id).map(({ runs, features: sofar }) => ({ runs, features: sofar }));
+  const step = Math.max(1, Math.ceil(all.length / POINTS_MAX));
+  return { features, points: all.filter((_, place) => place % step === 0 || place === all.length - 1) };
+}
+
+/** Of campaigns over scenarios only what was reached; of drawn plans also what never was. */
+function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { entries }: ReportContext): ReportMark[] {
+  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
+  const counts = new Map(store.marks(id).filter(([mark]) => !isWorkMark(mark)));
+  const { runs } = store.totals(id);
+  const known = new Map(marks.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));
+  const names = [...new Set([...counts.keys(), ...known.keys()])].sort();
+  return names.map((mark) => {
+    const reached = counts.get(mark) ?? 0;
+    const onlyElsewhere = known.get(mark) ?? '';
+    return {
+      mark,
+      runs: reached,
+      rare: known.has(mark) && onlyElsewhere === '' && reached < Math.max(1, RARE_SHARE * runs),
+      onlyElsewhere,
+      scenarios: [...entries.values()].filter(({ mustReach }) => mustReach.includes(mark)).map((entry) => entry.id),
+    };
+  });
+}

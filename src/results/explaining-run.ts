@@ -1,0 +1,49 @@
+/** In a worker: the second run of a new failure, which also gives its explanation and its recording. */
+
+import { setActiveConfig } from '../campaign/active-config.ts';
+import { needSystem } from '../campaign/config.ts';
+import { workerEntry } from '../campaign/pool.ts';
+import { reportFurtherRun } from '../campaign/run-progress.ts';
+import type { ExplainRequest, RunPlanFunction } from '../campaign/worker-protocol.ts';
+import type { RunOutcome } from '../engine/run.ts';
+import { addedSystems, register } from '../engine/systems/known.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { runPlan } from '../scenarios/run.ts';
+import { engineWith } from './engine-parts.ts';
+import { type Explained, explainAgain } from './explained.ts';
+
+/** It travels as JSON, so the recording is in base64. */
+export interface SentExplanation extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
+  readonly recording?: string | undefined;
+  /** The real time that the checks of the explanation took. */
+  readonly checksMs: number;
+}
+
+export async function explainingRun(
+  plan: RunPlan,
+  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity }: ExplainRequest,
+): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation }> {
+  await needSystem(plan.system);
+  register(...addedSystems().map((each) => (each.id === plan.system ? { ...each, ...shown } : each)));
+  const file = process.env['FIREDRILL_CONFIG'];
+  if (file !== undefined) setActiveConfig({ file, isFound: true });
+  let second: RunOutcome | undefined;
+  let endedMs = 0;
+  const untilMs = performance.now() + Math.min(allowedMs, endsAtMs - Date.now());
+  const run: RunPlanFunction = async (each, options) => {
+    reportFurtherRun(each);
+    const outcome = await runPlan(each, options);
+    // Only the checks of the explanation have a limit of time.
+    if (options.mustStop === undefined) [second, endedMs] = [outcome, performance.now()];
+    return outcome;
+  };
+  const engine = { ...engineWith(workerEntry(), versions), runPlan: async () => run };
+  const explained = await explainAgain(plan, { traceHash, bundle: null }, engine, untilMs);
+  if (explained === null) return second!;
+  const recording = explained.recording && Buffer.from(explained.recording).toString('base64');
+  const { detail, bundle } = explained;
+  return {
+    ...second!,
+    explained: { detail, account: bundle.account, recording, checksMs: performance.now() - endedMs },
+  };
+}
