@@ -290,6 +290,11 @@ describe('the layer test refuses', () => {
       `import 'left-pad'`,
       'left-pad is not listed in test/tidy/layers.ts: say there which layers may import it',
     ],
+    [
+      'src/cli/gate/a.ts',
+      `import '../fuzz/b.ts'`,
+      'the command gate may not import the command fuzz; move what they share to a lower layer',
+    ],
     ['src/system/a.ts', `import '../replicated/b.ts'`, 'system may not import replicated; see ARCHITECTURE.md'],
     ['src/system/http/a.ts', `import '../run/b.ts'`, 'system/http may not import system/run; see ARCHITECTURE.md'],
     ['src/system/run/a.ts', `import '../odd/b.ts'`, 'system/odd is not listed in ARCHITECTURE.md'],

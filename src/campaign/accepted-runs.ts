@@ -21,8 +21,7 @@ export function failuresOfRow(row: RunRow): KeyedFailure[] {
 }
 
 /** A resumed search must learn the same from a run again, although the file of accepted failures may have changed. */
-export function withAcceptance(row: RunRow, accepted: Accepted): RunRow {
-  if (accepted.waivers.length === 0 || !accepted.coversAll(failuresOfRow(row))) return row;
+export function withAcceptance(row: RunRow): RunRow {
   return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true }) };
 }
 

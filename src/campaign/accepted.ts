@@ -38,6 +38,11 @@ export class Accepted {
     return new Accepted(file, existsSync(file) ? (await import('./accepted-file.ts')).readWaivers(file) : [], today);
   }
 
+  /** The entries that have not expired. */
+  get inForce(): Waiver[] {
+    return this.waivers.filter((waiver) => !hasExpired(waiver, this.today));
+  }
+
   waiverOf(failure: Pick<KeyedFailure, 'key' | 'exact'>): Waiver | undefined {
     return this.waivers.find((waiver) => !hasExpired(waiver, this.today) && waives(waiver, failure));
   }

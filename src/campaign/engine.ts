@@ -49,3 +49,6 @@ export interface CampaignEngine {
   /** Ends what still runs; ranges that have no results then never get any. */
   close(): Promise<void>;
 }
+
+/** An engine holds two ranges for each worker: one that runs, and one that is ready when it ends. */
+export const workersOf = ({ rangesMax }: CampaignEngine): number => Math.ceil(rangesMax / 2);

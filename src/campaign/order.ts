@@ -1,4 +1,5 @@
 import type { RunPlan } from '../plan/plan.ts';
+import { type Shard, shareOfShard, WHOLE } from '../plan/shard.ts';
 
 /** One kind of run of a campaign; each seed is run with each of them. */
 export interface CampaignCase {
@@ -20,20 +21,27 @@ export interface Slot extends CampaignCase {
 /** Seeds of one case that follow each other before the next case has its turn. */
 const ROUND_SEEDS = 16;
 
+const SEEDS_OF_RANGE_MAX = 1_000_000_000;
+
 /**
  * The order of a campaign's seeds. The cases take turns, so that a campaign that ends with its time has treated them alike.
  */
 export class CampaignOrder {
   readonly total: number;
+  readonly shard: Shard;
+  /** It has so many seeds that a time or a number of runs must end it. */
+  readonly isEndless: boolean;
   private readonly cases: readonly CampaignCase[];
   private readonly seedFrom: number;
   private readonly seedCount: number;
 
-  /** `seedTo` is included. */
-  constructor(cases: readonly CampaignCase[], seedFrom: number, seedTo: number) {
+  /** `seedTo` is included. The shards take turns over the seeds. */
+  constructor(cases: readonly CampaignCase[], seedFrom: number, seedTo: number, shard = WHOLE) {
+    this.shard = shard;
+    this.isEndless = seedTo - seedFrom >= SEEDS_OF_RANGE_MAX;
     this.cases = cases;
-    this.seedFrom = seedFrom;
-    this.seedCount = seedTo - seedFrom + 1;
+    this.seedFrom = seedFrom + shard.index;
+    this.seedCount = shareOfShard(seedTo - seedFrom + 1, shard);
     this.total = this.seedCount * cases.length;
   }
 
@@ -43,7 +51,7 @@ export class CampaignOrder {
     const rest = index - before * this.cases.length;
     const width = Math.min(ROUND_SEEDS, this.seedCount - before);
     const { scenario, variant } = this.cases[Math.floor(rest / width)]!;
-    return { index, scenario, variant, seed: (this.seedFrom + before + (rest % width)) >>> 0 };
+    return { index, scenario, variant, seed: (this.seedFrom + (before + (rest % width)) * this.shard.count) >>> 0 };
   }
 }
 

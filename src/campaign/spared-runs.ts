@@ -3,9 +3,8 @@
  * So such a run is made again with the files of the entries spared. A run that an accepted crash has ended before its data was
  * read back is made again too, and goes on after the crash. What else fails then is another bug.
  */
-import type { Deriver, Outcome } from '../engine/deriver.ts';
+import type { Outcome } from '../engine/deriver.ts';
 import { findSystem } from '../engine/systems/known.ts';
-import { OF_RETRIES } from '../faults/search/weights.ts';
 import { SPARES_CRASH, SPARES_DATA, sparing } from '../plan/losses.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { countsAsTried } from '../plan/tried.ts';
@@ -32,18 +31,4 @@ export function sparedPlan(
   const files = waivers.flatMap(({ scenario, files = [] }) => (scenario === plan.scenario ? files : []));
   if (files.length === 0 || plan.settings?.[SPARES_DATA]) return undefined;
   return sparing(plan, [...new Set(files)], SPARES_DATA);
-}
-
-export function sparedRuns(waivers: readonly Waiver[]): Deriver[] {
-  const waiting: RunPlan[] = [];
-  const deriver: Deriver = {
-    kind: SPARED,
-    share: OF_RETRIES,
-    learn(lesson) {
-      const plan = sparedPlan(waivers, lesson, lesson.plan);
-      if (plan !== undefined) waiting.push(plan);
-    },
-    derive: () => waiting.shift() ?? null,
-  };
-  return waivers.some(({ files, signature }) => files !== undefined || signature.startsWith(CRASH)) ? [deriver] : [];
 }

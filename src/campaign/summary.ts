@@ -1,5 +1,5 @@
 import { isLost } from '../plan/result.ts';
-import type { MarkedRun } from '../plan/tried.ts';
+import { hasMissedAim, type MarkedRun } from '../plan/tried.ts';
 import { isWorkMark } from '../plan/work-marks.ts';
 import { derivedName, NONDETERMINISM } from './run-row.ts';
 import { type SourceCount, SourceSum } from './search/source-sum.ts';
@@ -53,10 +53,11 @@ export interface CampaignSummary {
   readonly derived: number;
   /** What each source has cost and found, the most costly first. */
   readonly sources: readonly SourceCount[];
-  /** Stored runs of a generation that is not complete: in no figure here except `failedLeftOut`. */
+  /** Both are always 0, because every stored run counts. They stay for programs that read the JSON. */
   readonly leftOut: number;
-  /** Failures, lost and nondeterministic runs among those. */
   readonly failedLeftOut: number;
+  /** Derived runs that were vacuous, which count for no bar. Absent if there are none. */
+  readonly missedAim?: number;
   /** Failures whose second run was interrupted. Absent if there are none. */
   readonly unrepeated?: number;
   readonly passed: number;
@@ -85,38 +86,31 @@ export interface CampaignSummary {
 const CHUNK = 1_024;
 const ODD_MAX = 20;
 
-/** Reads a campaign's runs from the store, of which none stands at `storedTo` or above, and adds up those below `comparedTo`. */
+/** Reads a campaign's runs from the store, of which none stands at `storedTo` or above, and adds them up. */
 export function summarise(
   store: CampaignStore,
   id: number,
-  comparedTo: number,
   storedTo: number,
   isAccepted: (row: RunRow) => boolean,
   onRun: (row: RunRow & MarkedRun) => void,
 ): CampaignSummary {
   const unrestricted = store.campaign(id)?.spec.unrestricted === true;
   const sum = new Sum(unrestricted ? BARS_UNRESTRICTED : BARS);
-  let leftOut = 0;
-  let failedLeftOut = 0;
   let accepted = 0;
   const firstUnexpected = new Map<string, number>();
   for (let from = FIRST_INDEX; from < storedTo; from += CHUNK) {
     for (const stored of store.runs(id, from, from + CHUNK - 1)) {
       const row = isAccepted(stored) ? { ...stored, expected: true } : stored;
-      if (row !== stored && row.index < comparedTo) accepted++;
+      if (row !== stored) accepted++;
       if (isUnexpected(row) && !firstUnexpected.has(row.signature)) firstUnexpected.set(row.signature, row.index);
-      if (row.index < comparedTo) onRun({ ...row, isAccepted: row !== stored });
-      if (row.index < comparedTo) sum.add(row);
-      else {
-        leftOut++;
-        if (isUnexpected(row) || isLost(row) || row.reason === NONDETERMINISM) failedLeftOut++;
-      }
+      onRun({ ...row, isAccepted: row !== stored });
+      sum.add(row);
     }
   }
   const unrepeated = store.unrepeated(id).length;
   return {
-    leftOut,
-    failedLeftOut,
+    leftOut: 0,
+    failedLeftOut: 0,
     accepted,
     firstUnexpected: [...firstUnexpected],
     ...(unrepeated > 0 && { unrepeated }),
@@ -139,6 +133,7 @@ class Sum {
   private readonly sources = new SourceSum();
   private runs = 0;
   private derived = 0;
+  private missedAim = 0;
   private passedSeeds = 0;
   private unexpected = 0;
   private events = 0;
@@ -153,6 +148,7 @@ class Sum {
     this.sources.add({ ...row, isAccepted: row.expected && row.verdict === 'failed' });
     if (derivedName(row) !== undefined) this.derived++;
     else if (row.verdict === 'passed') this.passedSeeds++;
+    if (hasMissedAim({ ...row, derived: derivedName(row) })) this.missedAim++;
     count(this.byVerdict, row.verdict);
     if (row.reason !== '') count(this.byReason, row.reason);
     for (const [mark] of row.reached) if (!isWorkMark(mark)) count(this.marks, mark);
@@ -171,6 +167,7 @@ class Sum {
     return {
       runs: this.runs,
       derived: this.derived,
+      ...(this.missedAim > 0 && { missedAim: this.missedAim }),
       sources: this.sources.result(),
       passed: this.byVerdict.get('passed') ?? 0,
       passedSeeds: this.passedSeeds,
@@ -193,7 +190,7 @@ class Sum {
   }
 
   private bar(reason: string, barShare: number): InconclusiveBar {
-    const runs = this.byReason.get(reason) ?? 0;
+    const runs = (this.byReason.get(reason) ?? 0) - (reason === 'vacuous' ? this.missedAim : 0);
     return {
       reason,
       runs,

@@ -7,7 +7,8 @@ import { CampaignOrder, type Slot } from '../campaign/order.ts';
 import { deriversOf } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
 import { Search } from '../campaign/search/search.ts';
-import { sparedRuns } from '../campaign/spared-runs.ts';
+import { type Settled, settle } from '../campaign/settle.ts';
+import { SPARED } from '../campaign/spared-runs.ts';
 import { GRACE_MS } from '../campaign/time-limit.ts';
 import { failuresOf, keyText, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
@@ -223,7 +224,7 @@ class Exploration {
       firstSeed,
       firstSeed + seeds - 1,
     );
-    const derivers = isReplay ? [] : [...deriversOf(system), ...sparedRuns(this.accepted.waivers)];
+    const derivers = isReplay ? [] : deriversOf(system);
     const search = new Search(order, (seed) => planOfSeed(system, seed), derivers);
     const fromMs = this.elapsedMs;
     const isOver = (): boolean =>
@@ -235,12 +236,18 @@ class Exploration {
       if (this.jobs.count > 0 && this.hasComparedJobs && !isOver()) await Promise.race([ofWorker, interrupt]);
       if (this.isInterrupted || (performance.now() >= this.endsMs && isOver())) return this.hearArrived(slot, ofWorker);
       if (isOver()) return;
-      const result = await this.resultOf(plan, ofWorker).catch(ignoreOutOfTime);
-      if (result === undefined) return;
-      const isAccepted = result.verdict === 'failed' && this.accepted.coversAll(failuresOf(system, result));
-      search.report(slot, { ...result, isAccepted, signature: narrowSignatureOf(result) });
-      tally.add(result, slot.derived?.kind, isAccepted);
-      await this.hear(slot, result);
+      const settled = await this.settle(slot, plan, ofWorker).catch(ignoreOutOfTime);
+      if (settled === undefined) return;
+      const [first] = settled;
+      search.report(slot, {
+        ...first.result,
+        isAccepted: first.isAccepted,
+        signature: narrowSignatureOf(first.result),
+      });
+      for (const each of settled) {
+        tally.add(each.run.result, each === first ? slot.derived?.kind : SPARED, each.isAccepted);
+        await this.hear(slot, each.run.result);
+      }
       if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
       const bySeeds = ((seeds - tally.runs) * (this.elapsedMs - fromMs)) / tally.runs;
       jobs.start(jobsThatPay(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs)), config);
@@ -257,11 +264,25 @@ class Exploration {
     await runSearch(search, { width: () => jobs.count * RUNS_AHEAD || 1, run, isOver }).finally(() => jobs.stop());
   }
 
-  /** After an interrupt or the end of `--for`, a failure that a worker has already returned counts, although its turn has not come. */
+  private settle({ index }: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<Settled> {
+    return settle(plan, {
+      waivers: this.accepted.inForce,
+      sparedName: `${SPARED}-${index}`,
+      run: async (each, isOwed) => ({
+        result: isOwed ? (await runHere(this.system, each, false)).result : await this.resultOf(each, ofWorker),
+        wallMs: 0,
+      }),
+      // A new failure is shrunk and recorded next, and those runs confirm it.
+      confirm: async () => null,
+    });
+  }
+
+  /** After an interrupt or the end of `--for`, a new failure that a worker has already returned counts, although its turn has not come. */
   private async hearArrived(slot: Slot, ofWorker: Promise<RunResult | undefined>): Promise<void> {
     const result = await Promise.race([ofWorker, undefined]);
     if (result?.verdict !== 'failed' || !this.hasComparedJobs || this.jobs.count === 0) return;
-    if (this.all || this.findings.list.length === 0) await this.hear(slot, result);
+    const isAccepted = this.accepted.coversAll(failuresOf(this.system, result));
+    if (!isAccepted && (this.all || this.findings.list.length === 0)) await this.hear(slot, result);
   }
 
   /** A config may give the workers another system, as when a variable has changed. So their first run is also made here. */

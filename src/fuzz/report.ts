@@ -59,6 +59,8 @@ export interface FuzzReport {
   readonly firstRunErrors: readonly string[];
   /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
   readonly nothingTested: string;
+  /** Runs with an accepted failure that do not count, because the campaign ended before it had looked behind that. */
+  readonly owed?: number | undefined;
   readonly bound: Bound | null;
   readonly signatures: readonly ReportedSignature[];
   readonly lost: readonly ReportedOdd[];
@@ -74,7 +76,10 @@ export interface FuzzReport {
 /** What a report is made from beside the store. */
 export interface ReportParts
   extends Partial<
-    Pick<FuzzReport, 'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested'>
+    Pick<
+      FuzzReport,
+      'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested' | 'owed'
+    >
   > {
   readonly record: CampaignRecord;
   readonly db: string;
@@ -108,6 +113,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     ...(races && { races }),
     firstRunErrors,
     nothingTested,
+    ...(parts.owed && { owed: parts.owed }),
     bound: boundOf(summary),
     signatures: parts.signatures,
     lost: parts.lost,
@@ -118,7 +124,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     problems,
     exitCode: worstExit([
       exitOf(summary, problems),
-      nothingTested === '' && !leavesPointsOpen(parts) ? EXIT.expected : EXIT.inconclusive,
+      nothingTested === '' && !parts.owed && !leavesPointsOpen(parts) ? EXIT.expected : EXIT.inconclusive,
     ]),
   };
 }
@@ -129,8 +135,8 @@ function leavesPointsOpen({ record, exercised }: ReportParts): boolean {
 }
 
 /** Only seeds with a verdict count. An inconclusive run could not fail, and a derived one depends on earlier runs. */
-function boundOf({ runs, passedSeeds: judged, failed, unexpected, failedLeftOut }: CampaignSummary): Bound | null {
-  if (failed > 0 || unexpected > 0 || failedLeftOut > 0 || judged <= 0) return null;
+function boundOf({ runs, passedSeeds: judged, failed, unexpected }: CampaignSummary): Bound | null {
+  if (failed > 0 || unexpected > 0 || judged <= 0) return null;
   const text =
     judged <= 3
       ? `0 of ${judged} failed, and these are too few runs to estimate a failure rate`
@@ -141,13 +147,12 @@ function boundOf({ runs, passedSeeds: judged, failed, unexpected, failedLeftOut 
 
 /** R31. Within the bars of R19 inconclusive runs are reported and exit 0. */
 function exitOf(summary: CampaignSummary, problems: readonly string[]): number {
-  const { lost, nondeterministic, unexpected, leftOut, failedLeftOut, bars } = summary;
+  const { lost, nondeterministic, unexpected, bars } = summary;
   const codes: number[] = [EXIT.expected];
   if (lost.length > 0) codes.push(EXIT.internal);
   if (problems.length > 0) codes.push(EXIT.usage);
   if (nondeterministic.length > 0) codes.push(EXIT.nondeterminism);
-  // What failed in an incomplete generation is in no figure, but it failed.
-  if (unexpected > 0 || (leftOut > 0 && failedLeftOut > 0)) codes.push(EXIT.unexpected);
+  if (unexpected > 0) codes.push(EXIT.unexpected);
   if (bars.some(({ within }) => !within)) codes.push(EXIT.inconclusive);
   return worstExit(codes);
 }

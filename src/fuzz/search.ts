@@ -1,10 +1,8 @@
 import { memoryIn } from '../campaign/earlier-memory.ts';
 import { deriversOf, deriversOfStrategy } from '../campaign/search/derivers.ts';
 import { Search } from '../campaign/search/search.ts';
-import { sparedRuns } from '../campaign/spared-runs.ts';
 import type { CampaignStore } from '../campaign/store/campaign-store.ts';
 import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../campaign/strategy.ts';
-import type { Waiver } from '../campaign/waivers.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { Sort } from '../faults/search/targets.ts';
 import type { RunPlan } from '../plan/plan.ts';
@@ -15,7 +13,6 @@ import type { OpenCampaign } from './campaign.ts';
 export function beginSearch(
   { record: { id, spec }, order }: OpenCampaign,
   store: CampaignStore,
-  waivers: readonly Waiver[],
   say: (line: string) => void,
 ): { readonly search: Search; remember(): void } {
   const { strategy, unrestricted } = spec;
@@ -24,9 +21,8 @@ export function beginSearch(
   if (note !== undefined) say(note);
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
   const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
-  const spared = spec.variants.includes('swarm') ? sparedRuns(waivers) : [];
   const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
-  const search = new Search(order, planOf, [...derivers, ...spared]);
+  const search = new Search(order, planOf, derivers);
   const digest = system.learning ?? system.planningDigest;
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
   const isDefault = DEFAULT_NAMES.includes(strategy);

@@ -189,8 +189,9 @@ export async function runDrawn(
         width: () => 1,
         // Derived runs come on top of the seeds, and must not make a batch longer.
         batch: () => step,
-        seedsMax: done,
-        isOver: () => seeds === undefined && counts[place]! > 0 && performance.now() >= endsMs,
+        isOver: () =>
+          (done !== seeds && search.seeds >= done) ||
+          (seeds === undefined && counts[place]! > 0 && performance.now() >= endsMs),
         async run(slots) {
           counts[place]! += slots.filter(({ derived }) => derived === undefined).length;
           const outcomes = await execute(slots.map((slot) => search.planOf(slot)));

@@ -20,3 +20,14 @@ export function countsAsTried({ reached, verdict, isAccepted = false }: MarkedRu
   if (readBack === undefined) return !isAccepted || [...reached].some(([mark]) => mark === FINISHED_AT_END);
   return readBack.proved > 0 || readBack.excused.some(({ excuse }) => excuse === 'no-data');
 }
+
+/** The search has derived this run for a fault that then did not come. That costs time, but says nothing against the system. */
+export function hasMissedAim({
+  derived,
+  reason,
+}: {
+  readonly derived?: string | undefined;
+  readonly reason: string;
+}): boolean {
+  return derived !== undefined && reason === 'vacuous';
+}

@@ -28,8 +28,8 @@ describe('the coordinator', () => {
     const other = campaignIn(database());
     const narrow = new PretendedEngine({ rangesMax: 1, rangeRuns: 1 });
     const wide = new PretendedEngine({ rangesMax: 5, rangeRuns: 7, delayMs: unevenly });
-    expect(await one.run(narrow)).toEqual({ complete: true, comparedTo: 40, storedTo: 40 });
-    expect(await other.run(wide)).toEqual({ complete: true, comparedTo: 40, storedTo: 40 });
+    expect(await one.run(narrow)).toEqual({ complete: true, storedTo: 40 });
+    expect(await other.run(wide)).toEqual({ complete: true, storedTo: 40 });
     expect(comparable(other.rows())).toEqual(comparable(one.rows()));
     expect(one.rows().map(({ index, seed }) => [index, seed])).toEqual(
       Array.from({ length: 40 }, (_, i) => [i, i + 1]),
@@ -50,7 +50,7 @@ describe('the coordinator', () => {
     };
     const first = new PretendedEngine({ rangeRuns: 1, delayMs: unevenly });
     const end = await part.run(first, { signal: controller.signal, onRun });
-    expect(end).toMatchObject({ complete: false, comparedTo: 0 });
+    expect(end).toMatchObject({ complete: false });
     expect(first.closed).toBe(true);
     const stored = part.store.storedIndexes(part.id);
     expect(stored.size).toBeGreaterThanOrEqual(11);
@@ -64,11 +64,11 @@ describe('the coordinator', () => {
     expect(part.store.marks(part.id)).toEqual(whole.store.marks(whole.id));
   });
 
-  it('counts the complete generations of a campaign whose time is over', async () => {
+  it('counts all runs of a campaign whose time is over', async () => {
     const part = campaignIn(database(), { ...SPEC, seedTo: 2 * GENERATION + 9 });
     let asked = 0;
     const end = await part.run(new PretendedEngine({ rangeRuns: 16 }), { isOver: () => ++asked > 20 });
-    expect(end).toMatchObject({ complete: false, comparedTo: GENERATION });
+    expect(end).toMatchObject({ complete: false, storedTo: part.rows().length });
     expect(part.store.storedIndexes(part.id).size).toBeGreaterThan(GENERATION);
   });
 

@@ -278,14 +278,13 @@ describe('firedrill fuzz', () => {
     expect(pressed.said()).toContain('PARTIAL, interrupted; go on with --resume');
   });
 
-  it('goes on for a time, and leaves an incomplete generation out of its figures', REPETITION, async () => {
+  it('goes on for a time, and counts every stored run', REPETITION, async () => {
     const path = database();
     const { report } = await run(['--db', path, '--for', '1500ms', '--strategy', 'swarm'], {
       entropy: () => 500,
     });
     expect(report.campaign).toMatchObject({ seedFrom: 500, seedTo: -1, state: 'finished' });
-    expect(report.summary.runs + report.summary.leftOut).toBe(stored(path).length);
-    expect(report.summary.runs % 256 === 0 || report.summary.leftOut === 0).toBe(true);
+    expect(report.summary.runs).toBe(stored(path).length);
     expect(stored(path).length).toBeGreaterThan(0);
     expect(report.session.wallMs).toBeGreaterThanOrEqual(1_400);
   });

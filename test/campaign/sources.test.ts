@@ -34,7 +34,7 @@ async function storedCampaign(path: string): Promise<void> {
 
 function contentOf(store: CampaignStore) {
   const rows = store.runs(1, 0, 99);
-  const summary = summarise(store, 1, rows.length, rows.length, () => false, Boolean);
+  const summary = summarise(store, 1, rows.length, () => false, Boolean);
   store.close();
   return { rows, summary, names: rows.flatMap((row) => derivedName(row) ?? []) };
 }

@@ -136,7 +136,6 @@ describe('the report of a campaign', () => {
 
   it('bounds nothing where something failed, and counts only runs with a verdict', () => {
     expect(fuzzReport(with_({ failed: 1, unexpected: 1 })).bound).toBeNull();
-    expect(fuzzReport(with_({ failedLeftOut: 1, leftOut: 3 })).bound).toBeNull();
     expect(fuzzReport(with_({ runs: 0, passedSeeds: 0 })).bound).toBeNull();
     expect(fuzzReport(with_({ passedSeeds: 990 })).bound).toMatchObject({ runs: 990, probabilityMax: 3 / 990 });
   });
@@ -144,7 +143,6 @@ describe('the report of a campaign', () => {
   it.each([
     ['nothing', {}, 0],
     ['an undeclared failure', { failed: 1, unexpected: 1 }, 1],
-    ['an undeclared failure in an incomplete generation', { leftOut: 4, failedLeftOut: 1 }, 1],
     ['too many vacuous runs', { bars: [{ ...summary.bars[0]!, within: false }] }, 2],
     ['nondeterminism', { nondeterministic: [odd], unexpected: 1 }, 3],
     ['a run that hung', { lost: [odd], nondeterministic: [odd], unexpected: 1 }, 70],

@@ -1,5 +1,6 @@
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { runName } from '../../plan/run-name.ts';
+import { hasMissedAim } from '../../plan/tried.ts';
 import { covers } from '../signature.ts';
 import { SPARED } from '../spared-runs.ts';
 import { hasExpired, type Waiver, waives } from '../waivers.ts';
@@ -198,7 +199,9 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
 
 function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, { runs }: GateEvidence): GateReason[] {
   const LOST = ['crashed', 'hung', 'nondeterminism'];
-  const vague = runs.filter(({ verdict, reason: why }) => verdict === 'inconclusive' && !LOST.includes(why));
+  const vague = runs.filter(
+    (run) => run.verdict === 'inconclusive' && !LOST.includes(run.reason) && !hasMissedAim(run),
+  );
   const refused = new Map<string, GateRun[]>();
   for (const run of vague) if (!allow.some((word) => word === run.reason)) add(refused, run.reason, run);
   const reasons = [...refused].map(([why, list]) =>

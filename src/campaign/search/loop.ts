@@ -11,8 +11,10 @@ export interface Runner {
   run(slots: readonly Slot[]): Promise<unknown>;
   /** Whether no further batch may begin. */
   isOver(): boolean;
-  /** The search pauses when it has handed out so many seeds. */
-  readonly seedsMax?: number;
+  /** Makes the first run of a seed before its turn, and keeps the result for `run`. The slot has no index yet. */
+  runAhead?(slot: Slot): Promise<unknown>;
+  /** Whether a worker has nothing to do. */
+  hasIdleWorker?(): boolean;
   /** Ends the loop without waiting for the batches that are under way. */
   readonly signal?: AbortSignal;
 }
@@ -26,17 +28,18 @@ export function runSearch(search: Search, runner: Runner): Promise<void> {
       hasFailed = true;
       reject(error);
     };
-    const launch = async (slots: readonly Slot[]): Promise<void> => {
+    const launch = async (work: () => Promise<unknown>): Promise<void> => {
       running++;
-      await runner.run(slots);
+      await work();
       running--;
       fill();
     };
     const fill = (): void => {
       while (!hasFailed && !runner.signal?.aborted && running < runner.width() && !runner.isOver()) {
         const slots = nextBatch(search, runner);
-        if (slots.length === 0) break;
-        launch(slots).catch(fail);
+        const ahead = slots.length === 0 && runner.hasIdleWorker?.() ? search.seedAhead() : undefined;
+        if (slots.length === 0 && ahead === undefined) break;
+        launch(() => (ahead === undefined ? runner.run(slots) : runner.runAhead!(ahead))).catch(fail);
       }
       if (running === 0) resolve();
     };
@@ -48,7 +51,7 @@ export function runSearch(search: Search, runner: Runner): Promise<void> {
 function nextBatch(search: Search, runner: Runner): Slot[] {
   const slots: Slot[] = [];
   while (slots.length < (runner.batch?.() ?? 1)) {
-    const slot = search.next(runner.seedsMax);
+    const slot = search.next();
     if (slot === undefined) break;
     slots.push(slot);
   }

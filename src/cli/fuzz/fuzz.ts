@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { Accepted } from '../../campaign/accepted.ts';
-import { waiverOfRow, withOpenFirst } from '../../campaign/accepted-runs.ts';
+import { waiverOfRow } from '../../campaign/accepted-runs.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { ownCommit } from '../../campaign/commit.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
@@ -197,6 +197,7 @@ async function runAndReport(
       lost: oddRuns(store, record.id, summary.lost, bundles),
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
+      owed: end.owed,
       exercised: withLoggedErrors(exercised, setting.logged, options.reports, engine.versions),
       excusedBundles: bundles.excused,
       ...(races && { races }),
@@ -217,11 +218,10 @@ async function runAndReport(
 }
 
 function sumsOf({ record }: OpenCampaign, end: CampaignEnd, { store, accepted, logged }: Session) {
-  const compared = record.spec.seedTo < 0 && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
   const exercised = new ExerciseSum();
   const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
   const count = (row: RunRow): unknown => exercised.add(logged.add(row));
-  const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, count);
+  const summary = summarise(store, record.id, end.storedTo, isAccepted, count);
   return { summary, exercised: exercised.result() };
 }
 
@@ -273,9 +273,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
   const { strategy, unrestricted, profile } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
   const system = drawnSystemOf(campaign);
-  const { search, remember } = beginSearch(campaign, store, accepted.waivers, (line) =>
-    out.stderr(`firedrill: ${line}\n`),
-  );
+  const { search, remember } = beginSearch(campaign, store, (line) => out.stderr(`firedrill: ${line}\n`));
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, session), progress.everyMs),
@@ -297,7 +295,6 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       endsMs,
       news: session.news,
       signal: interrupt.signal,
-      stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
       accepted,
       onRun: (row, found) => {
         meter.add(row, search.count - search.seeds);

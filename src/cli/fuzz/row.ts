@@ -69,8 +69,8 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     'Results are stored as they arrive, so a campaign that is killed loses less than a second of work, and --resume',
     'continues it. After Ctrl-C it prints a partial report. The first run of each failure and a sample of the others run twice, and a',
     'difference exits with 3. A run that crashes or hangs its process makes the campaign exit with 70. The exit code',
-    'is 2 if more than 0.5 % of the runs are vacuous, more than 2.5 % are excused, or any is out of budget. With',
-    '--for, a report on more than 256 runs counts whole blocks of 256. See docs/guides/campaigns.md.',
+    'is 2 if more than 0.5 % of the runs are vacuous seeds, more than 2.5 % are excused, or any is out of budget.',
+    'See docs/guides/campaigns.md.',
   ].join(' '),
   read: (values) => ({ name: 'fuzz', options: readFuzz(values) }),
 };

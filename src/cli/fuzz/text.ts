@@ -36,6 +36,13 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...(isModel ? [subject] : []),
     verdictLine(report, paint),
     ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
+    ...(report.owed
+      ? [
+          paint.doubtful(
+            `runs whose accepted failure may hide another, because the campaign ended first: ${report.owed}; --resume checks them`,
+          ),
+        ]
+      : []),
     ...report.problems.map((problem) => paint.bad(problem)),
     ...(failures.length > 0 ? [...failures, ''] : []),
     totals,
@@ -99,13 +106,12 @@ function commitLines({ campaign: { project } }: FuzzReport): string[] {
   return [`commit ${project.commit}${project.dirty ? ' with changed files' : ''}`];
 }
 
-function stateText({ campaign, summary }: FuzzReport): string {
+function stateText({ campaign }: FuzzReport): string {
   const { state, seedFrom, seedTo, scenarios, variants, strategy } = campaign;
   const seeds = seedTo < 0 ? `seeds from ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
   const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
-  const left = summary.leftOut === 0 ? '' : `; ${summary.leftOut} runs of an incomplete generation left out`;
   const partial = state === 'interrupted' ? ' PARTIAL, interrupted; go on with --resume;' : '';
-  return `${state};${partial} ${seeds} of ${what.join(', ')} (${strategyText(strategy)})${left}`;
+  return `${state};${partial} ${seeds} of ${what.join(', ')} (${strategyText(strategy)})`;
 }
 
 function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): string[] {
@@ -120,6 +126,11 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
         const text = `${bar.runs} ${bar.reason} = ${percent(bar.share)} of at most ${percent(bar.barShare)}`;
         return bar.within ? text : paint.doubtful(text);
       }),
+    ...(summary.missedAim
+      ? [
+          `${summary.missedAim} derived from others, in which no fault took effect, which does not count against the system`,
+        ]
+      : []),
     ...others.map(([reason, count]) => `${count} ${reason}`),
   ];
   return [

@@ -1,8 +1,11 @@
 /** A target is something that a search wants its runs to get to: a crash point, an overlap or a coverage point. */
+
 import { pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { isInShard, type Shard, WHOLE } from '../../plan/shard.ts';
 import { countsAsTried, type MarkedRun } from '../../plan/tried.ts';
 import { workMark } from '../../plan/work-marks.ts';
+import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
 export const OVERLAP = workMark('overlap', '');
@@ -78,6 +81,20 @@ export class Targets {
   private readonly sorts = new Map(
     SORTS.map((sort) => [sort, { byKey: new Map<string, Target>(), all: [] as Target[] }]),
   );
+
+  private readonly shard: Shard;
+
+  constructor(shard = WHOLE) {
+    this.shard = shard;
+  }
+
+  /** Shards divide targets by their keys. One that has none left takes the rest, which the others may never have reached. */
+  ownFirst(targets: readonly Target[]): readonly Target[] {
+    const { shard } = this;
+    if (shard.count === 1) return targets;
+    const own = targets.filter(({ key }) => isInShard(stream(0, key).int(0, shard.count - 1), shard));
+    return own.length > 0 ? own : targets;
+  }
 
   all(sort: Sort): readonly Target[] {
     return this.sorts.get(sort)!.all;

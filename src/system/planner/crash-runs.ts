@@ -83,9 +83,14 @@ export class CrashRuns implements Deriver {
     const draw = drawOf('crash-table');
     const all = targets.all('crash point');
     const taken = new Set([...this.underWay.values()].flatMap(({ expected }) => expected));
-    const open = all.filter((each) => !each.isTriedNow && each.misses < MISSES_MAX && each.run && !taken.has(each));
+    const open = targets.ownFirst(
+      all.filter((each) => !each.isTriedNow && each.misses < MISSES_MAX && each.run && !taken.has(each)),
+    );
     const purpose =
-      this.inActivity(open, draw) ?? this.atSyncs(draw) ?? this.repetition(open, all, draw) ?? this.again(all, draw);
+      this.inActivity(open, draw) ??
+      this.atSyncs(draw) ??
+      this.repetition(open, all, draw) ??
+      this.again(targets.ownFirst(all), draw);
     if (purpose === undefined) return null;
     this.underWay.set(name, purpose);
     const { plan } = purpose;
