@@ -101,6 +101,7 @@ export default defineConfig({
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
     testTimeout: sweep(180_000, 1_800_000),
     hookTimeout: 180_000,
+    expect: { poll: { timeout: 120_000 } },
     // A process for each file would load and warm up the simulator again each time.
     isolate: false,
     // Node loads the sources itself. Vite turns each use of an import into the call of a getter, which slows every run.

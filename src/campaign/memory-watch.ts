@@ -7,22 +7,28 @@ import { readFileSync } from 'node:fs';
  */
 export const RESIDENT_BYTES_MAX_DEFAULT = 2_147_483_648;
 
+/** A worker that has passed this share of its limit is renewed after its run, so that the next run has room. */
+export const RENEWED_SHARE = 0.5;
+
 const PERIOD_MS = 100;
 /** Where the answer takes a process of its own. */
 const PERIOD_MS_ASKED = 2_000;
 
 /**
  * Looks at a child's resident memory until the returned function is called, and calls `onOver` once when it has passed
- * `bytesMax`. A heap limit does not bound ArrayBuffers (R28), and a run that computes without a pause cannot report of
+ * `bytesMax`. That function returns the last known size. A heap limit does not bound ArrayBuffers (R28), and a run that computes without a pause cannot report of
  * itself, so the parent looks: in /proc on Linux, with `ps` elsewhere. Where there is neither, nothing is watched.
  */
-export function watchMemory(pid: number, bytesMax: number, onOver: () => void): () => void {
+export function watchMemory(pid: number, bytesMax: number, onOver: () => void): () => number {
   let ended = false;
-  const end = (): void => {
+  let lastBytes = 0;
+  const end = (): number => {
     ended = true;
     clearInterval(timer);
+    return linux ? residentBytes(pid) : lastBytes;
   };
   const judge = (bytes: number): void => {
+    lastBytes = bytes;
     if (ended || bytes <= bytesMax) return;
     end();
     onOver();

@@ -1,7 +1,9 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import { runTitle } from '../plan/run-name.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
+import { announceWait } from './run-progress.ts';
 import { type PoolRun, Worker, type WorkerOptions } from './worker-process.ts';
 import type { RunRequest } from './worker-protocol.ts';
 
@@ -9,7 +11,7 @@ export type { PoolRun };
 
 export interface PoolOptions extends WorkerOptions {
   readonly jobs: number;
-  /** Wall time after which a run is killed and repeated alone with ten times as much. */
+  /** Wall time after which a run is killed and repeated with ten times as much. */
   readonly watchdogMs: number;
   /** Whether results carry coverage features (R25). */
   readonly coverage?: boolean;
@@ -21,8 +23,8 @@ export interface PoolOptions extends WorkerOptions {
   readonly onRun?: (run: PoolRun) => void;
 }
 
-/** A lost run is tried again alone, with this many times the watchdog's time (R28). */
-const ALONE_FACTOR = 10;
+/** A lost run is tried again with this many times the watchdog's time (R28). */
+const RETRY_FACTOR = 10;
 
 /** What a run rejects with that was withdrawn before it began. */
 export const WITHDRAWN = new Error('the run was withdrawn');
@@ -44,14 +46,14 @@ export function workerEntry(): URL {
 
 /**
  * Runs plans in child processes that stay up between calls. A worker that dies or takes longer than the watchdog costs its
- * plan one retry, alone. A second loss is recorded as `crashed` or `hung`, which says nothing about the system (R21, R28).
+ * plan one retry in a new process, while the others go on.
+ * A second loss is recorded as `crashed` or `hung`, which says nothing about the system (R21, R28).
  */
 export class Pool {
   private readonly options: PoolOptions;
   private readonly workers: readonly Worker[];
   private readonly idle: Worker[];
   private readonly waiting: Task[] = [];
-  private readonly lost: Task[] = [];
   private isClosed = false;
   private release: (() => void) | undefined;
 
@@ -109,25 +111,31 @@ export class Pool {
 
   private handOut(): void {
     if (this.isClosed) return;
-    if (this.lost.length > 0 && this.idle.length === this.workers.length) void this.attempt(this.lost[0]!, true);
-    while (this.lost.length === 0 && this.idle.length > 0 && this.waiting.length > 0)
-      void this.attempt(this.waiting.shift()!, false);
+    while (this.idle.length > 0 && this.waiting.length > 0) void this.attempt(this.waiting.shift()!, this.idle.pop()!);
   }
 
-  private async attempt(task: Task, isAlone: boolean): Promise<void> {
-    const worker = this.idle.pop()!;
-    // The retry gets a new process, on which no earlier run has left a trace.
-    if (isAlone) worker.kill();
-    const tried = await worker.run(task.request, task.plan, this.options.watchdogMs * (isAlone ? ALONE_FACTOR : 1));
+  private async attempt({ request, plan, settle, fail }: Task, worker: Worker): Promise<void> {
+    const { watchdogMs } = this.options;
+    let tried = await worker.run(request, plan, watchdogMs);
+    if (tried.kind === 'lost' && !this.isClosed) {
+      announceWait(lossText(plan, tried.text, 'it runs again in a new process'));
+      tried = await worker.run(request, plan, watchdogMs * RETRY_FACTOR);
+    }
     if (this.isClosed) return;
     this.idle.push(worker);
-    if (isAlone) this.lost.shift();
-    if (tried.kind === 'done') task.settle(tried.run);
-    else if (tried.kind === 'refused') task.fail(refusalError(tried.text));
-    else if (isAlone) task.settle({ result: lostResult(task.plan, tried.reason, tried.text), wallMs: 0 });
-    else this.lost.push(task);
+    if (tried.kind === 'done') settle(tried.run);
+    else if (tried.kind === 'refused') fail(refusalError(tried.text));
+    else {
+      announceWait(lossText(plan, tried.text, 'that was its second try'));
+      settle({ result: lostResult(plan, tried.reason, tried.text), wallMs: 0 });
+    }
     this.handOut();
   }
+}
+
+function lossText(plan: RunPlan, cause: string, outcome: string): string {
+  const advice = cause.includes('SIGKILL') ? '; if the machine is out of memory, lower --jobs' : '';
+  return `${runTitle(plan)} lost its worker (${masked(cause).split('\n')[0]}); ${outcome}${advice}`;
 }
 
 /**

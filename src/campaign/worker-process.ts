@@ -4,7 +4,7 @@ import { findSystem } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import type { PackedCalls } from './differing-call.ts';
-import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
+import { RENEWED_SHARE, RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
 import { hearRunProgress } from './run-progress.ts';
 import { workerFlags } from './worker-flags.ts';
 import type { RunAnswer, RunRequest } from './worker-protocol.ts';
@@ -57,12 +57,13 @@ export class Worker {
   }
 
   /**
-   * Runs `plan`, whose JSON is in the request; one at a time. The child is replaced when it did not answer, or answered
-   * that our engine threw.
+   * Runs `plan`, whose JSON is in the request; one at a time. The child is replaced when it did not answer, answered
+   * that our engine threw, or has grown large.
    */
   async run(request: RunRequest, plan: RunPlan, limitMs: number): Promise<Try> {
     const child = (this.child ??= this.start());
     this.said = '';
+    let isLarge = false;
     const tried = await new Promise<Try>((settle) => {
       const watch = (ms: number): NodeJS.Timeout =>
         setTimeout(() => end({ kind: 'lost', reason: 'hung', text: timeText(ms) }), ms);
@@ -77,11 +78,11 @@ export class Worker {
       const onError = (error: Error): void => end({ kind: 'lost', reason: 'crashed', text: error.message });
       const bytesMax = this.options.residentBytesMax ?? RESIDENT_BYTES_MAX_DEFAULT;
       const onOver = (): void => end({ kind: 'lost', reason: 'crashed', text: memoryText(bytesMax) });
-      const unwatch = child.pid === undefined ? () => {} : watchMemory(child.pid, bytesMax, onOver);
+      const unwatch = child.pid === undefined ? () => 0 : watchMemory(child.pid, bytesMax, onOver);
       const end = (outcome: Try): void => {
         clearTimeout(timer);
         this.onProgress = undefined;
-        unwatch();
+        isLarge = unwatch() > bytesMax * RENEWED_SHARE;
         child.off('message', onAnswer).off('close', onExit).off('error', onError);
         settle(outcome);
       };
@@ -91,7 +92,7 @@ export class Worker {
         if (error !== null && child.connected) onError(error);
       });
     });
-    if (tried.kind === 'lost') this.kill();
+    if (tried.kind === 'lost' || isLarge) this.kill();
     return tried;
   }
 

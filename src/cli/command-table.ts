@@ -127,7 +127,7 @@ const RUN: CommandRow = {
     value('plan', 'run this plan file instead of scenarios'),
     value('seed', 'one seed'),
     value('seeds', 'a number of seeds from 1, or a range such as 1..200'),
-    value('jobs', 'worker processes (default: one for each core); the results do not depend on it'),
+    value('jobs', 'worker processes (default: one for each core that memory allows); the results do not depend on it'),
     value(
       'without',
       'a control run: without faults it must be inconclusive, and without the repair steps it must fail',
@@ -287,7 +287,7 @@ const MUTANTS: CommandRow = {
     value('system', 'only the bugs of this system'),
     value('seeds-max', `seeds to try before a mutant counts as not found (default: ${MUTANT_SEEDS_MAX})`),
     value('starts', `starting seeds; the table shows median, p95 and maximum over them (default: ${MUTANT_STARTS})`),
-    value('jobs', 'worker processes (default: one for each core)'),
+    value('jobs', 'worker processes (default: one for each core that memory allows)'),
     value('strategy', 'how random faults are chosen (default: portfolio)', [
       'uniform',
       'swarm',

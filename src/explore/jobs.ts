@@ -1,6 +1,6 @@
 /** The worker processes of an exploration. It makes every run itself for which they give no result. */
 
-import { availableParallelism, freemem } from 'node:os';
+import { defaultJobs } from '../campaign/default-jobs.ts';
 import { Pool, type PoolRun, workerEntry } from '../campaign/pool.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
@@ -15,8 +15,7 @@ const START_MS = 1_000;
 /** Each worker prepares the system for itself. So there is one for each core only if the work that is left pays for that. */
 export function jobsThatPay(prepareMs: number, leftMs: number): number {
   const byWork = Math.floor(leftMs / (prepareMs + START_MS));
-  const byMemory = Math.floor(Math.min(freemem(), process.availableMemory()) / (2 * process.memoryUsage.rss()));
-  return Math.min(availableParallelism(), byWork, byMemory);
+  return byWork < 2 ? byWork : Math.min(defaultJobs(), byWork);
 }
 
 export class Jobs {

@@ -8,7 +8,7 @@ import type { Engine } from '../results/engine.ts';
 import type { FuzzOptions } from './options.ts';
 
 /**
- * Wall time after which a run of a campaign is killed, to be repeated alone with ten times as much. Its limit of events
+ * Wall time after which a run of a campaign is killed, to be repeated with ten times as much. Its limit of events
  * ends an honest run after some seconds; a campaign cannot wait for minutes at each one that is not.
  */
 const WATCHDOG_MS_MAX = 20_000;

@@ -10,7 +10,7 @@ export interface Engine {
   readonly beganMs?: number;
   /** Entry of a worker process. */
   readonly worker: URL;
-  /** Wall time after which a run in a worker is killed and repeated alone. */
+  /** Wall time after which a run in a worker is killed and repeated. */
   readonly watchdogMs: number;
   source(): Promise<ScenarioSource>;
   /** The pages of the scenarios. Without them a command writes no HTML report of its own. */

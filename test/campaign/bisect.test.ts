@@ -132,7 +132,7 @@ describe('bisect', () => {
     expect(leftovers(folder)).toEqual([]);
     const group = Number(readFileSync(told, 'utf8'));
     // Its first process and the one that sleeps: killed, and reaped by whoever inherited them.
-    await expect.poll(() => isAlive(group), { timeout: 10_000 }).toBe(false);
+    await expect.poll(() => isAlive(group)).toBe(false);
   });
 });
 

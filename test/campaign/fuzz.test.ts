@@ -17,6 +17,7 @@ import { fakeEngine, fakeSource, type Heard, listen } from '../cli/kit.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { comparable } from './coordinator-kit.ts';
+import { holdClock, until } from './held-clock.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'firedrill-fuzz-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -188,7 +189,12 @@ describe('firedrill fuzz', () => {
 
   it('records runs that hang or crash with their plans, finishes the rest and exits 70', async () => {
     const words = ['--scenario', 'fake-hang', '--scenario', 'fake-crash', '--scenario', 'fake-fine', '--seeds', '1..1'];
-    const { code, report } = await run(['--db', database(), ...words, '--jobs', '2'], { watchdogMs: 250 });
+    const path = database();
+    holdClock();
+    const running = run(['--db', path, ...words, '--jobs', '2'], { watchdogMs: 250 });
+    await until(() => existsSync(path) && stored(path).length === 2);
+    await vi.advanceTimersByTimeAsync(250 + 2_500);
+    const { code, report } = await running;
     expect(code).toBe(70);
     expect(report.summary).toMatchObject({ runs: 3, passed: 1, inconclusive: 2, byReason: { crashed: 1, hung: 1 } });
     expect(report.lost.map(({ scenario, reason }) => `${scenario} ${reason}`)).toEqual([

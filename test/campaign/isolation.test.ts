@@ -1,13 +1,15 @@
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { freemem, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { defaultJobs } from '../../src/campaign/default-jobs.ts';
 import { askResidentBytes, residentBytes } from '../../src/campaign/memory-watch.ts';
 import { Pool, type PoolRun, runPool } from '../../src/campaign/pool.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { FOLDER_KEY } from './fake-run.ts';
+import { holdClock, until } from './held-clock.ts';
 
 const MIB = 1 << 20;
 const worker = new URL('./runaway-worker.ts', import.meta.url);
@@ -18,20 +20,47 @@ const limits = { worker, residentBytesMax: 400 * MIB, workerArguments: ['--max-o
 const plansOf = (...scenarios: readonly string[]) =>
   scenarios.map((scenario, index) => samplePlan({ scenario, seed: index + 1 }));
 
-async function run(scenarios: readonly string[], watchdogMs = 20_000) {
+async function run(scenarios: readonly string[]) {
   const heard: PoolRun[] = [];
   const onRun = (each: PoolRun): void => void heard.push(each);
-  const runs = await runPool(plansOf(...scenarios), { ...limits, watchdogMs, jobs: 2, onRun });
+  const runs = await runPool(plansOf(...scenarios), { ...limits, watchdogMs: 3_600_000, jobs: 2, onRun });
   expect(heard).toHaveLength(scenarios.length);
   return runs.map(({ result }) => result);
 }
 
 describe('a run that runs away costs that run only (R28)', () => {
-  it('an endless loop', async () => {
-    const results = await run(['fake-fine', 'runaway-loop', 'fake-fine'], 200);
-    expect(results.map(({ reason, verdict }) => reason || verdict)).toEqual(['passed', 'hung', 'passed']);
-    expect(results[1]).toMatchObject({ verdict: 'inconclusive', pending: 'no result after 2 s of wall time' });
-    expect(results[1]?.plan).toEqual(plansOf('fake-fine', 'runaway-loop')[1]);
+  it('an endless loop, whose second try stops no other worker', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'firedrill-loop-'));
+    const pool = new Pool({ ...limits, watchdogMs: 200, jobs: 2, env: { ...process.env, [FOLDER_KEY]: folder } });
+    onTestFinished(() => {
+      pool.close();
+      rmSync(folder, { recursive: true, force: true });
+    });
+    holdClock();
+    const [endless, fine] = plansOf('runaway-told', 'fake-fine');
+    const looping = pool.runOne(endless!);
+    for (const [before, limitMs] of [200, 2_000].entries()) {
+      await until(() => readdirSync(folder).length > before);
+      expect((await pool.runOne(fine!)).result.verdict).toBe('passed');
+      vi.advanceTimersByTime(limitMs);
+    }
+    const { result } = await looping;
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      reason: 'hung',
+      pending: 'no result after 2 s of wall time',
+    });
+    expect(result.plan).toEqual(endless);
+    await until(() => readdirSync(folder).every((pid) => residentBytes(Number(pid)) === 0));
+  });
+
+  it.runIf(process.platform === 'linux')('a worker that has grown is renewed after its run, which counts', async () => {
+    const plans = plansOf('fake-drifts', 'fake-drifts', 'runaway-leak', 'fake-drifts');
+    const runs = await runPool(plans, { ...limits, residentBytesMax: 600 * MIB, watchdogMs: 3_600_000, jobs: 1 });
+    const [first, second, , last] = runs.map(({ result }) => result.traceHash);
+    expect(runs.map(({ result }) => result.verdict)).toEqual(['passed', 'passed', 'passed', 'passed']);
+    expect(second).toBe(first);
+    expect(last).not.toBe(first);
   });
 
   it('a stack overflow, a full heap, an exit', async () => {
@@ -76,16 +105,29 @@ describe.runIf(process.platform === 'linux')('a parent that is killed', () => {
       env: { ...process.env, [FOLDER_KEY]: folder },
       stdio: 'inherit',
     });
-    await expect.poll(() => readdirSync(folder), { timeout: 50_000 }).toHaveLength(2);
+    await expect.poll(() => readdirSync(folder)).toHaveLength(2);
     const workers = readdirSync(folder).map(Number);
     // Both compute in an endless loop: nothing that reaches their event loop could end them.
     expect(workers.map((pid) => residentBytes(pid) > 0)).toEqual([true, true]);
     parent.kill('SIGKILL');
-    await expect.poll(() => workers.map(residentBytes), { timeout: 30_000 }).toEqual([0, 0]);
+    await expect.poll(() => workers.map(residentBytes)).toEqual([0, 0]);
   });
 });
 
 describe('resident memory', () => {
+  it('limits the default of --jobs, also in a cgroup', () => {
+    const limit = vi.spyOn(process, 'constrainedMemory');
+    onTestFinished(() => limit.mockRestore());
+    for (const room of [-MIB, 1_500 * MIB]) {
+      limit.mockReturnValue(process.memoryUsage.rss() + room);
+      expect(defaultJobs(64)).toBe(1);
+    }
+    limit.mockReturnValue(0);
+    expect(defaultJobs(1)).toBe(1);
+    expect(defaultJobs(1_000_000)).toBeLessThanOrEqual(totalmem() / 2 ** 30);
+    expect(defaultJobs(1_000_000)).toBeGreaterThanOrEqual(Math.floor(freemem() / 2 ** 32));
+  });
+
   it.runIf(process.platform === 'linux')('is what Linux says, and 0 for nobody', () => {
     const bytes = residentBytes(process.pid);
     expect(bytes).toBeGreaterThan(20 * MIB);

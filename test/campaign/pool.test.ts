@@ -1,13 +1,15 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { Pool, type PoolRun, runPool } from '../../src/campaign/pool.ts';
+import { showRunProgress } from '../../src/campaign/run-progress.ts';
 import { Worker } from '../../src/campaign/worker-process.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { fakeWorker } from '../cli/kit.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { FOLDER_KEY } from './fake-run.ts';
+import { holdClock, until } from './held-clock.ts';
 
 describe('the pool', () => {
   let folder = '';
@@ -37,11 +39,18 @@ describe('the pool', () => {
     expect(heard).toHaveLength(18);
   });
 
-  it('repeats a run whose worker died or hung, alone, and goes on', async () => {
+  it('repeats a run whose worker died or hung, says so, and goes on', async () => {
+    const said: string[] = [];
+    showRunProgress((line) => said.push(line));
+    holdClock();
     const list = [...plans('fake-once-crash', 2), ...plans('fake-fine', 3), ...plans('fake-once-throw', 1)];
     expect(ends(await pool(list, 2))).toEqual(list.map(({ scenario, seed }) => `${scenario} ${seed} passed`));
-    // On a busy machine the first worker needs over a second to get to the place where it hangs.
-    expect(ends(await pool(plans('fake-once-hang', 1), 1, 2_500))).toEqual(['fake-once-hang 1 passed']);
+    const hanging = pool(plans('fake-once-hang', 1), 1);
+    await until(() => existsSync(join(folder, 'fake-once-hang-1')));
+    vi.advanceTimersByTime(60_000);
+    expect(ends(await hanging)).toEqual(['fake-once-hang 1 passed']);
+    expect(said).toHaveLength(4);
+    expect(said[3]).toMatch(/^fake-once-hang.* lost its worker \(no result after 60 s of wall time\); it runs again/);
   });
 
   it('records a run that is lost twice, with what the worker said', async () => {
@@ -59,12 +68,14 @@ describe('the pool', () => {
 
   it('waits longer for a run that has reported progress', async () => {
     const worker = new Worker({ worker: fakeWorker });
-    const run = (scenario: string, limitMs: number) => {
-      const plan = samplePlan({ scenario });
-      return worker.run({ planJson: JSON.stringify(plan) }, plan, limitMs);
-    };
-    await run('fake-fine', 60_000);
-    expect(await run('fake-slow', 1_000)).toMatchObject({ reason: 'hung', text: 'no result after 6 s of wall time' });
+    const plan = samplePlan({ scenario: 'fake-slow' });
+    holdClock();
+    const timers = vi.spyOn(globalThis, 'setTimeout');
+    const running = worker.run({ planJson: JSON.stringify(plan) }, plan, 1_000);
+    await until(() => timers.mock.calls.some(([, ms]) => ms === 6_000));
+    timers.mockRestore();
+    vi.advanceTimersByTime(6_000);
+    expect(await running).toMatchObject({ reason: 'hung', text: 'no result after 6 s of wall time' });
   });
 
   it('keeps its processes between two calls, and ends them', async () => {

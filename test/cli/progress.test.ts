@@ -1,6 +1,6 @@
 import { render } from 'ink-testing-library';
 import { createElement } from 'react';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { canDraw, wantsColour } from '../../src/cli/terminal/output.ts';
 import { lineProgress, progressOn } from '../../src/cli/terminal/progress.ts';
 import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
@@ -28,7 +28,7 @@ describe('progress', () => {
     const heard = listen();
     const slow = lineProgress(heard, 5);
     slow.show({ label: 'running', total: 2, done: 0, latest: '' });
-    await vi.waitFor(() => expect(heard.err).toBe('running 0/2\n'));
+    await expect.poll(() => heard.err).toBe('running 0/2\n');
     slow.end();
     const quick = lineProgress(heard, 5);
     quick.show({ label: 'again', total: 1, done: 0, latest: '' });

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { type BundleContent, bundleOf, bundlePath, readBundle, writeBundle } from '../../campaign/bundles/bundle.ts';
 import {
@@ -13,6 +12,7 @@ import {
   readCorpus,
 } from '../../campaign/corpus.ts';
 import { type CorpusVerdict, runCorpus } from '../../campaign/corpus-replay.ts';
+import { defaultJobs } from '../../campaign/default-jobs.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { measure } from '../../campaign/retest/measure.ts';
@@ -53,7 +53,7 @@ type Workers = Pick<Engine, 'worker' | 'watchdogMs' | 'versions'>;
  */
 export async function corpus(options: CorpusOptions, out: CommandOutput, engine: Workers): Promise<number> {
   if (options.action === 'list') return list(options, out);
-  const width = options.jobs ?? availableParallelism();
+  const width = options.jobs ?? defaultJobs();
   const pool = new Pool({ jobs: width, worker: engine.worker, watchdogMs: engine.watchdogMs });
   const runner: Runner = {
     execute: async (plans, endsAtMs) => (await pool.run(plans, endsAtMs)).map(({ result }) => result),

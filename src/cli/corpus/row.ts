@@ -19,7 +19,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     value('corpus', 'folder of the entries (default: corpus)'),
     value('runs', 'for add: the variations to measure (default: up to 20); for run: the most runs of an entry'),
     value('for', 'the limit of real time for the variations of each entry (default: 15m)'),
-    value('jobs', 'worker processes (default: one for each core)'),
+    value('jobs', 'worker processes (default: one for each core that memory allows)'),
     JSON_FLAG,
   ],
   examples: [

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
-import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { defaultJobs } from '../../campaign/default-jobs.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { targetWords } from '../../campaign/target-words.ts';
@@ -125,7 +125,7 @@ class Session {
     this.out = out;
     this.engine = engine;
     this.source = source;
-    this.jobs = options.jobs ?? availableParallelism();
+    this.jobs = options.jobs ?? defaultJobs();
     const { worker, watchdogMs } = engine;
     this.pool = new Pool({
       jobs: this.jobs,

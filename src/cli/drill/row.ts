@@ -19,7 +19,7 @@ export const DRILL: Row<{ readonly name: 'drill'; readonly options: DrillOptions
     value('runs', 'runs for each scenario; with the same number and --jobs, the result is the same'),
     value('seed', 'one seed'),
     value('seeds', `a number of seeds from 1, or a range such as 1..200 (default: ${SEEDS.from}..${SEEDS.to})`),
-    value('jobs', 'worker processes (default: one for each core)'),
+    value('jobs', 'worker processes (default: one for each core that memory allows)'),
     value('reports', 'folder for the HTML report; bundles go into its subfolder runs (default: reports)'),
     JSON_FLAG,
   ],

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { Accepted } from '../../campaign/accepted.ts';
@@ -8,6 +7,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { ownCommit } from '../../campaign/commit.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
+import { defaultJobs } from '../../campaign/default-jobs.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { campaignName } from '../../campaign/resume.ts';
@@ -123,7 +123,7 @@ function whyNoRun({ isAbandoned, isCutOff }: CampaignEnd): string {
 
 const drawnSystemOf = ({ record }: OpenCampaign): System | undefined => systemDrawnAs(record.spec.scenarios[0] ?? '');
 
-const jobsOf = ({ jobs }: FuzzOptions): number => jobs ?? availableParallelism();
+const jobsOf = ({ jobs }: FuzzOptions): number => jobs ?? defaultJobs();
 
 /** Opening makes a database where there is none, and there a campaign to resume cannot be. */
 function openStore({ db, reports, resume }: FuzzOptions): CampaignStore {

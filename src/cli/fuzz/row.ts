@@ -42,7 +42,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 1000 from a random one)'),
     value('for', 'end after this time, such as 30m or 8h, instead of at a last seed'),
     value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
-    value('jobs', 'worker processes (default: one for each core); the results do not depend on it'),
+    value('jobs', 'worker processes (default: one for each core that memory allows); the results do not depend on it'),
     value('db', 'database of campaigns (default: campaigns.db in the folder of the reports)'),
     flag('resume', 'continue the newest unfinished campaign in the database'),
     value('strategy', 'how random faults are chosen (default: portfolio, a mixture of the others)', STRATEGY_NAMES),

@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os';
+import { defaultJobs } from '../../campaign/default-jobs.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { compareStrategies } from '../../campaign/selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../campaign/selfcheck/harness-mutants.ts';
@@ -48,7 +48,7 @@ export async function mutants(
   const planOf = strategyInAnySystem(strategy);
   const source = await engine.source();
   const rehearsal = (scenario: string, seed: number): RunPlan => source.plan(scenario, 'safe', seed);
-  const lanes = options.jobs ?? availableParallelism();
+  const lanes = options.jobs ?? defaultJobs();
   let lost = 0;
   const pool = new Pool({
     jobs: lanes,

@@ -1,5 +1,5 @@
-import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
+import { defaultJobs } from '../../campaign/default-jobs.ts';
 import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
@@ -161,7 +161,7 @@ async function courseText(
 async function describe(runs: readonly PoolRun[], options: RunCommandOptions, engine: Engine): Promise<Described[]> {
   if (options.planFile !== null || options.without !== null || options.scenarios.some(holdsPlan)) return [];
   const { worker, watchdogMs } = engine;
-  const pool = new Pool({ jobs: options.jobs ?? availableParallelism(), worker, watchdogMs, onRun: () => {} });
+  const pool = new Pool({ jobs: options.jobs ?? defaultJobs(), worker, watchdogMs, onRun: () => {} });
   try {
     const runPlans: RunPlans = async (plans) => (await pool.run(plans)).map(({ result }) => result);
     return await describeRuns(runs, await engine.source(), runPlans, options.controls === true);
@@ -220,7 +220,7 @@ async function runJobs(
   return runPool(
     jobs.map(({ plan }) => plan),
     {
-      jobs: options.jobs ?? availableParallelism(),
+      jobs: options.jobs ?? defaultJobs(),
       worker: engine.worker,
       watchdogMs: engine.watchdogMs,
       onRun: ({ result: { plan, verdict } }) => {

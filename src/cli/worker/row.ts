@@ -11,7 +11,7 @@ export const WORKER: Row<{ readonly name: 'worker'; readonly options: WorkerComm
   options: [
     value('redis', 'where the queue is, such as redis://host:6379 (must be given)'),
     value('queue', 'name of the queue (default: firedrill)'),
-    value('jobs', 'worker processes (default: one for each core)'),
+    value('jobs', 'worker processes (default: one for each core that memory allows)'),
   ],
   examples: [['$0 worker --redis redis://queue.example:6379', 'run this on each worker machine']],
   notes: [

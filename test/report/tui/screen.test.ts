@@ -22,7 +22,7 @@ const two: Session = { runs: [run, smallRun(400, {}, 200)], comparison: compareR
 const shows = (frame: () => string | undefined, text: RegExp): Promise<void> =>
   vi.waitFor(() => expect(frame()).toMatch(text), { timeout: 30_000, interval: 50 });
 /** Effects (where keys are listened to) come after the first frame. */
-const listening = (): Promise<void> => new Promise((settle) => setTimeout(settle, 500));
+const listening = (stdin: NodeJS.EventEmitter) => expect.poll(() => stdin.listenerCount('readable')).toBeGreaterThan(0);
 
 describe('the screen', () => {
   it.each([
@@ -202,7 +202,7 @@ describe('ink', () => {
   it('draws the view and takes keys', async () => {
     const { lastFrame, stdin, unmount } = render(createElement(App, { session: one, colour: false }));
     expect(lastFrame()).toContain('small run');
-    await listening();
+    await listening(stdin);
     for (const [key, text] of [
       ['!', /FAILED INV-DURABLE-ACK/],
       ['\u001b[D', /t 0\.349000 s/],
@@ -216,7 +216,7 @@ describe('ink', () => {
 
   it('plays while nobody types', async () => {
     const { lastFrame, stdin, unmount } = render(createElement(App, { session: one, colour: false }));
-    await listening();
+    await listening(stdin);
     stdin.write('++++ ');
     await shows(lastFrame, /playing 250 events\/s/);
     await shows(lastFrame, /event [1-9]/);
