@@ -1,8 +1,10 @@
 /** Says in words at which system call two runs of a plan first differ. */
+
 import { getSystemErrorName } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { RunOptions, RunOutcome } from '../engine/run.ts';
 import { attempt } from '../plan/attempt.ts';
+import { withoutFileValues } from '../plan/secrets/files.ts';
 import { tieNotice, tiesOf } from '../plan/tied.ts';
 import { CALL_ROW } from '../sim/call-results.ts';
 
@@ -79,12 +81,13 @@ export async function differenceInReruns(run: (options: RunOptions) => Promise<u
     await run({ recording: false, onSystemCall: (line) => void calls.push(line) });
     return [...calls, 'the run ends'];
   };
+  const shown = (line = ''): string => `  ${line.replace(/".*"/, withoutFileValues)}`;
   const first = await callsOfRun();
   for (let count = 0; count < RERUNS; count++) {
     const other = await callsOfRun();
     const at = first.findIndex((line, index) => line !== other[index]);
     if (at >= 0)
-      return [`Two runs of this plan first differ at system call ${at + 1}:`, `  ${first[at]}`, `  ${other[at]}`];
+      return [`Two runs of this plan first differ at system call ${at + 1}:`, shown(first[at]), shown(other[at])];
   }
   return [`${RERUNS + 1} further runs of this plan made the same system calls.`];
 }
@@ -93,7 +96,10 @@ export async function differenceInReruns(run: (options: RunOptions) => Promise<u
 export function differingLineOf(recorded: readonly string[], leftOut: number, replayed: readonly string[]): string[] {
   const rest = replayed.slice(leftOut);
   const at = (recorded.length < rest.length ? rest : recorded).findIndex((_, index) => recorded[index] !== rest[index]);
-  if (at < 0) return ['The replay makes the same system calls as the recording, as far as their lines show.'];
+  if (at < 0)
+    return [
+      'The replay makes the same system calls as the recording, as far as their lines show. A recording does not have their data.',
+    ];
   const first =
     leftOut > 0 && at === 0
       ? 'already differ at the first recorded system call, number'

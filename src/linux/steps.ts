@@ -1,5 +1,7 @@
 import { type Address, OPEN } from '../kernel/calls.ts';
 import type { ChangingCall } from '../kernel/file-requests.ts';
+import { withoutFileValues } from '../plan/secrets/files.ts';
+import { masked } from '../plan/secrets/masking.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 import type { CodeStack, ProgramEvent, Waiter } from '../sim/events.ts';
 
@@ -25,7 +27,9 @@ function readable(bytes: Uint8Array): string {
     /^(HTTP\/1\.[01] [^\r]*|[A-Z]+ \S+ HTTP\/1\.[01])(?:\r\n[^\r]+)*\r\n\r\n(.*)$/s.exec(text) ?? [];
   // Redis puts a length before each word.
   const words = /[^\t\r\n -~]/.test(body) ? '' : body.replace(/^[*$]\d+\r\n/gm, '');
-  const line = `${first.replace(/HTTP\/1\.[01]/, '')} ${words}`.replace(/\s+/g, ' ').trim();
+  const whole = `${first.replace(/HTTP\/1\.[01]/, '')} ${words}`.replace(/\s+/g, ' ').trim();
+  // A node sends its password to its peers. It is taken out before a cut can split it.
+  const line = withoutFileValues(masked(whole));
   return line.length > TEXT_MAX ? `${line.slice(0, TEXT_MAX)}…` : line;
 }
 

@@ -19,6 +19,7 @@ import { type Denial, Denials, problemOf } from './denials.ts';
 import type { Facilities } from './facilities.ts';
 import { Pool } from './pool.ts';
 import { ProcessFiles } from './process-files.ts';
+import { withoutQuotedValues } from './quoted-data.ts';
 import { addressNamed } from './resolver.ts';
 import { listenOnFile } from './socket-files.ts';
 import { SpinCount, TURN_US } from './spin-count.ts';
@@ -273,7 +274,8 @@ export class Program implements Syscalls, Owner {
   note(text: string, site: string): void {
     if (!this.isAlive || !this.isRecording) return;
     const isOneOfSeveral = this.host.units.length > 1 || this.unit.birth !== undefined;
-    this.host.machine.traceLine(site || this.name, isOneOfSeveral ? `[${this.pid}] ${text}` : text);
+    const line = withoutQuotedValues(text);
+    this.host.machine.traceLine(site || this.name, isOneOfSeveral ? `[${this.pid}] ${line}` : line);
   }
 
   sometimes(name: string, fact: boolean): void {

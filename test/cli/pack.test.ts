@@ -124,7 +124,7 @@ describe.skipIf(!needs())('a pack', () => {
     writeFileSync(join(folder, 'settings'), 'a = 1000');
     const { code, out, err } = await replayIn(folder, '--runs', '1');
     expect(err).toContain("/app/settings, which the bundle's run has read, has other contents here");
-    expect(err).toMatch(/recording: .* read\(\d<\/app\/settings>, "a = 1"/);
+    expect(err).toMatch(/recording: .* read\(\d<\/app\/settings>, ""\.{3}, \d+\) = 5/);
     expect([code, out]).toEqual([1, expect.not.stringContaining('nondeterminism')]);
   });
 });
@@ -153,6 +153,8 @@ it.each([
   [false, '/app/start.sh', '#!/bin/sh\nPASSWORD=hunter2000 exec server'],
   [false, '/app/server.conf', 'port = 1'],
   [true, '/usr/share/zoneinfo/UTC', 'TZif'],
+  [false, '/usr/local/kafka/server.properties', 'a=b'],
+  [false, '/usr/share/search/config/search.yml', 'a: b'],
   [false, '/usr/share/server/tls.pem', KEY],
   [false, '/usr/share/server/key.der', Buffer.from('308204be020100300d06', 'hex')],
   [false, '/etc/server/server.conf', 'port = 1'],

@@ -15,6 +15,7 @@ import {
 } from '../../src/campaign/bundles/recording-file.ts';
 import { sessionOf } from '../../src/cli/tui/tui.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
+import { withoutData } from '../../src/report/recording/calls.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
 import { ownEngine } from '../../src/results/own-engine.ts';
@@ -80,7 +81,7 @@ describe.skipIf(!needs())('a recording', () => {
     const read = await firedrill('replay', bundle, ...words, ...NO_CONFIG);
     const run = await firedrill('replay', bundle, ...words, '--rerun', ...CONFIG);
     expect([read.code, run.code], read.err).toEqual([1, 1]);
-    expect(withoutLastLine(read.out)).toEqual(withoutLastLine(run.out));
+    expect(withoutLastLine(read.out)).toEqual(withoutLastLine(run.out).map(withoutData));
     expect(read.out).toContain(line);
     expect(read.out).toMatch(/\nrecorded: hash .*Nothing was run/);
     expect(run.out).toContain('\nreproduced: hash');
@@ -92,6 +93,8 @@ describe.skipIf(!needs())('a recording', () => {
       JSON.parse((await firedrill(command, bundle, ...words, '--rerun', ...CONFIG)).out),
     ];
     const [document, { explanation: _, ...replayed }] = await both('replay', '--strace', '--json');
+    expect(replayed.systemCalls.join('\n')).toMatch(/given>, "key <secret:API_KEY>.*tls\.key>, 0x/s);
+    replayed.systemCalls = replayed.systemCalls.map(withoutData);
     expect(document).toMatchObject({ ...replayed, reproduced: null, hash: { ...replayed.hash, actual: null } });
     expect(recordedCalls(bundle, expectedOf(bundle))).toEqual({ lines: replayed.systemCalls, leftOut: 0 });
     const [trace, traced] = await both('report', '--format', 'perfetto');
@@ -110,12 +113,11 @@ describe.skipIf(!needs())('a recording', () => {
     expect(await screens(false)).toEqual(run);
   });
 
-  it('holds no secret and no key, in the buffers of system calls either', () => {
+  it('holds no secret and no key, and no data of system calls', () => {
     const bytes = readFileSync(recordingPath(bundle));
     // Packed parts that follow each other unpack as one text.
     const text = gunzipSync(bytes.subarray(bytes.indexOf('\n') + 1)).toString();
-    expect(text).toMatch(/write\(\d<[^>]*given>, \\"key <secret:API_KEY>/);
-    expect(text).toMatch(/read\(\d<[^>]*tls\.key>, 0x/);
+    expect(text).toMatch(/write\(\d<[^>]*given>, \\"\\"\.{3}, 20\) = 20/);
     for (const hidden of [SECRET, KEY]) expect(text).not.toContain(hidden);
   });
 

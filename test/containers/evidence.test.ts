@@ -85,6 +85,12 @@ it("masks the secrets in an image's variables and in a mounted folder", async ()
   expect(masked('vn81xk29qlzp zq47mw03hbtr')).toBe('<secret:API_TOKEN> <secret:store.conf>');
 });
 
+it("masks the secrets in an image's own file that a program opens", async () => {
+  const layers = [...onMusl.layers, layerOf({ 'data/starts': 'password = kd83hs61mvxe\n' })];
+  await run(writeLayout(join(root, 'own-secret'), { ...onMusl, layers }));
+  expect(masked('kd83hs61mvxe')).toBe('<secret:starts>');
+});
+
 it('a program that hangs shows its stack', REPETITION, async () => {
   const clients = { db: { image: writeLayout(join(root, 'glibc'), onGlibc) } };
   const system = defineSystem({ root, services: { idle: IDLE }, clients, faults: [], timeoutMs: 1_000 });

@@ -6,7 +6,10 @@ import { zipMembers } from './zip.ts';
 
 /** Packages put their files here. The settings of Java, OpenSSL and the loader are theirs too, although they lie in /etc. */
 const INSTALLED =
-  /^\/(usr|bin|sbin|lib|lib64|nix\/store)\/(?!local\/etc\/)|^\/etc\/(ld\.so\.|java-|ssl\/(certs\/|openssl\.cnf)|(services|protocols|mime\.types)$)/;
+  /^\/(usr|bin|sbin|lib|lib64|nix\/store)\/|^\/etc\/(ld\.so\.|java-|ssl\/(certs\/|openssl\.cnf)|(services|protocols|mime\.types)$)/;
+/** Servers that are unpacked below /usr keep their settings there too. */
+const OWN_SETTINGS =
+  /^\/usr\/(src\/|etc\/|local\/(?!(s?bin|lib\w*|share|go)\/)|(local\/)?(share|lib)\/[^/]+\/(conf|config|etc|secrets)\/)/;
 /** The parts of a JDK, of Go and of Python, wherever they are installed. */
 const OF_RUNTIME =
   /\/lib\/(modules|classlist|tzdb\.dat|jvm\.cfg|time\/zoneinfo\.zip|python3[\d.]*\/.*\.pyc?)$|\/conf\/(security\/(java\.security|policy\/.*)|(logging|net)\.properties)$|\.jsa$/;
@@ -46,8 +49,8 @@ function holdsSecret(name: string, bytes: Buffer, depth = 0): boolean {
 /** `path` is that of the simulation. Settings and data stay out, and so does anything with a key or a known secret in it. */
 export function isPackable(path: string, bytes: Buffer): boolean {
   if (holdsSecret(path, bytes)) return false;
-  if (INSTALLED.test(path) || OF_RUNTIME.test(path) || [ELF, CLASS].some((magic) => beginsWith(bytes, magic)))
-    return true;
+  const isInstalled = INSTALLED.test(path) && !OWN_SETTINGS.test(path);
+  if (isInstalled || OF_RUNTIME.test(path) || [ELF, CLASS].some((magic) => beginsWith(bytes, magic))) return true;
   if (beginsWith(bytes, ZIP)) return /\.[jwe]ar$/.test(path);
   if (!beginsWith(bytes, SCRIPT)) return false;
   // A script may set a password that the definition does not know. One that it takes from a variable is not in it.

@@ -1,8 +1,10 @@
 /** What a replay of Linux programs says beside its own run: how it differs from its recording, and how the pack's run ended. */
+
 import { differenceInReruns, differingLineOf } from '../../campaign/differing-call.ts';
 import type { RunOptions } from '../../engine/run.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { withoutData } from '../../report/recording/calls.ts';
 import type { SavedRun } from '../../report/recording/load.ts';
 
 export interface OnPack {
@@ -20,9 +22,9 @@ export async function callDifference(
   if (saved === undefined) return rerun === undefined ? [] : differenceInReruns(rerun);
   const { items, leftOut } = saved.calls();
   return differingLineOf(
-    items.map(({ line }) => line),
+    items.map(({ line }) => withoutData(line)),
     leftOut,
-    heard,
+    heard.map(withoutData),
   );
 }
 

@@ -65,7 +65,7 @@ export function showRecording(saved: SavedRun, options: ReplayOptions, out: Comm
   const { path } = saved.file;
   const { hash, events } = saved.bundle.expected;
   const ending = isView(options)
-    ? `recorded: hash ${hash}, ${events} events. Nothing was run: this is ${path}, and --rerun runs the plan.`
+    ? `recorded: hash ${hash}, ${events} events. Nothing was run: this is ${path}, and --rerun runs the plan${options.strace ? ' and shows the data of the calls' : ''}.`
     : `NOT RUN HERE: the plan cannot run, so this is its recording ${path} (hash ${hash}, ${events} events).`;
   if (options.json) {
     const document = { ...documentOf(saved.bundle, saved.summary.account, options, engine), ...resultOf(saved) };

@@ -1,4 +1,5 @@
 /** The files of an image, with the volumes that are mounted in it. All runs share this, and none changes it. */
+
 import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { ContainerImage, ImageFile } from '../../containers/images/image.ts';
@@ -6,6 +7,7 @@ import { PLAIN_FOLDER, resolveLinks } from '../../containers/images/layers.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { PAGE_BYTES } from '../abi.ts';
 import type { Entry } from '../files/open-file.ts';
+import { OpenedFiles } from '../files/opened-files.ts';
 import { madeUpStatus } from '../files/status.ts';
 
 export interface Mount {
@@ -59,7 +61,7 @@ function mountedEntry(path: string, real: string): Entry | null {
 export class ImageTree {
   readonly image: ContainerImage;
   readonly loaded = new Map<string, string>();
-  readonly opened = new Map<string, string>();
+  readonly opened: Map<string, string> = new OpenedFiles();
   /** Inner mounts come first. */
   readonly mounts: readonly Mount[];
   /** The folders that a container has even if its image lacks them. */

@@ -3,6 +3,7 @@ import { basename, dirname, join, posix } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { Real } from '../../kernel/overlay.ts';
 import { attempt } from '../../plan/attempt.ts';
+import { declareFile } from '../../plan/secrets/files.ts';
 import { memo } from './memo.ts';
 import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
 
@@ -60,8 +61,14 @@ export class Project {
 
   bytes(file: string): Uint8Array | null {
     this.read.add(file);
-    return this.contents(file);
+    return this.declared(file);
   }
+
+  private readonly declared = memo((file): Uint8Array | null => {
+    const bytes = this.contents(file);
+    if (bytes !== null) declareFile(file, bytes);
+    return bytes;
+  });
 
   readonly contents = memo((file): Uint8Array | null => attempt(() => readFileSync(this.at(file)!.path), null));
 

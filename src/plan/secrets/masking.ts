@@ -53,6 +53,8 @@ export function declarePublic(names: readonly string[]): void {
   known.starts = undefined;
 }
 
+export const isPublic = (word: string): boolean => USUAL.test(word) || known.forms.get(word)?.length === 0;
+
 export function forgetSecrets(): void {
   known.forms.clear();
   known.starts = null;

@@ -26,6 +26,14 @@ const LOGINS = [
   /\bjdbc:oracle:\w+:\w+\/(\S+)@/dg,
   /\bBearer ([\w.~+/=-]{12,})/dg,
 ];
+/** Passwords without a name that says so: in Redis's ACLs and Sentinel's settings, and in an element of XML. */
+const PASSWORDS = [
+  / >(?<=^user .{1,200})(\S+)/dgm,
+  /\bauth-pass \S+ +"?([^\s"]+)/dg,
+  /<[\w.-]*(?:password|secret|token)>([^\s<]+)<\//dgi,
+];
+/** A login module of JAAS lists its users as `user_NAME="PASSWORD"`. */
+const JAAS_USER = /\buser_[\w.@-]+\s*=\s*(?:\\"(.+?)\\"|"((?:[^"\\]|\\.)+)"|'([^']+)'|([^\s;"']+))/dg;
 /** What stands before a value: in connection strings, queries and code, in a command, and in a line of YAML or of headers. */
 const SETTINGS = [
   /(?<![\w.-])([\w.-]+)(?:["']?\s*(?::|=>)\s*(?=["'])| *= *)/g,
@@ -65,7 +73,8 @@ export type Span = readonly [from: number, to: number];
 
 /** Where a text has logins and settings with a secret's name. The spans are in order, and do not overlap. */
 export function secretSpans(text: string): Span[] {
-  const matches = LOGINS.flatMap((pattern) => [...text.matchAll(pattern)]);
+  const patterns = [...LOGINS, ...PASSWORDS, ...(text.includes('LoginModule') ? [JAAS_USER] : [])];
+  const matches = patterns.flatMap((pattern) => [...text.matchAll(pattern)]);
   const isList = /;\s*[\w ]+=/.test(text);
   for (const { 0: setting, 1: name = '', index } of SETTINGS.flatMap((pattern) => [...text.matchAll(pattern)])) {
     if (!isSecretName(name)) continue;

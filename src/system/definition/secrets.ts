@@ -3,6 +3,7 @@
 import { existsSync, globSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { asSettings, SETTINGS_FILE, SETTINGS_LENGTH_MAX } from '../../plan/secrets/files.ts';
 import { declarePublic, declareVariable } from '../../plan/secrets/masking.ts';
 import { isSecretName } from '../../plan/secrets/names.ts';
 import { parseDotenv } from './dotenv.ts';
@@ -12,11 +13,8 @@ type Variable = readonly [name: string, value: string];
 
 /** No program lies deeper in a definition. The definition is not validated yet, and may have a cycle. */
 const DEPTH_MAX = 8;
-/** A longer file holds data rather than settings. */
-const SETTINGS_LENGTH_MAX = 200_000;
 const VALUE_LENGTH_MAX = 4_096;
 const MOUNT_DEPTH_MAX = 3;
-export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 
 export function declareSecretsOf(name: string, definition: SystemDefinition): void {
   declarePublic([name, ...Object.keys({ ...definition?.services, ...definition?.clients, ...definition?.outside })]);
@@ -86,6 +84,5 @@ export function settingsIn(file: string, content: unknown): Variable[] {
   const text = String(isFile ? readFileSync(content) : content);
   if (/\.env\b/.test(file)) return Object.entries(parseDotenv(text));
   if (text.length > SETTINGS_LENGTH_MAX) return [];
-  // Redis and others put only a space between a name and its value.
-  return [[file, text.replace(/^[ \t]*#.*/gm, '').replace(/^([ \t]*[\w.-]+) +(?=[^\s=]\S*$)/gm, '$1=')]];
+  return [[file, asSettings(text)]];
 }

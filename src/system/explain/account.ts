@@ -4,6 +4,7 @@ import { signatureOf } from '../../campaign/signature.ts';
 import type { Launch, System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
+import { outlineOf } from '../../plan/secrets/files.ts';
 import { masked, maskedData } from '../../plan/secrets/masking.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Account } from '../../report/account.ts';
@@ -40,7 +41,7 @@ export function accountOf(
 ): Account | undefined {
   if (!explanation) return undefined;
   const { result } = recorded;
-  const listings = listingsOf(system, recorded);
+  const listings = listingsOf(system, recorded, outlineOf);
   const lineOf = ({ atUs, text }: Printed): string => `${secondsText(atUs)}  ${cut(masked(text), OUTPUT_LENGTH_MAX)}`;
   const output = Object.fromEntries(
     logsOf(system, recorded).map(({ name, lines }) => [name, lines.slice(-OUTPUT_LINES_MAX).map(lineOf)]),
@@ -64,8 +65,12 @@ function logsOf(system: System, { result: { plan }, records }: Recorded): { name
   });
 }
 
-/** Undefined for a built-in model, which has no programs. */
-export function listingsOf(system: System, recorded: Recorded): ReportListing[] | undefined {
+/** Undefined for a built-in model, which has no programs. `shown` gets each line of a file of settings. */
+export function listingsOf(
+  system: System,
+  recorded: Recorded,
+  shown = (line: string): string => line,
+): ReportListing[] | undefined {
   const launches = system.launches?.(recorded.result.plan);
   if (launches === undefined) return undefined;
   const logs = logsOf(system, recorded);
@@ -84,7 +89,7 @@ export function listingsOf(system: System, recorded: Recorded): ReportListing[] 
     { title: 'Versions, as the programs print them', lines: versions.slice(0, VERSION_LINES_MAX).map(shortened) },
     { title: 'Binaries and machine', lines: Object.entries(system.environment ?? {}).map((each) => each.join(' ')) },
     { title: 'Command lines, as the config gives them', lines: launches.flatMap(commandLines) },
-    ...fileListings(launches),
+    ...fileListings(launches).map(({ title, lines }) => ({ title, lines: lines.map(shown) })),
     ...logs.map(({ name, lines }) => logListing(name, lines, firstFault, recovery)),
   ].filter(({ lines }) => lines.length > 0);
 }

@@ -3,6 +3,7 @@ import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HOME } from '../../kernel/calls.ts';
 import type { Image } from '../../node/realm/image.ts';
+import { declareFile } from '../../plan/secrets/files.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { AnyProgram } from '../definition/programs.ts';
 
@@ -17,7 +18,7 @@ export function givenFiles(
   // In a container, the folder of a disk is a volume.
   const folders = image === undefined ? Object.keys(disks).map((folder) => [posix.join(folder, '/'), '']) : [];
   const files: NonNullable<AnyProgram['files']> = { ...Object.fromEntries(folders), ...listed };
-  return Object.entries(files).flatMap(([name, content]): GivenFile[] => {
+  const given = Object.entries(files).flatMap(([name, content]): GivenFile[] => {
     const path = placeOf(name);
     if (content === null) return [[path, 'absent']];
     if (!(content instanceof URL)) return [[path, name.endsWith('/') ? 'folder' : Buffer.from(content)]];
@@ -30,6 +31,8 @@ export function givenFiles(
       );
     }
   });
+  for (const [path, content] of given) if (typeof content !== 'string') declareFile(path, content);
+  return given;
 }
 
 /**

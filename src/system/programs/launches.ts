@@ -1,10 +1,12 @@
 /** How the services of a run are started, for a reader who does not have the config. Such a text gets published. */
+
 import type { Launch } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { SETTINGS_FILE } from '../../plan/secrets/files.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { isSecretName, isSecretSetting, secretSpans, snake } from '../../plan/secrets/names.ts';
 import type { SystemDefinition } from '../definition/programs.ts';
-import { optionsIn, SETTINGS_FILE } from '../definition/secrets.ts';
+import { optionsIn } from '../definition/secrets.ts';
 import { withSettings } from '../definition/settings.ts';
 import type { Compiled } from './compiled.ts';
 

@@ -1,6 +1,8 @@
 /** Gathers what the programs of a system have seen of the real files, also in the runs of other processes. */
+
 import { hash } from 'node:crypto';
 import { relative, resolve } from 'node:path';
+import { declareRealFile } from '../../linux/files/opened-files.ts';
 import type { Commands } from '../../linux/surroundings.ts';
 import type { FileUse, RealFiles, SeenFile, SeenTree } from '../../plan/real-files.ts';
 import type { PodCommands } from './pods.ts';
@@ -85,7 +87,14 @@ export class SystemFiles implements RealFiles {
   }
 
   add(uses: readonly FileUse[]): void {
-    for (const [key, use, path] of uses) this.groups.get(key)?.paths[use].add(path);
+    for (const [key, use, path] of uses) {
+      const group = this.groups.get(key);
+      if (group === undefined || group.paths[use].has(path)) continue;
+      group.paths[use].add(path);
+      // This process writes the pack, so it must know the secrets that a worker has met.
+      const real = use === 'read' ? group.all[0]!.tree.entry(path)?.real : undefined;
+      if (real !== undefined) declareRealFile(path, real);
+    }
   }
 
   seen(): SeenTree[] {

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { KubernetesProject } from '../../../containers/kubernetes/project.ts';
+import { declareFile } from '../../../plan/secrets/files.ts';
 import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
 import { settingsIn } from '../secrets.ts';
 
@@ -25,6 +26,7 @@ export function declareSecretsIn({ entries }: KubernetesProject): void {
       if (title.startsWith('Secret ')) for (const each of [text, ...encodingsOf(bytes)]) declareSecret(key, each);
       const settings = settingsIn(key, text);
       for (const variable of settings.length > 0 ? settings : [[key, text] as const]) declareVariable(...variable);
+      declareFile(key, bytes);
     }
   }
 }

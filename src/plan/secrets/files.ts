@@ -1,0 +1,121 @@
+/**
+ * Secrets in the files that programs read or are given. Those that a pattern knows are masked everywhere. Any other value
+ * may be a secret too, so it stays out of what firedrill quotes of a program's messages and writes.
+ */
+import { declareSecret, isPublic, MASK, masked } from './masking.ts';
+import { isSecretName, secretSpans } from './names.ts';
+
+export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
+/** A longer file holds data rather than settings. */
+export const SETTINGS_LENGTH_MAX = 200_000;
+
+const CODE = /\.(so[.\d]*|jar|class|pyc?|[cm]?[jt]sx?|map|wasm|rb|p[lm]|beam|html?|css|sql|proto)$/;
+/** The files of distributions and runtimes have no secret of the user's, but they have lines such as `passwd: compat`. */
+const DISTRIBUTED = [
+  /\/(node_modules|site-packages|dist-packages|zoneinfo|locale|gconv|terminfo|ssl\/certs)\//,
+  /\/(package\.json|nsswitch\.conf|openssl\.cnf|java\.security|mime\.types|locale\.alias|os-release)$/,
+  /^\/etc\/(passwd|group|services|protocols|login\.defs|pam\.d\/.*|java-.*)$/,
+];
+/** A shorter value is in too many messages by chance. */
+const VALUE_LENGTH_MIN = 6;
+const LEFT_OUT = '<left out>';
+
+/** By their first letters. A config may have loaded another copy of firedrill than the command did. */
+const shared = globalThis as unknown as Record<symbol, Map<string, Set<string>> | undefined>;
+const values = (shared[Symbol.for('firedrill.file-values')] ??= new Map<string, Set<string>>());
+
+export const mayHoldSecrets = (path: string, size: number): boolean =>
+  size <= SETTINGS_LENGTH_MAX && !CODE.test(path) && !DISTRIBUTED.some((pattern) => pattern.test(path));
+
+/** The text without its comments. Redis and others put only a space between a name and its value. */
+export const asSettings = (text: string): string =>
+  text.replace(/^[ \t]*#.*/gm, '').replace(/^([ \t]*[\w.-]+) +(?=[^\s=]\S*$)/gm, '$1=');
+
+/** `path` is that of the simulation. */
+export function declareFile(path: string, bytes: Uint8Array): void {
+  if (!mayHoldSecrets(path, bytes.length) || bytes.includes(0)) return;
+  const text = new TextDecoder().decode(bytes).trim();
+  const [name = '', folder = ''] = path
+    .replace(/\.txt$/, '')
+    .split('/')
+    .reverse();
+  const isOneValue = /^\S+$/.test(text) && !SETTINGS_FILE.test(path);
+  if (isOneValue && (/^\.?(secret|credential)s?$/.test(folder) || isSecretName(name.replaceAll('.', '_'))))
+    declareSecret(name, text);
+  const settings = isOneValue ? text : asSettings(text);
+  for (const [from, to] of secretSpans(settings)) {
+    const [before, value] = [settings.slice(Math.max(0, from - 60), from), settings.slice(from, to)];
+    if (isLikelySecret(before, value)) declareSecret(name, value);
+  }
+  for (const value of [...valuesIn(settings), ...(isOneValue ? [text] : [])]) {
+    const start = value.slice(0, VALUE_LENGTH_MIN);
+    if (start.length === VALUE_LENGTH_MIN) values.set(start, (values.get(start) ?? new Set<string>()).add(value));
+  }
+}
+
+/** Scripts are full of lines such as `key=$1`. A mistake would mask a word in all logs, and keep programs out of the pack. */
+function isLikelySecret(before: string, value: string): boolean {
+  if (value.length < VALUE_LENGTH_MIN || /^[$%`(/]|\$[{(]|\{\{|\s|^([a-z\d]+\.){2,}[A-Z]/.test(value)) return false;
+  const isNamedClearly = /(pass(word|wd|phrase)?|secret|token|\buser_[\w.-]+|:\/\/[^\s:]*)\W+$/i.test(before);
+  return isNamedClearly || /^(?=.*\d)(?=.*[a-z]).{10,}$/.test(value);
+}
+
+/** All words but the names of settings, and the parts of words such as `user:password@host`. */
+function valuesIn(settings: string): string[] {
+  const withoutNames = settings.replace(/^[ \t-]*[A-Za-z_.-]+(?= *=[^=\n]|:\s)|"[A-Za-z_.-]+"(?=:)/gm, ' ');
+  const words = [/[\s"']+=?/, /[\s"'=,;<>]+/, /[\s"'=,;<>:@&(){}[\]]+/].flatMap((gap) => withoutNames.split(gap));
+  return words.filter((word) => !/^\d+(\.\d+){3}(:\d+)?$/.test(word));
+}
+
+/** How much of the text at this place is a value of a file, or its beginning before an ellipsis. */
+function valueLengthAt(text: string, at: number): number {
+  let longest = 0;
+  for (const value of values.get(text.slice(at, at + VALUE_LENGTH_MIN)) ?? []) {
+    let length = VALUE_LENGTH_MIN;
+    while (length < value.length && value[length] === text[at + length]) length++;
+    const isThere = length === value.length || text.startsWith('...', at + length);
+    if (isThere && !isPublic(value)) longest = Math.max(longest, length);
+  }
+  return longest;
+}
+
+function withoutValues(text: string): string {
+  let [result, hiddenUntil] = ['', -1];
+  for (let at = 0; at < text.length; at++) {
+    const length = valueLengthAt(text, at);
+    if (length > 0 && at > hiddenUntil) result += LEFT_OUT;
+    if (length > 0) hiddenUntil = Math.max(hiddenUntil, at + length);
+    if (at >= hiddenUntil) result += text[at];
+  }
+  return result;
+}
+
+function encodesValue(word: string): boolean {
+  const decodings = [
+    Buffer.from(word, 'base64').toString(),
+    Buffer.from(word, 'hex').toString(),
+    new URLSearchParams(`value=${word}`).get('value')!,
+  ];
+  return decodings.some((text) => text !== word && withoutValues(text) !== text);
+}
+
+/** For data that a program has sent or written. Known secrets keep their names. */
+export function withoutFileValues(data: string): string {
+  if (values.size === 0) return data;
+  const hidden = (part: string): string =>
+    withoutValues(part.replace(/[\w+/%-]{8,}/g, (word) => (encodesValue(word) ? LEFT_OUT : word)));
+  return masked(data)
+    .split(new RegExp(`(${MASK.source})`))
+    .map((part, at) => (at % 2 === 0 ? hidden(part) : part))
+    .join('');
+}
+
+/** A line of settings with its name, and with only those values that are too short or too usual to be a secret. */
+export function outlineOf(line: string): string {
+  const [name = ''] = /^[\s"{-]*[A-Za-z_.-]+\d?(?="?\s*[=:{]\s|"?[=:][^=]|:$| +\S)/.exec(line) ?? [];
+  const isHarmless = (word: string): boolean =>
+    word.length < VALUE_LENGTH_MIN ||
+    isPublic(word.replace(/^\w+:\/\/|(:\d{1,5})+$/g, '')) ||
+    /^(always|everysec|(en|dis)abled|\d+(\.\d+){3}(:\d+)?|\d{1,5}0*[a-z]{0,3})$/i.test(word);
+  return name + line.slice(name.length).replace(/[^\s"'=,[\]]+/g, (word) => (isHarmless(word) ? word : LEFT_OUT));
+}
