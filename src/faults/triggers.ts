@@ -59,3 +59,22 @@ export function awaitedLabel(trigger: FaultPlan['trigger']): string {
   if (trigger.kind === 'at') return '';
   return trigger.mark.startsWith(STRUCK_MARK) ? trigger.mark.slice(STRUCK_MARK.length) : (trigger.after ?? '');
 }
+
+/** The faults with new labels, also where a trigger or an end waits for one of them. */
+export function relabelled(faults: readonly FaultPlan[], labels: ReadonlyMap<string, string>): FaultPlan[] {
+  const labelOf = (label: string): string => labels.get(label) ?? label;
+  const moved = (on: OnState): OnState => {
+    const start = [STRUCK_MARK, ENDED_MARK].find((each) => on.mark.startsWith(each));
+    return {
+      ...on,
+      ...(start !== undefined && { mark: start + labelOf(on.mark.slice(start.length)) }),
+      ...(on.after !== undefined && { after: labelOf(on.after) }),
+    };
+  };
+  return faults.map((fault) => ({
+    ...fault,
+    label: labelOf(fault.label),
+    ...(fault.trigger.kind === 'on' && { trigger: moved(fault.trigger) }),
+    ...(fault.endsOn && { endsOn: moved(fault.endsOn) }),
+  }));
+}

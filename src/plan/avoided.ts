@@ -2,7 +2,7 @@
 import { pairOf, partsOfKey } from './crash-points.ts';
 import type { RunPlan } from './plan.ts';
 
-/** The other keys are kinds of faults, and those of `keysOfPoint`. */
+/** The other keys are kinds of faults, values of settings, and those of `keysOfPoint`. */
 export const LAST_RESTART_KEY = 'last-restart';
 export const WATCHES_KEY = 'watches';
 export const ANY_SITE = '*';

@@ -7,14 +7,14 @@ import { defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { pointsOf } from '../../src/plan/crash-points.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { LAST_RESTARTS } from '../../src/plan/work-marks.ts';
+import { FAILED_IN_WATCH, LAST_RESTARTS } from '../../src/plan/work-marks.ts';
 import { KnownFailures } from '../../src/replicated/search/known-failures.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { stream } from '../../src/sim/random.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { searchOf } from '../campaign/searches.ts';
 import { program } from '../node/programs.ts';
-import { sketched } from './members-store.ts';
+import { resultOfSketch, sketched } from './members-store.ts';
 import { richSystem } from './rich-stores.ts';
 
 function lesson(marks: readonly string[], signature = '', isAccepted = false): Lesson {
@@ -121,7 +121,7 @@ it('runs go to a known failure again when it has had little of the cost', async 
 it('a failure in a watch is gone around with and without the watches', async () => {
   const system = await systemOf(richSystem({ kind: 'key-value', revisions: true, watch: true }));
   const around = system.derivers!().find(({ amend }) => amend !== undefined)!;
-  around.learn!(lesson([LAST_RESTARTS], 'INV-WORKLOAD @ watch goes back', true));
+  around.learn!(lesson([LAST_RESTARTS, FAILED_IN_WATCH], 'goes back', true));
   const plans = [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => around.amend!(system.draw(1), stream(seed, 'test')));
   const polls = new Map<string, boolean>();
   for (const [key, [plan]] of Map.groupBy(plans, ({ avoids }) => avoids![0]!.key)) {
@@ -133,6 +133,44 @@ it('a failure in a watch is gone around with and without the watches', async () 
     );
   }
   expect(Object.fromEntries(polls)).toEqual({ watches: false, 'last-restart': true });
+});
+
+it('only a run that fails in a watch says so', async () => {
+  const isInWatch = async (wrong: string): Promise<boolean> => {
+    const answer = ({ op, from }) => (op === wrong && from === 0 ? [{ offset: 0, value: 'v99999' }] : undefined);
+    const { property, reached } = await resultOfSketch({ workload: { kind: 'log', watch: true }, answer });
+    expect(property).toBe('INV-WORKLOAD');
+    return new Map(reached).has(FAILED_IN_WATCH);
+  };
+  expect([await isInWatch('poll'), await isInWatch('read')]).toEqual([true, false]);
+});
+
+it('the value of a setting is left out, unless every value has a failure', async () => {
+  const server = program(`import { createServer } from 'node:http';
+    const values = [];
+    createServer(({ url }, response) => response.end(JSON.stringify(url === '/' ? values : values.push(url.slice(1))))).listen(80);`);
+  const adapter = program(`const call = async (path) => (await fetch('http://a/' + path)).json();
+    export const add = ({ value }) => call(value), list = () => call('');`);
+  const system = await systemOf(
+    defineSystem({
+      services: { a: { entry: server, args: ['{{queue}}'] } },
+      settings: { queue: [1024, 1] },
+      workload: { kind: 'set', adapter, clients: 1 },
+      faults: ['process.pause', 'clock.step'],
+      finalRestart: false,
+      http: 'portable',
+      durationMs: 500,
+    }),
+  );
+  const around = system.derivers!().find(({ amend }) => amend !== undefined)!;
+  const planWith = (queue: string) => ({ ...system.draw(1), settings: { 'chosen.queue': queue } });
+  const amendedAfter = (queue: string, failure: string) => {
+    around.learn!({ ...lesson(['fault:clock.step'], failure, true), plan: () => planWith(queue) });
+    const { settings, avoids } = around.amend!(planWith('1'), stream(1, 'test'));
+    return [settings!['chosen.queue'], ...avoids!.map(({ words }) => words)];
+  };
+  expect(amendedAfter('1', 'hangs')).toEqual(['1024', 'the setting queue = 1']);
+  expect(amendedAfter('1024', 'crashes')).toEqual(['1']);
 });
 
 it('a crash point that is left out is passed, but neither hit nor counted as tried', async () => {

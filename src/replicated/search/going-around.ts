@@ -2,15 +2,16 @@
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { FaultScript, LASTING_LABEL } from '../../faults/script.ts';
 import { KNOWN_SHARE, OF_CLUSTERS } from '../../faults/search/weights.ts';
-import { awaitedLabel } from '../../faults/triggers.ts';
+import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { WATCHES_KEY } from '../../plan/avoided.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import { SECOND } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../../system/definition/definition.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
+import { choicesOf } from '../../system/definition/settings.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
-import { KnownFailures } from './known-failures.ts';
+import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
 
 /** A seed keeps its plan. So this source runs the plans of further seeds, which like all derived runs may be amended. */
@@ -33,7 +34,10 @@ export class GoingAround implements Deriver {
     this.sure = repertoire.moves.kinds.filter((kind) => hitsOf(kind) === 'always');
     const isNeeded = (kind: string): boolean =>
       strikes.some(({ fault }) => fault === kind) || this.sure.every((each) => each === kind);
-    this.known = new KnownFailures(faults.filter((kind) => !isNeeded(kind)));
+    this.known = new KnownFailures(
+      faults.filter((kind) => !isNeeded(kind)),
+      choicesOf(repertoire.ground.definition),
+    );
   }
 
   learn(lesson: Lesson): void {
@@ -57,11 +61,31 @@ export class GoingAround implements Deriver {
     // What is left out may be what another bug needs, so runs go there as often as that is cheap.
     if (costOf(failures) <= KNOWN_SHARE * costOf(this.costs.keys())) return plan;
     // Without watches, a failure in a watch does not come either. The two ways hide different bugs.
-    const inWatches = draw.chance(1, 2) ? [...failures].filter((failure) => /\bwatch\b/.test(failure)) : [];
+    const inWatches = draw.chance(1, 2) ? [...failures].filter((failure) => this.known.isInWatch(failure)) : [];
     const all = [
       ...causes.filter(({ failure }) => !inWatches.includes(failure)),
       ...inWatches.map((failure) => ({ key: WATCHES_KEY, words: 'the watches', failure })),
     ];
+    return this.withoutValues(this.withoutKinds(plan, all, draw), draw);
+  }
+
+  /** Another value takes the place of each one that is left out. A setting that has no other keeps its value. */
+  private withoutValues({ avoids = [], ...plan }: RunPlan, draw: Stream): RunPlan {
+    const { choices } = this.known;
+    const allowed = [...choices].flatMap(([key, choice]) => (avoids.some((each) => each.key === key) ? [] : choice));
+    const settings = { ...plan.settings };
+    const leftOut: Avoided[] = [];
+    for (const avoided of avoids) {
+      const choice = choices.get(avoided.key);
+      const others = allowed.filter(({ setting }) => setting === choice?.setting);
+      if (choice && others.length === 0) continue;
+      if (choice && settings[choice.setting] === choice.value) settings[choice.setting] = draw.pick(others).value;
+      leftOut.push(avoided);
+    }
+    return { ...plan, settings, avoids: leftOut };
+  }
+
+  private withoutKinds(plan: RunPlan, all: readonly Avoided[], draw: Stream): RunPlan {
     const others = this.sure.filter((kind) => !all.some(({ key }) => key === kind));
     // A run without any fault would prove nothing.
     const left = others.length > 0 ? others : draw.shuffle(this.sure).slice(0, 1);
@@ -95,7 +119,8 @@ export class GoingAround implements Deriver {
       const made = script.faults[0]!;
       return [{ ...made, label: fault.label, ...(made.durationUs > 0 && fault.endsOn && { endsOn: fault.endsOn }) }];
     });
-    // Labels end with the kind, also where a trigger names them.
-    return JSON.parse(JSON.stringify(replaced).replaceAll(`-${kind}"`, `-${other}"`));
+    // A label that ends with the former kind would mislead the reader of the plan.
+    const named = faults.filter((fault) => fault.kind === kind && fault.label.endsWith(kind));
+    return relabelled(replaced, new Map(named.map(({ label }) => [label, label.slice(0, -kind.length) + other])));
   }
 }

@@ -3,7 +3,9 @@ import type { Lesson } from '../../engine/deriver.ts';
 import { ANY_SITE, keysOfPoint, LAST_RESTART_KEY } from '../../plan/avoided.ts';
 import { POINT_FAULTS, type PointFault, pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { LAST_RESTARTS } from '../../plan/work-marks.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { FAILED_IN_WATCH, LAST_RESTARTS } from '../../plan/work-marks.ts';
+import { CHOSEN, type Choice } from '../../system/definition/settings.ts';
 
 export type Avoided = NonNullable<RunPlan['avoids']>[number];
 
@@ -19,12 +21,15 @@ const FAMILY_WORDS: Readonly<Record<string, string>> = { kill: 'a kill', power: 
 interface Failure {
   /** What each of its runs had. */
   readonly runs: ReadonlySet<string>[];
-  isAccepted: boolean;
+  readonly isAccepted: boolean;
+  readonly isInWatch: boolean;
 }
 
 const isOfSite = (key: string): boolean => key.includes(' ') && !key.startsWith(ANY_SITE);
 
 export class KnownFailures {
+  /** The values of settings, by their keys. */
+  readonly choices: ReadonlyMap<string, Choice>;
   private readonly kinds: readonly string[];
   private readonly failures = new Map<string, Failure>();
   /** How many runs have had each thing that can be left out. */
@@ -32,8 +37,9 @@ export class KnownFailures {
   private readonly sites = new Map<string, string>();
 
   /** `kinds` are the kinds of faults that a plan can do without. */
-  constructor(kinds: readonly string[]) {
+  constructor(kinds: readonly string[], choices: readonly Choice[] = []) {
     this.kinds = kinds;
+    this.choices = new Map(choices.map((choice, at) => [`setting-${at}`, choice]));
   }
 
   learn(lesson: Lesson): void {
@@ -41,18 +47,24 @@ export class KnownFailures {
     if (verdict === 'inconclusive') return;
     const { sites, hit } = pointsOf(lesson);
     const marks = new Map(lesson.reached);
+    const settings = this.choices.size > 0 ? lesson.plan().settings : undefined;
     // The narrow ones come first, and so win a tie.
     const keys = new Set([
       ...[0, 1, 2].flatMap((width) => [...hit.keys()].map((point) => keysOfPoint(point)[width]!)),
+      ...[...this.choices].flatMap(([key, { setting, value }]) => (settings?.[setting] === value ? key : [])),
       ...this.kinds.filter((kind) => marks.has(`fault:${kind}`)),
       ...(marks.has(LAST_RESTARTS) ? [LAST_RESTART_KEY] : []),
     ]);
     for (const [id, words] of sites) this.sites.set(id, words);
     for (const key of keys) this.runs.set(key, (this.runs.get(key) ?? 0) + 1);
     if (verdict !== 'failed' || signature === '') return;
-    const failure = this.failures.get(signature) ?? { runs: [], isAccepted };
+    const failure = this.failures.get(signature) ?? { runs: [], isAccepted, isInWatch: marks.has(FAILED_IN_WATCH) };
     failure.runs.push(keys);
     this.failures.set(signature, failure);
+  }
+
+  isInWatch(signature: string): boolean {
+    return this.failures.get(signature)!.isInWatch;
   }
 
   /** It is worked out anew each time, so a wrong guess goes when the failure comes without it. */
@@ -83,6 +95,8 @@ export class KnownFailures {
 
   private wordsOf(key: string): string {
     if (key === LAST_RESTART_KEY) return 'the last restart';
+    const choice = this.choices.get(key);
+    if (choice !== undefined) return masked(`the setting ${choice.setting.slice(CHOSEN.length)} = ${choice.value}`);
     const [site = '', fault] = key.split(' ');
     if (fault === undefined) return key;
     const words = FAMILY_WORDS[fault] ?? POINT_FAULTS[fault as PointFault];

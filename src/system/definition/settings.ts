@@ -17,6 +17,19 @@ function choose(definition: object, pick: (values: Values, name: string) => stri
 
 export const firstSettings = (definition: object): Record<string, string> => choose(definition, ([first]) => first!);
 
+export interface Choice {
+  /** Its name among the settings of a plan. */
+  readonly setting: string;
+  readonly value: string;
+}
+
+/** Each value of each setting that has several. */
+export function choicesOf(definition: object): Choice[] {
+  return Object.entries<Values>(Reflect.get(definition, 'settings') ?? {})
+    .filter(([, values]) => new Set(values).size > 1)
+    .flatMap(([name, values]) => values.map((value) => ({ setting: CHOSEN + name, value: String(value) })));
+}
+
 /** What holds where a plan says nothing: the first values, all clients and short values. */
 export function usualSettings(definition: Definition<unknown>): Record<string, string | number> {
   return { ...firstSettings(definition), ...(definition.workload && { clients: 0, valueBytes: 0 }) };
