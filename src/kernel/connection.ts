@@ -47,6 +47,7 @@ export interface Wire {
   isPowered(host: number): boolean;
   /** A coverage point, at which the search can aim faults. */
   passes(event: IoEvent): void;
+  noteSplit(peer: number, key: number, bytes: number, readyBytes: number): void;
   forget(connection: Connection): void;
 }
 
@@ -298,10 +299,7 @@ export class Connection implements StreamEnd {
     this.owner.enter(() => this.events?.onDrain());
   }
 
-  /**
-   * How many of the bytes that are ready the next read returns; -1 when the reader comes later, and may find more. TCP
-   * keeps no boundaries: a program that takes one `data` for one message must be found out.
-   */
+  /** How many of the ready bytes the next read returns, since TCP keeps no boundaries. -1 if the reader comes later. */
   private chooseRead(readyBytes: number): number {
     const { host, seed } = this.wire;
     const { offset } = this.inbox;
@@ -315,7 +313,9 @@ export class Connection implements StreamEnd {
       this.isLate = false;
       this.wire.readable.add(this);
     });
-    return isLate ? -1 : this.inbox.cut(readyBytes, mix1(draw, DOMAIN.program, 0));
+    const count = isLate ? -1 : this.inbox.cut(readyBytes, mix1(draw, DOMAIN.program, 0));
+    if (!isLate) this.wire.noteSplit(this.peer, key, count, readyBytes);
+    return count;
   }
 
   /** Nobody reads any more: bytes are answered with a reset, and the end of the stream is acknowledged. */

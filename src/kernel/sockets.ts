@@ -206,6 +206,11 @@ export class Sockets implements Wire {
     this.host.reached(this.marks.get(key)!, event);
   }
 
+  noteSplit(peer: number, key: number, bytes: number, readyBytes: number): void {
+    const text = `a split read gives it only the first ${bytes} of ${readyBytes} bytes from ${this.world.machines[peer]?.name}`;
+    this.world.trace.note(this.world.nowUs, this.host.id, text, { type: 'split-read', peer, key });
+  }
+
   isPowered(host: number): boolean {
     return this.world.machines[host]?.powered === true;
   }

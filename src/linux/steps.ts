@@ -66,6 +66,8 @@ export function sentenceOf(event: ProgramEvent): string {
       return `sends to ${event.address}:${event.port}: ${contentOf(event)}`;
     case 'write':
       return `writes ${event.bytes} bytes to ${fileOf(event)}`;
+    case 'short-write':
+      return `a short write stores only ${event.storedBytes} of ${event.bytes} bytes in ${event.path}`;
     case 'create':
       return `creates ${event.path}`;
     case 'remove':
@@ -106,6 +108,8 @@ export class Steps {
   private readonly note: (event: ProgramEvent) => void;
   private readonly stack: () => CodeStack;
   private readonly sought = new Set<string>();
+  /** Of the many messages to peers, only the first after a write is worth reading a stack. */
+  private hasWritten = false;
 
   /** `stack` reads that of the running thread. */
   constructor(note: (event: ProgramEvent) => void, stack: () => CodeStack) {
@@ -126,11 +130,15 @@ export class Steps {
   }
 
   sends({ address, port }: Address, isAnswer: boolean, bytes: Uint8Array): void {
-    this.note({ type: isAnswer ? 'answer' : 'send', address, port, bytes: bytes.length, excerpt: readable(bytes) });
+    const message = { address, port, bytes: bytes.length, excerpt: readable(bytes) };
+    if (isAnswer) this.note({ type: 'answer', ...message });
+    else this.note({ type: 'send', ...message, ...(this.hasWritten && { stack: this.stack() }) });
+    this.hasWritten &&= isAnswer;
   }
 
   /** The running thread begins a call that changes the disk. The returned function is to be called if that succeeds. */
   changes(call: ChangingCall, path: string, formerPath: string | undefined, disk: Disk): () => void {
+    this.hasWritten = call[0] === 'write';
     if (call[0] === 'write')
       this.note({ type: 'write', path, formerPath, bytes: call[2].length, values: valuesIn(call[2]) });
     if (call[0] === 'fsync') {
@@ -147,6 +155,10 @@ export class Steps {
   /** The program asks for a file that its disk has or once had. Only the first time is of interest. */
   looksFor(path: string): void {
     if (this.sought.size < this.sought.add(path).size) this.note({ type: 'lookup', path });
+  }
+
+  writesShort(path: string, bytes: number, storedBytes: number): void {
+    this.note({ type: 'short-write', path, bytes, storedBytes });
   }
 
   fails(call: string, path: string, errno: string): void {

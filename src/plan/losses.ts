@@ -25,6 +25,8 @@ export function neededFilesOf({ property, args }: Finding): string[] | undefined
 /** Settings of a plan. Power losses leave these kinds of files whole, or keep as much of their data as the file system can. */
 export const SPARES = 'spares';
 export const SPARES_DATA = 'sparesData';
+/** Earlier power losses spare nothing, so that the run stays the same until this time. */
+export const SPARES_FROM_US = 'sparesFromUs';
 
 /** With this setting, a run goes on after a service has crashed, and reports the crash at its end. */
 export const SPARES_CRASH = 'goesOnAfterCrash';

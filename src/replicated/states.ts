@@ -9,7 +9,7 @@ import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
-import { NODE_NOTE } from '../system/explain/notes.ts';
+import { NODE_NOTE, noteState } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { Membership } from './membership.ts';
@@ -98,6 +98,7 @@ export class NodeStates {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
+    noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {});
     this.members.onState(node, state, before?.life === life);
     this.check(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);

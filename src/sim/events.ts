@@ -60,6 +60,7 @@ type ProgramStep =
       /** The values of a workload that are among the discarded bytes. */
       readonly values: readonly string[];
     }
+  | { readonly type: 'short-write'; readonly path: string; readonly bytes: number; readonly storedBytes: number }
   | { readonly type: 'lookup' | 'create'; readonly path: string }
   | { readonly type: 'sync-begin' | 'sync-end'; readonly path: string; readonly isRange?: boolean }
   | { readonly type: 'rename'; readonly path: string; readonly to: string }
@@ -108,4 +109,22 @@ interface Interruption {
   readonly when: 'during' | 'just after';
 }
 
-export type TraceEvent = OperationEvent | OutcomeEvent | Interruption | ProgramEvent | LifeEvent | HostStop;
+/** What firedrill notes about a host for explanations. */
+export type NoteEvent =
+  /** The node reports another state than before. */
+  | {
+      readonly type: 'state';
+      readonly role: string | undefined;
+      readonly term: number | undefined;
+      readonly commit: number | undefined;
+    }
+  /** An exit, a crash or a fatal line that nothing excuses. */
+  | { readonly type: 'fatal'; readonly line: string }
+  /** `key` is that of its random decision. */
+  | { readonly type: 'split-read'; readonly peer: number; readonly key: number }
+  /** Files that have ended with their container or pod. */
+  | { readonly type: 'discard'; readonly paths: readonly string[] }
+  /** The times of the plan count from here. */
+  | { readonly type: 'origin' };
+
+export type TraceEvent = OperationEvent | OutcomeEvent | Interruption | ProgramEvent | LifeEvent | HostStop | NoteEvent;

@@ -1,5 +1,5 @@
 import { digestBytes } from './disk/digest.ts';
-import type { TraceEvent } from './events.ts';
+import type { NoteEvent, TraceEvent } from './events.ts';
 import { hi32 } from './mix.ts';
 import { PaddedBytes, type Written } from './padded.ts';
 import type { Us } from './time.ts';
@@ -134,6 +134,11 @@ export class Trace {
     event?: TraceEvent,
   ): void {
     this.records.push({ index: this.count, atUs, kind, host, a, b, c, text, ...(event && { event }) });
+  }
+
+  /** Leaves a note for explanations, if the run is recorded. Notes are no part of the hash. */
+  note(atUs: Us, host: number, text: string, event: NoteEvent): void {
+    if (this.recording) this.record(atUs, RECORD.note, host, 0, 0, 0, text, event);
   }
 
   /**

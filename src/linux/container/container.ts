@@ -178,8 +178,13 @@ export class Container implements Tree {
     const { used, claimed, changedInImage } = files.inodes;
     const isGone = (name: string): boolean =>
       name.startsWith('/') && isMeant(pathOfName(name)) && !this.options.given.includes(pathOfName(name));
+    const { machine, world } = this.host;
+    const gone = machine.disk.files().filter(isGone).sort();
+    const paths = gone.filter((name) => !isFolder(name));
+    if (paths.length > 0)
+      world.trace.note(world.nowUs, machine.id, 'loses its files outside volumes', { type: 'discard', paths });
     // A folder that leads to a volume is not empty, and stays.
-    for (const name of this.host.machine.disk.files().filter(isGone).sort().reverse()) {
+    for (const name of gone.reverse()) {
       if (isFolder(name)) files.rmdir(pathOfName(name));
       else files.unlink(name);
     }

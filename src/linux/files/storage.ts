@@ -65,8 +65,10 @@ export class Storage {
     const onDone = (result: unknown): void => {
       answer = { result };
       // A disk that fills up cuts a write short, and some programs give up on that without asking for the errno.
-      if (call[0] === 'write' && typeof result === 'number' && result < call[2].length)
+      if (call[0] === 'write' && typeof result === 'number' && result < call[2].length) {
         owner.launch.onDiskError?.('ENOSPC');
+        owner.steps?.writesShort(path, call[2].length, result);
+      }
       if (result === undefined || (name === 'open' && typeof result === 'number')) noteSuccess?.();
       if (typeof result !== 'string') this.watches.used(call, path);
       done.notify();

@@ -12,6 +12,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { mixString } from '../../sim/mix.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
+import type { NodeState } from '../definition/cluster.ts';
 
 const OPERATION = 'contradiction at ';
 const COURSE = 'course at ';
@@ -56,6 +57,18 @@ export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boole
     value: writtenValue(attempt),
   };
   client.traceLine('workload', attemptText(attempt) + (error === undefined ? '' : `: ${error}`), event);
+}
+
+function stateText({ role, term, commit_number, op_number }: NodeState): string {
+  const numbers = Object.entries({ term, commit_number, op_number }).filter(([, value]) => value !== undefined);
+  return [...(role ? [role] : []), ...numbers.map((pair) => pair.join(' '))].join(', ');
+}
+
+export function noteState({ trace, nowUs }: World, host: number, state: NodeState, before: NodeState): void {
+  if (!trace.recording) return;
+  const { role, term, commit_number: commit } = state;
+  const text = stateText(state);
+  if (text !== stateText(before)) trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, term, commit });
 }
 
 /** The operations that contradict each other, in the order of their calls. */

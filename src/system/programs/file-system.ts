@@ -3,7 +3,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
-import { listIn, SPARES, SPARES_DATA } from '../../plan/losses.ts';
+import { listIn, SPARES, SPARES_DATA, SPARES_FROM_US } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { type DiskRules, FILE_SYSTEMS } from '../../sim/disk/journal/file-systems.ts';
 import { stream } from '../../sim/random.ts';
@@ -39,6 +39,7 @@ function defaultsOf(definition: SystemDefinition): Settings {
     outcome: 0,
     [SPARES]: '',
     [SPARES_DATA]: '',
+    [SPARES_FROM_US]: 0,
   };
   return { ...usual, ...namedIn(definition) };
 }
@@ -85,13 +86,18 @@ function rulesOf({ fileSystem, metadata, unsynced, keepsReservations, writeBack,
   };
 }
 
-function sparedBy(settings: Settings, { services }: SystemDefinition): Pick<DiskRules, 'spares' | 'sparesData'> {
+function sparedBy(
+  settings: Settings,
+  { services }: SystemDefinition,
+  world: World,
+): Pick<DiskRules, 'spares' | 'sparesData'> {
   const [hostNames, none] = [new Set(Object.keys(services)), new Set<string>()];
   const [whole, data] = [listIn(settings[SPARES]), listIn(settings[SPARES_DATA])];
   // The name of a host stays in the kind of a file if the cluster has only one node.
   const among =
     (kinds: readonly string[]) =>
     (path: string): boolean =>
+      world.nowUs >= Number(settings[SPARES_FROM_US]) &&
       [hostNames, none].some((names) => kinds.includes(kindOfFile(path, names)));
   return { ...(whole.length > 0 && { spares: among(whole) }), ...(data.length > 0 && { sparesData: among(data) }) };
 }
@@ -109,7 +115,10 @@ export function formatDisks(engine: Engine, world: World, definition: SystemDefi
   const bootUs = sharedBootOf(engine.plan)?.untilUs ?? -1;
   let ofPlan: DiskRules | undefined;
   // A snapshot of a shared boot goes on with many plans, so the plan is read only after the boot.
-  const planned = (settings: Settings): DiskRules => ({ ...rulesOf(settings), ...sparedBy(settings, definition) });
+  const planned = (settings: Settings): DiskRules => ({
+    ...rulesOf(settings),
+    ...sparedBy(settings, definition, world),
+  });
   const rules = (): DiskRules =>
     world.nowUs <= bootUs ? ofBoot : (ofPlan ??= planned({ ...defaults, ...engine.plan.settings }));
   for (const { disk } of world.machines) disk.format(rules);

@@ -37,6 +37,7 @@ export class Exits {
   }
 
   addUnexplained(site: string, args: Args): void {
+    this.noteFatal(args);
     const kind = JSON.stringify([
       site,
       args['code'],
@@ -50,6 +51,7 @@ export class Exits {
   /** Reports a crash or a fatal line. That ends the run, unless its plan is made to see what such a failure hides. */
   addCrash(site: string, args: Args): void {
     const { engine, putOff } = this;
+    this.noteFatal(args);
     putOff.push({ site, args });
     if (!engine.plan.settings?.[SPARES_CRASH] || putOff.length >= PUT_OFF_MAX) this.reportCrashes();
   }
@@ -85,6 +87,12 @@ export class Exits {
     }
     this.unexplained.clear();
     return engine.running;
+  }
+
+  private noteFatal({ on, error, line = error }: Args): void {
+    const { machines, trace, nowUs } = this.engine.world;
+    const host = machines.findIndex(({ name }) => name === on);
+    trace.note(nowUs, host, 'has a fatal error that nothing excuses', { type: 'fatal', line: masked(String(line)) });
   }
 
   private reportCrashes(): void {
