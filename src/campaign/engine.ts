@@ -1,6 +1,6 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { PoolRun } from './pool.ts';
-import type { ExplainRequest } from './worker-protocol.ts';
+import type { ExplainRequest, RunRequest } from './worker-protocol.ts';
 
 /**
  * What a range of runs is made from. `seeds` is expanded by whoever runs it (`expand.ts`), so that a job is a few
@@ -28,7 +28,12 @@ export interface RangeJob {
   readonly priority: 'retest' | 'rest';
   /** Of a second run. Only workers of this machine heed it. */
   readonly explain?: ExplainRequest;
+  /** Of a gate's runs, which also get their whole results. */
+  readonly gate?: GateRequest | undefined;
 }
+
+/** The clocks of other machines may differ, so only workers of this one heed `endsAtMs`. */
+export type GateRequest = Pick<RunRequest, 'filesOf' | 'reachedFor' | 'endsAtMs'>;
 
 /** What executes ranges: child processes of this machine, or workers behind a queue. */
 export interface CampaignEngine {

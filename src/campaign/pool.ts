@@ -15,8 +15,6 @@ export interface PoolOptions extends WorkerOptions {
   readonly watchdogMs: number;
   /** Whether results carry coverage features (R25). */
   readonly coverage?: boolean;
-  /** The release of a user's system of which a run reports the files that have been read. */
-  readonly filesOf?: (plan: RunPlan) => string | undefined;
   /** The property at whose failure a plan's run ends although its findings are only recorded. */
   readonly stopAt?: (plan: RunPlan) => string | undefined;
   /** Heard after each run, in the order in which they end. */
@@ -69,14 +67,14 @@ export class Pool {
     endsAtMs?: number,
     heard?: (run: PoolRun, index: number) => void,
   ): Promise<PoolRun[]> {
-    const { coverage = false, filesOf, stopAt, onRun } = this.options;
+    const { coverage = false, stopAt, onRun } = this.options;
     this.release ??= killOnSignals(this.workers);
     const order = orderOf(plans);
     const runs = new Array<PoolRun>(plans.length);
     const running = [...plans.entries()]
       .sort(([, one], [, other]) => order(one, other))
       .map(async ([index, plan]) => {
-        runs[index] = await this.runOne(plan, { coverage, filesOf: filesOf?.(plan), stopAt: stopAt?.(plan), endsAtMs });
+        runs[index] = await this.runOne(plan, { coverage, stopAt: stopAt?.(plan), endsAtMs });
         heard?.(runs[index], index);
         onRun?.(runs[index]);
       });

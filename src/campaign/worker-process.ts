@@ -3,6 +3,7 @@ import type { FilesRead } from '../engine/system.ts';
 import { findSystem } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
+import type { SentNews } from './code-coverage/reached.ts';
 import type { PackedCalls } from './differing-call.ts';
 import { RENEWED_SHARE, RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
 import { hearRunProgress } from './run-progress.ts';
@@ -16,6 +17,8 @@ export interface PoolRun {
   /** The plan that was asked for, if the run has rewritten it. */
   readonly sent?: RunPlan;
   readonly files?: FilesRead;
+  /** The answer to `RunRequest.reachedFor`. */
+  readonly code?: SentNews;
   /** The answer to `RunRequest.explain`. */
   readonly explained?: unknown;
   readonly calls?: PackedCalls;
@@ -130,6 +133,7 @@ function judge(answer: RunAnswer, plan: RunPlan): Try {
         wallMs: answer.wallMs,
         ...(answer.files && { files: answer.files }),
         ...(answer.explained !== undefined && { explained: answer.explained }),
+        ...(answer.code && { code: answer.code }),
         ...(answer.calls && { calls: answer.calls }),
       },
     };

@@ -7,6 +7,7 @@ import type { FileUse } from '../plan/real-files.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { runPlan } from '../scenarios/run.ts';
+import { collectFor, type SentNews } from './code-coverage/reached.ts';
 import { type PackedCalls, packedCalls } from './differing-call.ts';
 import { endWithParent } from './parent-watch.ts';
 
@@ -26,6 +27,8 @@ export interface RunRequest {
   readonly slim?: boolean;
   /** Asks for the files of this release that the worker's runs have read so far. */
   readonly filesOf?: string | undefined;
+  /** Asks for the places in binaries that no earlier run of this worker has reached for the gate of this name. */
+  readonly reachedFor?: string | undefined;
   /** Asks for the explanation of a failure too. A worker that cannot give one only runs the plan. */
   readonly explain?: ExplainRequest | undefined;
 }
@@ -65,6 +68,7 @@ export type RunAnswer =
       readonly plan?: RunPlan;
       readonly wallMs: number;
       readonly files?: FilesRead;
+      readonly code?: SentNews | undefined;
       readonly explained?: unknown;
       readonly calls?: PackedCalls;
       /** What this run has done with real files that no earlier run of the worker has. */
@@ -96,6 +100,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
   try {
     const runPlan = await loaded;
     const plan = JSON.parse(planJson) as RunPlan;
+    const takeReached = collectFor(request.reachedFor);
     const startedMs = performance.now();
     const how = { recording: false, coverage: coverage ?? false, mustStop, ...until };
     const { result, explained, calls }: Awaited<ReturnType<Explainer>> =
@@ -109,6 +114,7 @@ async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Pr
       result: slim === true ? slimmed(result) : planless(result),
       wallMs,
       ...read,
+      code: takeReached?.(result),
       explained,
       ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan.system).realFiles?.takeNew() ?? [] }),
     };

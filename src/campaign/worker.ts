@@ -2,8 +2,6 @@
 import { flushCompileCache } from 'node:module';
 import './quick-load.ts';
 import { systemOf } from '../engine/systems/known.ts';
-import { isExpected } from '../plan/expected.ts';
-import { countsAsTried } from '../plan/tried.ts';
 import { collectReached } from './code-coverage/reached.ts';
 import { inheritKnownSystems } from './known-systems.ts';
 import { sendRunProgress } from './run-progress.ts';
@@ -23,10 +21,7 @@ serveRuns(async () => {
   return async (plan, options) => {
     await needSystem(plan.system);
     const outcome = await runPlan(plan, options);
-    const { result } = outcome;
-    // A worker does not know which failures are accepted. Any other fails a gate by itself.
-    const mayBeAccepted = result.verdict === 'failed' && !isExpected(result);
-    reportReached(result.traceHash, mayBeAccepted && !countsAsTried({ ...result, isAccepted: true }));
+    reportReached(outcome.result.traceHash);
     await collector?.take(systemOf(plan.system));
     // Node writes its cache at exit, and a worker is mostly killed.
     if (isFirst) flushCompileCache();

@@ -61,6 +61,9 @@ export interface Attestation {
     readonly strategies: readonly string[];
     /** Plans that were left out, because an equal one had run already. */
     readonly repeated?: number;
+    /** The plans of the searches depend on these too. Each is absent where it does not apply. */
+    readonly window?: number;
+    readonly shards?: number;
   };
   /** First 32 hexadecimal digits of the SHA-256 of each plan that ran, in their order, and the SHA-256 of that list. */
   readonly plans: { readonly sha256: string; readonly hashes: readonly string[] };
@@ -95,6 +98,8 @@ export interface Attestation {
   readonly wallSeconds: number;
 }
 
+export type Attested = Omit<Attestation, 'format' | 'version' | 'note'>;
+
 const NOTE = 'sha256 is a hash over this document and no signature: it shows damage, not who wrote it';
 
 export function sha256(text: string): string {
@@ -102,7 +107,7 @@ export function sha256(text: string): string {
 }
 
 /** The text of an attestation: one spelling, with the hash at its end. */
-export function attestationText(content: Omit<Attestation, 'format' | 'version' | 'note'>): string {
+export function attestationText(content: Attested): string {
   const whole = { format: 'firedrill-attestation', version: ATTESTATION_VERSION, note: NOTE, ...maskedData(content) };
   return `${JSON.stringify({ ...whole, sha256: sha256(JSON.stringify(whole)) }, null, 1)}\n`;
 }

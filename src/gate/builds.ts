@@ -43,13 +43,19 @@ export class Builds {
     return this.builds.find(({ system, role }) => system === id && role === 'candidate');
   }
 
-  add(id: string, read: FilesRead = {}): void {
+  /** Returns the paths that were known with other contents. */
+  add(id: string, read: FilesRead = {}): string[] {
+    const changed: string[] = [];
     for (const [host, digests] of Object.entries(read)) {
       const known = (this.candidateOf(id)!.files![host] ??= {});
-      // No build matches a file of which the runs have seen two versions.
-      for (const [path, digest] of Object.entries(digests))
-        known[path] = (known[path] ?? digest) === digest ? digest : 'changed while the gate ran';
+      for (const [path, digest] of Object.entries(digests)) {
+        if ((known[path] ??= digest) === digest) continue;
+        // No build matches a file of which the runs have seen two versions.
+        known[path] = 'changed while the gate ran';
+        changed.push(path);
+      }
     }
+    return changed;
   }
 
   of(systems: ReadonlySet<string>): Build[] {

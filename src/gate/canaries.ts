@@ -1,11 +1,14 @@
 import type { Canary } from '../campaign/gate/evidence.ts';
-import type { GatePolicy } from '../campaign/gate/policy.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../campaign/selfcheck/harness-mutants.ts';
 import { type MutantRow, runMutants } from '../campaign/selfcheck/mutants.ts';
 import { DEFAULT_STRATEGY, strategyInAnySystem } from '../campaign/strategy.ts';
 import { addedSystems, plantedBugs } from '../cluster/registry/registry.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { type CanaryRow, type Hunt, huntRelease } from './own-canaries.ts';
+import { isInShard } from '../plan/shard.ts';
+import type { ReportContext } from '../results/context.ts';
+import type { Hunt } from './hunt.ts';
+import { huntRelease, releaseRow } from './own-canaries.ts';
+import type { CanaryRow, GateRecords } from './records.ts';
 
 /** Seeds that are tried at a time. */
 const BATCH = 8;
@@ -17,17 +20,25 @@ export function canaryNames(): string[] {
 }
 
 /** Looks for the known bugs that a policy names, to show that the tests can fail. */
-export async function huntCanaries({ canaries }: GatePolicy, hunt: Hunt): Promise<CanaryRow[]> {
-  if (canaries === undefined) return [];
-  const { releases = [], mutants = [], seeds_max: seedsMax } = canaries;
-  const rows = await huntMutants(mutants, seedsMax, hunt);
-  for (const release of new Set(releases)) {
+export async function huntCanaries(hunt: Hunt): Promise<void> {
+  const { work, records } = hunt;
+  if (work.policy.canaries === undefined) return;
+  const { releases = [], mutants = [], seeds_max: seedsMax } = work.policy.canaries;
+  const ofReleases = [...new Set(releases)].flatMap((release) => {
     const owners = addedSystems().filter(({ own }) => own?.releases.includes(release));
-    const tested = owners.filter(({ id }) => hunt.passed.some(({ system }) => system === id));
-    for (const system of tested.length > 0 ? tested : owners)
-      rows.push(await huntRelease(system, release, seedsMax, hunt));
-  }
-  return rows;
+    const tested = owners.filter(({ id }) => work.systems.has(id));
+    return (tested.length > 0 ? tested : owners).map((system) => huntRelease(system, release, hunt));
+  });
+  const own = [...new Set(mutants)].filter((_, at) => isInShard(at, records.shard));
+  await Promise.all([...ofReleases, huntMutants(own, seedsMax, hunt).then((rows) => records.mutants.push(...rows))]);
+}
+
+export function canaryRows(shards: readonly GateRecords[], context: ReportContext): CanaryRow[] {
+  const hunts = Map.groupBy(
+    shards.flatMap((each) => each.hunts),
+    ({ id, system }) => `${system} ${id}`,
+  );
+  return [...shards.flatMap(({ mutants }) => mutants), ...[...hunts.values()].map((each) => releaseRow(each, context))];
 }
 
 function placeOf(system: string | undefined): string {
@@ -52,12 +63,8 @@ export function withPlace(row: CanaryRow): CanaryRow {
   return row.part === 'release' ? row : { ...row, status: `${row.status} ${placeOf(row.system)}` };
 }
 
-async function huntMutants(
-  mutants: readonly string[],
-  seedsMax: number,
-  { pool, context }: Hunt,
-): Promise<CanaryRow[]> {
-  const rehearsal = (scenario: string, seed: number): RunPlan => context.source.plan(scenario, 'safe', seed);
+async function huntMutants(mutants: readonly string[], seedsMax: number, { stream, work }: Hunt): Promise<CanaryRow[]> {
+  const rehearsal = (scenario: string, seed: number): RunPlan => work.source.plan(scenario, 'safe', seed);
   const options = {
     seedsMax,
     starts: 1,
@@ -69,8 +76,8 @@ async function huntMutants(
   const harness = mutants.filter((id) => !planted.includes(id));
   const rows: MutantRow[] = [];
   if (planted.length > 0) {
-    const execute: Parameters<typeof runMutants>[1] = async (plans) =>
-      (await pool.run(plans)).map(({ result }) => result);
+    const execute: Parameters<typeof runMutants>[1] = (plans) =>
+      Promise.all(plans.map(async (plan) => (await stream.run(plan, { isCanary: true })).result));
     rows.push(...(await runMutants({ ...options, ids: planted }, execute, () => {})));
   }
   if (harness.length > 0) rows.push(...runHarnessMutants({ ...options, ids: harness }, () => {}));

@@ -1,6 +1,7 @@
 /** What the runs of a gate have reached in the binaries of the user's services. */
+
 import { BinaryFolder } from '../campaign/code-coverage/binary-folder.ts';
-import type { BinaryTally } from '../campaign/code-coverage/binary-tally.ts';
+import type { SentNews } from '../campaign/code-coverage/reached.ts';
 import type { GatePolicy } from '../campaign/gate/policy.ts';
 import type { GateReason } from '../campaign/gate/rules.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
@@ -12,20 +13,13 @@ export interface GateCoverage {
   readonly reasons: readonly GateReason[];
 }
 
-/** `run` must start its own workers. What they reach after it has called `endCounting` is left out. */
-export async function withCoverage<Ran>(
-  { coverage }: GatePolicy,
-  run: (endCounting: () => void) => Promise<Ran>,
-): Promise<Ran & { readonly code: GateCoverage }> {
+export function coverageOf({ coverage }: GatePolicy, runs: readonly SentNews[]): GateCoverage {
   const folder = new BinaryFolder(addedSystems());
   try {
     const demanded = coverage?.functions ?? [];
-    let tallies: BinaryTally[] = [];
-    let checked: BinaryTally[] = [];
-    const ran = await run(() => {
-      tallies = folder.read();
-      if (demanded.length > 0) checked = folder.read(({ isCutShort }) => !isCutShort);
-    });
+    for (const news of runs) folder.add(news);
+    const tallies = folder.read();
+    const checked = demanded.length > 0 ? folder.read(({ isCutShort }) => !isCutShort) : [];
     const reasons = demanded
       .filter((name) => !checked.some((tally) => tally.hasReached(name)))
       .map((name): GateReason => {
@@ -34,10 +28,7 @@ export async function withCoverage<Ran>(
           : `no run reached ${name}`;
         return { rule: 'coverage-too-low', text, replay: null };
       });
-    return {
-      ...ran,
-      code: { binaries: tallies.map((each) => each.summary()), lcov: tallies.flatMap((each) => each.lcov()), reasons },
-    };
+    return { binaries: tallies.map((each) => each.summary()), lcov: tallies.flatMap((each) => each.lcov()), reasons };
   } finally {
     folder.close();
   }

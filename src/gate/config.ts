@@ -58,7 +58,7 @@ function quietPlan(scenario: string, drawn: RunPlan): RunPlan {
 /** Nothing happens: the cluster has to keep its primary and to acknowledge, which the properties of every run judge. */
 async function steady(drawn: RunPlan, runPlan: RunPlanFunction): Promise<GatedRun> {
   const { result } = await runPlan(quietPlan(STEADY, drawn), { recording: false });
-  return gatedRun({ result, wallMs: 0 }, null);
+  return gatedRun({ run: { result, wallMs: 0 }, result, second: null });
 }
 
 /**
@@ -84,7 +84,7 @@ async function minusOne(drawn: RunPlan, runPlan: RunPlanFunction): Promise<Gated
   const fromUs = DOWN_FROM_US + 5 * plan.cluster.electionTimeoutUs;
   const untilUs = DOWN_FROM_US + DOWN_FOR_US;
   const answered = answersUs.filter((atUs) => atUs > fromUs && atUs < untilUs).length;
-  return { ...gatedRun({ result: judged(result, answered, untilUs), wallMs: 0 }, null), replayed: result };
+  return gatedRun({ run: { result, wallMs: 0 }, result: judged(result, answered, untilUs), second: null });
 }
 
 function judged(result: RunResult, answered: number, atUs: number): RunResult {

@@ -1,21 +1,19 @@
 /** A gate retests the stored failures of the systems that it has run, and names the other entries of the corpus. */
+
 import { type CorpusEntry, type KeptEntry, storedFailure } from '../campaign/corpus.ts';
 import type { GateReason } from '../campaign/gate/rules.ts';
 import { onRelease, UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
-import type { Pool } from '../campaign/pool.ts';
 import { isRetested, retest, retestText } from '../campaign/retest/retest.ts';
+import type { Execute } from '../campaign/retest/runner.ts';
 import { announceWait } from '../campaign/run-progress.ts';
+import { WINDOW_DEFAULT } from '../campaign/search/window.ts';
 import { type KeyedFailure, waives } from '../campaign/waivers.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { isInShard } from '../plan/shard.ts';
 import { checkPlanNames } from '../scenarios/selection/plan-files.ts';
-import type { GateInputs } from './inputs.ts';
-
-export interface GatedCorpus {
-  readonly lines: string[];
-  readonly reasons: GateReason[];
-  /** These run again among the gate's own plans, and are then waived or reported like any other. */
-  readonly failing: RunPlan[];
-}
+import { FIRST_PLACE, type GateRecords } from './records.ts';
+import type { RunStream } from './stream.ts';
+import type { GateWork } from './work.ts';
 
 /** Why the gate leaves an entry out, or '' if it retests it. */
 function omissionOf({ expect, plan }: CorpusEntry, systems: ReadonlySet<string>): string {
@@ -28,33 +26,55 @@ function omissionLine(omission: string, entries: readonly KeptEntry[]): string {
   return `not retested, ${omission}: corpus ${entries.length === 1 ? 'entry' : 'entries'} ${names}`;
 }
 
-export async function retestCorpus(
-  { corpus, upgrade, policy, acceptedFailures }: GateInputs,
-  systems: ReadonlySet<string>,
-  pool: Pool,
-  width: number,
-): Promise<GatedCorpus> {
+const groupsOf = ({ corpus, systems }: GateWork): Map<string, KeptEntry[]> =>
+  Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
+
+/** The entries take turns, and their runs go first, because each has a limit of real time. */
+export async function retestCorpus(work: GateWork, stream: RunStream, records: GateRecords): Promise<void> {
+  const { upgrade, policy, acceptedFailures } = work;
   const onCandidate = (plan: RunPlan): RunPlan =>
     plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
       ? onRelease(plan, upgrade.to)
       : plan;
-  const execute = async (plans: readonly RunPlan[], endsAtMs?: number) =>
-    (await pool.run(plans.map(onCandidate), endsAtMs)).map(({ result }) => result);
+  const execute: Execute = (plans, endsAtMs) =>
+    Promise.all(plans.map(async (plan) => (await stream.run(onCandidate(plan), { isUrgent: true, endsAtMs })).result));
   const isAccepted = (failure: KeyedFailure): boolean =>
     acceptedFailures.waiverOf(failure) !== undefined || policy.waivers.some((waiver) => waives(waiver, failure));
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
-  const gated: GatedCorpus = { lines: [], reasons: [], failing: [] };
-  const groups = Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
-  for (const { name, entry } of groups.get('') ?? []) {
+  // A retest may make more runs than it needs. They count for the coverage of code, which must not depend on the workers.
+  const width = policy.coverage?.functions === undefined ? stream.workers : WINDOW_DEFAULT;
+  const entries = groupsOf(work).get('') ?? [];
+  const failing: { readonly plan: RunPlan; readonly place: number }[] = [];
+  for (const [number, { name, entry }] of entries.entries()) {
+    if (!isInShard(number, records.shard)) continue;
     checkPlanNames(entry.plan, `${name}: plan`);
     announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
     const tested = await retest(storedFailure(entry), { execute, width, forMs, isAccepted });
     const text = `corpus entry ${name}: ${retestText(tested)}`;
-    if (tested.answer === 'passes' || tested.answer === 'fails') gated.lines.push(text);
-    else gated.reasons.push({ rule: 'verdict-not-allowed', text, replay: null });
-    gated.failing.push(...tested.others.map(({ plan }) => plan));
-    if (tested.failure !== undefined) gated.failing.push(tested.failure.result.plan);
+    const hasAnswer = tested.answer === 'passes' || tested.answer === 'fails';
+    records.retests.push({
+      name,
+      text,
+      ...(!hasAnswer && { reason: { rule: 'verdict-not-allowed', text, replay: null } }),
+    });
+    for (const [at, { plan }] of [...tested.others, ...(tested.failure ? [tested.failure.result] : [])].entries())
+      failing.push({ plan, place: FIRST_PLACE.retests + at * entries.length + number });
   }
-  for (const [omission, entries] of groups) if (omission !== '') gated.lines.push(omissionLine(omission, entries));
-  return gated;
+  // These run again, and are then waived or reported like any other failure.
+  await Promise.all(failing.map(({ plan, place }) => stream.settle(plan, place)));
+}
+
+export function judgedCorpus(
+  work: GateWork,
+  shards: readonly GateRecords[],
+): { readonly lines: string[]; readonly reasons: GateReason[] } {
+  const all = shards.flatMap(({ retests }) => retests);
+  const retests = work.corpus.flatMap(({ name }) => all.filter((each) => each.name === name));
+  const omitted = [...groupsOf(work)].flatMap(([omission, entries]) =>
+    omission === '' ? [] : omissionLine(omission, entries),
+  );
+  return {
+    lines: [...retests.flatMap(({ text, reason }) => (reason === undefined ? text : [])), ...omitted],
+    reasons: retests.flatMap(({ reason }) => reason ?? []),
+  };
 }

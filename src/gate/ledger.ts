@@ -1,18 +1,16 @@
 import { createHash } from 'node:crypto';
-import { waiverNote, withOpenFirst } from '../campaign/accepted-runs.ts';
+import { waiverNote } from '../campaign/accepted-runs.ts';
 import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/bundles/bundle.ts';
 import { planHash } from '../campaign/expand.ts';
 import type { GateEvidence, GateRun } from '../campaign/gate/evidence.ts';
 import { appliesTo, baselineOf, isWaived } from '../campaign/gate/rules.ts';
 import { SystemSums } from '../campaign/gate/system-sums.ts';
-import { UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
 import { wideWaivers } from '../campaign/gate/wide-waivers.ts';
 import { LoggedErrorSum } from '../campaign/logged-errors.ts';
 import { firedrill } from '../campaign/project.ts';
 import { NONDETERMINISM } from '../campaign/run-row.ts';
-import { signatureOf } from '../campaign/signature.ts';
 import { targetWords } from '../campaign/target-words.ts';
-import { failuresOf, keyText, type Waiver, waives } from '../campaign/waivers.ts';
+import { failuresOf, keyText, type Waiver } from '../campaign/waivers.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
@@ -28,7 +26,6 @@ import type { ReportDetail, ReportRun, ReportTotals } from '../report/model.ts';
 import { ReportAssembly } from '../results/assemble.ts';
 import { againOf, type ReportContext } from '../results/context.ts';
 import { checksEndMs, explainBundled } from '../results/explained.ts';
-import type { InterruptedFailures } from '../results/interrupted-failures.ts';
 import { withLoggedErrors } from '../results/logged-errors.ts';
 import { runOfResult } from '../results/run.ts';
 import type { Attestation } from './attestation.ts';
@@ -55,10 +52,6 @@ export class GateLedger {
   readonly judged = new Set<string>();
   /** By signature: why its failures are accepted. */
   readonly notes = new Map<string, string>();
-  /** The first plans of each scenario that have passed, on which the user's canaries are tried. */
-  readonly passed: RunPlan[] = [];
-  private readonly passesKept: number;
-  private readonly passes = new Map<string, number>();
   private readonly assumed = new Set<string>();
   private readonly systems = new SystemSums();
   private readonly exercised = new ExerciseSum();
@@ -66,7 +59,7 @@ export class GateLedger {
   private readonly drawn: readonly System[];
   private readonly context: ReportContext;
   /** All waivers, and those among them that come from the file of accepted failures. */
-  readonly waivers: readonly Waiver[];
+  private readonly waivers: readonly Waiver[];
   private readonly accepted: readonly Waiver[];
   private readonly runs: GateRun[];
   private readonly plans: Map<string, RunPlan>;
@@ -76,17 +69,15 @@ export class GateLedger {
   private readonly suppressed: { faults: number; runs: number };
   private readonly sums: { runs: number; drawn: number };
   private readonly bundled: Set<string>;
-  private readonly beganMs = performance.now();
+  private readonly searchedMs: number;
   private checksEndMs: number | undefined;
-  private readonly interrupted: InterruptedFailures;
   private counted: ReportTotals | null;
 
-  constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs, interrupted: InterruptedFailures) {
-    this.interrupted = interrupted;
+  constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs, searchedMs: number) {
+    this.searchedMs = searchedMs;
     this.waivers = [...policy.waivers, ...acceptedFailures.waivers];
     this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
     this.accepted = acceptedFailures.waivers;
-    this.passesKept = policy.canaries?.releases === undefined ? 0 : policy.canaries.seeds_max;
     this.context = context;
     this.assembly = new ReportAssembly(context);
     for (const { id, firstRun } of this.drawn) if (firstRun?.isFutile) this.assembly.concerns(id, 'intended');
@@ -101,15 +92,7 @@ export class GateLedger {
     this.counted = null;
   }
 
-  /** Runs are added batch by batch, after their second runs. A failure must outlive an interrupt before that. */
-  hear(first: GatedRun): void {
-    if (first.run.verdict !== 'failed' || first.run.expected) return;
-    const { result, run } = this.withFailures(first);
-    if (!isWaived(this.waivers, run)) this.interrupted.add(result);
-  }
-
-  /** Returns whether the run has failed, and only in accepted or waived ways. */
-  add(given: GatedRun): boolean {
+  add(given: GatedRun): void {
     const gated = this.withFailures(given);
     const { result, run, wallMs } = gated;
     const { plan } = result;
@@ -144,23 +127,16 @@ export class GateLedger {
     if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
     this.assembly.add(row);
-    return isAccepted;
   }
 
   private notePass({ plan, restsOn = [] }: RunResult): void {
     for (const sentence of restsOn) this.assumed.add(`${plan.system}: ${sentence}`);
-    const count = (this.passes.get(plan.scenario) ?? 0) + 1;
-    this.passes.set(plan.scenario, count);
-    // An upgrade names its releases itself.
-    if (count <= this.passesKept && !UPGRADE_SCENARIOS.includes(plan.scenario)) this.passed.push(plan);
   }
 
   private withFailures(gated: GatedRun): GatedRun {
     if (gated.run.verdict !== 'failed' || this.waivers.length === 0) return gated;
-    const result = withOpenFirst(gated.result, (failure) => this.waivers.some((each) => waives(each, failure)));
-    const failures = failuresOf(systemOf(result.plan.system), result);
-    const named = { property: result.property, signature: signatureOf(result) };
-    return { ...gated, result, run: { ...gated.run, ...named, ...(failures.length > 0 && { failures }) } };
+    const failures = failuresOf(systemOf(gated.result.plan.system), gated.result);
+    return failures.length === 0 ? gated : { ...gated, run: { ...gated.run, failures } };
   }
 
   private acceptedBy(run: GateRun): Waiver | undefined {
@@ -174,7 +150,10 @@ export class GateLedger {
    * that no command line draws. A folder that takes none costs the bundle, not the gate. Beside it the line that does so,
    * '' for none.
    */
-  private keep({ result, replayed, run }: GatedRun): { readonly bundle: string | null; readonly again: string } {
+  private keep({ result, replayed = result, run }: GatedRun): {
+    readonly bundle: string | null;
+    readonly again: string;
+  } {
     const failed = run.verdict === 'failed' && !run.expected;
     const named = isNamed(result.plan);
     const without = { bundle: null, again: named ? againOf(result.plan, this.context.entries) : '' };
@@ -271,7 +250,7 @@ export class GateLedger {
   async detailOf(run: ReportRun): Promise<ReportDetail | null> {
     const plan = this.plans.get(run.id);
     if (plan === undefined || run.verdict !== 'failed') return null;
-    this.checksEndMs ??= checksEndMs(performance.now() - this.beganMs);
+    this.checksEndMs ??= checksEndMs(this.searchedMs);
     const explained = await explainBundled(plan, run, this.context.engine, this.checksEndMs);
     return explained && { ...explained.detail, run };
   }

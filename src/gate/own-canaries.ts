@@ -3,28 +3,16 @@
 import { bundleOf, bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
 import type { Canary } from '../campaign/gate/evidence.ts';
 import { onRelease } from '../campaign/gate/upgrade-plans.ts';
-import type { Pool } from '../campaign/pool.ts';
 import { firedrill } from '../campaign/project.ts';
 import { targetWords } from '../campaign/target-words.ts';
-import { failuresOf, type Waiver, waives } from '../campaign/waivers.ts';
+import { failuresOf, waives } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
-import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { withoutFaults } from '../plan/without.ts';
-import type { MutantFate } from '../report/mutant-table.ts';
 import type { ReportContext } from '../results/context.ts';
-
-export type CanaryRow = MutantFate & Canary & { readonly killingSeed: number };
-
-export interface Hunt {
-  readonly pool: Pool;
-  readonly jobs: number;
-  /** Plans that the candidate has passed, so that a failure of one is due to the canary. */
-  readonly passed: readonly RunPlan[];
-  readonly waivers: readonly Waiver[];
-  readonly context: ReportContext;
-}
+import { canaryRuns, type Hunt } from './hunt.ts';
+import type { CanaryRow, HuntRecord } from './records.ts';
 
 function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<Canary, 'replay'> {
   const bundle = bundlePath(`${reports}/canaries`, result);
@@ -38,11 +26,11 @@ function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<C
   }
 }
 
-function rowOf(system: System, id: string, runs: number, status: string, failed?: RunResult): CanaryRow {
+function rowOf(system: string, id: string, runs: number, status: string, failed?: RunResult): CanaryRow {
   const [seeds, spentUs] = failed === undefined ? [-1, -1] : [runs, failed.virtualUs];
   return {
     id,
-    system: system.id,
+    system,
     part: 'release',
     property: failed?.property ?? '',
     killed: failed !== undefined,
@@ -65,45 +53,54 @@ function hasWorked({ firstRun }: System, { acknowledged }: RunResult): boolean {
 }
 
 /** Where no operations are recorded, only a run without faults can show whether the release works at all. */
-async function isBroken({ acknowledged, plan }: RunResult, pool: Pool): Promise<boolean> {
+async function isBroken({ acknowledged, plan }: RunResult, { stream }: Hunt): Promise<boolean> {
   if (acknowledged > 0) return false;
-  const [calm] = await pool.run([withoutFaults(plan)]);
-  return calm!.result.property === 'INV-RECOVERS' || calm!.result.property === 'INV-NO-EXCEPTION';
+  const calm = await stream.run(withoutFaults(plan), { isUrgent: true, isCanary: true });
+  return calm.result.property === 'INV-RECOVERS' || calm.result.property === 'INV-NO-EXCEPTION';
 }
 
-export async function huntRelease(system: System, release: string, runsMax: number, hunt: Hunt): Promise<CanaryRow> {
-  const { pool, jobs, waivers, context } = hunt;
-  // The scenarios take turns, because often only one of them can show the bug.
-  const plans = hunt.passed
-    .filter((plan) => plan.system === system.id)
-    .sort((one, other) => one.seed - other.seed)
-    .slice(0, runsMax);
-  let [runs, idle, inconclusive] = [0, 0, 0];
-  while (runs < plans.length) {
-    for (const { result } of await pool.run(plans.slice(runs, runs + jobs).map((plan) => onRelease(plan, release)))) {
-      runs++;
-      const failure = failuresOf(system, result).find((each) => !waivers.some((waiver) => waives(waiver, each)));
-      if (!hasWorked(system, result)) idle++;
-      else if (result.verdict === 'inconclusive') inconclusive++;
-      else if (result.verdict === 'failed' && failure !== undefined) {
-        if (await isBroken(result, pool))
-          return rowOf(
-            system,
-            release,
-            runs,
-            'it crashes or stays down even without faults, so it says nothing about the tests',
-          );
-        const status = `${system.id} failed ${result.plan.scenario} in run ${runs}: ${failure.exact}`;
-        return { ...rowOf(system, release, runs, status, result), ...replayOf(result, context) };
-      }
+export async function huntRelease(system: System, release: string, hunt: Hunt): Promise<void> {
+  const record: HuntRecord = { id: release, system: system.id, runs: 0, idle: 0, inconclusive: 0 };
+  hunt.records.hunts.push(record);
+  for await (const result of canaryRuns(hunt, system, (plan) => onRelease(plan, release))) {
+    record.runs++;
+    const failure = failuresOf(system, result).find(
+      (each) => !hunt.work.waivers.some((waiver) => waives(waiver, each)),
+    );
+    if (!hasWorked(system, result)) record.idle++;
+    else if (result.verdict === 'inconclusive') record.inconclusive++;
+    else if (result.verdict === 'failed' && failure !== undefined) {
+      if (await isBroken(result, hunt)) record.isBroken = true;
+      else record.found = { result, failure: failure.exact };
+      return;
     }
   }
-  const why = idle === 0 ? '' : `, and in ${idle} of them it completed no operation`;
-  const open = inconclusive === 0 ? '' : `; ${inconclusive} of its runs proved nothing`;
+}
+
+/** `hunts` has the record of one canary from each shard. It is found if any of them has found it. */
+export function releaseRow(hunts: readonly HuntRecord[], context: ReportContext): CanaryRow {
+  const { id, system } = hunts[0]!;
+  const sum = (key: 'runs' | 'idle' | 'inconclusive'): number => hunts.reduce((total, each) => total + each[key], 0);
+  if (hunts.some(({ isBroken }) => isBroken))
+    return rowOf(
+      system,
+      id,
+      sum('runs'),
+      'it crashes or stays down even without faults, so it says nothing about the tests',
+    );
+  const [first] = hunts.filter(({ found }) => found).sort((one, other) => one.runs - other.runs);
+  if (first?.found !== undefined) {
+    const { result, failure } = first.found;
+    const where = hunts.length > 1 ? ` of shard ${hunts.indexOf(first) + 1}` : '';
+    const status = `${system} failed ${result.plan.scenario} in run ${first.runs}${where}: ${failure}`;
+    return { ...rowOf(system, id, first.runs, status, result), ...replayOf(result, context) };
+  }
+  const why = sum('idle') === 0 ? '' : `, and in ${sum('idle')} of them it completed no operation`;
+  const open = sum('inconclusive') === 0 ? '' : `; ${sum('inconclusive')} of its runs proved nothing`;
   return rowOf(
     system,
-    release,
-    runs,
-    `it ran ${runs} plans that the candidate of ${system.id} has passed${why}${open}`,
+    id,
+    sum('runs'),
+    `it ran ${sum('runs')} plans that the candidate of ${system} has passed${why}${open}`,
   );
 }

@@ -1,28 +1,17 @@
 import { createHash } from 'node:crypto';
-import { performance } from 'node:perf_hooks';
 import { activeConfig } from '../campaign/active-config.ts';
 import { differingCallLines } from '../campaign/differing-call.ts';
 import type { GateRun, RequiredGroup } from '../campaign/gate/evidence.ts';
-import { runFurtherSeeds } from '../campaign/gate/further-seeds.ts';
 import type { GatePolicy } from '../campaign/gate/policy.ts';
 import { onRelease, type Upgrade, upgradePlans } from '../campaign/gate/upgrade-plans.ts';
-import { CampaignOrder } from '../campaign/order.ts';
-import type { Pool, PoolRun } from '../campaign/pool.ts';
 import { NONDETERMINISM } from '../campaign/run-row.ts';
-import { deriversOfStrategy } from '../campaign/search/derivers.ts';
-import { runSearch } from '../campaign/search/loop.ts';
-import { Search } from '../campaign/search/search.ts';
-import { type SecondRuns, sameOutcome, serialisedPlan } from '../campaign/second-run.ts';
+import { type ConfirmedRun, hasDrifted } from '../campaign/settle.ts';
 import { signatureOf } from '../campaign/signature.ts';
-import { DEFAULT_NAMES, GENERATION, strategyOf } from '../campaign/strategy.ts';
-import { drawnId } from '../cluster/registry/drawn.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../cluster/registry/registry.ts';
-import type { Outcome } from '../engine/deriver.ts';
 import type { System } from '../engine/system.ts';
-import { isBuiltIn } from '../engine/systems/known.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
-import type { RunResult } from '../plan/result.ts';
+import { isLost, type RunResult } from '../plan/result.ts';
 import { againOf } from '../results/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/selection/select.ts';
@@ -31,7 +20,7 @@ import { SEED_MAX } from '../scenarios/selection/select.ts';
 export interface GatedRun {
   readonly result: RunResult;
   /** What a replay of its plan gives, where the gate judged it by more than that. */
-  readonly replayed: RunResult;
+  readonly replayed?: RunResult;
   readonly run: GateRun;
   readonly wallMs: number;
 }
@@ -115,111 +104,10 @@ export function drawnSystems({ drawn, rehearsals }: GatePolicy): readonly System
   return addedSystems().length > 0 ? addedSystems() : [systemOf(FIRST_SYSTEM_ID)];
 }
 
-/** How drawn plans are tried: strategy by strategy, so many seeds of each or for so long. */
-export interface DrawnOptions {
-  readonly drawn: NonNullable<GatePolicy['drawn']>;
-  readonly systems: readonly System[];
-  readonly from: number;
-  readonly jobs: number;
-  /** The plan of a seed where a configuration is tried; null: the strategies draw. */
-  readonly planOf: ((seed: number) => RunPlan) | null;
-}
-
-/** A configuration is tried with plans of the plain generator: only that one draws for any number of replicas. */
-const CONFIGURED = ['swarm'] as const;
-
-/** A gate's searches recall no campaign and do not branch. They derive only the runs that the system itself asks for. */
-function searchesOf({ drawn, systems, from, planOf }: DrawnOptions): Search[] {
-  return (planOf === null ? drawn.strategies : CONFIGURED).flatMap((name) =>
-    systems.map((system) => {
-      const order = new CampaignOrder(
-        [{ scenario: drawnId(system.id), variant: 'swarm' }],
-        from,
-        from + (drawn.seeds ?? SEED_MAX) - 1,
-      );
-      const derivers = DEFAULT_NAMES.includes(name) ? system.derivers?.() : deriversOfStrategy(system, name);
-      return new Search(order, planOf ?? strategyOf(name, { system }), derivers ?? []);
-    }),
-  );
-}
-
-interface Replacing {
-  readonly waivedMax: number;
-  run(plans: readonly RunPlan[]): Promise<unknown>;
-  /** Whether an accepted failure has ended the run of this plan before its data was read back. */
-  isCutShort(plan: RunPlan): boolean;
-}
-
-/** To be called after `runDrawn`. Returns how many further seeds have run. A search for a time has no number to keep up. */
-export async function replaceCutShort({ drawn, systems, from }: DrawnOptions, how: Replacing): Promise<number> {
-  const { seeds = 0, strategies } = drawn;
-  let further = 0;
-  for (const system of systems.filter(({ id }) => !isBuiltIn(id)))
-    for (const name of strategies) {
-      const planOf = strategyOf(name, { system });
-      const plansAt = (places: readonly number[]): RunPlan[] => places.map((at) => planOf((from + at) % SEED_MAX));
-      const cutShort = plansAt([...Array(seeds).keys()]).filter(how.isCutShort).length;
-      further += await runFurtherSeeds({ seeds, cutShort, waivedMax: how.waivedMax }, async (places) => {
-        const plans = plansAt(places);
-        await how.run(plans);
-        return plans.filter(how.isCutShort).length;
-      });
-    }
-  return further;
-}
-
-/** Runs the searches in turns, and returns how many seeds each has run at least. */
-export async function runDrawn(
-  options: DrawnOptions,
-  execute: (plans: readonly RunPlan[]) => Promise<readonly (Outcome | undefined)[]>,
-): Promise<number> {
-  const { seeds, time } = options.drawn;
-  const searches = searchesOf(options);
-  const beganMs = performance.now();
-  const endsMs = beganMs + (time ?? 0) / 1_000;
-  const counts = searches.map(() => 0);
-  let done = 0;
-  while (seeds === undefined ? performance.now() < endsMs : done < seeds) {
-    // A batch cannot be cut short, so a turn gets only the seeds that fit into half of the time that is left.
-    const fitting = Math.floor((done * (endsMs - performance.now())) / (2 * (performance.now() - beganMs + 1)));
-    const step = seeds === undefined ? Math.max(options.jobs, Math.min(done, fitting, GENERATION)) : GENERATION;
-    done = Math.min(seeds ?? Infinity, done + step);
-    for (const [place, search] of searches.entries())
-      await runSearch(search, {
-        width: () => 1,
-        // Derived runs come on top of the seeds, and must not make a batch longer.
-        batch: () => step,
-        isOver: () =>
-          (done !== seeds && search.seeds >= done) ||
-          (seeds === undefined && counts[place]! > 0 && performance.now() >= endsMs),
-        async run(slots) {
-          counts[place]! += slots.filter(({ derived }) => derived === undefined).length;
-          const outcomes = await execute(slots.map((slot) => search.planOf(slot)));
-          for (const [at, outcome] of outcomes.entries()) if (outcome) search.report(slots[at]!, outcome);
-        },
-      });
-  }
-  return Math.min(done, ...counts);
-}
-
-/** Runs plans. Each new failure and a sample of the other runs are repeated from their serialised plans, and must end alike (R28). */
-export async function runGated(
-  pool: Pool,
-  plans: readonly RunPlan[],
-  offset: number,
-  seconds: SecondRuns,
-  heard?: (first: GatedRun) => void,
-): Promise<GatedRun[]> {
-  const first = await pool.run(plans, undefined, (run) => heard?.(gatedRun(run, null)));
-  const twice = first.flatMap(({ result }, index) => (seconds.reasonFor(offset + index, result) ? [index] : []));
-  const second = await pool.run(twice.map((index) => serialisedPlan(first[index]!.result.plan)));
-  const again = new Map(twice.map((index, place) => [index, second[place]!]));
-  return first.map((run, index) => gatedRun(run, again.get(index) ?? null));
-}
-
-export function gatedRun(first: PoolRun, second: PoolRun | null): GatedRun {
-  const { result, wallMs } = first;
-  const drifts = second !== null && !sameOutcome(result, second.result);
+export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>): GatedRun {
+  const { second } = first;
+  const result = second !== null && isLost(second.result) ? second.result : first.result;
+  const drifts = hasDrifted(first);
   const judged: RunResult = drifts
     ? { ...result, verdict: 'inconclusive', property: '', pending: 'it ended differently when it was run again' }
     : result;
@@ -240,13 +128,18 @@ export function gatedRun(first: PoolRun, second: PoolRun | null): GatedRun {
     alerts: alertTimes(judged),
     again: againOf(plan),
     ...(drifts && {
-      difference: differingCallLines(first, second)
+      difference: differingCallLines(first.run, second!)
         .map((line) => line.trim())
         .join(' '),
     }),
     ...placedFinding(judged),
   };
-  return { result: judged, replayed: result, run, wallMs };
+  return {
+    result: judged,
+    ...(judged !== first.run.result && { replayed: first.run.result }),
+    run,
+    wallMs: first.run.wallMs,
+  };
 }
 
 /** A failure that lies in one of the user's files is reported with that file and line. */

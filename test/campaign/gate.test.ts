@@ -245,7 +245,10 @@ describe('a policy with a mistake is refused with its place', () => {
     ['version: 1\nname: a\n', 'gate.yaml:1:1: requires nothing to run'],
     [`${HEAD}canaries: {mutants: [ack-before-synk]}\n`, 'did you mean ack-before-sync?'],
     [`${HEAD}bounds: [{severity: P9, recovery: 1m}]\n`, 'there is no severity P9'],
-    [`${HEAD}drawn: {seeds: 5, time: 1m}\n`, 'gate.yaml:5:8: drawn: is without a size, or has two: give seeds or time'],
+    [
+      `${HEAD}drawn: {seeds: 5, time: 1m}\n`,
+      'gate.yaml:5:8: drawn: is without a size, or has two: give one of runs, seeds and time',
+    ],
     [
       `${HEAD}waivers:\n  - {scenario: scn1, signature: INV-A, owner: o, reason: r, expires: 2027-01-01}\n`,
       'is not a signature',

@@ -13,7 +13,7 @@ import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 // Each policy goes through the whole command: read, run by worker processes (gate-worker.ts), judged, attested.
 
-const ENDS = ['calm', 'good', 'loses', 'broken', 'passes', 'lost', 'drifts', 'excused', 'half', 'stuck'];
+const ENDS = ['calm', 'good', 'loses', 'broken', 'passes', 'lost', 'drifts', 'excused', 'half', 'stuck', 'endless'];
 const [loses] = fakeSource.list();
 const ACK = { property: 'INV-DURABLE-ACK', seeds: 'every', pinned: 0, reason: '' } as const;
 
@@ -122,6 +122,7 @@ describe('policies that keep it shut, each rule once', () => {
     ['lost-run', 70, safe('lost', 2)],
     ['unexpected-failure', 1, safe('broken')],
     ['unexpected-pass', 1, 'rehearsals: {scenarios: [gate-passes], variants: [literal]}'],
+    ['out-of-time', 2, `${safe('endless')}\ntime_max: 1s`],
     ['required-run-missing', 1, `${safe('excused')}\ninconclusive_max: 100%`],
     ['no-fault', 2, safe('calm')],
     ['canary-survived', 1, `${safe('good')}\ncanaries: {mutants: [sessions-lost], seeds_max: 1}`],

@@ -60,4 +60,7 @@ function resultOf(plan: RunPlan): RunResult {
   return good(plan);
 }
 
-serveRuns(async () => async (plan) => ({ result: resultOf(plan), records: [] }));
+serveRuns(
+  async () => async (plan) =>
+    plan.scenario === 'gate-endless' ? new Promise(() => {}) : { result: resultOf(plan), records: [] },
+);

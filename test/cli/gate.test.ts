@@ -260,5 +260,5 @@ it('does not count the second run of a plan as progress', () => {
   const policy =
     'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
   const { err } = firedrillIn(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
-  expect(err).toMatch(/runs 2\/2: random faults, seed/);
+  expect(err.match(/(?<=runs [12]\/2: )\S+/g)!.sort()).toEqual(['random', 'scn1-a-systemd']);
 });

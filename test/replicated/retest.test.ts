@@ -11,7 +11,6 @@ import type { RunPlanFunction } from '../../src/campaign/worker-protocol.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
 import { EVERYBODY, following, LASTING_LABEL } from '../../src/faults/script.ts';
-import { runDrawn } from '../../src/gate/runs.ts';
 import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
@@ -200,18 +199,6 @@ describe('a time limit', () => {
     expect([shrunk!.ended, shrunk!.minimal.plan]).toEqual(['time', plan]);
     await expect(runUntil(runPlan, () => nowMs() > 2_500)(plan, { recording: false })).rejects.toThrow('no time');
     expect(endings).toEqual(['failed', 'out-of-budget', 'out-of-budget']);
-  });
-
-  it("ends a gate's search between two strategies", async () => {
-    const { system } = await clusterWith(() => false);
-    let runs = 0;
-    vi.spyOn(performance, 'now').mockImplementation(() => runs * 1_000);
-    const drawn = { time: 2_500_000, strategies: ['swarm' as const, 'storm' as const] };
-    const seeds = await runDrawn({ drawn, systems: [system], from: 1, jobs: 1, planOf: null }, async (plans) => {
-      runs += plans.length;
-      return [];
-    });
-    expect([seeds, runs]).toEqual([1, 3]);
   });
 });
 

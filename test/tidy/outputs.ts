@@ -16,6 +16,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'campaign/store/campaign-store.ts',
   ],
   'plans and masked results, for workers': ['campaign/bullmq/job.ts'],
+  'plans and masked results, for the merge of a gate': ['gate/records.ts', 'gate/shard-file.ts'],
   'a pack takes no file with a secret': ['campaign/pack/pack.ts'],
   'the numbers of system calls, for workers': ['campaign/differing-call.ts'],
   'they print only our own words': ['campaign/run-progress.ts', 'system/programs/tracer.ts'],

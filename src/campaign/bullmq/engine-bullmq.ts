@@ -262,7 +262,7 @@ class BullmqEngine implements CampaignEngine {
       const { firstIndex, count } = entry.job;
       this.end(entry);
       entry.fail(new Error(`runs ${firstIndex}..${firstIndex + count - 1} failed on a worker: ${job.failedReason}`));
-    } else if (sameBuild(readBuild(job.returnvalue), this.build)) {
+    } else if (sameBuild(readBuild(job.returnvalue), entry.data)) {
       await this.finish(entry, readAnswer(job.returnvalue));
     } else await this.add(entry);
   }
@@ -366,11 +366,11 @@ function runsOf(
   firstIndex: number,
 ): PoolRun[] {
   if (runs.length !== plans.length) throw new Error(`a worker answered ${runs.length} runs of ${plans.length}`);
-  return runs.map(({ hash, wallMs, result, plan: rewritten }, i) => {
+  return runs.map(({ hash, result, plan: rewritten, ...rest }, i) => {
     const plan = plans[i]!;
     if (hashOf(plan) !== hash)
       throw new Error(`run ${firstIndex + i}: the worker's plan differs from the coordinator's`);
-    return { result: { ...result, plan: rewritten ?? plan }, wallMs, ...(rewritten && { sent: plan }) };
+    return { result: { ...result, plan: rewritten ?? plan }, ...rest, ...(rewritten && { sent: plan }) };
   });
 }
 

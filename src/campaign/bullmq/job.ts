@@ -67,6 +67,7 @@ const rangeForm = z.strictObject({
   count: z.int().min(1).max(RUNS_MAX),
   source: z.discriminatedUnion('kind', [seeds, z.strictObject({ kind: z.literal('plans'), packed })]),
   priority: z.enum(['retest', 'rest']),
+  gate: z.strictObject({ filesOf: z.string().optional(), reachedFor: z.string().optional() }).optional(),
 });
 
 const args = z.record(z.string(), z.union([z.number(), z.string()]));
@@ -124,6 +125,13 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
   alertToRecoveryUs: z.int(),
   pending: z.string(),
 });
+const codeForm = z.strictObject({
+  atMs: z.number(),
+  traceHash: z.string(),
+  isCutShort: z.boolean(),
+  places: z.record(z.string(), z.array(count)),
+  jacoco: z.string(),
+});
 const answerForm = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('runs'),
@@ -133,6 +141,8 @@ const answerForm = z.discriminatedUnion('kind', [
           hash: z.string(),
           wallMs: z.number(),
           result: resultForm,
+          files: z.record(z.string(), z.record(z.string(), z.string())).exactOptional(),
+          code: codeForm.exactOptional(),
           plan: z.unknown().transform(planOf).optional(),
         }),
       )
@@ -147,7 +157,8 @@ export type AnswerContent = z.infer<typeof answerForm>;
 export function jobData(job: RangeJob, build: Build): JobData {
   const { campaign, firstIndex, priority, source } = job;
   const carried = source.kind === 'plans' ? { kind: 'plans', packed: pack(source.plans) } : source;
-  return { ...build, range: { campaign, firstIndex, count: job.count, source: carried, priority } };
+  const gate = job.gate && { gate: { filesOf: job.gate.filesOf, reachedFor: job.gate.reachedFor } };
+  return { ...build, range: { campaign, firstIndex, count: job.count, source: carried, priority, ...gate } };
 }
 
 /** The job's content says its id, so that a coordinator that was started again asks for the same jobs, not for more. */
@@ -190,10 +201,12 @@ export function readRefusal(value: unknown): Refusal | null {
 }
 
 export function answerOf(runs: readonly PoolRun[], build: Build): Answer {
-  const carried = runs.map(({ result: { plan, ...result }, wallMs, sent }) => ({
+  const carried = runs.map(({ result: { plan, ...result }, wallMs, sent, files, code }) => ({
     hash: hashOf(sent ?? plan),
     wallMs,
     result,
+    files,
+    code,
     ...(sent && { plan }),
   }));
   return { ...build, packed: pack({ kind: 'runs', runs: carried }) };

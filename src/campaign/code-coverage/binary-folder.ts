@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { System } from '../../engine/system.ts';
 import type { OwnCode, UserBinary } from '../../plan/own-code.ts';
 import { BinaryTally } from './binary-tally.ts';
-import { FOLDER_VARIABLE, type RunNews } from './reached.ts';
+import { FOLDER_VARIABLE, type RunNews, type SentNews, saveNews } from './reached.ts';
 
 /** Workers that start while it is open collect the coverage of binaries, and leave it in its folder. */
 export class BinaryFolder {
@@ -18,6 +18,11 @@ export class BinaryFolder {
     this.codes = new Map([...unique].map((each) => [each, each.code()]));
     this.folder = mkdtempSync(join(tmpdir(), 'firedrill-binaries-'));
     if (binaries.length > 0) process.env[FOLDER_VARIABLE] = this.folder;
+  }
+
+  /** For a run whose coverage has come with its result. */
+  add(news: SentNews): void {
+    saveNews(this.folder, news);
   }
 
   /** What the runs so far have reached, or those among them that `counts` chooses. */

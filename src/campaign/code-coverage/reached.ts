@@ -1,7 +1,11 @@
 /** In a worker: the places of binaries that its runs have reached. */
+
 import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { isExpected } from '../../plan/expected.ts';
 import { writeUnmasked } from '../../plan/input/write-file.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { countsAsTried } from '../../plan/tried.ts';
 
 /** Names the folder in which each worker leaves a file, with a {@link RunNews} on each line. */
 export const FOLDER_VARIABLE = 'FIREDRILL_BINARY_COVERAGE';
@@ -16,28 +20,58 @@ export interface RunNews {
   readonly places: Readonly<Record<string, readonly number[]>>;
 }
 
-let binaries: Map<string, { readonly places: Set<number>; reported: number }> | undefined;
+/** The same as it travels with a result. What JaCoCo's agents have sent is in base64. */
+export interface SentNews extends RunNews {
+  readonly jacoco: string;
+}
+
+type Reached = Map<string, { readonly places: Set<number>; reported: number }>;
+
+let binaries: Reached | undefined;
+/** A worker behind a queue may serve one gate after another. */
+let gate: { readonly name: string; readonly reached: Reached } | undefined;
 const jacocoData = new Map<object, Uint8Array>();
 
-/** Begins to collect if the parent has asked for that. Returns what to call after each run. */
-export function collectReached(): (traceHash: string, isCutShort?: boolean) => void {
+/** Begins to collect if the parent has named a folder. Returns what to call after each run. */
+export function collectReached(): (traceHash: string) => void {
   const folder = process.env[FOLDER_VARIABLE];
   if (folder === undefined) return () => {};
   binaries = new Map();
-  return (traceHash, isCutShort = false) => {
-    const places: Record<string, number[]> = {};
-    for (const [key, binary] of binaries!) {
-      places[key] = [...binary.places].slice(binary.reported);
-      // A later run must be able to report these places too.
-      if (isCutShort) for (const place of places[key]) binary.places.delete(place);
-      binary.reported = binary.places.size;
-    }
-    // Pieces of JaCoCo's format can simply be joined.
-    if (jacocoData.size > 0) writeUnmasked(join(folder, `${traceHash}.exec`), Buffer.concat([...jacocoData.values()]));
-    jacocoData.clear();
-    const news: RunNews = { atMs: Date.now(), traceHash, isCutShort, places };
-    appendFileSync(join(folder, `${process.pid}.jsonl`), `${JSON.stringify(news)}\n`);
+  return (traceHash) => saveNews(folder, takeNews(traceHash, false));
+}
+
+/** Collects during the next run if it is one of a gate's candidate. Returns what to call after it. */
+export function collectFor(name: string | undefined): ((result: RunResult) => SentNews) | undefined {
+  if (name === undefined) {
+    if (gate !== undefined) binaries = undefined;
+    return undefined;
+  }
+  if (gate?.name !== name) gate = { name, reached: new Map() };
+  binaries = gate.reached;
+  return (result) => {
+    // A worker does not know which failures are accepted. Any other fails a gate by itself.
+    const mayBeAccepted = result.verdict === 'failed' && !isExpected(result);
+    return takeNews(result.traceHash, mayBeAccepted && !countsAsTried({ ...result, isAccepted: true }));
   };
+}
+
+function takeNews(traceHash: string, isCutShort: boolean): SentNews {
+  const places: Record<string, number[]> = {};
+  for (const [key, binary] of binaries!) {
+    places[key] = [...binary.places].slice(binary.reported);
+    // A later run must be able to report these places too.
+    if (isCutShort) for (const place of places[key]) binary.places.delete(place);
+    binary.reported = binary.places.size;
+  }
+  // Pieces of JaCoCo's format can simply be joined.
+  const jacoco = Buffer.concat([...jacocoData.values()]).toString('base64');
+  jacocoData.clear();
+  return { atMs: Date.now(), traceHash, isCutShort, places, jacoco };
+}
+
+export function saveNews(folder: string, { jacoco, ...news }: SentNews): void {
+  if (jacoco !== '') writeUnmasked(join(folder, `${basename(news.traceHash)}.exec`), Buffer.from(jacoco, 'base64'));
+  appendFileSync(join(folder, `${process.pid}.jsonl`), `${JSON.stringify(news)}\n`);
 }
 
 /** The set to which a run adds what it reaches. Undefined unless coverage is collected. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { EXCUSES, type Excuse } from '../../plan/read-back.ts';
 import { duration } from '../../scenarios/format/schema-values.ts';
+import { WINDOW_DEFAULT, WINDOW_MAX } from '../search/window.ts';
 import { STRATEGIES } from '../strategy.ts';
 import { DAY, WAIVER, WORDS } from '../waivers.ts';
 
@@ -39,6 +40,13 @@ const TIME_US_MIN = 1_000_000;
 const drawn = z
   .strictObject({
     seeds: z.int().min(1).max(1_000_000).optional(),
+    runs: z.int().min(1).max(1_000_000).optional().describe('the number of runs, of seeds and derived from them'),
+    window: z
+      .int()
+      .min(WINDOW_DEFAULT)
+      .max(WINDOW_MAX)
+      .optional()
+      .describe('how many runs of a search may be under way at once, in each shard'),
     time: duration
       .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
       .optional()
@@ -54,8 +62,8 @@ const drawn = z
       .optional()
       .describe('false leaves out the search for races, with which a system of journeys begins'),
   })
-  .refine(({ seeds, time }) => (seeds === undefined) !== (time === undefined), {
-    error: 'is without a size, or has two: give seeds or time',
+  .refine(({ runs, seeds, time }) => [runs, seeds, time].filter((size) => size !== undefined).length === 1, {
+    error: 'is without a size, or has two: give one of runs, seeds and time',
   });
 
 const upgrade = z.strictObject({
@@ -103,6 +111,10 @@ export const policySchema = z.strictObject({
   rehearsals: rehearsals.optional(),
   drawn: drawn.optional(),
   upgrade: upgrade.optional(),
+  time_max: duration
+    .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
+    .optional()
+    .describe('a limit of real time for all runs, at which the gate ends as inconclusive'),
   faults: z
     .enum(['some', 'none'])
     .default('some')

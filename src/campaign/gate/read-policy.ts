@@ -1,6 +1,6 @@
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
-import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
+import type { Diagnostic, Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { readForm } from '../../plan/input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
@@ -26,6 +26,14 @@ export interface PolicyNames {
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
   return readForm(content, file, policySchema, (policy) => relationMistakes(policy, names), { version: 1, name: '-' })
     .value;
+}
+
+/** What `lint` says about a policy that has no errors. */
+export function policyWarnings(content: string, file: string): Diagnostic[] {
+  const { value, located } = readForm(content, file, policySchema, () => [], { version: 1, name: '-' });
+  if (value.drawn?.time === undefined) return [];
+  const problem = 'a slower machine makes fewer runs in this time, so the same commit can fail once and then pass';
+  return [located.at(['drawn', 'time'], problem, 'write a number of runs instead, such as "runs: 100"')];
 }
 
 function unknownFunctions({ coverage }: GatePolicy): Mistake[] {

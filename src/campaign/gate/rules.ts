@@ -15,6 +15,7 @@ export const GATE_RULES = [
   'lost-run',
   'unexpected-failure',
   'unexpected-pass',
+  'out-of-time',
   'no-work',
   'required-run-missing',
   'no-fault',
@@ -45,8 +46,7 @@ export interface GateReason {
 /** Why a gate stays shut, in order of weight; empty: it opens. */
 export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   const reasons: GateReason[] = [
-    ...lostRuns(evidence),
-    ...unexpectedRuns(policy, evidence),
+    ...runReasons(policy, evidence),
     ...workReasons(policy, evidence),
     ...readBackReasons(policy, evidence),
     ...missingRuns(evidence),
@@ -60,6 +60,11 @@ export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateRea
   ];
   const weight = ({ rule }: GateReason): number => GATE_RULES.indexOf(rule);
   return reasons.sort((one, other) => weight(one) - weight(other));
+}
+
+/** The reasons that single runs give, which no further run can take away. */
+export function runReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  return [...lostRuns(evidence), ...unexpectedRuns(policy, evidence)];
 }
 
 function reason(rule: GateRule, text: string, replay: string | null = null): GateReason {

@@ -35,6 +35,6 @@ export function untriedCrashPoints(share: number, systems: readonly GatedSystem[
     if (crashPoints === undefined || crashPoints.tried / crashPoints.reached >= share) return [];
     const count = `${crashPoints.tried} of ${crashPoints.reached} crash points tried`;
     const wanted = `the policy demands ${Number((100 * share).toFixed(3))}%`;
-    return [`${id}: ${count}, and ${wanted}; give it more seeds, or add crash-points to drawn.strategies`];
+    return [`${id}: ${count}, and ${wanted}; give it more runs or seeds, or add crash-points to drawn.strategies`];
   });
 }

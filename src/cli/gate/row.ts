@@ -1,13 +1,14 @@
+import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { GateOptions } from './gate.ts';
 
 export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }> = {
   name: 'gate',
-  usage: 'gate',
+  usage: 'gate [files..]',
   summary: 'check a commit against a policy file, and record what ran in an attestation',
-  positionals: [],
+  positionals: [['files', 'with --merge, the folders or files of all shards']],
   options: [
     SCENARIOS_OPTION,
     value('policy', "the policy, YAML as in docs/reference/policy.md (default: the project's firedrill.gate.yaml)"),
@@ -17,7 +18,17 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
     value('config-from', 'use this cluster configuration in runs with random faults'),
     flag('config-schema', 'print the JSON Schema of such a configuration, and exit'),
     value('out', 'folder of the report, the JUnit file and the attestation (default: reports/gate)'),
-    value('jobs', 'worker processes (default: one for each core); the verdict does not depend on it'),
+    value(
+      'jobs',
+      'worker processes (default: as many as cores and memory allow); only a policy with drawn.time runs more with more',
+    ),
+    value('shard', 'make only this part of the runs, such as 1/3, and leave their records in --out'),
+    flag('merge', 'give the verdict and the attestation from the records of all shards'),
+    value('engine', 'run the plans on this machine (local), or on workers behind a Redis queue (bullmq)', [
+      'local',
+      'bullmq',
+    ]),
+    value('redis', 'the Redis of --engine bullmq, such as redis://host:6379'),
     JSON_FLAG,
   ],
   examples: [
@@ -26,12 +37,14 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
       '$0 gate --policy gate.yaml --accepted accepted/attestation.json',
       'also reject results that are worse than the last accepted ones',
     ],
+    ['$0 gate --shard 1/3 --out shards/1', 'one job of a CI matrix'],
+    ['$0 gate --merge shards', 'the job after that matrix'],
     ['$0 gate --policy gate.yaml --config-from cluster.yaml', 'with your own timeouts'],
   ],
   notes: [
     'The exit code is 0 if the gate passes, 1 if something failed or the policy is not met, and 2 if inconclusive',
     'runs are the only problem. It is 3 for nondeterminism, 64 for an error in the policy, and 70 if a run crashed or',
-    'hung.',
+    'hung. A shard exits with 0 unless its own runs already keep the gate from passing.',
   ].join(' '),
   read: (values) => ({ name: 'gate', options: readOptions(values) }),
 };
@@ -59,5 +72,29 @@ function readOptions(values: Record<string, unknown>): GateOptions {
     out: text(values, 'out') ?? 'reports/gate',
     jobs: readJobs(text(values, 'jobs')),
     json: isSet(values, 'json'),
+    ...readMachines(values),
+  };
+}
+
+function readMachines(values: Record<string, unknown>): Pick<GateOptions, 'shard' | 'merge' | 'redis'> {
+  const [shard, redis, files] = [text(values, 'shard'), text(values, 'redis'), list(values, 'files')];
+  const [one, other] = ['verify', 'merge', shard === undefined ? 'redis' : 'shard'].filter((name) => values[name]);
+  if (other !== undefined) throw new UserError(`--${one} and --${other} exclude each other`, 'leave out one of them');
+  if (isSet(values, 'merge') && files.length === 0)
+    throw new UserError('--merge needs the folders of the shards', 'name them, as in --merge shards/1 shards/2');
+  if (!isSet(values, 'merge') && files.length > 0)
+    throw new UserError(
+      `${files[0]} belongs to no option`,
+      'write --policy before a policy, or --merge before the folders of shards',
+    );
+  if ((text(values, 'engine') === 'bullmq') !== (redis !== undefined))
+    throw new UserError(
+      '--engine bullmq and --redis need each other',
+      'write --engine bullmq --redis redis://host:6379',
+    );
+  return {
+    ...(shard !== undefined && { shard: readShard(shard) }),
+    ...(files.length > 0 && { merge: files }),
+    ...(redis !== undefined && { redis }),
   };
 }

@@ -3,7 +3,7 @@
 import { readWaivers, wideEntriesIn } from '../../campaign/accepted-file.ts';
 import { readBundle } from '../../campaign/bundles/bundle.ts';
 import { readConfig } from '../../campaign/gate/config.ts';
-import { readPolicy } from '../../campaign/gate/read-policy.ts';
+import { policyWarnings, readPolicy } from '../../campaign/gate/read-policy.ts';
 import { policyNames } from '../../gate/inputs.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
@@ -100,7 +100,8 @@ async function read(
     accepted: () => readWaivers(file),
   };
   await readers[kind]();
-  return kind === 'accepted' || kind === 'policy' ? wideEntriesIn(file) : [];
+  if (kind === 'policy') return [...policyWarnings(readText(file, kind), file), ...wideEntriesIn(file)];
+  return kind === 'accepted' ? wideEntriesIn(file) : [];
 }
 
 function lintedText({ file, kind, mistakes, warnings }: Linted): string {

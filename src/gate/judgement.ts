@@ -1,0 +1,210 @@
+import { activeConfig } from '../campaign/active-config.ts';
+import { ownBuild } from '../campaign/bullmq/build.ts';
+import { ownCommit } from '../campaign/commit.ts';
+import type { GateEvidence } from '../campaign/gate/evidence.ts';
+import { type GateReason, type GateRule, gateReasons, runReasons } from '../campaign/gate/rules.ts';
+import { EXIT, worstExit } from '../plan/exit-codes.ts';
+import type { RunResult } from '../plan/result.ts';
+import { shardText } from '../plan/shard.ts';
+import { durationText } from '../report/duration.ts';
+import type { ReportModel } from '../report/model.ts';
+import type { ReportContext } from '../results/context.ts';
+import { reportLines } from '../system/explain/race-summary.ts';
+import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
+import type { Attestation, Attested } from './attestation.ts';
+import type { Builds } from './builds.ts';
+import { canaryRows, withPlace } from './canaries.ts';
+import { coverageOf, type GateCoverage } from './code-coverage.ts';
+import { compare } from './comparison.ts';
+import { judgedCorpus } from './corpus.ts';
+import { GateLedger } from './ledger.ts';
+import { ownCode } from './own-code.ts';
+import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
+import { gateModel } from './report.ts';
+import { windowOf } from './searches.ts';
+import type { GateWork } from './work.ts';
+
+export interface Judging {
+  readonly work: GateWork;
+  readonly context: ReportContext;
+  readonly builds: Builds;
+  /** `YYYY-MM-DD` in UTC. */
+  readonly today: string;
+  /** Without a config, `--commit` names the commit of a product that a built-in system models. */
+  readonly isCommitNamed: boolean;
+  /** The attestation to compare with, and that of the last gate. */
+  readonly accepted: Attestation | null;
+  readonly last: Attestation | null;
+}
+
+export interface Judgement {
+  readonly attestation: Attested;
+  readonly code: GateCoverage;
+  readonly warnings: readonly string[];
+  /** Makes the report, for which failed runs are repeated and explained. */
+  report(): Promise<ReportModel>;
+}
+
+interface Sums {
+  readonly ledger: GateLedger;
+  readonly evidence: GateEvidence;
+  /** The runs of scenarios, if they are compared with the last release. */
+  readonly compared: readonly RunResult[];
+  readonly repeated: number;
+  readonly uses: UnsupportedUses;
+}
+
+function sumsOf(
+  { work, context, today, accepted }: Judging,
+  shards: readonly GateRecords[],
+  canaries: readonly CanaryRow[],
+): Sums {
+  const ledger = new GateLedger(context, work, longestMs(shards));
+  const { packed, repeated } = distinctRuns(shards);
+  const compared: RunResult[] = [];
+  const uses = new UnsupportedUses();
+  for (const each of packed) {
+    const runs = unpackRuns(each);
+    for (const gated of runs) {
+      ledger.add(gated);
+      uses.addMarked(gated.result.reached);
+    }
+    if (work.upgrade !== null && runs[0]!.run.variant === 'safe') compared.push(runs[0]!.result);
+  }
+  const evidence = {
+    ...ledger.evidence(),
+    today,
+    required: work.required,
+    canaries,
+    accepted: accepted?.baseline ?? null,
+    acceptedFailures: work.acceptedFailures.waivers,
+  };
+  return { ledger, evidence, compared, repeated, uses };
+}
+
+const longestMs = (shards: readonly GateRecords[]): number => Math.max(...shards.map(({ wallMs }) => wallMs));
+
+/** While runs are missing, a canary or a coverage point that is missing too says nothing. */
+function partialReasons({ policy }: GateWork, shards: readonly GateRecords[], evidence: GateEvidence): GateReason[] {
+  const late = shards
+    .filter(({ isOutOfTime }) => isOutOfTime)
+    .map(({ shard }): GateReason => {
+      const whose = shard.count === 1 ? '' : ` of shard ${shardText(shard)}`;
+      const text = `the runs${whose} had not ended after ${durationText(policy.time_max!)}; raise time_max, or use more workers or shards`;
+      return { rule: 'out-of-time', text, replay: null };
+    });
+  return [...runReasons(policy, evidence), ...late];
+}
+
+/** What the runs of one shard show by themselves. */
+export function judgeShard(judging: Judging, records: GateRecords): Pick<Attested, 'reasons' | 'exitCode' | 'totals'> {
+  const { ledger, evidence } = sumsOf(judging, [records], []);
+  const reasons = partialReasons(judging.work, [records], evidence);
+  return { reasons, exitCode: exitOf(reasons), totals: ledger.totals() };
+}
+
+export function judge(judging: Judging, shards: readonly GateRecords[]): Judgement {
+  const { work, context, builds } = judging;
+  const { versions } = context.engine;
+  const canaries = canaryRows(shards, context);
+  const { ledger, evidence, compared, repeated, uses } = sumsOf(judging, shards, canaries);
+  const own = ownCode(ledger.judged, ledger.tried, evidence.systems);
+  const code = coverageOf(
+    work.policy,
+    shards.flatMap((each) => each.code),
+  );
+  const corpus = judgedCorpus(work, shards);
+  const isWhole = !shards.some(({ isOutOfTime }) => isOutOfTime);
+  const reasons = isWhole
+    ? [...gateReasons(work.policy, evidence), ...own.reasons, ...code.reasons, ...corpus.reasons]
+    : partialReasons(work, shards, evidence);
+  const races = shards.flatMap((each) => each.races);
+  const twins = shards.flatMap((each) => each.twins);
+  const isUsers = own.code.length > 0 || (judging.isCommitNamed && activeConfig() === undefined);
+  const attestation: Attested = {
+    subject: ledger.assembly.subject(),
+    verdict: reasons.length === 0 ? 'passed' : 'failed',
+    reasons,
+    exitCode: exitOf(reasons),
+    ...(own.code.length > 0 && { code: own.code, builds: builds.of(ledger.judged) }),
+    ...(work.upgrade && isWhole && { upgrade: compare(work.upgrade, compared, twins) }),
+    ...(isUsers ? { commit: work.commit, dirty: shards.some(({ dirty }) => dirty) } : ownCommit()),
+    versions: { ...versions, build: ownBuild(versions.firedrill).build },
+    profiles: ledger.profiles(),
+    budget: 'restricted',
+    policy: work.cited,
+    config: work.config?.cited ?? null,
+    seeds: seedsOf(work, shards, repeated),
+    ...ledger.attested(),
+    totals: ledger.totals(),
+    ...(corpus.lines.length > 0 && { corpus: corpus.lines }),
+    ...ledger.restsOn(),
+    ...(races.length > 0 && { races }),
+    canaries: canaries.map(attestedCanary),
+    ...ledger.waived(),
+    startedAt: shards.map(({ startedAt }) => startedAt).sort()[0]!,
+    wallSeconds: Math.round(longestMs(shards) / 100) / 10,
+  };
+  const warnings = [...uses.warning(), ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`)];
+  return { attestation, code, warnings, report: () => reportOf(judging, attestation, ledger, canaries) };
+}
+
+function seedsOf(
+  { policy, from, strategies, commit }: GateWork,
+  shards: readonly GateRecords[],
+  repeated: number,
+): Attested['seeds'] {
+  return {
+    from,
+    rehearsals: policy.rehearsals?.seeds ?? 0,
+    drawn: shards.reduce((sum, { seeds }) => sum + seeds, 0),
+    strategies,
+    ...(repeated > 0 && { repeated }),
+    ...(policy.drawn && { window: windowOf(policy.drawn, shards.length) }),
+    ...(shards.length > 1 && { shards: shards.length }),
+    commit,
+  };
+}
+
+async function reportOf(
+  { work, last }: Judging,
+  attestation: Attested,
+  ledger: GateLedger,
+  canaries: readonly CanaryRow[],
+): Promise<ReportModel> {
+  const { verdict, reasons, commit, dirty, races, upgrade } = attestation;
+  const model = await gateModel({ inputs: work, ledger, canaries: canaries.map(withPlace), verdict, reasons, last });
+  return {
+    ...model,
+    made: { ...model.made, commit, dirty },
+    ...ledger.restsOn(),
+    ...(races && { races: races.flatMap(reportLines) }),
+    ...(upgrade && { upgrade: upgrade.lines }),
+  };
+}
+
+function attestedCanary({
+  id,
+  system,
+  killed,
+  status,
+  killingSeed,
+  replay,
+}: CanaryRow): Attestation['canaries'][number] {
+  return { id, system: system!, killed, status, seed: killingSeed, ...(replay !== undefined && { replay }) };
+}
+
+const CODES: Partial<Record<GateRule, number>> = {
+  nondeterminism: EXIT.nondeterminism,
+  'lost-run': EXIT.internal,
+  'out-of-time': EXIT.inconclusive,
+  'no-work': EXIT.inconclusive,
+  'no-fault': EXIT.inconclusive,
+  'not-read-back': EXIT.inconclusive,
+  'verdict-not-allowed': EXIT.inconclusive,
+  'too-many-inconclusive': EXIT.inconclusive,
+};
+
+function exitOf(reasons: readonly GateReason[]): number {
+  return worstExit([EXIT.expected, ...reasons.map(({ rule }) => CODES[rule] ?? EXIT.unexpected)]);
+}

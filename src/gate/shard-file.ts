@@ -1,0 +1,146 @@
+/** The file in which a shard leaves its records, and the checks before such files are merged. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { ownBuild } from '../campaign/bullmq/build.ts';
+import type { Versions } from '../campaign/bundles/versions.ts';
+import { addedSystems } from '../cluster/registry/registry.ts';
+import { attempt } from '../plan/attempt.ts';
+import { makeFolder, writeUnmasked } from '../plan/input/write-file.ts';
+import { planText } from '../plan/read.ts';
+import { maskedData } from '../plan/secrets/masking.ts';
+import { type Shard, shardText } from '../plan/shard.ts';
+import { systemReason, UserError } from '../plan/user-error.ts';
+import { sha256 } from './attestation.ts';
+import type { Builds } from './builds.ts';
+import type { GateRecords } from './records.ts';
+import type { GateWork } from './work.ts';
+
+const FORMAT = 'firedrill-gate-shard';
+const NAME = /^shard-\d+-of-\d+\.json\.gz$/;
+const SAME = 'run all shards and the merge with the same checkout, programs, policy and --commit';
+
+/** What all shards and their merge must have in common, by the words that name a difference. */
+export type GateIdentity = Readonly<Record<string, string>>;
+
+interface ShardFile {
+  readonly format: typeof FORMAT;
+  readonly identity: GateIdentity;
+  readonly records: GateRecords;
+}
+
+export const shardPath = (folder: string, { index, count }: Shard): string =>
+  join(folder, `shard-${index + 1}-of-${count}.json.gz`);
+
+/** To be called before other runs in this process, which may load further files. */
+export function identityOf(work: GateWork, builds: Builds, { firedrill, node }: Versions): GateIdentity {
+  const digest = (value: unknown): string => sha256(JSON.stringify(value)).slice(0, 16);
+  const all = builds.of(work.systems);
+  const ofSystems = addedSystems()
+    .filter(({ id }) => work.systems.has(id))
+    .map(({ id, own, digest: code }) => {
+      const canaries = work.policy.canaries?.releases?.filter((tag) => own?.releases.includes(tag)) ?? [];
+      const releases = all.filter(({ system }) => system === id).map(({ parts }) => parts);
+      return [`another build of ${id}`, digest([code, releases, canaries.map((tag) => own!.digests(tag))])];
+    });
+  return {
+    'another build of firedrill': `${firedrill}+${ownBuild(firedrill).build}`,
+    'another version of Node': node,
+    'another policy': work.cited.sha256.slice(0, 16),
+    'another commit': work.commit,
+    'other systems': [...work.systems].join(', '),
+    ...Object.fromEntries(ofSystems),
+    'another --config-from': work.config?.cited.sha256.slice(0, 16) ?? 'none',
+    'other scenarios': digest(work.plans.map((plan) => sha256(planText(plan)))),
+    'other accepted failures': digest(work.waivers),
+    'another corpus': digest(work.corpus.map(({ name, entry }) => [name, entry])),
+  };
+}
+
+/** Returns the path. The results of runs have been masked where they were made. */
+export function writeShard(folder: string, identity: GateIdentity, records: GateRecords): string {
+  const path = shardPath(folder, records.shard);
+  const content: ShardFile = { format: FORMAT, identity, records: { ...records, races: maskedData(records.races) } };
+  try {
+    makeFolder(folder);
+    writeUnmasked(path, gzipSync(JSON.stringify({ ...content, sha256: sha256(JSON.stringify(content)) })));
+    return path;
+  } catch (error) {
+    throw new UserError(
+      `cannot write ${path}: ${systemReason(error)}`,
+      'free or unlock the folder, or name another one with --out FOLDER',
+    );
+  }
+}
+
+function filesAt(place: string): string[] {
+  try {
+    if (!statSync(place).isDirectory()) return [place];
+    const names = readdirSync(place, { recursive: true, encoding: 'utf8' });
+    return names.filter((name) => NAME.test(basename(name))).map((name) => join(place, name));
+  } catch (error) {
+    throw new UserError(
+      `cannot read ${place}: ${systemReason(error)}`,
+      'name the folders that the shards wrote with --out',
+    );
+  }
+}
+
+function readShardFile(path: string, identity: GateIdentity): GateRecords {
+  const value = attempt(() => JSON.parse(gunzipSync(readFileSync(path)).toString()), null);
+  const { sha256: hash, ...content }: ShardFile & { readonly sha256: string } = Object(value);
+  if (content.format !== FORMAT || hash !== sha256(JSON.stringify(content)))
+    throw new UserError(`${path} is damaged, or is not the shard of a gate`, 'fetch it again, or run that shard again');
+  for (const [words, here] of Object.entries(identity))
+    if (content.identity[words] !== here)
+      throw new UserError(`${path} was made with ${words}: ${content.identity[words]} there, and ${here} here`, SAME);
+  return content.records;
+}
+
+/** Reads each shard of one gate, and returns them by their numbers. `builds` gains the files that their runs have read. */
+export function readShards(places: readonly string[], identity: GateIdentity, builds: Builds): GateRecords[] {
+  const paths = places.flatMap(filesAt).sort();
+  if (paths.length === 0)
+    throw new UserError(
+      `there is no shard of a gate in ${places.join(', ')}`,
+      'name the folders that firedrill gate --shard I/N wrote',
+    );
+  const shards = paths.map((path) => readShardFile(path, identity));
+  checkComplete(
+    shards.map(({ shard }) => shard),
+    paths,
+  );
+  for (const [at, records] of shards.entries())
+    for (const { system, role, files } of records.builds) {
+      const [changed] = role === 'candidate' ? builds.add(system, files) : [];
+      if (changed !== undefined)
+        throw new UserError(`${paths[at]} was made with another build of ${system}: ${changed} differs`, SAME);
+    }
+  return shards.sort((one, other) => one.shard.index - other.shard.index);
+}
+
+function checkComplete(shards: readonly Shard[], paths: readonly string[]): void {
+  const { count } = shards[0]!;
+  const seen = new Map<number, string>();
+  for (const [at, shard] of shards.entries()) {
+    if (shard.count !== count)
+      throw new UserError(
+        `${paths[at]} is one of ${shard.count} shards, and ${paths[0]} is one of ${count}`,
+        'merge only the shards of one gate',
+      );
+    if (seen.has(shard.index))
+      throw new UserError(
+        `shard ${shardText(shard)} is there twice: ${seen.get(shard.index)} and ${paths[at]}`,
+        'name each shard once',
+      );
+    seen.set(shard.index, paths[at]!);
+  }
+  const missing = [...Array(count).keys()]
+    .filter((index) => !seen.has(index))
+    .map((index) => shardText({ index, count }));
+  if (missing.length > 0)
+    throw new UserError(
+      missing.length === 1 ? `shard ${missing[0]} is missing` : `the shards ${missing.join(', ')} are missing`,
+      `run firedrill gate --shard ${missing[0]}, and name its folder too`,
+    );
+}

@@ -1,0 +1,139 @@
+/** Every run of a gate goes through this stream, so a free worker gets the next one of whatever kind. */
+import { randomUUID } from 'node:crypto';
+import { type CampaignEngine, type GateRequest, workersOf } from '../campaign/engine.ts';
+import { planHash } from '../campaign/expand.ts';
+import type { PoolRun } from '../campaign/pool.ts';
+import { SecondRuns, serialisedPlan } from '../campaign/second-run.ts';
+import { type FirstRun, settle } from '../campaign/settle.ts';
+import { SPARED } from '../campaign/spared-runs.ts';
+import type { Waiver } from '../campaign/waivers.ts';
+import { isExpected } from '../plan/expected.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import { planText } from '../plan/read.ts';
+import type { RunResult } from '../plan/result.ts';
+import type { Builds } from './builds.ts';
+import { type GateRecords, packRuns, unpackRuns } from './records.ts';
+import { type GatedRun, gatedRun } from './runs.ts';
+
+export interface StreamSetting {
+  readonly engine: CampaignEngine;
+  readonly records: GateRecords;
+  readonly builds: Builds;
+  readonly waivers: readonly Waiver[];
+  /** Hears of an unexpected failure at once, before its second run. */
+  onFailure(result: RunResult): void;
+  onRun(run: PoolRun): void;
+}
+
+interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
+  /** Other runs depend on it, so it goes before those that wait. */
+  readonly isUrgent?: boolean;
+  /** A canary may be the candidate's own binary, and what only it has reached was not tested. */
+  readonly isCanary?: boolean;
+}
+
+/** The first run of a settled plan. */
+export type Ended = Pick<FirstRun, 'result' | 'isAccepted'>;
+
+const hashOf = (plan: RunPlan): string => planHash(planText(plan));
+
+export class RunStream {
+  private readonly setting: StreamSetting;
+  /** A gate trusts no result that an earlier one has left in a queue. */
+  private readonly name = `gate-${randomUUID()}`;
+  private readonly seconds = new SecondRuns();
+  /** By the hash of a plan: whether its run has ended in an accepted failure. */
+  private readonly settling = new Map<string, Promise<boolean>>();
+  private readonly ahead = new Map<string, Promise<PoolRun>>();
+  private readonly waiting: (() => void)[] = [];
+  private underWay = 0;
+  private count = 0;
+
+  constructor(setting: StreamSetting) {
+    this.setting = setting;
+  }
+
+  get workers(): number {
+    return workersOf(this.setting.engine);
+  }
+
+  get idleWorkers(): number {
+    return Math.max(0, this.workers - this.underWay);
+  }
+
+  /** One run that does not count by itself, such as that of a retest or a canary. */
+  async run(plan: RunPlan, { isUrgent = false, isCanary = false, endsAtMs }: RunOptions = {}): Promise<PoolRun> {
+    const { engine, builds, records, onRun } = this.setting;
+    if (isUrgent || this.underWay < engine.rangesMax) this.underWay++;
+    else await new Promise<void>((begin) => this.waiting.push(begin));
+    const filesOf = isCanary ? undefined : builds.candidateOf(plan.system)?.release;
+    const runs = await engine.run({
+      campaign: this.name,
+      firstIndex: this.count++,
+      count: 1,
+      source: { kind: 'plans', plans: [plan] },
+      priority: isUrgent ? 'retest' : 'rest',
+      gate: { filesOf, reachedFor: filesOf === undefined ? undefined : this.name, endsAtMs },
+    });
+    this.release();
+    const run = runs[0]!;
+    builds.add(plan.system, run.files);
+    if (run.code !== undefined) records.code.push(run.code);
+    onRun(run);
+    return run;
+  }
+
+  /** Makes the first run of a plan that will be settled later. */
+  async runAhead(plan: RunPlan): Promise<void> {
+    const hash = hashOf(plan);
+    if (!this.settling.has(hash) && !this.ahead.has(hash)) await this.ahead.set(hash, this.run(plan)).get(hash);
+  }
+
+  /** Settles a plan, unless an equal one came before it, and records it at its place. */
+  async settle(plan: RunPlan, place: number): Promise<Ended> {
+    const { records } = this.setting;
+    const hash = hashOf(plan);
+    records.places.push([place, hash]);
+    if (!this.settling.has(hash)) this.settling.set(hash, this.settleNew(plan, place, hash));
+    const isAccepted = await this.settling.get(hash)!;
+    return { result: unpackRuns(records.settled[hash]!)[0]!.result, isAccepted };
+  }
+
+  /** Records a run that this process has made itself. */
+  add(gated: GatedRun, place: number): void {
+    const hash = hashOf(gated.result.plan);
+    this.setting.records.places.push([place, hash]);
+    this.setting.records.settled[hash] = packRuns([gated]);
+  }
+
+  private async settleNew(plan: RunPlan, place: number, hash: string): Promise<boolean> {
+    const { waivers, records, onFailure } = this.setting;
+    const settled = await settle(plan, {
+      waivers,
+      // Equal plans at different places must give equal records, so the name does not come from the place.
+      sparedName: `${SPARED}-${plan.derived?.split('-').at(-1) ?? plan.seed}`,
+      run: (each, isOwed) => (isOwed ? this.run(each, { isUrgent: true }) : (this.ahead.get(hash) ?? this.run(each))),
+      confirm: async (first) => {
+        const { result, isAccepted } = first;
+        if (result.verdict === 'failed' && !isAccepted && !isExpected(result)) {
+          onFailure(result);
+          // The failure stays if the time runs out before its second run has ended.
+          records.settled[hash] = packRuns([gatedRun({ ...first, second: null })]);
+        }
+        if (this.seconds.reasonFor(place, result) === undefined) return null;
+        return this.run(serialisedPlan(result.plan), { isUrgent: true });
+      },
+    });
+    this.ahead.delete(hash);
+    records.settled[hash] = packRuns(settled.map(gatedRun));
+    return settled[0].isAccepted;
+  }
+
+  private release(): void {
+    this.underWay--;
+    while (this.waiting.length > 0 && this.underWay < this.setting.engine.rangesMax) {
+      this.underWay++;
+      this.waiting.shift()!();
+    }
+  }
+}
