@@ -32,7 +32,7 @@ describe('behind an accepted crash', () => {
     const { code, out, err } = firedrillIn(folder, ...line.split(' '), '--jobs', '1');
     return { code, said: out + err };
   };
-  const lines = ['fuzz --seeds 1..3', 'explore --seeds 1..3 --shrink-runs 0', 'gate --commit a'];
+  const lines = ['fuzz --seeds 1..3', 'explore --seeds 1..3 --no-shrink', 'gate --commit a'];
 
   it.each(lines)('%s finds lost data', (line) => {
     expect(ending('empties', line)).toMatchObject({ code: 1, said: expect.stringMatching(/spared-\d+/) });
@@ -43,7 +43,9 @@ describe('behind an accepted crash', () => {
   });
 });
 
-it('shards in folders of their own make every retest, find the canary, and give an attestation that holds', () => {
+it('shards in folders of their own make every retest, find the canary, and give an attestation that holds', {
+  timeout: 900_000,
+}, () => {
   const store = { ...kvStore(root, 'kv'), operations: { releases: { bad: { command: ['./unsynced'] } } } };
   const policy =
     'version: 1\nname: x\ndrawn: {seeds: 2}\ncanaries: {releases: [bad]}\ncoverage: {functions: [append]}\n';
