@@ -32,7 +32,7 @@ describe('behind an accepted crash', () => {
     const { code, out, err } = firedrillIn(folder, ...line.split(' '), '--jobs', '1');
     return { code, said: out + err };
   };
-  const lines = ['fuzz --seeds 1..3', 'explore --seeds 1..3 --no-shrink', 'gate --commit a'];
+  const lines = ['fuzz --seeds 1..3', 'explore --seeds 1..3 --shrink-for 1s', 'gate --commit a'];
 
   it.each(lines)('%s finds lost data', (line) => {
     expect(ending('empties', line)).toMatchObject({ code: 1, said: expect.stringMatching(/spared-\d+/) });
