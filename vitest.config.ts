@@ -26,6 +26,7 @@ const LONG = [
   'test/cli/{bug-report,users-bundles}.test.ts',
   'test/system/boot.test.ts',
   'test/gate/{real-store,same-verdict}.test.ts',
+  'test/fuzz/*.test.ts',
   'test/containers/{debian,evidence,jvm,pod-secrets,pod-sets}.test.ts',
   'test/examples/!(tickets|counter).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',

@@ -19,6 +19,8 @@ const OPTIONS: readonly (readonly [field: keyof CampaignSpec, option: string])[]
   ['variants', '--variant'],
   ['seedFrom', '--seeds'],
   ['seedTo', '--seeds'],
+  ['runs', '--runs'],
+  ['window', '--window'],
   ['strategy', '--strategy'],
   ['unrestricted', '--unrestricted'],
   ['profile', '--profile'],
@@ -35,19 +37,22 @@ export function resumable(
   versionsFor: (system: string) => Pick<CampaignSpec, 'firedrill' | 'node'>,
   timed: boolean,
 ): CampaignRecord {
-  const all = store.campaigns();
+  const all = store
+    .campaigns()
+    .filter(({ spec }) => spec.shards === undefined && (asked.shard === undefined || spec.shard === asked.shard));
   const endless = all.findLast(({ spec }) => spec.seedTo < 0);
   const open = all.findLast(({ state }) => state !== 'finished');
   const record = timed ? (endless ?? open) : open;
   if (record === undefined) {
     throw new UserError(
       `${store.path} has no campaign that could be resumed`,
-      endless === undefined
+      endless === undefined || endless.spec.runs !== undefined
         ? 'leave out --resume to begin one, or name its database with --db FILE'
         : `give campaign ${endless.id}, whose time is over, new time: --resume --for 30m`,
     );
   }
-  for (const [field, option] of OPTIONS) {
+  for (const [field, usual] of OPTIONS) {
+    const option = field === 'seedFrom' && asked.seedTo === undefined ? '--seed' : usual;
     const wanted = asked[field];
     if (wanted === undefined || JSON.stringify(wanted) === JSON.stringify(record.spec[field])) continue;
     throw new UserError(
@@ -78,5 +83,5 @@ function toolBuildOf({ firedrill }: Pick<CampaignSpec, 'firedrill'>): string {
 }
 
 function text(value: CampaignSpec[keyof CampaignSpec]): string {
-  return Array.isArray(value) ? value.join(' ') : String(value);
+  return Array.isArray(value) ? value.join(' ') : String(value ?? 'none');
 }

@@ -7,6 +7,7 @@ import { SEED, type Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
 import { sameOutcome } from './second-run.ts';
 import { siteOf } from './signature.ts';
+import { SPARED } from './spared-runs.ts';
 import { type RunRow, UNREPEATED_END } from './store/rows.ts';
 import { GENERATION, LITERAL, STRATEGIES } from './strategy.ts';
 import { narrowSignatureOf } from './waivers.ts';
@@ -65,9 +66,11 @@ export function sourceOf({ source, origin }: Sourced): string {
   return source ?? (ORIGINS_OF_SEEDS.includes(origin) ? SEED : origin);
 }
 
-/** The name of a stored run that no seed gives. Its plan has that name too, but only some plans are stored. */
-export function derivedName(row: Sourced): string | undefined {
-  return row.index < 0 || sourceOf(row) === SEED ? undefined : `${sourceOf(row)}-${row.index}`;
+/** The name of a stored run that no seed gives. Only some plans are stored, and those keep their names when a merge renumbers them. */
+export function derivedName(row: Sourced & Partial<Pick<RunRow, 'planJson'>>): string | undefined {
+  if (row.index < 0) return row.source === SPARED ? row.origin : undefined;
+  if (sourceOf(row) === SEED) return undefined;
+  return (row.planJson && JSON.parse(row.planJson).derived) || `${sourceOf(row)}-${row.index}`;
 }
 
 /** A failure whose second run was interrupted. A resumed campaign makes that run, and replaces the row. */

@@ -66,6 +66,13 @@ export class Triage {
     return { seen: 'earlier', campaign: campaigns.reduce<number>((latest, each) => Math.max(latest, each!), first) };
   }
 
+  /** Whether all of this campaign's failures with a signature are accepted. */
+  isAccepted(signature: string): boolean {
+    if (!this.accepted?.waivers.length || /^(crashed|hung)\b/.test(signature)) return false;
+    const runs = this.store.failedWith(signature, this.id).filter(({ campaign }) => campaign === this.id);
+    return runs.length > 0 && runs.every((run) => this.openFailuresOf(run).length === 0);
+  }
+
   /** The index of the first run whose failure is new, although earlier campaigns have its signature. */
   firstNew(signature: string): number | undefined {
     return this.compare(signature).find(({ knownFrom }) => knownFrom === undefined)?.index;

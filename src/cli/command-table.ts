@@ -208,6 +208,7 @@ const REPLAY: CommandRow = {
     flag('raw', 'show the last records of the trace before the failure, in place of the explanation'),
     flag('strace', 'show the system calls of Linux programs; --from, --until and --node choose among them'),
     RERUN_FLAG,
+    flag('record', 'only make the recording of a failure that has none, and save it beside the bundle'),
     value('export', "write the hosts' files to this new folder, as they are at --until or at the end"),
     value(
       'core',
@@ -243,6 +244,7 @@ const REPLAY: CommandRow = {
       ...readPart(text(values, 'from'), text(values, 'until')),
       ...(isSet(values, 'raw') ? { raw: true } : {}),
       ...(isSet(values, 'logs') ? { logs: true } : {}),
+      ...(isSet(values, 'record') ? { record: true } : {}),
       ...(isSet(values, 'rerun') ? { rerun: true } : {}),
       ...(isSet(values, 'pack') || isSet(values, 'no-pack') ? { pack: isSet(values, 'pack') } : {}),
       ...execOptions(values),

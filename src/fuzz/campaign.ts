@@ -3,6 +3,7 @@ import { REHEARSED } from '../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../campaign/order.ts';
 import { projectOf } from '../campaign/project.ts';
 import { type Asked, resumable } from '../campaign/resume.ts';
+import { WINDOW_DEFAULT, WINDOW_MAX, windowFor } from '../campaign/search/window.ts';
 import type { CampaignStore } from '../campaign/store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../campaign/store/rows.ts';
 import { DEFAULT_STRATEGY, LITERAL } from '../campaign/strategy.ts';
@@ -11,6 +12,7 @@ import { usualSystemId } from '../cluster/registry/registry.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
+import { readShard, type Shard, shardText, shareOfShard, WHOLE } from '../plan/shard.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Engine } from '../results/engine.ts';
 import { requireSystem } from '../scenarios/format/plan-names.ts';
@@ -24,6 +26,8 @@ const SEEDS_DEFAULT = 1_000;
 export interface OpenCampaign {
   readonly record: CampaignRecord;
   readonly order: CampaignOrder;
+  /** This shard's part of the limit of runs, which may be Infinity. */
+  readonly runsMax: number;
 }
 
 /**
@@ -55,32 +59,37 @@ export async function campaignOf(
 
 function opened(record: CampaignRecord): OpenCampaign {
   const { spec } = record;
-  return { record, order: orderOf(spec) };
+  const shard = spec.shard === undefined ? WHOLE : readShard(spec.shard);
+  return { record, order: orderOf(spec, shard), runsMax: shareOfShard(spec.runs ?? Infinity, shard) };
 }
 
-/** The runs of a campaign. An open end reaches to the last seed that there is. */
-function orderOf({ scenarios, variants, seedFrom, seedTo }: CampaignSpec): CampaignOrder {
+/** The runs of a campaign. With an open end, seed 0 follows the last seed that there is. */
+function orderOf({ scenarios, variants, seedFrom, seedTo }: CampaignSpec, shard: Shard): CampaignOrder {
   // `variants` names one for each scenario, which then stands there once for each of its variants.
   const cases = scenarios.map((scenario, i) => ({ scenario, variant: variants[i] as CampaignCase['variant'] }));
-  return new CampaignOrder(cases, seedFrom, seedTo < 0 ? SEED_MAX : seedTo);
+  return new CampaignOrder(cases, seedFrom, seedTo < 0 ? seedFrom + SEED_MAX : seedTo, shard);
 }
 
 /** Runs of different builds may differ: the digest of the sources tells one from another. */
-function versionsOf({ versions }: Engine, system: string): Pick<CampaignSpec, 'firedrill' | 'node'> {
+export function versionsOf({ versions }: Engine, system: string): Pick<CampaignSpec, 'firedrill' | 'node'> {
   return { firedrill: builtBy(versions, system), node: versions.node };
 }
 
 async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpec> {
-  const { seeds } = options;
+  const { seeds, firstSeed, runs, window, shard } = options;
   const chosen = await casesOf(options, engine);
   const firstRun = systemDrawnAs(chosen.scenarios[0]!)?.firstRun;
-  const entropy = seeds.kind === 'unset' ? engine.entropy() % (SEED_MAX >>> 1) : 0;
-  const seedFrom = seeds.kind === 'range' ? seeds.from : entropy;
-  const lastDefault = options.forMs === null ? seedFrom + SEEDS_DEFAULT - 1 : -1;
+  const seedFrom = seeds.kind === 'range' ? seeds.from : (firstSeed ?? engine.entropy() % (SEED_MAX >>> 1));
+  const lastDefault = options.forMs === null && runs === undefined ? seedFrom + SEEDS_DEFAULT - 1 : -1;
+  const usualWindow =
+    runs === undefined ? WINDOW_DEFAULT : windowFor(shareOfShard(runs, { ...(shard ?? WHOLE), index: 0 }));
   return {
     ...chosen,
     seedFrom,
     seedTo: seeds.kind === 'range' ? seeds.to : lastDefault,
+    ...(runs !== undefined && { runs }),
+    window: window ?? Math.min(WINDOW_MAX, usualWindow),
+    ...(shard && { shard: shardText(shard) }),
     unrestricted: options.unrestricted,
     campaignSeed: seedFrom,
     profile: options.profile ?? 'intended',
@@ -156,6 +165,10 @@ async function askedOf(options: FuzzOptions, engine: Engine): Promise<Asked> {
     variants: cases?.variants,
     strategy: cases?.strategy === LITERAL ? LITERAL : (strategy ?? undefined),
     profile: options.profile,
+    seedFrom: options.firstSeed,
+    runs: options.runs,
+    window: options.window,
+    shard: options.shard && shardText(options.shard),
     unrestricted: unrestricted ? true : undefined,
     ...(seeds.kind === 'range' ? { seedFrom: seeds.from, seedTo: seeds.to } : {}),
   };
@@ -169,8 +182,8 @@ function checkCoverage({ coverage }: FuzzOptions, { system }: CampaignSpec): voi
   );
 }
 
-function checkTime({ forMs }: FuzzOptions, { seedTo }: CampaignSpec): void {
-  if (seedTo < 0 && forMs === null) {
+function checkTime({ forMs }: FuzzOptions, { seedTo, runs }: CampaignSpec): void {
+  if (seedTo < 0 && runs === undefined && forMs === null) {
     throw new UserError('the campaign that is resumed ends with its time', 'say how long: --resume --for 30m');
   }
   if (seedTo >= 0 && forMs !== null) {

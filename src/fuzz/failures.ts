@@ -1,7 +1,9 @@
+import { hasRecording } from '../campaign/bundles/recording-file.ts';
 import type { CampaignEngine } from '../campaign/engine.ts';
 import { firedrill } from '../campaign/project.ts';
 import { derivedName } from '../campaign/run-row.ts';
 import type { CampaignStore } from '../campaign/store/campaign-store.ts';
+import type { RunRow } from '../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../campaign/summary.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { GRACE_MS } from '../campaign/time-limit.ts';
@@ -11,8 +13,10 @@ import type { RunPlan } from '../plan/plan.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
 import { headlineWithNode } from '../report/headline.ts';
 import { DETAILS_MAX } from '../report/model.ts';
+import { isRecorded } from '../report/recording/trace-of-run.ts';
 import type { Engine } from '../results/engine.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from '../results/explained.ts';
+import { violationText } from '../results/found-failure.ts';
 import { engineUntil } from '../results/time-limit.ts';
 import type { FuzzBundles } from './bundles.ts';
 import type { ReportedOdd, ReportedSignature } from './report.ts';
@@ -54,19 +58,27 @@ export async function reportedSignatures(
     const bundle = wanted ? await again.bundles.of(first, again.engine, again.campaign) : null;
     const line = (verb: string): string | null =>
       bundle === null ? null : `${firedrill()} ${verb} ${targetWords(bundle)}`;
+    const lacksRecording = bundle !== null && isRecorded(JSON.parse(first!.planJson)) && !hasRecording(bundle);
     const earliest = store.runs(id, row.firstIndex, row.firstIndex)[0]!;
     const firstRun = earliest.index < 0 ? earliest.origin : derivedName(earliest);
     reported.push({
       ...row,
       ...(firstRun && { firstRun }),
-      headline: explained && headlineWithNode(explained.detail),
+      headline: explained ? headlineWithNode(explained.detail) : violationOf(first),
       unexpected: first !== undefined,
       bundle,
       replay: line('replay'),
       shrink: line('shrink'),
+      ...(lacksRecording && { record: `${line('replay')} --record` }),
     });
   }
   return reported;
+}
+
+/** A failure that there was no time to explain is named by its violation. */
+function violationOf(row: RunRow | undefined): string | undefined {
+  if (row?.verdict !== 'failed') return undefined;
+  return violationText({ ...JSON.parse(row.detail), plan: JSON.parse(row.planJson), property: row.property });
 }
 
 /** Explains the runs that a report shows in full, and stores that. Most have been explained by their second run. A campaign that

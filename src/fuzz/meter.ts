@@ -21,9 +21,24 @@ export interface FuzzProgressState {
   readonly crashPoints?: CrashPointCount | undefined;
   readonly isResumed?: boolean;
   readonly printedSignatures?: readonly string[];
-  readonly signatures: readonly SignatureRow[];
+  readonly signatures: readonly (SignatureRow & { readonly isAccepted?: boolean })[];
   /** -1: not known yet. */
   readonly secondsLeft: number;
+}
+
+/** Where a campaign shows how far it is. */
+export interface FuzzProgress {
+  readonly everyMs: number;
+  show(state: FuzzProgressState): void;
+  /** Takes away what was drawn. */
+  end(): void;
+}
+
+/** What ends a campaign. `seeds` is -1 if their number does not. Times are in ms of the clock that `now` reads. */
+interface Limits {
+  readonly seeds: number;
+  readonly runsMax: number;
+  readonly endsMs: number;
 }
 
 /** What this session of a campaign has done. */
@@ -40,9 +55,8 @@ const CURVE_POINTS = 24;
 export class FuzzMeter {
   private readonly store: CampaignStore;
   private readonly id: number;
-  private readonly triage: Pick<Triage, 'signatures'>;
-  private readonly total: number;
-  private readonly endsMs: number;
+  private readonly triage: Triage;
+  private readonly limits: Limits;
   private readonly startedMs: number;
   /** What earlier sessions had done. */
   private readonly before: { readonly atMs: number; readonly runs: number; readonly events: number };
@@ -54,21 +68,12 @@ export class FuzzMeter {
   private inconclusive: number;
   private features: readonly number[];
 
-  /** `total` is -1 for a campaign that ends at `endsMs`; times in ms of the clock that `now` reads. */
-  constructor(
-    store: CampaignStore,
-    id: number,
-    triage: Pick<Triage, 'signatures'>,
-    total: number,
-    nowMs: number,
-    endsMs: number,
-  ) {
+  constructor(store: CampaignStore, id: number, triage: Triage, limits: Limits, nowMs: number) {
     this.store = store;
     this.id = id;
     this.triage = triage;
-    this.total = total;
+    this.limits = limits;
     this.startedMs = nowMs;
-    this.endsMs = endsMs;
     const last = store.throughputOf(id).at(-1);
     const totals = store.totals(id);
     this.before = { atMs: last?.atMs ?? 0, runs: totals.runs, events: last?.events ?? 0 };
@@ -107,7 +112,8 @@ export class FuzzMeter {
   state(nowMs: number): FuzzProgressState {
     const seconds = Math.max(1, nowMs - this.startedMs) / 1_000;
     const runs = this.before.runs + this.runs;
-    const total = this.total < 0 ? -1 : this.total + this.derived;
+    const { seeds, runsMax, endsMs } = this.limits;
+    const total = seeds < 0 ? -1 : Math.min(runsMax, seeds + this.derived);
     const left = this.runs === 0 ? -1 : ((total - runs) * seconds) / this.runs;
     return {
       runs,
@@ -120,8 +126,10 @@ export class FuzzMeter {
       inconclusive: this.inconclusive,
       crashPoints: this.crashPoints.result(),
       isResumed: this.before.runs > 0,
-      signatures: this.triage.signatures(),
-      secondsLeft: this.total < 0 ? Math.max(0, (this.endsMs - nowMs) / 1_000) : left,
+      signatures: this.triage
+        .signatures()
+        .map((each) => ({ ...each, isAccepted: this.triage.isAccepted(each.signature) })),
+      secondsLeft: total < 0 ? Math.max(0, (endsMs - nowMs) / 1_000) : left,
     };
   }
 }

@@ -16,9 +16,8 @@ import { DETAILS_MAX } from '../report/model.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import { checksEndMs } from '../results/explained.ts';
 import type { SentExplanation } from '../results/explaining-run.ts';
-import { foundText, violationText } from '../results/found-failure.ts';
+import { foundText } from '../results/found-failure.ts';
 import type { FuzzBundles } from './bundles.ts';
-import type { ReportedSignature } from './report.ts';
 
 interface Setting {
   readonly out: TextOutput;
@@ -34,8 +33,7 @@ export class FuzzNews implements FailureNews {
   private readonly setting: Setting;
   private readonly id: number;
   private readonly runsPerJob: number;
-  /** By signature, the violation of the first failure that has been printed. */
-  private readonly violations = new Map<string, string>();
+  private readonly printed = new Set<string>();
   private readonly asked = new Set<string>();
   private readonly beganMs = performance.now();
   private spentMs = 0;
@@ -48,15 +46,15 @@ export class FuzzNews implements FailureNews {
   }
 
   get printedSignatures(): string[] {
-    return [...this.violations.keys()];
+    return [...this.printed];
   }
 
   /** Saves and prints the first failure of each signature, unless it is expected or accepted. */
   tell(result: RunResult): void {
     const { out, bundles } = this.setting;
     const signature = narrowSignatureOf(result);
-    if (!this.isOpen(result) || this.violations.has(signature)) return;
-    this.violations.set(signature, violationText(result));
+    if (!this.isOpen(result) || this.printed.has(signature)) return;
+    this.printed.add(signature);
     out.stderr(foundText(result, bundles.save(result)));
   }
 
@@ -65,7 +63,8 @@ export class FuzzNews implements FailureNews {
     const name = narrowSignatureOf(result);
     const isOpen = this.isOpen(result);
     // The report shows the run with the lowest index, which may end later. There may be no time to make it again.
-    if (isOpen && this.violations.has(name) && Number.isFinite(endsMs)) bundles.save(result);
+    if (isOpen && this.printed.has(name) && (Number.isFinite(endsMs) || !isBuiltIn(result.plan.system)))
+      bundles.save(result);
     this.tell(result);
     // A model's run takes milliseconds, so it is explained at the end.
     if (isBuiltIn(result.plan.system) || (!this.asked.has(name) && this.asked.size >= DETAILS_MAX)) return undefined;
@@ -92,11 +91,6 @@ export class FuzzNews implements FailureNews {
     this.setting.store.setExplained(this.id, index, { detail, bundle });
     if (this.isOpen(first.result))
       this.setting.bundles.keep(bundle, recording ? Buffer.from(recording, 'base64') : undefined);
-  }
-
-  /** A failure that there was no time to explain is named by its violation. */
-  withHeadlines(signatures: readonly ReportedSignature[]): ReportedSignature[] {
-    return signatures.map((each) => ({ ...each, headline: each.headline ?? this.violations.get(each.signature) }));
   }
 
   private isOpen(result: RunResult): boolean {

@@ -1,4 +1,5 @@
 import type { Variant } from '../plan/plan.ts';
+import type { Shard } from '../plan/shard.ts';
 import type { Seeds } from '../scenarios/selection/select.ts';
 
 export interface FuzzOptions {
@@ -9,11 +10,21 @@ export interface FuzzOptions {
   /** Of drawn plans. */
   readonly profile?: string | undefined;
   readonly seeds: Seeds;
+  /** Of a campaign that ends with its time or its runs. */
+  readonly firstSeed?: number | undefined;
+  /** The limit of runs, for all shards together. */
+  readonly runs?: number | undefined;
+  readonly window?: number | undefined;
+  readonly shard?: Shard | undefined;
+  /** The folders of the shards that are merged. Nothing is searched then. */
+  readonly merge?: readonly string[] | undefined;
+  /** No further run begins after the first failure that is not accepted. */
+  readonly failFast?: boolean;
   /** One part only: the search for races in the journeys, or the seeds. */
   readonly only?: 'races' | 'seeds' | undefined;
   /** Wall time of this session; null: up to the last seed. */
   readonly forMs: number | null;
-  /** Worker processes; null: as many as there are cores. */
+  /** Worker processes; null: as many as cores and memory allow. */
   readonly jobs: number | null;
   readonly db: string;
   readonly resume: boolean;

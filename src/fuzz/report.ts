@@ -23,6 +23,8 @@ export type ReportedSignature = TriagedSignature & {
   readonly bundle: string | null;
   readonly replay: string | null;
   readonly shrink: string | null;
+  /** The command that makes the bundle's recording, if that is missing. */
+  readonly record?: string;
 };
 
 /** A crashed, hung or nondeterministic run, with the line that makes it again. */
@@ -61,6 +63,8 @@ export interface FuzzReport {
   readonly nothingTested: string;
   /** Runs with an accepted failure that do not count, because the campaign ended before it had looked behind that. */
   readonly owed?: number | undefined;
+  /** `--fail-fast` has ended it early. */
+  readonly failedFast?: boolean | undefined;
   readonly bound: Bound | null;
   readonly signatures: readonly ReportedSignature[];
   readonly lost: readonly ReportedOdd[];
@@ -78,7 +82,7 @@ export interface ReportParts
   extends Partial<
     Pick<
       FuzzReport,
-      'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested' | 'owed'
+      'accepted' | 'exercised' | 'excusedBundles' | 'races' | 'firstRunErrors' | 'nothingTested' | 'owed' | 'failedFast'
     >
   > {
   readonly record: CampaignRecord;
@@ -114,6 +118,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     firstRunErrors,
     nothingTested,
     ...(parts.owed && { owed: parts.owed }),
+    ...(parts.failedFast && { failedFast: true }),
     bound: boundOf(summary),
     signatures: parts.signatures,
     lost: parts.lost,

@@ -11,7 +11,7 @@ import type { OpenCampaign } from './campaign.ts';
 
 /** The search of a campaign, which goes on from what earlier ones have kept. `remember` stores its own memory at the end. */
 export function beginSearch(
-  { record: { id, spec }, order }: OpenCampaign,
+  { record: { id, spec }, order, runsMax }: OpenCampaign,
   store: CampaignStore,
   say: (line: string) => void,
 ): { readonly search: Search; remember(): void } {
@@ -22,7 +22,7 @@ export function beginSearch(
   const profile = spec.profile === 'intended' ? undefined : spec.profile;
   const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
   const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
-  const search = new Search(order, planOf, derivers);
+  const search = new Search(order, planOf, derivers, { window: spec.window, runsMax });
   const digest = system.learning ?? system.planningDigest;
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
   const isDefault = DEFAULT_NAMES.includes(strategy);

@@ -1,15 +1,17 @@
 /** The file in which a shard leaves its records, and the checks before such files are merged. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ownBuild } from '../campaign/bullmq/build.ts';
 import type { Versions } from '../campaign/bundles/versions.ts';
+import { checkComplete, shardFilesIn } from '../campaign/shard-set.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import { attempt } from '../plan/attempt.ts';
 import { makeFolder, writeUnmasked } from '../plan/input/write-file.ts';
 import { planText } from '../plan/read.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
-import { type Shard, shardText } from '../plan/shard.ts';
+import type { Shard } from '../plan/shard.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 import { sha256 } from './attestation.ts';
 import type { Builds } from './builds.ts';
@@ -73,19 +75,6 @@ export function writeShard(folder: string, identity: GateIdentity, records: Gate
   }
 }
 
-function filesAt(place: string): string[] {
-  try {
-    if (!statSync(place).isDirectory()) return [place];
-    const names = readdirSync(place, { recursive: true, encoding: 'utf8' });
-    return names.filter((name) => NAME.test(basename(name))).map((name) => join(place, name));
-  } catch (error) {
-    throw new UserError(
-      `cannot read ${place}: ${systemReason(error)}`,
-      'name the folders that the shards wrote with --out',
-    );
-  }
-}
-
 function readShardFile(path: string, identity: GateIdentity): GateRecords {
   const value = attempt(() => JSON.parse(gunzipSync(readFileSync(path)).toString()), null);
   const { sha256: hash, ...content }: ShardFile & { readonly sha256: string } = Object(value);
@@ -99,16 +88,12 @@ function readShardFile(path: string, identity: GateIdentity): GateRecords {
 
 /** Reads each shard of one gate, and returns them by their numbers. `builds` gains the files that their runs have read. */
 export function readShards(places: readonly string[], identity: GateIdentity, builds: Builds): GateRecords[] {
-  const paths = places.flatMap(filesAt).sort();
-  if (paths.length === 0)
-    throw new UserError(
-      `there is no shard of a gate in ${places.join(', ')}`,
-      'name the folders that firedrill gate --shard I/N wrote',
-    );
+  const paths = shardFilesIn(places, NAME, 'gate');
   const shards = paths.map((path) => readShardFile(path, identity));
   checkComplete(
     shards.map(({ shard }) => shard),
     paths,
+    'gate',
   );
   for (const [at, records] of shards.entries())
     for (const { system, role, files } of records.builds) {
@@ -117,30 +102,4 @@ export function readShards(places: readonly string[], identity: GateIdentity, bu
         throw new UserError(`${paths[at]} was made with another build of ${system}: ${changed} differs`, SAME);
     }
   return shards.sort((one, other) => one.shard.index - other.shard.index);
-}
-
-function checkComplete(shards: readonly Shard[], paths: readonly string[]): void {
-  const { count } = shards[0]!;
-  const seen = new Map<number, string>();
-  for (const [at, shard] of shards.entries()) {
-    if (shard.count !== count)
-      throw new UserError(
-        `${paths[at]} is one of ${shard.count} shards, and ${paths[0]} is one of ${count}`,
-        'merge only the shards of one gate',
-      );
-    if (seen.has(shard.index))
-      throw new UserError(
-        `shard ${shardText(shard)} is there twice: ${seen.get(shard.index)} and ${paths[at]}`,
-        'name each shard once',
-      );
-    seen.set(shard.index, paths[at]!);
-  }
-  const missing = [...Array(count).keys()]
-    .filter((index) => !seen.has(index))
-    .map((index) => shardText({ index, count }));
-  if (missing.length > 0)
-    throw new UserError(
-      missing.length === 1 ? `shard ${missing[0]} is missing` : `the shards ${missing.join(', ')} are missing`,
-      `run firedrill gate --shard ${missing[0]}, and name its folder too`,
-    );
 }

@@ -357,6 +357,11 @@ describe('firedrill fuzz', () => {
 
   it.each([
     [['--for', '30m', '--seeds', '1..2'], '--for and --seeds exclude each other'],
+    [['--for', '1h', '--shard', '1/2'], 'shards must agree on their seeds'],
+    [['--runs', '0'], '--runs "0" is not a whole number'],
+    [['--merge'], 'needs the folders'],
+    [['--merge', 'shards', '--for', '1h'], '--merge and --for exclude each other'],
+    [['shards'], 'belongs to no option'],
     [['--for', '20ms'], 'too short'],
     [['--for', 'soon'], 'is not a time'],
     [['--seeds', '9..2'], 'is empty'],

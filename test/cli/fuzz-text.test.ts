@@ -38,6 +38,12 @@ describe('progress of a campaign', () => {
     expect(lineAfter(state.signatures[0]!.signature)).not.toContain('being confirmed');
   });
 
+  it('does not call an accepted failure new', () => {
+    const accepted = { ...state, signatures: [{ ...state.signatures[0]!, isAccepted: true }] };
+    expect(progressLine(accepted)).toContain('0 new, 1 accepted');
+    expect(progressLines(accepted).at(-1)).toMatch(/\(accepted\)$/);
+  });
+
   it('is a line in a log', () => {
     expect(progressLine(state)).toBe(
       '500/2000 runs, 38.3 runs/s, 956.3k events/s, 25 min 30 s of simulated time a second, 4512 features, ' +

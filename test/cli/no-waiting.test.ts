@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { bundleOf, writeBundle } from '../../src/campaign/bundles/bundle.ts';
+import { hasRecording } from '../../src/campaign/bundles/recording-file.ts';
 import { SecondRuns } from '../../src/campaign/second-run.ts';
 import { cutOffAt } from '../../src/campaign/time-limit.ts';
 import { dispatch } from '../../src/cli/dispatch.ts';
@@ -20,7 +21,7 @@ import { userProject } from '../support/user-project.ts';
 import { listen } from './kit.ts';
 
 afterAll(() => register());
-afterEach(() => void vi.restoreAllMocks().unstubAllGlobals());
+afterEach(() => void vi.restoreAllMocks().unstubAllGlobals().unstubAllEnvs());
 
 function commandsOn(script: string, more = '') {
   const folder = userProject({
@@ -163,13 +164,18 @@ describe.skipIf(!needs())('on Linux programs', () => {
 
   it('fuzz --for keeps a failure whose second run is cut off', async () => {
     const failsOnce = `atEnd({ fail }) { if (!process.argv[1].includes('worker-entry')) return;
-      if (globalThis.hasFailed) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      if (globalThis.hasFailed && !process.env.FIREDRILL_TEST_GOES_ON) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
       globalThis.hasFailed = true; fail('lost'); }`;
     const { places, db } = commandsOn('exec sleep 999', `${STRIKE}, ${failsOnce}`);
     const { code, out } = await untilFailure('fuzz', '--for', '1h', ...places, ...db);
     expect(code).toBe(1);
     expect(out).toMatch(/^fuzz FAILED: 1 distinct failure\nnew: .*lost.*\n {2}replay: /m);
-    expect(out).toMatch(/^1 runs: 0 passed, 1 failed.*\nfailed runs that were not repeated/m);
+    expect(out).toMatch(/^1 runs: 0 passed, 1 failed.*\nfailed runs that were not repeated.*--resume --for 10m/m);
+    const bundle = /make its recording: .* replay (\S+).* --record/.exec(out)![1]!;
+    vi.restoreAllMocks().stubEnv('FIREDRILL_TEST_GOES_ON', '1');
+    const resumed = await firedrill('fuzz', '--resume', '--for', '10m', '--fail-fast', ...places, ...db);
+    expect(resumed.out).not.toMatch(/not repeated|make its recording/);
+    expect([resumed.code, hasRecording(bundle)]).toEqual([1, true]);
   });
 
   it('explore --for keeps a failure that there is no time to shrink', async () => {

@@ -27,6 +27,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'cli/shrink/shrink.ts',
     'setup/',
   ],
+  'masked data under a checksum, and copies of what a shard has masked': ['fuzz/shard-'],
   'the documented exports': ['cli/replay/export-files.ts', 'linux/debugging/core-file.ts'],
   'the memory and disks of programs and servers': [
     'linux/',

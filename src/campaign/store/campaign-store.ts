@@ -7,6 +7,7 @@ import type {
   CampaignSpec,
   CampaignState,
   CampaignTotals,
+  MemoryRow,
   RunRow,
   SignatureRow,
   ThroughputPoint,
@@ -55,13 +56,16 @@ JOIN signature ON signature.id = per.signature
 JOIN run ON run.campaign = per.campaign AND run.idx = per.idx
 ORDER BY per.count DESC, signature.text`;
 
+/** A shard may have used the database of its merge, and must not make the merge's failures look known. */
 const SELECT_EARLIER = `
 SELECT signature.text AS signature, min(failure.campaign) AS campaign FROM failure
 JOIN signature ON signature.id = failure.signature
 JOIN run ON run.campaign = failure.campaign AND run.idx = failure.idx
 JOIN campaign AS earlier ON earlier.id = failure.campaign
 JOIN campaign AS present ON present.id = ? AND present.spec ->> 'system' = earlier.spec ->> 'system'
-WHERE earlier.id < present.id AND run.expected = 0 GROUP BY signature.id ORDER BY signature.text`;
+WHERE earlier.id < present.id AND run.expected = 0
+  AND (earlier.spec ->> 'shard' IS NULL OR present.spec ->> 'shards' IS NULL)
+GROUP BY signature.id ORDER BY signature.text`;
 
 const SELECT_FAILED = `
 SELECT failure.campaign, failure.idx AS "index" FROM failure
@@ -69,7 +73,8 @@ JOIN signature ON signature.id = failure.signature AND signature.text = @signatu
 JOIN run ON run.campaign = failure.campaign AND run.idx = failure.idx
 JOIN campaign AS own ON own.id = failure.campaign
 JOIN campaign AS present ON present.id = @id AND present.spec ->> 'system' = own.spec ->> 'system'
-WHERE own.id <= present.id AND run.expected = 0 ORDER BY failure.campaign, failure.idx`;
+WHERE own.id <= present.id AND run.expected = 0 AND (own.spec ->> 'shard' IS NULL OR present.spec ->> 'shards' IS NULL)
+ORDER BY failure.campaign, failure.idx`;
 
 const SELECT_MEMORY = `
 SELECT iif(repeats, at_start, at_end) AS json FROM (
@@ -153,6 +158,17 @@ export class CampaignStore {
     this.run('UPDATE memory SET at_end = ? WHERE campaign = ?', json, id);
   }
 
+  memoryOf(id: number): MemoryRow | undefined {
+    return this.all<MemoryRow>(
+      'SELECT digest, at_start AS atStart, at_end AS atEnd FROM memory WHERE campaign = ?',
+      id,
+    )[0];
+  }
+
+  setMemory(id: number, { digest, atStart, atEnd }: MemoryRow): void {
+    this.run('INSERT OR REPLACE INTO memory VALUES (?, ?, ?, ?)', id, digest, atStart, atEnd);
+  }
+
   /** The coverage of the campaign's latest session with `--coverage`. */
   binariesOf(id: number): BinaryCoverage[] {
     return JSON.parse(this.all<{ json: string }>('SELECT json FROM binaries WHERE campaign = ?', id)[0]?.json ?? '[]');
@@ -208,6 +224,18 @@ export class CampaignStore {
           this.database.prepare('SELECT idx FROM run WHERE campaign = ? AND idx >= 0').pluck().all(id) as number[],
         ),
     );
+  }
+
+  /** The index after the last stored one. */
+  storedTo(id: number): number {
+    return (
+      this.all<{ next: number | null }>('SELECT max(idx) + 1 AS next FROM run WHERE campaign = ?', id)[0]!.next ?? 0
+    );
+  }
+
+  failedIndexes(id: number): number[] {
+    const query = "SELECT idx FROM run WHERE campaign = ? AND verdict = 'failed' ORDER BY idx";
+    return this.all<{ idx: number }>(query, id).map(({ idx }) => idx);
   }
 
   /** The failures whose second run was interrupted. */

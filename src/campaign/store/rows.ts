@@ -7,8 +7,16 @@ export interface CampaignSpec {
   /** As `--strategy` names it. */
   readonly strategy: string;
   readonly seedFrom: number;
-  /** Included; -1 for a campaign that ends with its time. */
+  /** Included; -1 for a campaign that ends with its time or with `runs`. */
   readonly seedTo: number;
+  /** The limit of runs, for all shards together. */
+  readonly runs?: number;
+  /** How many runs may be under way at once. Earlier versions stored none. */
+  readonly window?: number;
+  /** As `--shard` names it. */
+  readonly shard?: string;
+  /** Of a merged campaign: how many shards it had. */
+  readonly shards?: number;
   readonly unrestricted: boolean;
   readonly campaignSeed: number;
   readonly firedrill: string;
@@ -108,3 +116,10 @@ export interface ThroughputPoint {
 
 /** The end of the `detail` of a failure that has been run only once. */
 export const UNREPEATED_END = ',"unrepeated":true}';
+
+/** What a search knew when its campaign began and ended, as JSON. Only campaigns with the same digest build on it. */
+export interface MemoryRow {
+  readonly digest: string;
+  readonly atStart: string;
+  readonly atEnd: string;
+}

@@ -1,6 +1,6 @@
 import type Database from 'better-sqlite3';
 import { type RunRow, UNREPEATED_END } from './rows.ts';
-import { packAscending, packNumbers } from './run-codec.ts';
+import { packAscending, packNumbers, unpackNumbers } from './run-codec.ts';
 
 /** `OR IGNORE` would also swallow a row that breaks another constraint. */
 const INSERT_RUN = `
@@ -9,12 +9,11 @@ INSERT INTO run (campaign, idx, seed, scenario, variant, generation, origin, pla
 VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
 ON CONFLICT (campaign, idx) DO NOTHING`;
 
-const REPLACE_FAILURE = `
-UPDATE failure SET signature = (SELECT id FROM signature WHERE text = ?), detail = ?
+const SELECT_UNREPEATED = `
+SELECT reached FROM observed JOIN failure USING (campaign, idx)
 WHERE campaign = ? AND idx = ? AND detail LIKE '%${UNREPEATED_END}'`;
 
-const REPLACE_VERDICT =
-  'UPDATE run SET verdict = ?, reason = ?, property = ?, site = ?, expected = ? WHERE campaign = ? AND idx = ?';
+const TABLES_OF_RUN = ['run', 'observed', 'source', 'plan', 'failure', 'explained'];
 
 const KEEP_FEATURE = `
 INSERT INTO coverage (campaign, feature, first_idx) VALUES (?, ?, ?)
@@ -119,7 +118,7 @@ export class RunWriter {
       row.recoveryUs ?? -1,
     );
     if (changes === 0) {
-      this.replaceUnrepeated(campaign, row);
+      if (this.removeUnrepeated(campaign, row.index, reached)) this.write(campaign, row, reached);
       return;
     }
     this.insertObserved.run(campaign, row.index, packAscending(row.coverage), packNumbers(marks));
@@ -133,11 +132,15 @@ export class RunWriter {
     }
   }
 
-  private replaceUnrepeated(campaign: number, row: RunRow): void {
-    const { index, verdict, reason, property, site, expected, signature, detail } = row;
-    if (signature !== '') this.insertSignature.run(signature);
-    if (this.database.prepare(REPLACE_FAILURE).run(signature, detail, campaign, index).changes === 0) return;
-    this.database.prepare(REPLACE_VERDICT).run(verdict, reason, property, site, expected ? 1 : 0, campaign, index);
+  /** Its place may go to another run altogether: the one behind a failure that has been accepted since. */
+  private removeUnrepeated(campaign: number, index: number, reached: Map<number, number>): boolean {
+    const packed = this.database.prepare<unknown[], Uint8Array>(SELECT_UNREPEATED).pluck().get(campaign, index);
+    if (packed === undefined) return false;
+    for (const mark of unpackNumbers(packed).filter((_, at) => at % 2 === 0))
+      reached.set(mark, (reached.get(mark) ?? 0) - 1);
+    for (const table of TABLES_OF_RUN)
+      this.database.prepare(`DELETE FROM ${table} WHERE campaign = ? AND idx = ?`).run(campaign, index);
+    return true;
   }
 
   private cover(campaign: number, feature: number, index: number): void {

@@ -9,7 +9,8 @@ const SIGNATURES_MAX = 6;
 /** Runs, speed, failures and time left in one line. */
 export function progressLine(state: FuzzProgressState): string {
   const failures = state.signatures.reduce((sum, each) => sum + each.count, 0);
-  const fresh = state.signatures.filter(({ known }) => !known).length;
+  const fresh = state.signatures.filter(({ known, isAccepted }) => !known && !isAccepted).length;
+  const accepted = state.signatures.filter(({ isAccepted }) => isAccepted).length;
   const failuresText = `${failures} ${failures === 1 ? 'failure' : 'failures'}`;
   const signaturesText = `${state.signatures.length} ${state.signatures.length === 1 ? 'signature' : 'signatures'}`;
   const parts = [
@@ -19,6 +20,7 @@ export function progressLine(state: FuzzProgressState): string {
     ...crashPointTexts(state),
     `${state.inconclusive} inconclusive`,
     ...(failures > 0 ? [`${failuresText} by ${signaturesText}, ${fresh} new`] : []),
+    ...(accepted > 0 ? [`${accepted} accepted`] : []),
     ...(isConfirming(state) ? [`${failures > 0 ? 'another' : 'a'} failure is being confirmed`] : []),
     ...(failures === 0 && !isConfirming(state) ? [failuresText] : []),
     leftText(state),
@@ -39,7 +41,10 @@ export function progressLines(state: FuzzProgressState): string[] {
     `  ${inconclusive} inconclusive, failures: ${isConfirming(state) ? 'one is being confirmed' : signatures.length > 0 ? '' : 'none'}`,
     ...signatures
       .slice(0, SIGNATURES_MAX)
-      .map(({ count, signature, known }) => `    ${count} x ${signature}${known ? ' (known)' : ' (new)'}`),
+      .map(
+        ({ count, signature, known, isAccepted }) =>
+          `    ${count} x ${signature} (${isAccepted ? 'accepted' : known ? 'known' : 'new'})`,
+      ),
     ...(signatures.length > SIGNATURES_MAX ? [`    and ${signatures.length - SIGNATURES_MAX} more signatures`] : []),
   ];
 }

@@ -1,13 +1,6 @@
-import type { FuzzProgressState } from '../../fuzz/meter.ts';
+import type { FuzzProgress, FuzzProgressState } from '../../fuzz/meter.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressLine, progressLines } from './progress-text.ts';
-
-/** Where a campaign shows how far it is. */
-export interface FuzzProgress {
-  show(state: FuzzProgressState): void;
-  /** Takes away what was drawn. */
-  end(): void;
-}
 
 /** A log gets a line so often; a terminal is drawn more often. */
 const LINE_MS = 5_000;
@@ -16,10 +9,7 @@ const UNCHANGED_ONE_IN = 12;
 const DRAW_MS = 500;
 
 /** Progress on stderr: drawn with ink on a terminal, otherwise a plain line every few seconds. */
-export async function fuzzProgressOn(
-  out: CommandOutput,
-  json: boolean,
-): Promise<FuzzProgress & { readonly everyMs: number }> {
+export async function fuzzProgressOn(out: CommandOutput, json: boolean): Promise<FuzzProgress> {
   if (out.terminal && !json) {
     const { inkProgress } = await import('../terminal/progress-ink.ts');
     return { ...inkProgress(process.stderr, progressLines), everyMs: DRAW_MS };

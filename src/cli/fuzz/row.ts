@@ -1,7 +1,9 @@
+import { WINDOW_MAX } from '../../campaign/search/window.ts';
 import type { FuzzOptions } from '../../fuzz/options.ts';
 import type { Variant } from '../../plan/plan.ts';
+import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { readFor, readJobs, readSeeds } from '../argument-values.ts';
+import { readFor, readInteger, readJobs, readSeeds } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
@@ -28,9 +30,9 @@ const SEED_COUNT_MAX = 1_000_000_000;
 /** `firedrill fuzz`: its help, its options, and how they are read. */
 export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }> = {
   name: 'fuzz',
-  usage: 'fuzz',
+  usage: 'fuzz [files..]',
   summary: 'search for failures with random faults, and store the results as a campaign',
-  positionals: [],
+  positionals: [['files', 'with --merge, the folders of all shards']],
   scenarios: { namedBy: 'scenario', only: false },
   options: [
     SCENARIOS_OPTION,
@@ -38,9 +40,17 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('scenario', 'a scenario to run on each seed; may be repeated (default: none, but random faults)'),
     value('variant', 'only this variant of the scenarios or of the runs with random faults', ['safe', 'literal']),
     value('profile', 'the profile of runs with random faults, such as as_built (default: intended)'),
-    value('seed', 'one seed'),
+    value('seed', 'one seed, or the first seed with --for or --runs'),
     value('seeds', 'a number of seeds from 1, or a range such as 1..200 (default: 1000 from a random one)'),
     value('for', 'end after this time, such as 30m or 8h, instead of at a last seed'),
+    value('runs', 'end after this many runs, of seeds or derived from them; shards divide this number'),
+    flag('fail-fast', 'begin no further run after the first failure that is not accepted'),
+    value(
+      'window',
+      'runs that may be under way at first, best three for each worker (default: 4, or a sixth of --runs)',
+    ),
+    value('shard', 'make only this part of the runs, such as 1/3; all shards need the same --seed or --seeds'),
+    flag('merge', 'join the reports of all shards into one campaign, and give its verdict'),
     value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
     value('jobs', 'worker processes (default: one for each core that memory allows); the results do not depend on it'),
     value('db', 'database of campaigns (default: campaigns.db in the folder of the reports)'),
@@ -62,6 +72,8 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
   examples: [
     ['$0 fuzz --seeds 1..20000 --jobs 2', 'inject random faults for a range of seeds'],
     ['$0 fuzz --for 8h', 'run for a night'],
+    ['$0 fuzz --for 2h --seed 7001 --shard 1/3 --reports shards/1', 'one job of a CI matrix'],
+    ['$0 fuzz --merge shards', 'the job after that matrix'],
     ['$0 fuzz --resume', 'continue after Ctrl-C or a power cut'],
     ['$0 fuzz --scenario scn3-clock --variant safe --seeds 1..500', 'one scenario on many seeds'],
   ],
@@ -76,11 +88,6 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
 };
 
 function readFuzz(values: Record<string, unknown>): FuzzOptions {
-  const forText = text(values, 'for');
-  const seeds = readSeeds(text(values, 'seed'), text(values, 'seeds'), SEED_COUNT_MAX);
-  if (forText !== undefined && seeds.kind === 'range') {
-    throw new UserError('--for and --seeds exclude each other', 'give a time or a last seed');
-  }
   const reports = text(values, 'reports') ?? 'reports';
   const engine = text(values, 'engine') === 'bullmq' ? 'bullmq' : 'local';
   const redis = text(values, 'redis') ?? null;
@@ -98,9 +105,10 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
     scenarios: list(values, 'scenario'),
     variant: (text(values, 'variant') as Variant | undefined) ?? null,
     profile: text(values, 'profile'),
-    seeds,
+    ...readMerge(values),
+    ...readExtent(values),
+    failFast: isSet(values, 'fail-fast'),
     ...(text(values, 'only') !== undefined && { only: text(values, 'only') as FuzzOptions['only'] }),
-    forMs: readFor(forText) ?? null,
     jobs: readJobs(text(values, 'jobs')),
     db: text(values, 'db') ?? `${reports}/campaigns.db`,
     resume: isSet(values, 'resume'),
@@ -115,6 +123,56 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
     corpus: text(values, 'corpus') ?? null,
     keep: readKeep(text(values, 'keep')),
   };
+}
+
+type Extent = Pick<FuzzOptions, 'seeds' | 'firstSeed' | 'forMs' | 'runs' | 'window' | 'shard'>;
+
+function readExtent(values: Record<string, unknown>): Extent {
+  const [seed, range, time, runs, window, part] = ['seed', 'seeds', 'for', 'runs', 'window', 'shard'].map((name) =>
+    text(values, name),
+  );
+  const seeds = readSeeds(seed, range, SEED_COUNT_MAX);
+  const shard = part === undefined ? undefined : readShard(part);
+  if (time !== undefined && range !== undefined)
+    throw new UserError(
+      '--for and --seeds exclude each other',
+      'give a last seed, or a time and its first seed with --seed',
+    );
+  if (shard !== undefined && seeds.kind === 'unset' && !isSet(values, 'resume'))
+    throw new UserError(
+      'shards must agree on their seeds',
+      'give each the same --seeds, or the same --seed with --for or --runs',
+    );
+  if (shard !== undefined && text(values, 'only') === 'races')
+    throw new UserError('the search for races has no shards', 'leave out --shard or --only');
+  const isFirstSeed = seed !== undefined && (time ?? runs) !== undefined;
+  return {
+    ...(isFirstSeed ? { seeds: { kind: 'unset' }, firstSeed: Number(seed) } : { seeds }),
+    forMs: readFor(time) ?? null,
+    runs: runs === undefined ? undefined : readInteger('--runs', runs, 1, SEED_COUNT_MAX),
+    window: window === undefined ? undefined : readInteger('--window', window, 1, WINDOW_MAX),
+    shard,
+  };
+}
+
+/** The shards say what was searched, so a merge takes no option about that. */
+const OPTIONS_OF_MERGE = ['merge', 'scenarios', 'system', 'jobs', 'db', 'reports', 'corpus', 'keep', 'rare', 'json'];
+
+function readMerge(values: Record<string, unknown>): Pick<FuzzOptions, 'merge'> {
+  const folders = list(values, 'files');
+  if (!isSet(values, 'merge')) {
+    if (folders.length === 0) return {};
+    throw new UserError(
+      `${folders[0]} belongs to no option`,
+      'write --scenario before a scenario, or --merge before the folders of shards',
+    );
+  }
+  if (folders.length === 0)
+    throw new UserError('--merge needs the folders of the shards', 'name them, as in --merge shards/1 shards/2');
+  const other = FUZZ.options.find(({ name }) => values[name] && !OPTIONS_OF_MERGE.includes(name))?.name;
+  if (other !== undefined)
+    throw new UserError(`--merge and --${other} exclude each other`, `give --${other} only to the shards`);
+  return { merge: folders };
 }
 
 function readKeep(name: string | undefined): string | null {

@@ -4,6 +4,7 @@ import { firedrill } from '../../campaign/project.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import type { SourceCount } from '../../campaign/search/source-sum.ts';
 import { covers } from '../../campaign/signature.ts';
+import type { CampaignSpec } from '../../campaign/store/rows.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { seenText } from '../../campaign/triage.ts';
@@ -39,7 +40,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...(report.owed
       ? [
           paint.doubtful(
-            `runs whose accepted failure may hide another, because the campaign ended first: ${report.owed}; --resume checks them`,
+            `runs whose accepted failure may hide another, because the campaign ended first: ${report.owed}${resumeAdvice(report, 'checks')}`,
           ),
         ]
       : []),
@@ -60,9 +61,14 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
   ].join('\n');
 }
 
-function verdictLine({ exitCode, campaign, signatures, lost, summary }: FuzzReport, paint: Painter): string {
+function verdictLine(
+  { exitCode, campaign, signatures, lost, summary, failedFast }: FuzzReport,
+  paint: Painter,
+): string {
   const count = signatures.filter(({ unexpected }) => unexpected).length;
-  const when = campaign.state === 'interrupted' ? ' before it was interrupted' : '';
+  const early = failedFast ? ' before --fail-fast ended it' : ' before it was interrupted';
+  const where = campaign.shard === undefined ? '' : ` in shard ${campaign.shard}`;
+  const when = where + (campaign.state === 'interrupted' ? early : '');
   if (exitCode === EXIT.nondeterminism) return paint.bad('fuzz FAILED: a run ended differently when it ran again');
   if (count > 0) return paint.bad(`fuzz FAILED: ${count} distinct ${count === 1 ? 'failure' : 'failures'}${when}`);
   if (exitCode === EXIT.unexpected) return paint.bad('fuzz FAILED: not all runs ended as expected');
@@ -106,15 +112,29 @@ function commitLines({ campaign: { project } }: FuzzReport): string[] {
   return [`commit ${project.commit}${project.dirty ? ' with changed files' : ''}`];
 }
 
-function stateText({ campaign }: FuzzReport): string {
-  const { state, seedFrom, seedTo, scenarios, variants, strategy } = campaign;
-  const seeds = seedTo < 0 ? `seeds from ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
-  const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
-  const partial = state === 'interrupted' ? ' PARTIAL, interrupted; go on with --resume;' : '';
-  return `${state};${partial} ${seeds} of ${what.join(', ')} (${strategyText(strategy)})`;
+/** A campaign that ends with its time goes on only with new time. */
+function resumeWords({ seedTo, runs, state }: FuzzReport['campaign']): string {
+  return seedTo < 0 && (runs === undefined || state === 'finished') ? '--resume --for 10m' : '--resume';
 }
 
-function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): string[] {
+function resumeAdvice({ campaign }: FuzzReport, verb: string): string {
+  return campaign.shards === undefined ? `; ${resumeWords(campaign)} ${verb} them` : '';
+}
+
+export function extentText({ seedFrom, seedTo }: Pick<CampaignSpec, 'seedFrom' | 'seedTo'>): string {
+  return seedTo < 0 ? `seeds from ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
+}
+
+function stateText({ campaign }: FuzzReport): string {
+  const { state, scenarios, variants, shards } = campaign;
+  const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
+  const advice = shards === undefined ? ` go on with ${resumeWords(campaign)};` : '';
+  const partial = state === 'interrupted' ? ` PARTIAL, interrupted;${advice}` : '';
+  return `${state};${partial} ${extentText(campaign)} of ${what.join(', ')} (${strategyText(campaign)})`;
+}
+
+function totalsLines(report: FuzzReport, paint: Painter): string[] {
+  const { summary, bound, features } = report;
   const { runs, passed, failed, inconclusive, unexpected, accepted = 0, bars, byReason } = summary;
   const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${unexpected} runs did not end as expected)`}`;
   const barred = new Set(bars.map(({ reason }) => reason));
@@ -138,7 +158,7 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
     ...(summary.unrepeated === undefined
       ? []
       : [
-          `failed runs that were not repeated because the campaign ended first: ${summary.unrepeated}; --resume repeats them`,
+          `failed runs that were not repeated because the campaign ended first: ${summary.unrepeated}${resumeAdvice(report, 'repeats')}`,
         ]),
     ...(summary.derived > 0
       ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
@@ -182,7 +202,7 @@ function sessionLine({ session, campaign }: FuzzReport): string {
   const virtualUsPerSecond = Math.round((virtualUs * 1_000) / Math.max(1, wallMs));
   const workers = campaign.jobs === 1 ? '1 worker' : `${campaign.jobs} workers`;
   return [
-    `this session: ${runs} ${runs === 1 ? 'run' : 'runs'} in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${workers}` : `over ${campaign.engine}`}`,
+    `${campaign.shards === undefined ? 'this session' : 'all shards'}: ${runs} ${runs === 1 ? 'run' : 'runs'} in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${workers}` : `over ${campaign.engine}`}`,
     paceText(runsPerSecond),
     `${countText(eventsPerSecond)} events/s`,
     `${durationText(virtualUsPerSecond)} of simulated time a second`,
@@ -197,12 +217,13 @@ function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, co
     const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
     return [count, unexpected ? paint.bad(signature) : signature, seen, firstRun ?? firstSeed];
   });
-  const lines = signatures.flatMap(({ triage, replay, shrink, headline, unexpected }) => [
+  const lines = signatures.flatMap(({ triage, replay, shrink, record, headline, unexpected }) => [
     ...(headline && unexpected ? [plainText(`${seenText(triage)}: ${headline}`)] : []),
     // An accepted failure has no other line here, so its entry would seem to belong to the failure above it.
     ...(triage.seen === 'corpus' && (unexpected || replay !== null) ? [`  ${triage.entry}: ${triage.note}`] : []),
     ...(replay === null ? [] : [`  replay: ${replay}`]),
     ...(shrink === null ? [] : [`  shrink: ${shrink}`]),
+    ...(record === undefined ? [] : [`  make its recording: ${record}`]),
   ]);
   return [...lines, fittedTable(['failures', 'signature', 'triage', 'first seed'], rows, columns)];
 }
@@ -269,6 +290,11 @@ export function percent(share: number): string {
 }
 
 /** Only a user who has chosen a strategy needs its name. */
-export function strategyText(strategy: string): string {
-  return strategy === DEFAULT_STRATEGY ? 'random faults' : strategy;
+export function strategyText({ strategy, runs, shard, shards }: Omit<CampaignSpec, 'campaignSeed'>): string {
+  return [
+    strategy === DEFAULT_STRATEGY ? 'random faults' : strategy,
+    ...(runs === undefined ? [] : [`at most ${runs} runs`]),
+    ...(shard === undefined ? [] : [`shard ${shard}`]),
+    ...(shards === undefined ? [] : [`merged from ${shards} ${shards === 1 ? 'shard' : 'shards'}`]),
+  ].join(', ');
 }

@@ -86,7 +86,7 @@ async function compared(systems: readonly Defined[], named: string, choice: Pack
 export function adderFor(options: ReplayOptions): typeof addSystems {
   preparation = undefined;
   // Somebody who looks into a run with a new build of their program wants to see that build.
-  const prefersOwn = Boolean(needsRun(options) || options.logs || options.strace || options.raw);
+  const prefersOwn = !options.record && Boolean(needsRun(options) || options.logs || options.strace || options.raw);
   return async (systems) => add(await compared(systems, options.bundle, { pack: options.pack, prefersOwn }));
 }
 

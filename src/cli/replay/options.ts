@@ -17,4 +17,6 @@ export interface ReplayOptions extends InspectOptions, PartOptions {
   readonly json: boolean;
   /** Writes what the clients called and were answered to this file. */
   readonly history?: string;
+  /** Only makes the bundle's recording. */
+  readonly record?: boolean;
 }

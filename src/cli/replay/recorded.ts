@@ -18,8 +18,8 @@ import { asksForPart, checkKinds, hostOf, partOf } from './part.ts';
 import { isWithin } from './system-calls.ts';
 
 /** These options look into the living run. */
-export function needsRun({ rerun, exportTo, core, exec, execForUs, history }: ReplayOptions): boolean {
-  return rerun === true || (exportTo ?? core ?? exec ?? execForUs ?? history) !== undefined;
+export function needsRun({ rerun, record, exportTo, core, exec, execForUs, history }: ReplayOptions): boolean {
+  return rerun === true || record === true || (exportTo ?? core ?? exec ?? execForUs ?? history) !== undefined;
 }
 
 /** Whether a recording answers these options even where the plan could run. */

@@ -1,0 +1,22 @@
+import { readBundle, writeRecording } from '../../campaign/bundles/bundle.ts';
+import { recordingPath } from '../../campaign/bundles/recording-file.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { isRecorded } from '../../report/recording/trace-of-run.ts';
+import type { Engine } from '../../results/engine.ts';
+import { checksEndMs, explainAgain } from '../../results/explained.ts';
+import { addWithFirstRun, lacksFirstRun } from './one-run.ts';
+
+/** Makes the recording that a search had no time for, and returns its path. */
+export async function recordBundle(file: string, engine: Engine): Promise<string> {
+  const bundle = readBundle(file);
+  const { plan, expected } = bundle;
+  if (!isRecorded(plan) || expected.verdict !== 'failed')
+    throw new UserError(`${file} is no failure of Linux programs, so it needs no recording`, 'leave out --record');
+  if (lacksFirstRun(systemOf(plan.system))) await addWithFirstRun(systemOf(plan.system));
+  const explained = await explainAgain(plan, { traceHash: expected.hash, bundle: file }, engine, checksEndMs(0));
+  if (explained?.recording === undefined)
+    throw new UserError(`the run of ${file} does not repeat here`, 'leave out --record to see what differs');
+  writeRecording(file, bundle, explained.recording);
+  return recordingPath(file);
+}

@@ -1,0 +1,73 @@
+import type { Accepted } from '../campaign/accepted.ts';
+import { waiverOfRow } from '../campaign/accepted-runs.ts';
+import type { KeptEntry } from '../campaign/corpus.ts';
+import { LoggedErrorSum } from '../campaign/logged-errors.ts';
+import type { CampaignStore } from '../campaign/store/campaign-store.ts';
+import type { CampaignRecord, RunRow } from '../campaign/store/rows.ts';
+import { summarise } from '../campaign/summary.ts';
+import { Triage } from '../campaign/triage.ts';
+import { systemDrawnAs } from '../cluster/registry/drawn.ts';
+import { systemOf } from '../cluster/registry/registry.ts';
+import { ExerciseSum } from '../report/exercised.ts';
+import { noWorkText } from '../report/first-run.ts';
+import type { TextOutput } from '../report/text-output.ts';
+import type { Engine } from '../results/engine.ts';
+import { withLoggedErrors } from '../results/logged-errors.ts';
+import { type Again, oddRuns, reportedSignatures } from './failures.ts';
+import type { FuzzOptions } from './options.ts';
+import { type FuzzReport, fuzzReport, type ReportParts } from './report.ts';
+
+export interface FuzzContext {
+  readonly options: FuzzOptions;
+  readonly out: TextOutput;
+  readonly engine: Engine;
+  readonly store: CampaignStore;
+  readonly kept: readonly KeptEntry[];
+  readonly accepted: Accepted;
+}
+
+/** What a report says beside the stored runs. */
+export type Ending = Pick<
+  ReportParts,
+  'state' | 'engine' | 'jobs' | 'session' | 'owed' | 'races' | 'nothingTested' | 'excusedBundles' | 'failedFast'
+>;
+
+/** Systems share the engine's signatures, and none explains another's failure. */
+export function triageOf({ id, spec }: CampaignRecord, { store, kept, accepted }: FuzzContext): Triage {
+  const own = kept.filter(({ entry }) => entry.plan.system === spec.system);
+  return new Triage(store, id, own, accepted);
+}
+
+export async function conclude(
+  record: CampaignRecord,
+  context: FuzzContext,
+  ending: Ending,
+  again: Again,
+  logged = new LoggedErrorSum(),
+): Promise<FuzzReport> {
+  const { options, engine, store, accepted } = context;
+  const { id, spec } = record;
+  const { bundles } = again;
+  store.setState(id, ending.state);
+  const exercised = new ExerciseSum();
+  const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
+  const summary = summarise(store, id, store.storedTo(id), isAccepted, (row) => exercised.add(logged.add(row)));
+  const isWhole = ending.state === 'finished' && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
+  const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
+  return fuzzReport({
+    ...ending,
+    record,
+    db: options.db,
+    summary,
+    features: store.featureCount(id),
+    signatures: await reportedSignatures(store, id, triageOf(record, context), summary, again, ending.session.wallMs),
+    lost: oddRuns(store, id, summary.lost, bundles),
+    nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
+    exercised: withLoggedErrors(exercised.result(), logged, options.reports, engine.versions),
+    firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
+    nothingTested: noWork || (summary.runs === 0 ? (ending.nothingTested ?? '') : ''),
+    accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
+    scenarios: (await engine.source()).list(),
+    problems: bundles.problem === null ? [] : [bundles.problem],
+  });
+}

@@ -1,0 +1,57 @@
+/** Joins the shards of a campaign into one new campaign of the database. It repeats none of their runs. */
+import { join } from 'node:path';
+import { CampaignStore } from '../campaign/store/campaign-store.ts';
+import { copyRuns } from '../campaign/store/copy.ts';
+import { FuzzBundles } from './bundles.ts';
+import { conclude, type Ending, type FuzzContext } from './conclusion.ts';
+import { mergedMemory } from './merged-memory.ts';
+import type { FuzzReport } from './report.ts';
+import { copyBundleFiles } from './shard-bundles.ts';
+import type { EndedShard } from './shard-files.ts';
+
+/** The database of a shard has no other. */
+const ONLY_CAMPAIGN = 1;
+
+export function mergeShards(shards: readonly EndedShard[], context: FuzzContext): Promise<FuzzReport> {
+  const { store, engine, options } = context;
+  copyBundleFiles(shards, options.reports);
+  const { shard: _, ...spec } = shards[0]!.spec;
+  const id = store.create({ ...spec, shards: shards.length });
+  const memories = shards.flatMap(({ database, shard }) => {
+    const own = CampaignStore.read(database);
+    try {
+      copyRuns({ store: own, id: ONLY_CAMPAIGN }, { store, id }, shard);
+      return own.memoryOf(ONLY_CAMPAIGN) ?? [];
+    } finally {
+      own.close();
+    }
+  });
+  if (memories.length > 0) store.setMemory(id, mergedMemory(memories));
+  const ending = mergedEnding(
+    shards.map((each) => each.ending),
+    options.reports,
+  );
+  store.throughput(id, { ...ending.session, atMs: ending.session.wallMs, features: store.featureCount(id) });
+  const bundles = new FuzzBundles(options.reports, engine.versions, []);
+  return conclude(store.campaign(id)!, context, ending, { bundles, engine: null, campaign: '', own: engine });
+}
+
+function mergedEnding(endings: readonly Ending[], reports: string): Ending {
+  const sum = (count: (ending: Ending) => number): number => endings.reduce((total, each) => total + count(each), 0);
+  const failedFast = endings.some((each) => each.failedFast);
+  const excused = new Set(endings.flatMap(({ excusedBundles = [] }) => excusedBundles));
+  return {
+    ...endings[0]!,
+    state: failedFast ? 'interrupted' : 'finished',
+    failedFast,
+    jobs: sum(({ jobs }) => jobs),
+    owed: sum(({ owed = 0 }) => owed),
+    excusedBundles: [...excused].map((bundle) => join(reports, bundle)),
+    session: {
+      runs: sum(({ session }) => session.runs),
+      events: sum(({ session }) => session.events),
+      virtualUs: sum(({ session }) => session.virtualUs),
+      wallMs: Math.max(...endings.map(({ session }) => session.wallMs)),
+    },
+  };
+}

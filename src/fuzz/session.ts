@@ -1,0 +1,221 @@
+import { performance } from 'node:perf_hooks';
+import { type CampaignEnd, Coordinator } from '../campaign/coordinator.ts';
+import type { CampaignEngine } from '../campaign/engine.ts';
+import { workersOf } from '../campaign/engine.ts';
+import { LoggedErrorSum } from '../campaign/logged-errors.ts';
+import { campaignName } from '../campaign/resume.ts';
+import { rowOf } from '../campaign/run-row.ts';
+import type { Search } from '../campaign/search/search.ts';
+import { widerWindow } from '../campaign/search/window.ts';
+import { type CampaignStore, FIRST_INDEX } from '../campaign/store/campaign-store.ts';
+import { cutOffAt, searchEndsMs } from '../campaign/time-limit.ts';
+import { systemDrawnAs } from '../cluster/registry/drawn.ts';
+import type { System } from '../engine/system.ts';
+import { isBuiltIn } from '../engine/systems/known.ts';
+import { CRASH_POINTS } from '../plan/crash-points.ts';
+import { ignoreOutOfTime, OutOfTime } from '../plan/out-of-time.ts';
+import type { RunResult } from '../plan/result.ts';
+import { masked } from '../plan/secrets/masking.ts';
+import { isUserError, UserError } from '../plan/user-error.ts';
+import { untestedText } from '../results/time-limit.ts';
+import { RACES_SHARE, reportLines } from '../system/explain/race-summary.ts';
+import type { RaceSearch } from '../system/results.ts';
+import { FuzzBundles } from './bundles.ts';
+import type { OpenCampaign } from './campaign.ts';
+import { conclude, type Ending, type FuzzContext, triageOf } from './conclusion.ts';
+import { FuzzMeter, type FuzzProgress } from './meter.ts';
+import { FuzzNews } from './news.ts';
+import { searchFirst } from './races.ts';
+import type { FuzzReport } from './report.ts';
+import { beginSearch } from './search.ts';
+
+interface SessionContext extends FuzzContext {
+  readonly jobs: number;
+  readonly signal: AbortSignal;
+  beginProgress(): Promise<FuzzProgress>;
+}
+
+interface Session extends SessionContext {
+  readonly bundles: FuzzBundles;
+  readonly meter: FuzzMeter;
+  readonly logged: LoggedErrorSum;
+  readonly endsMs: number;
+  readonly news: FuzzNews;
+}
+
+export async function runSession(
+  campaign: OpenCampaign,
+  workers: CampaignEngine,
+  context: SessionContext,
+): Promise<FuzzReport> {
+  const { record } = campaign;
+  const session = sessionOf(campaign, context);
+  const { store, engine, signal, jobs, bundles, meter, endsMs } = session;
+  try {
+    const races = await runRaces(campaign, session);
+    if (races !== undefined) store.setRaces(record.id, reportLines(races));
+    const end = await run(campaign, workers, session);
+    const interrupted = signal.aborted || end.isAbandoned === true;
+    const failedFast = !interrupted && !end.complete && hasFailedFast(session);
+    const ending: Ending = {
+      state: interrupted || failedFast ? 'interrupted' : 'finished',
+      failedFast,
+      engine: workers.name,
+      jobs,
+      session: meter.session(performance.now()),
+      owed: end.owed,
+      excusedBundles: bundles.excused,
+      ...(races && { races }),
+      nothingTested: whyNoRun(end),
+    };
+    const left = interrupted || end.isCutOff ? null : workers;
+    const again = { bundles, engine: left, campaign: campaignName(record), own: engine, endsMs };
+    return await conclude(record, context, ending, again, session.logged);
+  } catch (error) {
+    // What ended it is told by the caller; the campaign can be resumed when that is mended.
+    markInterrupted(store, record.id, error);
+    throw error;
+  }
+}
+
+function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionContext): Session {
+  const { options, store, engine, jobs } = context;
+  const { versions } = engine;
+  const seen = store.signatures(record.id).map(({ signature }) => signature);
+  const bundles = new FuzzBundles(options.reports, versions, seen);
+  const endsMs = searchEndsMs(options.forMs ?? Infinity, engine.beganMs);
+  const seeds = options.forMs === null && record.spec.strategy !== CRASH_POINTS ? order.total : -1;
+  const meter = new FuzzMeter(
+    store,
+    record.id,
+    triageOf(record, context),
+    { seeds, runsMax, endsMs },
+    performance.now(),
+  );
+  const news = new FuzzNews(
+    { ...context, bundles, endsMs, versions },
+    record.id,
+    Math.min(order.total, runsMax) / jobs,
+  );
+  return { ...context, bundles, endsMs, meter, news, logged: new LoggedErrorSum() };
+}
+
+const hasFailedFast = ({ options, news }: Session): boolean =>
+  options.failFast === true && news.printedSignatures.length > 0;
+
+/** Seeds of a range run ahead of the window, and a model's search widens its window within seconds. */
+function windowAdvice(
+  { record: { spec } }: OpenCampaign,
+  { derivers, window }: Search,
+  workers: number,
+): string | undefined {
+  const wider = widerWindow(window, workers);
+  const runsAhead = spec.seedTo >= 0 && spec.runs === undefined;
+  if (wider === undefined || derivers.length === 0 || runsAhead || isBuiltIn(spec.system)) return undefined;
+  const remedy = window < (spec.window ?? 0) ? 'more --runs' : `--window ${wider}`;
+  return `only ${window} of ${workers} workers will be busy at first; begin a campaign with ${remedy} to use more`;
+}
+
+function whyNoRun({ isAbandoned, isCutOff }: CampaignEnd): string {
+  if (isAbandoned) return 'nothing was tested: no worker came before the time was over';
+  return isCutOff ? untestedText(new OutOfTime('the first runs')) : '';
+}
+
+const drawnSystemOf = ({ record }: OpenCampaign): System | undefined => systemDrawnAs(record.spec.scenarios[0] ?? '');
+
+/** A failed run without faults and each race are stored as runs before those of the seeds. A campaign whose seeds have begun is past this. */
+async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceSearch | undefined> {
+  const { options, out, store, signal, bundles, endsMs } = session;
+  const { id } = campaign.record;
+  const system = drawnSystemOf(campaign);
+  if (system === undefined || store.storedIndexes(id).size > 0) return undefined;
+  // All shards would find the same.
+  if (campaign.order.shard.index > 0) return undefined;
+  const untilMs = options.only === 'races' ? endsMs : endsMs - (options.forMs ?? 0) * (1 - RACES_SHARE);
+  const isOver = (): boolean => signal.aborted || hasFailedFast(session) || performance.now() >= untilMs;
+  let index = FIRST_INDEX;
+  const keep = (result: RunResult, strategy: string): void => {
+    const found = { result, wallMs: 0 };
+    const row = rowOf({ ...result.plan, index: index++ }, strategy, found, null);
+    store.putRuns(id, [row]);
+    bundles.heard(row, found);
+    if (row.verdict === 'failed') session.news.tell(result);
+  };
+  for (const plan of system.firstRun?.isFutile === false ? system.firstRun.failedPlans : []) {
+    const { runPlan } = await import('../scenarios/run.ts');
+    const again = await cutOffAt(endsMs, runPlan)(plan, { recording: false }).catch(ignoreOutOfTime);
+    const result = again?.result ?? system.firstRun?.failure ?? (await runPlan(plan, { recording: false })).result;
+    keep(result, 'without-faults');
+  }
+  if (options.only === 'seeds') return undefined;
+  return searchFirst(system, out, isOver, (result) => keep(result, 'races'), untilMs);
+}
+
+/** Throughput points in the database; progress is shown more often. */
+const POINT_MS = 2_000;
+
+async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
+  const { record } = campaign;
+  const { options, out, store, signal, bundles, meter, endsMs, accepted } = session;
+  const { strategy, unrestricted, profile } = record.spec;
+  const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
+  const system = drawnSystemOf(campaign);
+  const { search, remember } = beginSearch(campaign, store, (line) => out.stderr(`firedrill: ${line}\n`));
+  const advice = windowAdvice(campaign, search, workersOf(engine));
+  if (advice !== undefined) out.stderr(`firedrill: ${advice}\n`);
+  const progress = await session.beginProgress();
+  const timers = [
+    setInterval(() => show(progress, session), progress.everyMs),
+    setInterval(() => quietly(() => meter.point(performance.now())), POINT_MS),
+  ];
+  try {
+    const coordinator = new Coordinator({
+      store,
+      id: record.id,
+      name: campaignName(record),
+      search,
+      engine,
+      plans,
+      // The first seed begins even if the preparation has used up the time.
+      isOver: () =>
+        (performance.now() >= endsMs && search.count > 0) ||
+        hasFailedFast(session) ||
+        options.only === 'races' ||
+        system?.firstRun?.isFutile === true,
+      endsMs,
+      news: session.news,
+      signal,
+      accepted,
+      onRun: (row, found) => {
+        meter.add(row, search.count - search.seeds);
+        bundles.heard(row, found);
+        session.logged.offer(found.result);
+      },
+    });
+    const end = await coordinator.run();
+    remember();
+    meter.point(performance.now());
+    return end;
+  } finally {
+    for (const timer of timers) clearInterval(timer);
+    progress.end();
+  }
+}
+
+function show(progress: FuzzProgress, { meter, news }: Session): void {
+  quietly(() => progress.show({ ...meter.state(performance.now()), printedSignatures: news.printedSignatures }));
+}
+
+/** A store that refuses ends the campaign through its results; a timer that threw would end the process. */
+function quietly(work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+  }
+}
+
+function markInterrupted(store: CampaignStore, id: number, error: unknown): void {
+  const text = isUserError(error) ? error.message : `an error of firedrill itself: ${error}`;
+  quietly(() => store.setState(id, 'interrupted', masked(text)));
+}
