@@ -16,11 +16,13 @@ const RUST_ESCAPES: Readonly<Record<string, string>> = { LT: '<', GT: '>', RF: '
 export interface Callers {
   /** The innermost comes first. Standard libraries are left out. */
   readonly names: readonly string[];
+  /** By name: the functions that the compiler has inlined into it at this call, the innermost first. */
+  readonly inlined: ReadonlyMap<string, readonly string[]>;
   /** False if the call was made by code without names, such as a stripped library or the code that a JVM generates. */
   readonly areKnown: boolean;
 }
 
-export const UNKNOWN_CALLERS: Callers = { names: [], areKnown: false };
+export const UNKNOWN_CALLERS: Callers = { names: [], inlined: new Map(), areKnown: false };
 
 /** The path of a C++ or Rust function, without the types of its arguments and the hashes of its build. */
 export function plainName(symbol: string): string {
@@ -42,6 +44,11 @@ export function plainName(symbol: string): string {
 export class CallerNames {
   private readonly bySymbol = new Map<string, string>();
   private isBroken = false;
+  private readsInlined: boolean;
+
+  constructor(readsInlined: boolean) {
+    this.readsInlined = readsInlined;
+  }
 
   of(thread: Thread): Callers {
     if (this.isBroken) return UNKNOWN_CALLERS;
@@ -61,7 +68,22 @@ export class CallerNames {
     // A set makes all depths of a recursion alike.
     const names = [...new Set(own.map((frame) => this.nameOf(frame)))].filter((name) => name !== '');
     const innermost = frames.find(({ code }) => !C_LIBRARY.test(basename(code.path)));
-    return { names, areKnown: names.length > 0 && innermost === own[0] };
+    const inlined = new Map(own.toReversed().map((frame) => [this.nameOf(frame), this.inlinedAt(thread, frame)]));
+    return { names, inlined, areKnown: names.length > 0 && innermost === own[0] };
+  }
+
+  /** Go inlines only tiny functions, which is not worth reading all lines of its large binaries. */
+  private inlinedAt(thread: Thread, frame: StackFrame): string[] {
+    if (!this.readsInlined || frame.binary.isGo) return [];
+    try {
+      const functions = ownBinaryIn(thread, frame.code)!.functionsAt(frame.address);
+      return functions.slice(0, -1).map(({ name }) => shortName(name));
+    } catch (error) {
+      // The symbols still name the sites where the lines cannot be read.
+      if (!isUserError(error)) throw error;
+      this.readsInlined = false;
+      return [];
+    }
   }
 
   private nameOf({ binary, address }: StackFrame): string {

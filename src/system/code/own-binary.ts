@@ -44,6 +44,13 @@ export class OwnBinary implements UserBinary {
     return this.map;
   }
 
+  /** The own function at an address, followed by those into which it has been inlined. */
+  functionsAt(address: number): { readonly name: string; readonly file: string; readonly line: number }[] {
+    const { places, placeAt, addresses, functions } = this.code();
+    const place = places[placeAt[lastAtMost(addresses, address)] ?? -1] ?? [];
+    return place.map(([index, line]) => ({ name: functions[index]!.name, file: functions[index]!.file, line }));
+  }
+
   lockPlaces(): Float64Array {
     this.locks ??= this.cached('lock-places', () => this.binary.lockPlaces());
     return this.locks;

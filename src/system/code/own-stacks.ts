@@ -14,14 +14,8 @@ const CALL_BYTES_MAX = 6;
 
 function ownFrames(thread: Thread, frames: readonly StackFrame[]): CodeStack {
   return frames
-    .flatMap(({ code, address }) => {
-      const map = ownBinaryIn(thread, code)?.code();
-      const place = map?.places[map.placeAt[lastAtMost(map.addresses, address)] ?? -1] ?? [];
-      return place.map(([index, line]) => {
-        const { name, file } = map!.functions[index]!;
-        return { name: shortName(name), source: file && `${shortFile(file)}:${line}` };
-      });
-    })
+    .flatMap(({ code, address }) => ownBinaryIn(thread, code)?.functionsAt(address) ?? [])
+    .map(({ name, file, line }) => ({ name: shortName(name), source: file && `${shortFile(file)}:${line}` }))
     .slice(0, FRAMES_MAX);
 }
 

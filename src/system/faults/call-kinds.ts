@@ -16,7 +16,9 @@ export const DISK_ERROR = 'disk.error-in-call';
 export const ERRORS_IN_CALLS = 'diskErrorsInCalls';
 /** The setting for the time from which a run counts crash points. */
 export const POINTS_FROM = 'crashPointsFromUs';
-export const CALL_SETTINGS = { [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
+/** With this setting, sites tell inlined callers apart. Stored plans without it name their sites as they always did. */
+export const INLINED_SITES = 'inlinedSites';
+export const CALL_SETTINGS = { [INLINED_SITES]: 0, [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
 
 interface Arming {
   readonly calls: { arm(strike: Strike): Outcome };

@@ -7,7 +7,7 @@ import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, USUAL_FAULTS } from '../definition/definition.ts';
 import { hasStartup, type Startup } from '../definition/startup.ts';
-import { POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
+import { INLINED_SITES, POINTS_FROM, UNFINISHED_SYNC } from '../faults/call-kinds.ts';
 import type { Ground, Step } from './strategy.ts';
 
 /** For each kind of fault in a definition, the faults of crash points that it allows. */
@@ -65,7 +65,7 @@ export class CrashPlans {
   /** Lets a run count the crash points that it passes. */
   readonly counting: Step = (plan) => {
     if (!this.areWanted || plan.faults.length === 0) return plan;
-    return { ...plan, settings: { ...plan.settings, [POINTS_FROM]: this.fromUs(plan) } };
+    return { ...plan, settings: { ...plan.settings, [POINTS_FROM]: this.fromUs(plan), [INLINED_SITES]: 1 } };
   };
 
   /** Half of the seeds hit a few crash points, often with one sort of fault. A quarter keep syncs from finishing. */

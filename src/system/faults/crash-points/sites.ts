@@ -7,7 +7,7 @@ import { masked } from '../../../plan/secrets/masking.ts';
 import { bareName, writeSiteWords } from '../../../plan/site-words.ts';
 import { isOrphan } from '../../../sim/disk/journal/journal.ts';
 import { mixString } from '../../../sim/mix.ts';
-import { CallerNames, UNKNOWN_CALLERS } from '../../code/callers.ts';
+import { CallerNames, type Callers, UNKNOWN_CALLERS } from '../../code/callers.ts';
 
 const SHOWN_CALLERS = 10;
 /** A program that names its files after its data has no end of sites. */
@@ -16,7 +16,7 @@ const SITES_MAX = 1_000;
 export interface Site {
   readonly id: string;
   readonly words: string;
-  /** The innermost comes first. They have no package and no type. */
+  /** The innermost comes first. They have no package and no type. Inlined ones are left out, as in any plan. */
   readonly functions: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export function kindOfFile(path: string, hostNames: ReadonlySet<string>): string
 
 /** A function is shown without its package and type if the one that it calls has the same package. */
 function shownFunctions(names: readonly string[]): string[] {
-  const paths = names.slice(0, SHOWN_CALLERS).map((name) => name.split(/\.(?=[\w(])|::/));
+  const paths = names.map((name) => name.split(/\.(?=[\w(])|::/));
   return paths.map((path, at) => (path[0] === paths[at - 1]?.[0] ? path.at(-1)! : names[at]!));
 }
 
@@ -54,33 +54,39 @@ export function withoutDispatch(names: readonly string[]): string[] {
   return names.filter((_, at) => [at - 2, at - 1, at + 1].some((other) => types[other] !== types[at]));
 }
 
-function siteOf(call: string, before: string | undefined, names: readonly string[]): Site {
+const withInlined = (names: readonly string[], { inlined }: Callers): string[] =>
+  names.flatMap((name) => [...(inlined.get(name) ?? []), name]);
+
+/** Inlined functions displace no other from the words, so that the accepted failures which name those still match. */
+function siteOf(call: string, before: string | undefined, callers: Callers): Site {
+  const names = withoutDispatch(callers.names);
+  const shown = withInlined(names.slice(0, SHOWN_CALLERS), callers);
   return {
-    id: (mixString(0, [call, before, ...names].join('\n')) >>> 0).toString(36),
-    words: writeSiteWords({ call, functions: shownFunctions(names), after: before }),
+    id: (mixString(0, [call, before, ...withInlined(names, callers)].join('\n')) >>> 0).toString(36),
+    words: writeSiteWords({ call, functions: shownFunctions(shown), after: before }),
     functions: names.slice(0, SHOWN_CALLERS).map(bareName),
   };
 }
 
 export class Sites {
   private readonly hostNames: ReadonlySet<string>;
-  private readonly callers = new CallerNames();
+  private readonly callers: CallerNames;
   private readonly known = new Map<string, Site>();
   /** The latest call of each thread, or of each Node program. */
   private readonly latest = new WeakMap<object, string>();
 
-  constructor(hostNames: readonly string[]) {
+  constructor(hostNames: readonly string[], namesInlined = false) {
+    this.callers = new CallerNames(namesInlined);
     this.hostNames = new Set(hostNames.length > 1 ? hostNames : []);
   }
 
   of({ name, path, owner }: CallInProgress, thread: Thread | undefined): Site | undefined {
-    const { names, areKnown } = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
+    const callers = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
     const call = `${name} of ${kindOfFile(masked(path), this.hostNames)}`;
-    const before = areKnown ? undefined : this.latest.get(thread ?? owner);
+    const before = callers.areKnown ? undefined : this.latest.get(thread ?? owner);
     this.latest.set(thread ?? owner, call);
-    const key = [call, before, ...names].join('\n');
-    if (!this.known.has(key) && this.known.size < SITES_MAX)
-      this.known.set(key, siteOf(call, before, withoutDispatch(names)));
+    const key = [call, before, ...withInlined(callers.names, callers)].join('\n');
+    if (!this.known.has(key) && this.known.size < SITES_MAX) this.known.set(key, siteOf(call, before, callers));
     return this.known.get(key);
   }
 }
