@@ -32,6 +32,12 @@ inject:
     until: {mark: second-served, nth: 4, after_fault: leader-cut-off}
     for: 30s
     params: {ppm: $driftPpm}
+  - label: reader
+    fault: load.reader
+    target: reacher
+    on: {mark: "struck:leader-slow"}
+    until: {mark: second-served, nth: 4, after_fault: leader-cut-off}
+    for: 30s
   - label: leader-cut-off
     fault: net.partition
     target: reacher

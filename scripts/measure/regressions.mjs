@@ -1,7 +1,7 @@
 // The benchmark of the search: how many regressions of a small Raft store do the four incidents and a short search stop?
 //
 //   node scripts/measure/regressions.mjs [BUG...] [--seed 1] [--runs 40] [--incidents LIST] [--without SOURCES]
-//                                        [--workload log|key-value] [--voters 3] [--plans FOLDER] [--verbose]
+//                                        [--workload log|key-value] [--voters 3] [--strategy NAME] [--plans FOLDER] [--verbose]
 //
 // test/fixtures/linux/regressions/BUGS.md lists the bugs. The default is all of them, and `none` is the correct store.
 // It prints the run of the first failure for each, and exits with 1 if the correct store fails.
@@ -36,6 +36,7 @@ const { values: options, positionals } = parseArgs({
     runs: { type: 'string', default: '40' },
     incidents: { type: 'string', default: 'quorum-loss,clock-skew,torn-writes,disk-full' },
     without: { type: 'string', default: '' },
+    strategy: { type: 'string', default: 'portfolio' },
     workload: { type: 'string' },
     voters: { type: 'string', default: '3' },
     plans: { type: 'string' },
@@ -76,15 +77,13 @@ async function failedIncidents(bug) {
 
 /** The search has no last seed, like one with a limit of time. */
 async function firstFailure(system, bug) {
-  const derivers = deriversOf(system).filter(({ kind }) => !options.without.split(',').includes(kind));
-  const search = new Search(
-    new CampaignOrder([{}], firstSeed, Infinity),
-    strategyOf('portfolio', { system }),
-    derivers,
-  );
+  const { strategy } = options;
+  const sources = strategy === 'portfolio' ? deriversOf(system) : [];
+  const derivers = sources.filter(({ kind }) => !options.without.split(',').includes(kind));
+  const search = new Search(new CampaignOrder([{}], firstSeed, Infinity), strategyOf(strategy, { system }), derivers);
   for (let run = 1; run <= runsMax; run++) {
     const slot = search.next();
-    const name = `run ${run} (${slot.derived?.kind ?? `seed, ${strategyOfSeed(system, 'portfolio', slot.seed)}`})`;
+    const name = `run ${run} (${slot.derived?.kind ?? `seed, ${strategyOfSeed(system, strategy, slot.seed)}`})`;
     const result = await resultOf(search.planOf(slot), bug, name);
     if (result.verdict === 'failed') return `${name}: ${result.findings[0].site}`;
     search.report(slot, result);

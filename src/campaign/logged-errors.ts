@@ -10,7 +10,12 @@ import { isUserError } from '../plan/user-error.ts';
 /** An ordinary error line is listed if at most this share of the passed runs has it, or only one. */
 const RARE_SHARE = 0.1;
 /** Of each kind, the rarest are listed. */
-const LISTED_MAX: Readonly<Record<LoggedKind, number>> = { 'programming error': 40, exception: 10, 'error line': 10 };
+const LISTED_MAX: Readonly<Record<LoggedKind, number>> = {
+  'programming error': 40,
+  exception: 10,
+  'error line': 10,
+  observation: 10,
+};
 /** Lines with random words would otherwise keep every run in memory. */
 const RUNS_KEPT_MAX = 2_000;
 
@@ -61,12 +66,14 @@ export class LoggedErrorSum {
         ...error,
         bundle: reports === '' ? null : this.saved(mark, error.line, reports, write),
       }));
-    if (list.length === 0) return { list, lines: [] };
     const more = all.length > list.length ? [`  and ${all.length - list.length} more, none of them rarer`] : [];
-    return {
-      list,
-      lines: ['Logged in runs that passed (see firedrill replay FILE --logs):', ...list.flatMap(linesOf), ...more],
-    };
+    const groups = Map.groupBy(list, ({ kind }) => (kind === 'observation' ? 'Noticed' : 'Logged'));
+    const lines = [...groups].flatMap(([verb, own]) => [
+      `${verb} in runs that passed (see firedrill replay FILE --logs):`,
+      ...own.flatMap(linesOf),
+      ...(verb === 'Logged' ? more : []),
+    ]);
+    return { list, lines };
   }
 
   /** A resumed campaign no longer has its earlier runs, but it finds their bundles by these names. */

@@ -20,6 +20,13 @@ export function heal(engine: Engine, dead: readonly number[] = []): void {
   leaveNote(world, `${NOTE.phase}ends all faults, and waits for the system to recover`);
   engine.nemesis.stopAll();
   world.scheduling?.clear();
+  reviveHosts(engine, dead);
+  subject.quiet();
+}
+
+/** Sets the clocks right, and starts every server that faults have left stopped. */
+export function reviveHosts(engine: Engine, dead: readonly number[] = []): void {
+  const { world, subject } = engine;
   engine.disturbedUs = world.nowUs;
   for (const host of subject.servers) {
     if (subject.isSpare?.(host) === true || dead.includes(host)) continue;
@@ -32,7 +39,6 @@ export function heal(engine: Engine, dead: readonly number[] = []): void {
     if (!machine.powered) machine.powerOn(500_000);
     else if (machine.process === null) machine.scheduleStart(100_000);
   }
-  subject.quiet();
 }
 
 /** The hosts that have died for good, if ground truth shows that the others can do without them (R12); else none. */

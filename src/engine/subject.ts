@@ -40,6 +40,8 @@ export interface Subject {
   start(): void;
   /** From now on clients only finish what they have begun. */
   quiet(): void;
+  /** The faults so far are over, though more will come. No restart may be put off because of them. */
+  forgiveCrashes?(): void;
   /** Every client begins one more operation. */
   probe(): void;
   /** What keeps these servers, or a client, from being at rest, in one line; '' when nothing does. */

@@ -1,7 +1,8 @@
 /** A run counts the errors that its services log in marks of its work, so that they reach every worker and database. */
-const LOGGED = /^work:logged (programming error|exception|error line): (.*)/s;
+const LOGGED = /^work:logged (programming error|exception|error line|observation): (.*)/s;
 
-export type LoggedKind = 'programming error' | 'exception' | 'error line';
+/** An observation is no line of a service, but something that firedrill has noticed about a cluster. */
+export type LoggedKind = 'programming error' | 'exception' | 'error line' | 'observation';
 
 export const loggedMark = (kind: LoggedKind, line: string): string => `work:logged ${kind}: ${line}`;
 

@@ -87,7 +87,12 @@ export function withLoad(given: RunPlan, definition: Definition<unknown>, { from
   const all = clientNames(workload).length;
   const clients = draw.chance(1, 4) ? draw.int(1, all) : all;
   const valueBytes = draw.chance(1, 2) ? (workload.valueBytesMax ?? 0) >> draw.pick([0, 3, 6]) : 0;
-  const settings = { ...plan.settings, clients, ...(valueBytes > 0 && { valueBytes }), ...habitsOf(plan, workload) };
+  const settings = {
+    ...plan.settings,
+    clients: plan.settings?.['clients'] ?? clients,
+    ...(valueBytes > 0 && { valueBytes }),
+    ...habitsOf(plan, workload),
+  };
   if (plan.faults.length === 0 || plan.faults.some(({ kind }) => partOf(kind) === 'load')) return { ...plan, settings };
   const faults = [...plan.faults];
   // A change of load matters most when a fault meets it.

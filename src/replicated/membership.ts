@@ -143,6 +143,13 @@ export class Membership {
     });
   }
 
+  /** Whether an action would only confirm what a node is known to be. */
+  changesNothing(name: string, node: Machine): boolean {
+    const absence = this.absenceOf(node);
+    if (name === REMOVE) return absence === 'removed' || absence === 'spare';
+    return absence === undefined && (name === ADD || (name === PROMOTE && !this.isLearner(node)));
+  }
+
   onActionBegin(name: string, node: Machine): void {
     const entry = this.entries.get(node);
     this.action = { name, node };

@@ -4,7 +4,14 @@ import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts'
 import { excusedKeyOf } from '../plan/excused-line.ts';
 import { readBackIn } from '../plan/read-back.ts';
 import { countsAsTried, type MarkedRun } from '../plan/tried.ts';
-import { type Counted, isWorkMark, workMark } from '../plan/work-marks.ts';
+import {
+  type Counted,
+  isWorkMark,
+  QUIET_CHECKS,
+  VALUES_ACKNOWLEDGED,
+  VALUES_SEEN,
+  workMark,
+} from '../plan/work-marks.ts';
 import { crashPointLines } from './crash-points.ts';
 import { ReadBackSum, type ReadBackTotals, readBackLines } from './read-back.ts';
 
@@ -79,6 +86,10 @@ export interface Exercised {
   readonly crashPoints?: CrashPointCount;
   /** The different pairs of a cluster's activity and a fault on a role that have met, and the actions that met any. */
   readonly overlaps?: { readonly pairs: number; readonly actions: number; readonly disturbedActions: number };
+  /** The acknowledged values that were followed, and how many of them were found in the synced bytes of a disk. */
+  readonly values?: { readonly acknowledged: number; readonly onDisks: number };
+  /** How often a cluster has served and converged between two rounds of faults. */
+  readonly quietChecks?: number;
   /** The runs that ended in an accepted failure before their data was read back. Absent if there was none. */
   readonly cutShort?: number;
   /** What derived runs have left out so as not to repeat a known failure. Absent if they have left out nothing. */
@@ -142,6 +153,7 @@ export class ExerciseSum {
       ...(pairs + overlaps.actions > 0 && { overlaps }),
       ...(excused.length > 0 && { excusedCrashes: Object.fromEntries(excused), excusedLines: this.excusedList() }),
       ...this.readBack.result(),
+      ...this.clusterCounts(),
       ...(crashPoints && { crashPoints }),
       ...(this.cutShort > 0 && { cutShort: this.cutShort }),
       runs: this.runs,
@@ -156,15 +168,28 @@ export class ExerciseSum {
         ...servers('redis', 'commands', 'writes'),
         ...servers('outside', 'calls', 'writes'),
       ],
-      faults: this.after('fault:')
-        .map(([kind, tookEffect]) => ({
-          kind,
-          tookEffect,
-          ...(total('runs') > 0 && { metWork: this.count('met', kind) }),
-        }))
-        .sort((one, other) => (other.metWork ?? other.tookEffect) - (one.metWork ?? one.tookEffect)),
+      faults: this.faultList(),
     };
     return { ...counts, lines: exercisedLines(counts, NAMED_MAX) };
+  }
+
+  /** An action that could change nothing, such as the addition of a member, does not count. */
+  private faultList(): ExercisedFault[] {
+    const list = this.after('fault:').flatMap(([kind, count]): ExercisedFault[] => {
+      const futile = this.count('futile', kind);
+      const metWork = Math.max(0, this.count('met', kind) - futile);
+      return count === futile
+        ? []
+        : [{ kind, tookEffect: count - futile, ...(this.count('total', 'runs') > 0 && { metWork }) }];
+    });
+    return list.sort((one, other) => (other.metWork ?? other.tookEffect) - (one.metWork ?? one.tookEffect));
+  }
+
+  private clusterCounts(): Pick<Exercised, 'values' | 'quietChecks'> {
+    const [acknowledged, onDisks = 0, quietChecks] = [VALUES_ACKNOWLEDGED, VALUES_SEEN, QUIET_CHECKS].map((mark) =>
+      this.counts.get(mark),
+    );
+    return { ...(acknowledged && { values: { acknowledged, onDisks } }), ...(quietChecks && { quietChecks }) };
   }
 
   private count(counted: Counted, name: string): number {
@@ -254,6 +279,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
     ...readBackLines(exercised),
+    ...valueLines(exercised),
     ...overlapLines(exercised),
     ...crashPointLines(exercised.crashPoints, most),
     ...cutShortLines(exercised),
@@ -283,6 +309,12 @@ function avoidedLines(
     const items = list.map(({ what, runs }) => `${what} in ${countText(runs, 'run')}`);
     return `Left out, to go around ${failure}: ${some(items)}`;
   });
+}
+
+function valueLines({ values }: Pick<Exercised, 'values'>): string[] {
+  if (values === undefined || 2 * values.onDisks > values.acknowledged) return [];
+  const seen = `only ${values.onDisks} of ${countText(values.acknowledged, 'acknowledged value')} could be seen on a disk`;
+  return [`Values: ${seen}, too few to aim a power loss at. They may be compressed, encrypted or unsynced`];
 }
 
 function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {

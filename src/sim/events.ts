@@ -127,4 +127,31 @@ export type NoteEvent =
   /** The times of the plan count from here. */
   | { readonly type: 'origin' };
 
-export type TraceEvent = OperationEvent | OutcomeEvent | Interruption | ProgramEvent | LifeEvent | HostStop | NoteEvent;
+/** A period in which a disk would have kept a value through any power loss. */
+export interface DurableCopy {
+  readonly host: number;
+  /** The file that had it first, or last if the period has ended. */
+  readonly path: string;
+  readonly fromUs: number;
+  readonly untilUs?: number;
+  readonly endedBy?: 'removal' | 'rename' | 'truncation' | 'hole' | 'overwrite';
+}
+
+/** What became of an acknowledged value that a finding names. `node` is the one that its client asked. */
+interface ValueLife {
+  readonly type: 'value-life';
+  readonly value: string;
+  readonly node: string;
+  readonly acknowledgedUs: number;
+  readonly copies: readonly DurableCopy[];
+}
+
+export type TraceEvent =
+  | OperationEvent
+  | OutcomeEvent
+  | Interruption
+  | ProgramEvent
+  | LifeEvent
+  | HostStop
+  | NoteEvent
+  | ValueLife;

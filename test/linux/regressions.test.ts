@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { REPETITION } from '../support/sweep.ts';
 import { needs } from './kit.ts';
 
 const SCRIPT = join(import.meta.dirname, '../../scripts/measure/regressions.mjs');
@@ -14,11 +15,26 @@ function benchmark(words: string): string[] {
 describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   needs();
 
-  it('stops a regression, and passes the correct store', () => {
-    expect(benchmark('snapshot-not-synced none --runs 2 --incidents torn-writes').slice(0, 3)).toEqual([
-      expect.stringMatching(/^snapshot-not-synced: torn-writes failed, and the search fails in run /),
-      'none: no incident failed, and the search finds nothing in 2 runs',
+  it('follows values to the disks, in an incident and in the search', () => {
+    expect(benchmark('leader-counts-unsynced --runs 8 --incidents torn-writes').slice(0, 2)).toEqual([
+      expect.stringMatching(/: torn-writes failed, and the search fails in run \d \(risk\): lost$/),
       'Of 1 whose harm is shown, 1 were stopped, and 1 by the incidents alone.',
     ]);
+  });
+
+  it('interrupts elections and reads from an old leader, which the correct store survives', () => {
+    const options = '--workload key-value --strategy takeover --runs 1 --incidents clock-skew';
+    expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
+      expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
+      expect.stringMatching(/^lease-on-wall-clock: clock-skew failed/),
+      'none: no incident failed, and the search finds nothing in 1 runs',
+    ]);
+  });
+
+  it.each([
+    ['copies', 'recovered-log-not-synced sync-error-ignored short-write-ignored'],
+    ['takeover', 'vote-not-saved newer-term-ignored read-before-first-commit'],
+  ])('the strategy %s stops %s', REPETITION, (strategy, bugs) => {
+    expect(benchmark(`${bugs} --strategy ${strategy} --runs 8 --incidents=`)[3]).toContain('3 were stopped');
   });
 });

@@ -107,7 +107,7 @@ describe('the standard incidents', { timeout }, () => {
 
   it('a cluster is healthy again after a kill inside a call, so the next fault comes', async () => {
     const plan = source.plan('torn-writes', 'safe', 1);
-    const faults = plan.faults.map((each) => ({ ...each, kind: 'process.crash-in-call', params: {} }));
+    const faults = plan.faults.slice(0, 3).map((each) => ({ ...each, kind: 'process.crash-in-call', params: {} }));
     const { verdict, faultsFired } = await resultOf({ ...plan, faults, faultPhaseUs: 30e6 });
     expect([verdict, faultsFired]).toEqual(['passed', ['follower', 'leader', 'all']]);
   });

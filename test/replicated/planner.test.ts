@@ -34,6 +34,12 @@ function store(bug: string, more: Partial<SystemDefinition> = {}) {
   );
 }
 
+const ALLOWED_BY = {
+  'host.power-loss-at-risk': 'host.power-loss',
+  'process.crash-in-call': 'process.crash',
+  'net.firewall': 'net.partition',
+};
+
 const seeds = (length: number): number[] => Array.from({ length }, (_, at) => at + 1);
 
 async function firstFailure(bug: string, strategy: string, count: number): Promise<string | undefined> {
@@ -91,7 +97,8 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
     expect(draw(7)).toEqual(draw(7));
     for (const fault of seeds(60).flatMap((seed) => draw(seed).faults)) {
       expect(validateFault(fault, system.faults)).toBeNull();
-      expect([...faults, 'load.burst', 'load.idle', 'host.crash-points']).toContain(fault.kind);
+      if (!fault.kind.startsWith('load.'))
+        expect([...faults, 'host.crash-points']).toContain(ALLOWED_BY[fault.kind] ?? fault.kind);
       expect(fault.durationUs).toBeLessThanOrEqual(700_000);
     }
   }

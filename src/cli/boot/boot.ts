@@ -43,7 +43,13 @@ async function chosenSystem(wanted: string | undefined): Promise<[name: string, 
 }
 
 /** The nodes alone, without the keys that need an adapter. */
-function withoutWorkload({ workload: _, state, ready, ...rest }: SystemDefinition): SystemDefinition {
+function withoutWorkload({
+  workload: _,
+  promises: _promises,
+  state,
+  ready,
+  ...rest
+}: SystemDefinition): SystemDefinition {
   return {
     ...rest,
     ...(state !== undefined && state !== 'adapter' && { state }),

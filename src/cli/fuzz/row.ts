@@ -20,6 +20,9 @@ export const STRATEGY_NAMES = [
   'maintenance',
   'rounds',
   'walk',
+  'takeover',
+  'copies',
+  'members',
   'crash-points',
   'uniform',
 ] as const;

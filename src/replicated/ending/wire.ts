@@ -20,6 +20,8 @@ export interface Contact {
 /** A message of a protocol has a kind of the user's, and always comes from the user's code. */
 const kindOf = (message: Message): Packet['kind'] => ('connection' in message ? (message as Packet).kind : 'data');
 
+export const hasData = (message: Message): boolean => ['data', 'datagram'].includes(kindOf(message));
+
 /** Shows whether a node has answered a client. The wording of the client's error does not. */
 export class Wire {
   private readonly contacts: readonly Contact[];
@@ -37,15 +39,15 @@ export class Wire {
     world.network.taps.push({
       onSend: (from, to, message) => {
         const kind = kindOf(message);
-        const hasData = kind === 'data' || kind === 'datagram';
+        const isData = hasData(message);
         const closes = kind === 'fin' || kind === 'reset';
         const sender = this.contacts[from]!;
         if (from === client.id && closes) this.abandoned.add((message as Packet).connection);
-        if (from === client.id && (hasData || kind === 'syn')) this.contacts[to]!.askedUs = world.nowUs;
-        if (hasData && from !== to) sender.spokeUs = world.nowUs;
+        if (from === client.id && (isData || kind === 'syn')) this.contacts[to]!.askedUs = world.nowUs;
+        if (isData && from !== to) sender.spokeUs = world.nowUs;
         if (to !== client.id) return;
         if (kind === 'accept') sender.acceptedUs = world.nowUs;
-        if (hasData) sender.answeredUs = world.nowUs;
+        if (isData) sender.answeredUs = world.nowUs;
         if (closes && !this.abandoned.has((message as Packet).connection)) sender.closedUs = world.nowUs;
       },
       onDeliver() {},

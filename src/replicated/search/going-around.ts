@@ -11,6 +11,8 @@ import { USUAL_FAULTS } from '../../system/definition/definition.ts';
 import { ACTION } from '../../system/definition/hosts.ts';
 import { choicesOf } from '../../system/definition/settings.ts';
 import { hitsOf } from '../../system/faults/fault-kinds.ts';
+import { FIREWALL } from '../between/firewall.ts';
+import { POWER_CUT } from '../copies/risks.ts';
 import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
 
@@ -35,7 +37,7 @@ export class GoingAround implements Deriver {
     const isNeeded = (kind: string): boolean =>
       strikes.some(({ fault }) => fault === kind) || this.sure.every((each) => each === kind);
     this.known = new KnownFailures(
-      faults.filter((kind) => !isNeeded(kind)),
+      [...faults.filter((kind) => !isNeeded(kind)), POWER_CUT, FIREWALL.kind],
       choicesOf(repertoire.ground.definition),
     );
   }

@@ -3,8 +3,10 @@ import type { Engine } from '../../engine/engine.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { workMark } from '../../plan/work-marks.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import { ACTION } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import type { WorkloadClients } from '../clients.ts';
+import type { Membership } from '../membership.ts';
 import type { NodeStates } from '../states.ts';
 
 export const BURST = 'load.burst';
@@ -34,13 +36,15 @@ export class Overlaps {
   private readonly engine: Engine;
   private readonly clients: WorkloadClients;
   private readonly states: NodeStates | undefined;
+  private readonly members: Membership;
   private readonly lasting = new Map<string, Lasting>();
   private readonly lagsUntilUs: Us[] = [];
   private action = { kind: '', hasMet: false };
   /** A host that stops loses its state before the listeners hear of its fault. */
   private lastElected: number | undefined;
 
-  constructor(engine: Engine, clients: WorkloadClients, states: NodeStates | undefined) {
+  constructor(engine: Engine, clients: WorkloadClients, states: NodeStates | undefined, members: Membership) {
+    this.members = members;
     this.engine = engine;
     this.clients = clients;
     this.states = states;
@@ -58,6 +62,12 @@ export class Overlaps {
   private onFault(fault: FaultPlan, hosts: readonly number[]): void {
     const { kind, label } = fault;
     const { ordinary, lasts } = this.engine.nemesis.kindOf(fault);
+    const node = this.engine.world.machines[hosts[0]!]!;
+    if (ordinary === 'action' && this.members.changesNothing(kind.slice(ACTION.length), node)) {
+      this.action = { kind: '', hasMet: false };
+      this.count(workMark('futile', kind));
+      return;
+    }
     if (ordinary === 'action') {
       this.action = { kind, hasMet: false };
       this.count(workMark('total', 'actions'));

@@ -5,6 +5,7 @@ import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { CALM } from '../../system/planner/strategy.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import { AFTERMATH_US } from '../circumstances.ts';
+import { POWER_CUT } from '../copies/risks.ts';
 
 interface Acting<Node> {
   readonly nodes: readonly Node[];
@@ -43,7 +44,11 @@ export function outlastFaults({ engine, waitFor }: ClusterRun, beganUs: Us, last
   // The next fault may wait for the system to come back, which shows in a write.
   const isCalm = (): boolean =>
     world.nowUs - engine.disturbedUs >= (lastWriteUs() > engine.disturbedUs ? 1 : 4) * calmUs;
-  const isLasting = (): boolean => [...nemesis.inForce].some(({ fault }) => fault.durationUs > 0);
+  // A power cut without a limit waits for the end of the work.
+  const isLasting = (): boolean =>
+    [...nemesis.inForce].some(
+      ({ fault }) => fault.durationUs > 0 && (fault.kind !== POWER_CUT || 'withinUs' in fault.params),
+    );
   waitFor(
     () => world.nowUs > dueUs && isCalm() && !isLasting() && !isWriting(),
     Math.max(dueUs + calmUs, beganUs + plan.faultPhaseUs),

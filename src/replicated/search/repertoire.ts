@@ -97,6 +97,19 @@ export class Repertoire {
     return this.moves.after(draw.int(0, Math.min(1_500 * MS, Math.floor(this.workUs / 2))));
   }
 
+  /** How many nodes vote at the start. */
+  get voterCount(): number {
+    const { groups = {}, services } = this.ground.definition;
+    const names = Object.keys(services);
+    const quorum = Object.values(groups).find((group) => group.quorum)?.nodes ?? names;
+    return this.moves.nodes.filter((host) => !this.learners.includes(host) && quorum.includes(names[host]!)).length;
+  }
+
+  /** Whether the nodes are programs that change files. */
+  get hasFiles(): boolean {
+    return (this.ground.baseline.lastFileCallUs ?? -1) >= 0;
+  }
+
   get workUs(): Us {
     return Math.ceil((this.ground.definition.durationMs ?? 10_000) * MS);
   }

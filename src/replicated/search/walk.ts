@@ -11,6 +11,7 @@ import { ACTION, REMOVE } from '../../system/definition/hosts.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import { UNUSUAL } from '../../system/faults/sightings.ts';
 import type { Script } from '../../system/planner/moves.ts';
+import { QUIET } from '../between/quiet-stretches.ts';
 import type { Repertoire } from './repertoire.ts';
 
 /** After a few steps it is always the leader that leaves, because it knows most. So the walk then begins anew. */
@@ -23,7 +24,7 @@ export const canWalk = ({ absences, moves, learners }: Repertoire): boolean =>
 /** Some plans of each strategy walk while their own faults happen. */
 export function withWalk(plan: RunPlan, strategy: string, repertoire: Repertoire): RunPlan {
   const script = new FaultScript<string>(stream(plan.seed, 'with-walk'));
-  const isPure = ['walk', 'mix', 'uniform'].includes(strategy);
+  const isPure = ['walk', 'mix', 'uniform'].includes(strategy) || plan.faults.some(({ kind }) => kind === QUIET);
   if (isPure || !canWalk(repertoire) || !script.draw.chance(1, WALKS_ONE_IN)) return plan;
   script.faults.push(...plan.faults);
   walk(script, repertoire);
@@ -32,14 +33,13 @@ export function withWalk(plan: RunPlan, strategy: string, repertoire: Repertoire
 
 export function walk(script: Script, repertoire: Repertoire): void {
   const { draw } = script;
-  const { moves, absences, crashPoint } = repertoire;
+  const { moves, absences, crashPoint, hasFiles } = repertoire;
   const minority = minorityOf(repertoire);
   // The voters leave in turn, so a link is down for two absences at most, and then works for a step.
   const awayUs = Math.ceil(moves.longestUs / 2);
   // Each run uses one kind of absence, and half of the runs end no process.
   const kind = draw.pick([...absences, ...moves.allowed('net.partition')]);
   const crashes = crashPoint.length > 0 && draw.chance(1, 2);
-  const hasFiles = (repertoire.ground.baseline.lastFileCallUs ?? -1) >= 0;
   const leave = (trigger: Trigger): string => repertoire.hit(script, [kind], trigger, inTurn(0), awayUs);
   const eventAfter = (label: string, isWrite: boolean, afterUs: Us): Moment => {
     if (isWrite) return next(MOMENTS.acknowledgement, label, afterUs, draw.int(1, 4));

@@ -40,3 +40,13 @@ export function positionAfter(read: Attempt, from: number): number {
   if (last === undefined) return Math.max(from, compactionOf(read) ?? 0);
   return Math.max(from, ('offset' in last ? last.offset : last.revision) + 1);
 }
+
+/** A read that shows what this write has stored. A lock has none. */
+export function readOf({ input, output }: Attempt): WorkloadInput | undefined {
+  if (input.op === 'put' || input.op === 'cas' || input.op === 'delete') return { op: 'get', key: input.key };
+  if (input.op === 'add') return { op: 'list' };
+  if (input.op === 'transact') return { op: 'transact', steps: input.steps.map(({ key }) => ({ op: 'read', key })) };
+  if (input.op !== 'append') return undefined;
+  const { value: _value, ...where } = input;
+  return { ...where, op: 'read', from: typeof output === 'number' ? output : 0 };
+}

@@ -28,6 +28,7 @@ export function openDurable(context: DiskContext, file: DeviceFile, sector: Sect
     sector.previous.set(sector.durable);
   }
   sector.durableVersion++;
+  context.watcher?.onStored(file, sector);
   return sector.durable;
 }
 
@@ -44,6 +45,7 @@ export function commitBytes(
   if (file.keepsHistory) copyRange(openDurable(context, file, sector), buffer, low, high);
   else {
     sector.durableVersion++;
+    context.watcher?.onStored(file, sector);
     sector.durable = context.pool.copy(sector.durable ?? context.pool.take(0), buffer, low, high);
   }
   if (sector.unreadable || sector.damageHigh > sector.damageLow || sector.lie !== '') {

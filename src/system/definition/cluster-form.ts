@@ -82,6 +82,7 @@ export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape
     writesNeedQuorum: z.boolean(),
     damage: z.strictObject({ nodes: z.int().min(1), files: z.instanceof(RegExp), repairs: z.boolean() }).partial(),
     healQuorum: z.boolean(),
+    promises: z.strictObject({ stableLeader: z.boolean(), outageMs: z.int().min(1) }).partial(),
     finalRestart: z.boolean(),
   };
 }
@@ -113,10 +114,24 @@ function* mistakesOfMembers(definition: Definition<unknown>): Generator<string> 
     yield 'groups: at least one group must serve clients';
 }
 
+/** A promise that no run could break would look as if it had been checked. */
+function* mistakesOfPromises(definition: Definition<unknown>): Generator<string> {
+  const { promises, workload, state, faultMsMax = 8_000 } = definition;
+  if (promises === undefined) return;
+  if (workload === undefined || nodeHostsOf(definition).length < 3)
+    yield 'promises needs a `workload` and at least three nodes';
+  if (promises.stableLeader && state === undefined) yield 'promises: stableLeader needs `state`';
+  if (promises.outageMs === undefined) return;
+  if (promises.outageMs >= faultMsMax) yield `promises: outageMs must be below faultMsMax, which is ${faultMsMax}`;
+  if (workload?.kind === 'lock' || workload?.kind === 'transactions')
+    yield `promises: outageMs cannot be checked with the workload ${workload.kind}`;
+}
+
 function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Generator<string> {
   const { services, clients = {}, workload, state, strikes = [], properties = {}, healQuorum } = definition;
   const ready: readonly string[] = Object.values(READY);
   yield* mistakesOfMembers(definition);
+  yield* mistakesOfPromises(definition);
   for (const [name, property] of Object.entries(properties)) {
     if (property === false && !ready.includes(name)) yield `properties: ${name} is none of: ${ready.join(', ')}`;
     if (isOfPrograms && state === undefined) yield `properties: ${name} needs \`state\``;

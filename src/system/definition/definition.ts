@@ -158,6 +158,13 @@ export interface Definition<Part> {
   readonly damage?: Damage;
   /** Before all faults end, a minority stays faulty for a time, and the others must accept the workload's writes. */
   readonly healQuorum?: boolean;
+  /** Without such a promise, the search only lists the runs that would break it. */
+  readonly promises?: {
+    /** No election comes while the leader and its quorum are healthy. */
+    readonly stableLeader?: boolean;
+    /** A healthy quorum accepts writes within this time after the loss of the other nodes. */
+    readonly outageMs?: number;
+  };
   /** With `false` the services are not restarted at the end, for a system that keeps nothing on disk. */
   readonly finalRestart?: boolean;
   /** The kinds of faults to generate. The default is `USUAL_FAULTS`. Without `host.power-loss` the last restart syncs the disks first. */

@@ -47,6 +47,9 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-RECOVERS endless-loop': '{on} does not return to its event loop, and was stopped at {at}',
   'INV-WORKLOAD': '{problem}',
   'INV-RECOVERS no-progress': 'no write was acknowledged for {waitedUs}, although all faults had ended',
+  'INV-RECOVERS catch-up-needs-a-write':
+    '{on} had committed {has} of {committed} after {waitedUs} without a fault, and caught up only after a new write',
+  'INV-RECOVERS needless-election': '{on} won an election, although no fault had hit the leader {leader} or its quorum',
   'INV-RECOVERS quorum-makes-no-progress': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
   'INV-RECOVERS not-healthy': 'the cluster was not healthy after {waitedUs} without a fault: {pending}',
   'INV-WRITE-NEEDS-QUORUM': '{on} acknowledged {write}, although there was no quorum from its call to its answer',

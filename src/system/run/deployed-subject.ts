@@ -28,6 +28,10 @@ export class DeployedSubject extends ProgramsSubject {
 
   override quiet(): void {
     super.quiet();
+    this.forgiveCrashes();
+  }
+
+  forgiveCrashes(): void {
     this.pods.onHealed();
   }
 

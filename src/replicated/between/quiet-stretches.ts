@@ -1,0 +1,107 @@
+/** Checks a cluster between its faults. The next fault, or the healing at the end, would cure many a stall. */
+import { reviveHosts } from '../../engine/liveness.ts';
+import { leaveNote, NOTE } from '../../engine/narrator.ts';
+import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
+import { QUIET_CHECKS } from '../../plan/work-marks.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import { READY } from '../../system/definition/cluster.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
+import type { WorkloadClients } from '../clients.ts';
+import type { Demands } from '../demands.ts';
+import type { Membership } from '../membership.ts';
+import type { NodeStates } from '../states.ts';
+import { Steadiness } from './steadiness.ts';
+
+export const QUIET = 'load.quiet';
+
+interface Checked {
+  readonly members: Membership;
+  readonly demands: Demands;
+  readonly clients: WorkloadClients | undefined;
+  readonly states: NodeStates | undefined;
+  readonly hasDamage: boolean;
+}
+
+export class QuietStretches {
+  readonly steadiness: Steadiness;
+  private readonly run: ClusterRun;
+  private readonly cluster: Checked;
+  private due: Strike | undefined;
+  private hasEndedPlan = false;
+
+  constructor(run: ClusterRun, cluster: Checked) {
+    this.run = run;
+    this.cluster = cluster;
+    this.steadiness = new Steadiness(run, cluster);
+  }
+
+  begin(strike: Strike): Outcome {
+    if (this.due !== undefined) return later('another quiet stretch is under way');
+    this.due = strike;
+    return fired(() => {
+      this.due = undefined;
+    });
+  }
+
+  /** Waits as the run does, and makes the checks that become due, whose time does not count. Nothing follows the plan's last. */
+  readonly waitFor = (isOver: () => boolean, untilUs: Us): void => {
+    const { engine, waitFor } = this.run;
+    while (!this.hasEndedPlan) {
+      waitFor(() => this.due !== undefined || isOver(), untilUs);
+      const { due } = this;
+      if (due === undefined || !engine.running) return;
+      const beganUs = engine.world.nowUs;
+      this.check(due);
+      engine.mend(due.fault.label);
+      this.hasEndedPlan = engine.plan.faults.at(-1)!.label === due.fault.label;
+      untilUs += engine.world.nowUs - beganUs;
+    }
+  };
+
+  /** These are the demands that follow the last fault. Any fault that comes in between calls them off. */
+  private check(strike: Strike): void {
+    const { engine, demandRecovery } = this.run;
+    const { nemesis, world } = engine;
+    engine.endFaultsBefore(strike.fault.label);
+    const count = nemesis.fired.length;
+    const isHit = (): boolean => nemesis.fired.length > count;
+    const others = [...nemesis.inForce].filter(({ fault }) => fault.kind !== QUIET);
+    if (others.some(({ fault }) => nemesis.fired.includes(fault.label)) || this.cluster.hasDamage) return;
+    leaveNote(world, `${NOTE.phase}ends all faults so far, and waits for the system to recover`);
+    reviveHosts(engine);
+    engine.subject.forgiveCrashes?.();
+    // Writes would only cost time while nodes are starting. The demand for a write lets the clients go on.
+    this.cluster.clients!.isWorking = false;
+    const lag = strike.choice('writes') === 'withheld' ? this.lagWithoutWrites(isHit) : undefined;
+    demandRecovery(isHit);
+    this.cluster.clients!.isWorking = true;
+    if (!engine.running || isHit()) return;
+    // A node that a write does not help either has failed by now, in the usual way.
+    if (lag !== undefined) this.cluster.demands.stall('catch-up-needs-a-write', lag);
+    world.marks.set(QUIET_CHECKS, (world.marks.get(QUIET_CHECKS) ?? 0) + 1);
+    this.steadiness.onHealthy();
+  }
+
+  /**
+   * A voter must get as far as the leader and another follower are. No more is demanded, because followers may hear of a
+   * commit only with the next write, and a new leader may commit nothing until then.
+   */
+  private lagWithoutWrites(isHit: () => boolean): Record<string, number | string> | undefined {
+    const { engine, definition } = this.run;
+    const { states, members, demands } = this.cluster;
+    const leader = engine.world.machines[states?.leader ?? -1];
+    if (leader === undefined || definition.properties?.[READY.converge] === false) return undefined;
+    const commitOf = ({ name }: Machine): number => states!.current.get(name)?.commit_number ?? -1;
+    const termNow = (): number | undefined => states!.current.get(leader.name)?.term;
+    const followers = members.voters.filter((node) => node !== leader && !members.isPassive(node));
+    const committed = Math.min(commitOf(leader), Math.max(-1, ...followers.map(commitOf)));
+    const term = termNow();
+    const lagging = (): Machine | undefined => followers.find((node) => commitOf(node) < committed);
+    const isVoid = (): boolean => isHit() || states!.leader !== leader.id || termNow() !== term;
+    const hasEnded = demands.wait(() => isVoid() || lagging() === undefined);
+    const node = lagging();
+    if (hasEnded || commitOf(node!) < 0) return undefined;
+    return { on: node!.name, has: commitOf(node!), committed, waitedUs: engine.subject.restUsMax };
+  }
+}

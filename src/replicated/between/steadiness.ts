@@ -1,0 +1,123 @@
+/**
+ * Notices an election without a cause, and a healthy quorum that stops serving. Many correct systems have both, so they
+ * are only listed, unless the definition's `promises` rule them out. It watches from a quiet stretch on.
+ */
+import { isOk } from '../../engine/histories/workloads/attempt.ts';
+import { leaveNote, NOTE } from '../../engine/narrator.ts';
+import { loggedMark } from '../../plan/logged-marks.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import type { ClusterRun } from '../../system/run/replication.ts';
+import type { WorkloadClients } from '../clients.ts';
+import type { Membership } from '../membership.ts';
+import type { NodeStates } from '../states.ts';
+import { FIREWALL } from './firewall.ts';
+import { READER } from './stale-reader.ts';
+
+const LOOK_US: Us = 100 * MS;
+const LISTED_OUTAGE_MS = 4_000;
+/** These writes always change something. */
+const WRITES = ['append', 'add', 'put'];
+
+interface Watched {
+  readonly members: Membership;
+  readonly clients: WorkloadClients | undefined;
+  readonly states: NodeStates | undefined;
+}
+
+/** The time since the cluster was last known to be healthy. */
+interface Period {
+  readonly beganUs: Us;
+  readonly leader: Machine | undefined;
+  readonly hit: Set<number>;
+  /** The last time at which no write could be expected. */
+  excusedUs: Us;
+}
+
+/** Whether a fault only takes its own targets away. No promise is about a node that is merely slow. */
+function isAbsence({ kind, params }: FaultPlan): boolean {
+  if (kind === 'net.partition') return params['shape'] === 'isolate-one' && params['clients'] !== 'reach-rest';
+  return [FIREWALL.kind, 'process.pause', 'process.crash', 'host.down', 'host.power-loss'].includes(kind);
+}
+
+export class Steadiness {
+  private readonly run: ClusterRun;
+  private readonly cluster: Watched;
+  private period: Period | undefined;
+
+  constructor(run: ClusterRun, cluster: Watched) {
+    const { nemesis, world } = run.engine;
+    this.run = run;
+    this.cluster = cluster;
+    nemesis.fireListeners.push((fault, hosts) => {
+      if (nemesis.kindOf(fault).ordinary === 'load' && fault.kind !== READER) return;
+      if (!isAbsence(fault)) this.period = undefined;
+      if (this.period === undefined) return;
+      for (const host of hosts) this.period.hit.add(host);
+      this.period.excusedUs = world.nowUs;
+    });
+  }
+
+  onHealthy(): void {
+    const { nowUs, machines } = this.run.engine.world;
+    this.period = {
+      beganUs: nowUs,
+      leader: machines[this.cluster.states?.leader ?? -1],
+      hit: new Set(),
+      excusedUs: nowUs,
+    };
+    this.look(this.period);
+  }
+
+  onElection(host: number): void {
+    const { engine, definition } = this.run;
+    const leader = this.period?.leader;
+    if (leader === undefined || !this.healthyQuorum().includes(leader)) return;
+    const args = { on: engine.world.machines[host]!.name, leader: leader.name };
+    if (definition.promises?.stableLeader) engine.report('INV-RECOVERS', 'needless-election', args);
+    else this.list('an election, although no fault had hit the leader or its quorum');
+    this.period = undefined;
+  }
+
+  /** A stall counts only if a write has failed that was sent to a healthy node after the whole time. */
+  private look(period: Period): void {
+    const { engine, definition } = this.run;
+    const { history, writes, active, pace, isWorking, lastError } = this.cluster.clients!;
+    const healthy = this.healthyQuorum().map(({ name }) => name);
+    if (period !== this.period || healthy.length === 0) return;
+    if (pace.isIdle || !isWorking) period.excusedUs = engine.world.nowUs;
+    const promisedMs = definition.promises?.outageMs;
+    const waitedUs = (promisedMs ?? LISTED_OUTAGE_MS) * MS;
+    const dueUs = Math.max(period.excusedUs, writes.at(-1)?.returnUs ?? 0) + waitedUs;
+    const hasFailed = history
+      .slice(history.findLastIndex(({ callUs }) => callUs < dueUs) + 1)
+      .filter((each) => !isOk(each) && !active.some(({ open }) => open === each))
+      .some(({ input, node }) => WRITES.includes(input.op) && healthy.includes(node!));
+    if (!hasFailed) engine.appoint(engine.world.nowUs + LOOK_US, () => this.look(period));
+    else if (promisedMs === undefined)
+      this.list(`a healthy quorum that acknowledged no write for ${LISTED_OUTAGE_MS / 1_000} s`);
+    else engine.report('INV-RECOVERS', 'quorum-makes-no-progress', { waitedUs, last: lastError });
+  }
+
+  /** The voters that nothing has happened to. The list is empty unless they are a majority of each group. */
+  private healthyQuorum(): Machine[] {
+    const { period } = this;
+    const { activeGroups, electorates } = this.cluster.members;
+    if (period === undefined || this.run.engine.nemesis.hasStopped || electorates.length > 1) return [];
+    const isWell = ({ id, isUp, startedUs }: Machine): boolean =>
+      isUp && startedUs <= period.beganUs && !period.hit.has(id);
+    const voters = activeGroups.flat();
+    // The cluster may depend on a service that is none of its nodes.
+    const hasOnlyHitVoters = [...period.hit].every((host) => voters.some(({ id }) => id === host));
+    const hasQuorum = activeGroups.every((group) => 2 * group.filter(isWell).length > group.length);
+    return hasOnlyHitVoters && hasQuorum ? voters.filter(isWell) : [];
+  }
+
+  private list(text: string): void {
+    const { world } = this.run.engine;
+    const mark = loggedMark('observation', text);
+    world.marks.set(mark, (world.marks.get(mark) ?? 0) + 1);
+    leaveNote(world, `${NOTE.phase}notices ${text}`);
+  }
+}

@@ -1,0 +1,145 @@
+/** Follows each value to the disks, and notes the moments at which a power loss could take it. This changes nothing in a run. */
+import type { Engine } from '../../engine/engine.ts';
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { masked } from '../../plan/secrets/masking.ts';
+import { VALUES_ACKNOWLEDGED, VALUES_SEEN } from '../../plan/work-marks.ts';
+import type { DurableCopy } from '../../sim/events.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { kindOfFile } from '../../system/faults/crash-points/sites.ts';
+import type { Membership } from '../membership.ts';
+import { Holdings } from './holdings.ts';
+import { markOfRisk, type Risk } from './risks.ts';
+import { valuesOf, Written } from './written.ts';
+
+export interface Followed {
+  readonly nodes: readonly Machine[];
+  readonly members: Membership;
+  readonly hasDamage: boolean;
+}
+
+export class Copies {
+  onRisk: (risk: Risk, value: number) => void = () => {};
+  readonly written: Written;
+  readonly disks: ReadonlyMap<number, Holdings>;
+  private readonly engine: Engine;
+  private readonly cluster: Followed;
+  private readonly hostNames: ReadonlySet<string>;
+  private readonly risks = new Set<string>();
+  /** By value: the periods in which a disk has held it. */
+  private readonly lives = new Map<number, DurableCopy[]>();
+  /** How many acknowledged values have been on some disk. */
+  private seen = 0;
+  private isOver = false;
+
+  constructor(engine: Engine, cluster: Followed, history: readonly Attempt[]) {
+    const { world } = engine;
+    const { afterEvent } = world;
+    this.engine = engine;
+    this.cluster = cluster;
+    this.written = new Written(history);
+    this.disks = new Map(cluster.nodes.map(({ id, disk }) => [id, new Holdings(disk)]));
+    this.hostNames = new Set(cluster.nodes.map(({ name }) => name));
+    world.afterEvent = (host) => {
+      this.look(host);
+      afterEvent?.(host);
+    };
+    if (world.trace.recording) engine.lastChecks.push(() => this.noteLives());
+  }
+
+  /** The disks show no values if the system compresses or encrypts them. */
+  get seesValues(): boolean {
+    return 2 * this.seen > this.written.acknowledged.size;
+  }
+
+  /** The voters that could lack this value after a power loss now. */
+  lacking(value: number): Machine[] {
+    return this.cluster.members.voters.filter(({ id }) => !this.disks.get(id)!.holds(value));
+  }
+
+  onAcknowledgement(write: Attempt): void {
+    for (const host of this.disks.keys()) this.look(host);
+    for (const value of valuesOf(write)) {
+      this.written.acknowledged.set(value, write);
+      if (this.lives.has(value)) this.seen++;
+      if (this.isAtRisk(value)) this.note('answer', '', value);
+      if (!this.isOver) this.noteRenames(write, value);
+    }
+  }
+
+  /** No fault can follow from now on, so the search hears of the risks so far. */
+  publish(): void {
+    const { marks } = this.engine.world;
+    const { size } = this.written.acknowledged;
+    this.isOver = true;
+    if (!this.engine.world.trace.recording) for (const { disk } of this.cluster.nodes) disk.watchDevice(null);
+    if (size > 0) marks.set(VALUES_ACKNOWLEDGED, size);
+    if (this.seen > 0) marks.set(VALUES_SEEN, this.seen);
+    if (this.seesValues) for (const mark of this.risks) marks.set(mark, 1);
+  }
+
+  private look(host: number): void {
+    const holdings = this.disks.get(host);
+    if (!holdings?.hasChanged) return;
+    const { lives, written } = this;
+    const { nowUs } = this.engine.world;
+    for (const { value, path, endedBy } of holdings.update(written.highest)) {
+      const copies = lives.get(value) ?? [];
+      if (copies.length === 0 && written.acknowledged.has(value)) this.seen++;
+      lives.set(value, copies);
+      if (endedBy === undefined) {
+        copies.push({ host, path, fromUs: nowUs });
+        continue;
+      }
+      const at = copies.findLastIndex((copy) => copy.host === host);
+      copies[at] = { ...copies[at]!, path, untilUs: nowUs, endedBy };
+      if (this.isAtRisk(value)) this.note('removal', this.kindOf(path), value);
+    }
+  }
+
+  /** Counting says nothing while the voters are in doubt, or where other nodes than the voters have the data. */
+  private isAtRisk(value: number): boolean {
+    const { members, nodes } = this.cluster;
+    if (this.isOver || 2 * this.lacking(value).length <= members.voters.length) return false;
+    return (
+      members.electorates.length === 1 && members.quorumGroup.length === nodes.length && this.written.isOwed(value)
+    );
+  }
+
+  /** A whole write has come and gone since such a rename, so its node is not about to sync it. */
+  private noteRenames({ callUs }: Attempt, value: number): void {
+    for (const holdings of this.disks.values()) {
+      const { journal } = holdings;
+      if (!holdings.holds(value)) continue;
+      for (const change of journal.pending) {
+        if (change.what?.to === undefined || change.atUs >= callUs || journal.isOverdue(change)) continue;
+        this.note('rename', this.kindOf(change.what.path), value);
+      }
+    }
+  }
+
+  private note(moment: Risk['moment'], file: string, value: number): void {
+    if (this.cluster.hasDamage) return;
+    const risk = { moment, file };
+    this.risks.add(markOfRisk(risk));
+    this.onRisk(risk, value);
+  }
+
+  private kindOf(path: string): string {
+    return kindOfFile(masked(path), this.hostNames);
+  }
+
+  /** For the explanation: what became of each value that a finding names. */
+  private noteLives(): void {
+    const { findings, world } = this.engine;
+    const named = findings.flatMap(({ args }) => String(args['problem']).match(/\bv\d{3,}\b/g) ?? []);
+    for (const value of this.seesValues ? new Set(named) : []) {
+      const number = Number(value.slice(1));
+      const write = this.written.acknowledged.get(number);
+      if (write === undefined) continue;
+      const life = { value, node: write.node!, acknowledgedUs: write.returnUs!, copies: this.lives.get(number) ?? [] };
+      const text = `${value} has been durable on ${new Set(life.copies.map(({ host }) => host)).size} of the disks`;
+      world.trace.record(world.nowUs, RECORD.note, -1, 0, 0, 0, text, { type: 'value-life', ...life });
+    }
+  }
+}

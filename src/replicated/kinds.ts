@@ -1,0 +1,52 @@
+/** The kinds of faults that only a system with a workload has. */
+import { choice, type FaultKind, HOUR_US, number } from '../faults/kind.ts';
+import { ownKind } from '../faults/own-kind.ts';
+import { refused } from '../faults/strike.ts';
+import { FIREWALL } from './between/firewall.ts';
+import { QUIET } from './between/quiet-stretches.ts';
+import { READER, stayAndRead } from './between/stale-reader.ts';
+import { clusterOf } from './cluster.ts';
+import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';
+import { LOAD_KINDS } from './load.ts';
+
+export const WORKLOAD_KINDS: readonly FaultKind[] = [
+  ...LOAD_KINDS,
+  FIREWALL,
+  {
+    ...ownKind({
+      kind: POWER_CUT,
+      words: 'the hosts lose power, and with it all unsynced data',
+      stops: 'host',
+      lasts: 'lasting',
+      params: [
+        choice('moment', ['any', ...RISKY_MOMENTS], 'any'),
+        { kind: 'text', name: 'file', default: '' },
+        number('withinUs', 0, HOUR_US, HOUR_US),
+      ],
+      strike: (strike) => clusterOf(strike.world).powerCut?.arm(strike) ?? refused('the nodes have no file systems'),
+    }),
+    needsDuration: true,
+  },
+  ownKind({
+    kind: QUIET,
+    words: 'no fault comes until the cluster has served and converged',
+    ordinary: 'load',
+    lasts: 'lasting',
+    params: [choice('writes', ['sent', 'withheld'], 'sent')],
+    strike: (strike) =>
+      clusterOf(strike.world).stretches?.begin(strike) ??
+      refused('a scenario waits for the mark cluster-healthy instead'),
+  }),
+  ownKind({
+    kind: READER,
+    words: 'a client stays with one node, and reads the newest write again and again',
+    ordinary: 'load',
+    lasts: 'lasting',
+    strike(strike) {
+      const { clients, members, states } = clusterOf(strike.world);
+      return clients === undefined
+        ? refused('there are no clients')
+        : stayAndRead(strike, clients, members.asked, states);
+    },
+  }),
+];

@@ -1,0 +1,58 @@
+/** A checked round is scripted, and begins in a healthy cluster. A quiet stretch follows it, in which the cluster must recover. */
+import { endOf, inLine } from '../../../faults/script.ts';
+import type { RunPlan, Trigger } from '../../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { firstSettings } from '../../../system/definition/settings.ts';
+import type { Script } from '../../../system/planner/moves.ts';
+import { ACTION_TIMEOUT, CALM, type Strategy } from '../../../system/planner/strategy.ts';
+import { QUIET } from '../../between/quiet-stretches.ts';
+import type { Repertoire } from '../repertoire.ts';
+
+/** No round waits longer than this between two of its faults. */
+export const PAUSE_US_MAX: Us = 3 * SECOND;
+
+export interface CheckedRound {
+  /** It is left out unless the definition allows these kinds of faults, and has so many voters. */
+  readonly needs: readonly string[];
+  readonly votersMin: number;
+  /** Lagging nodes must catch up after it without a new write. */
+  readonly withholdsWrites?: true;
+  /** Returns the moment at which it is over, which must come whatever the nodes do. */
+  write(script: Script, repertoire: Repertoire, start: Trigger): Trigger;
+}
+
+/** The strategy whose plans have each possible round once, in a random order. The list is empty if none is possible. */
+export function checkedStrategy(
+  name: string,
+  all: readonly CheckedRound[],
+  repertoire: Repertoire,
+  own: RunPlan['settings'] = {},
+): Strategy[] {
+  const { moves, ground, voterCount, hasFiles } = repertoire;
+  const { definition } = ground;
+  const allowed: readonly string[] = [...moves.kinds, ...(definition.faults ?? [])];
+  const rounds = all.filter(
+    ({ needs, votersMin }) => voterCount >= votersMin && needs.every((kind) => allowed.includes(kind)),
+  );
+  const write = (script: Script): void => {
+    const quiet = (trigger: Trigger, writes: string): string => script.setting(QUIET, trigger, inLine(0), { writes });
+    let stretch = quiet(moves.after(0), 'sent');
+    for (const round of script.draw.shuffle(rounds)) {
+      const over = round.write(script, repertoire, endOf(stretch, script.draw.int(10, 400) * MS));
+      stretch = quiet(over, round.withholdsWrites ? 'withheld' : 'sent');
+    }
+  };
+  const settings = {
+    ...own,
+    ...firstSettings(definition),
+    ...(hasFiles && { unsynced: 'lost' }),
+    [ACTION_TIMEOUT]: repertoire.actionTimeoutMs,
+    [CALM]: PAUSE_US_MAX + SECOND,
+  };
+  const strategy = moves.strategy(name, 0, write, settings);
+  const withTime = (plan: RunPlan): RunPlan => ({
+    ...plan,
+    faultPhaseUs: plan.faultPhaseUs + rounds.length * moves.longestUs,
+  });
+  return rounds.length === 0 ? [] : [{ ...strategy, plan: (blank, turn) => withTime(strategy.plan(blank, turn)) }];
+}

@@ -1,0 +1,145 @@
+/** Rounds around a change of the leader, and around the return of a node. */
+import { delayed, endOf, following, inLine, type Moment, next, REACHER } from '../../../faults/script.ts';
+import type { Target, Trigger } from '../../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { MOMENTS } from '../../../system/definition/roles.ts';
+import { CRASH } from '../../../system/faults/call-kinds.ts';
+import type { Script } from '../../../system/planner/moves.ts';
+import { ELECTION_STEPS } from '../../between/election-steps.ts';
+import { FIREWALL } from '../../between/firewall.ts';
+import { READER } from '../../between/stale-reader.ts';
+import type { Repertoire } from '../repertoire.ts';
+import { type CheckedRound, PAUSE_US_MAX } from './round.ts';
+
+const { getsAnswer, stands, votes, getsVote } = ELECTION_STEPS;
+const LEADER = inLine(0);
+const [KILL, PAUSE, POWER_LOSS] = ['process.crash', 'process.pause', 'host.power-loss'];
+
+const roundWith = (needs: readonly string[], write: CheckedRound['write']): CheckedRound => ({
+  needs: ['net.partition', ...needs],
+  votersMin: 3,
+  write,
+});
+
+const within = ({ moves }: Repertoire, lastsUs: Us): Us => Math.min(lastsUs, moves.longestUs);
+
+/** The steps of an election show only while the clients are idle. Returns when their last writes are over. */
+function silence(script: Script, repertoire: Repertoire, start: Trigger): Moment {
+  return following(repertoire.idle(script, start, repertoire.moves.longestUs + PAUSE_US_MAX), 300 * MS);
+}
+
+function restart(script: Script, repertoire: Repertoire, kind: string, trigger: Trigger, node: Target): string {
+  if (kind !== KILL) return repertoire.hit(script, [kind], trigger, node);
+  return script.add(KILL, trigger, node, { cause: 'oom-kill' }, within(repertoire, 50 * MS));
+}
+
+/** Each voter restarts as it answers, and nobody hears from the winner. Returns the moment of the deciding vote. */
+function hideWinner(script: Script, repertoire: Repertoire, after: string, kind: string): Moment {
+  const won = next(getsVote, after, 0, repertoire.voterCount >> 1);
+  script.cut(won, REACHER, within(repertoire, PAUSE_US_MAX), 'out');
+  for (let nth = 1; nth <= repertoire.voterCount - 2; nth++)
+    restart(script, repertoire, kind, next(votes, after, kind === KILL ? 5 * MS : 0, nth), REACHER);
+  return won;
+}
+
+/** The old leader misses an election, and then holds it again with voters that have lost power. */
+const REPEATED_ELECTION = roundWith([POWER_LOSS], (script, repertoire, start) => {
+  const old = script.cut(silence(script, repertoire, start), LEADER, repertoire.moves.longestUs);
+  script.end([old], hideWinner(script, repertoire, old, POWER_LOSS));
+  restart(script, repertoire, POWER_LOSS, endOf(old), REACHER);
+  return endOf(old, PAUSE_US_MAX);
+});
+
+/** The first candidate sleeps while a second one wins. It goes on when the voters have restarted. */
+const TWO_CANDIDATES = roundWith([KILL, PAUSE], (script, repertoire, start) => {
+  const { longestUs } = repertoire.moves;
+  const old = restart(script, repertoire, KILL, silence(script, repertoire, start), LEADER);
+  const asleep = script.add(PAUSE, next(getsAnswer, old), REACHER, { jump: 0 }, longestUs);
+  const apart = script.cut(following(asleep, 20 * MS), REACHER, longestUs);
+  const won = hideWinner(script, repertoire, asleep, KILL);
+  script.end([apart], won);
+  script.end([asleep], delayed(won, 300 * MS));
+  return following(old, 2 * PAUSE_US_MAX);
+});
+
+/** A candidate is cut off as it raises its term, and the old leader goes on. */
+const LOST_CANDIDATE = roundWith([PAUSE], (script, repertoire, start) => {
+  const old = script.add(PAUSE, silence(script, repertoire, start), LEADER, { jump: 0 }, repertoire.moves.longestUs);
+  script.cut(next(stands, old), REACHER, within(repertoire, SECOND));
+  script.end([old], next(stands, old));
+  return endOf(old, SECOND);
+});
+
+/** The answers to a candidate come when it may have stood again, or when another has. */
+const LATE_ANSWERS = roundWith(['net.degrade'], (script, repertoire, start) => {
+  const old = script.cut(silence(script, repertoire, start), LEADER, repertoire.moves.longestUs);
+  const latencyUsMin = within(repertoire, script.draw.int(300, 1_500) * MS);
+  const delay = { links: 'peers', direction: 'in', latencyUsMin, latencyUsMean: latencyUsMin };
+  script.add('net.degrade', next(stands, old), REACHER, delay, within(repertoire, 100 * MS));
+  script.end([old], next(stands, old, 100 * MS));
+  return endOf(old, 2 * SECOND);
+});
+
+/** A client goes on reading from a leader that is cut off. */
+const STALE_LEADER = roundWith([], (script, repertoire, start) => {
+  const { moves } = repertoire;
+  const reader = script.setting(READER, start, LEADER, {});
+  const old = script.cut(following(reader, 300 * MS), REACHER, moves.longestUs);
+  script.end([old], next(MOMENTS.acknowledgement, old, 500 * MS, 4));
+  return endOf(old);
+});
+
+/** The successor has just restarted, and needs a follower that is behind and far away. A client reads from it at once. */
+const WEAK_SUCCESSOR = roundWith([KILL, 'net.degrade'], (script, repertoire, start) => {
+  const { moves, voterCount } = repertoire;
+  const lagUs = within(repertoire, script.draw.int(600, 1_500) * MS);
+  const behind = Array.from({ length: voterCount >> 1 }, (_, at) =>
+    script.cut(start, inLine(voterCount - 1 - at), moves.longestUs),
+  );
+  const old = script.cut(silence(script, repertoire, delayed(start, lagUs)), LEADER, moves.longestUs);
+  script.end(behind, following(old));
+  restart(script, repertoire, KILL, following(old), inLine(1));
+  const won = next(getsVote, old, 0, voterCount >> 1);
+  const delay = { links: 'peers', direction: 'out', latencyUsMin: 100 * MS, latencyUsMean: 110 * MS };
+  script.add('net.degrade', won, REACHER, delay, within(repertoire, SECOND));
+  script.setting(READER, delayed(won, 5 * MS), REACHER, {});
+  script.end([old], delayed(won, SECOND));
+  return endOf(old);
+});
+
+/** The old leader has entries that nobody else has, and is killed when it has truncated a file. */
+const TRUNCATION = roundWith([KILL], (script, repertoire, start) => {
+  const old = script.cut(start, LEADER, repertoire.moves.longestUs);
+  script.end([old], repertoire.takeover(script, old));
+  if (repertoire.hasFiles) script.add(CRASH, following(old), REACHER, { call: 'ftruncate', when: 'after' });
+  return endOf(old, SECOND);
+});
+
+const BEHIND_FIREWALL = roundWith([], (script, { moves }, start) => {
+  const isLeader = script.draw.chance(2, 3);
+  const wall = script.add(FIREWALL.kind, start, inLine(isLeader ? 0 : 1), {}, moves.longestUs);
+  script.end([wall], next(MOMENTS.acknowledgement, wall, isLeader ? 0 : 2 * SECOND, 8));
+  return endOf(wall);
+});
+
+/** A follower misses some writes, and comes back to an idle cluster. */
+const IDLE_CATCH_UP = roundWith([], (script, repertoire, start) => {
+  const { absences, burstMax } = repertoire;
+  const away = repertoire.hit(script, absences, start, inLine(1), PAUSE_US_MAX);
+  repertoire.idle(script, start, PAUSE_US_MAX);
+  repertoire.burst(script, following(away), Math.max(1, Math.min(burstMax, script.draw.pick([3, 100]))));
+  return endOf(away);
+});
+
+export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
+  REPEATED_ELECTION,
+  TWO_CANDIDATES,
+  LOST_CANDIDATE,
+  LATE_ANSWERS,
+  STALE_LEADER,
+  WEAK_SUCCESSOR,
+  TRUNCATION,
+  TRUNCATION,
+  BEHIND_FIREWALL,
+  { ...IDLE_CATCH_UP, withholdsWrites: true },
+];

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest';
+import { LoggedErrorSum } from '../../src/campaign/logged-errors.ts';
+import { strategyOf } from '../../src/campaign/strategy.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import { endOf, FaultScript, following } from '../../src/faults/script.ts';
+import { USUAL_FAULTS } from '../../src/library/node.ts';
+import { readPlan } from '../../src/plan/plan-file.ts';
+import type { RunResult } from '../../src/plan/result.ts';
+import { ExerciseSum } from '../../src/report/exercised.ts';
+import { stream } from '../../src/sim/random.ts';
+import { onHost, type Script } from '../../src/system/planner/moves.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { type Moment, SILENCE, type Sketch, sketched } from './members-store.ts';
+
+const at = (seconds: number) => ({ kind: 'at', atUs: seconds * 1e6 }) as const;
+const endingOf = ({ findings, verdict }: RunResult): string => findings[0]?.site ?? verdict;
+const quiet = (script: Script, trigger, writes = 'sent') =>
+  script.setting('load.quiet', trigger, onHost(0), { writes });
+
+/** The sketches misbehave only from their tenth second on, which the run without faults does not reach. */
+async function resultOf(sketch: Sketch, write: (script: Script) => void): Promise<RunResult> {
+  const more = { faults: ['net.partition'], timeoutMs: 3_000, finalRestart: false, ...sketch.more };
+  const system = await systemOf(sketched({ state: () => false, ...sketch, more }));
+  const script = new FaultScript<string>(stream(1, 'test'));
+  write(script);
+  const plan = { ...system.draw(1), faults: script.faults, faultPhaseUs: 25e6, settings: { calmUs: 12e6 } };
+  return (await runOn(system, plan, { recording: false })).result;
+}
+
+const isLate = ({ upMs, hasRestarted }: Moment): boolean => upMs > 10_000 && !hasRestarted;
+
+describe('a quiet stretch', () => {
+  const stuck: Sketch = { state: (now) => now.node === 'n3' && isLate(now) && { role: 'candidate' } };
+  const kill = (script: Script, trigger) => script.add('process.crash', trigger, onHost(2), {});
+
+  it('shows a stall that the next fault would cure', async () => {
+    expect(endingOf(await resultOf(stuck, (script) => kill(script, at(11))))).toBe('passed');
+    expect(endingOf(await resultOf(stuck, (script) => kill(script, endOf(quiet(script, at(11))))))).toBe(
+      'nodes converge',
+    );
+  });
+
+  it('demands nothing while a later fault of the plan is in force, or once one has come', async () => {
+    for (const seconds of [10, 12]) {
+      const result = await resultOf(stuck, (script) => {
+        quiet(script, at(11));
+        kill(script, endOf(script.cut(at(seconds), onHost(2), 6e6)));
+      });
+      expect(endingOf(result)).toBe('passed');
+    }
+  });
+
+  it.each([
+    [['n3'], 'catch-up-needs-a-write'],
+    [['n2', 'n3'], 'passed'],
+  ])('without writes, in which %j wait for the next one, ends as %s', async (waiting, ending) => {
+    let lengthThen = 0;
+    const state = (now: Moment) => {
+      const { length } = now.store.log;
+      if (!isLate(now)) lengthThen = length;
+      const hasHeard = !waiting.includes(now.node) || length > lengthThen;
+      return { commit_number: Number(isLate(now) && hasHeard) };
+    };
+    const result = await resultOf({ state }, (script) => {
+      script.setting('load.idle', at(9), onHost(3), { forUs: 5e6 });
+      quiet(script, endOf(script.cut(at(9), onHost(2), 2e6)), 'withheld');
+    });
+    expect(endingOf(result)).toBe(ending);
+  });
+});
+
+describe('while a node is cut off', () => {
+  const cutting =
+    (...hosts: number[]) =>
+    (script: Script) => {
+      const stretch = quiet(script, at(8));
+      for (const host of hosts) script.cut(following(stretch, 1.5e6), onHost(host), 7e6);
+    };
+  const election: Sketch = { state: (now) => ({ term: isLate(now) ? 2 : 1 }) };
+  const outage: Sketch = { answer: (_, now) => (isLate(now) && now.upMs < 16_000 ? SILENCE : undefined) };
+
+  it.each([
+    ['an election', election, { stableLeader: true }, 'needless-election', [0]],
+    ['a healthy quorum', outage, { outageMs: 2_000 }, 'quorum-makes-no-progress', [1, 2]],
+  ])('%s is listed, and fails only a promise', async (words, sketch, promises, site, excusing) => {
+    const sum = new LoggedErrorSum();
+    sum.offer(sum.add(await resultOf(sketch, cutting(2))));
+    const bundles: string[] = [];
+    const { lines } = sum.report('reports', (path) => bundles.push(path));
+    expect(lines).toEqual([expect.stringMatching(/^Noticed in runs that passed/), expect.stringContaining(words)]);
+    expect(bundles).toHaveLength(1);
+
+    const promised = { ...sketch, more: { promises } };
+    expect(endingOf(await resultOf(promised, cutting(2)))).toBe(site);
+    expect(endingOf(await resultOf(promised, cutting(...excusing)))).toBe('passed');
+    expect(endingOf(await resultOf({ more: { promises } }, cutting(2)))).toBe('passed');
+  });
+
+  it('a promise that no run could break is rejected', async () => {
+    await expect(resultOf({ more: { promises: { outageMs: 9_000 } } }, () => {})).rejects.toThrow('below faultMsMax');
+  });
+});
+
+it('the strategy members removes and adds in turn, and the addition of a member does not count', async () => {
+  const system = await systemOf(sketched({ more: { faults: [...USUAL_FAULTS, 'action.remove', 'action.add'] } }));
+  const plan = strategyOf('members', { system })(1);
+  expect(readPlan(plan).kind).toBe('plan');
+  const { result } = await runOn(system, plan, { recording: false });
+  const { faults, quietChecks } = new ExerciseSum().add(result).result();
+  const countOf = (name: string) => faults.find(({ kind }) => kind === `action.${name}`)!.tookEffect;
+  expect([result.verdict, quietChecks, countOf('remove')]).toEqual(['passed', 5, 4]);
+  expect(countOf('add')).toBeGreaterThanOrEqual(4);
+  expect(countOf('add')).toBeLessThan(new Map(result.reached).get('fault:action.add')!);
+});
