@@ -25,7 +25,7 @@ const LONG = [
   'test/cli/{config,examples-ci}.test.ts',
   'test/cli/{bug-report,users-bundles}.test.ts',
   'test/system/boot.test.ts',
-  'test/gate/{real-store,same-verdict}.test.ts',
+  'test/gate/{can-fail,real-store,same-verdict}.test.ts',
   'test/fuzz/*.test.ts',
   'test/containers/{debian,evidence,jvm,pod-secrets,pod-sets}.test.ts',
   'test/examples/!(tickets|counter).test.ts',

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { planText } from '../plan/read.ts';
 import type { RangeSource } from './engine.ts';
 import { strategyOf } from './strategy.ts';
 
@@ -25,4 +26,9 @@ export async function plansOf(source: RangeSource, count: number): Promise<reado
 /** The first 32 hexadecimal digits of the SHA-256 of a plan's JSON: equal plans of one version have equal hashes. */
 export function planHash(planJson: string): string {
   return createHash('sha256').update(planJson).digest('hex').slice(0, 32);
+}
+
+/** Identity of a plan by its canonical text, whatever the order of its keys. */
+export function hashOf(plan: RunPlan): string {
+  return planHash(planText(plan));
 }

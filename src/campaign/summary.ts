@@ -58,6 +58,8 @@ export interface CampaignSummary {
   readonly failedLeftOut: number;
   /** Derived runs that were vacuous, which count for no bar. Absent if there are none. */
   readonly missedAim?: number;
+  /** A sentence that says why the first vacuous seed proved nothing. */
+  readonly firstVacuous?: string;
   /** Failures whose second run was interrupted. Absent if there are none. */
   readonly unrepeated?: number;
   readonly passed: number;
@@ -134,6 +136,7 @@ class Sum {
   private runs = 0;
   private derived = 0;
   private missedAim = 0;
+  private firstVacuous = '';
   private passedSeeds = 0;
   private unexpected = 0;
   private events = 0;
@@ -149,6 +152,7 @@ class Sum {
     if (derivedName(row) !== undefined) this.derived++;
     else if (row.verdict === 'passed') this.passedSeeds++;
     if (hasMissedAim({ ...row, derived: derivedName(row) })) this.missedAim++;
+    else if (row.reason === 'vacuous') this.firstVacuous ||= vacuousText(row);
     count(this.byVerdict, row.verdict);
     if (row.reason !== '') count(this.byReason, row.reason);
     for (const [mark] of row.reached) if (!isWorkMark(mark)) count(this.marks, mark);
@@ -167,6 +171,7 @@ class Sum {
     return {
       runs: this.runs,
       derived: this.derived,
+      ...(this.firstVacuous !== '' && { firstVacuous: this.firstVacuous }),
       ...(this.missedAim > 0 && { missedAim: this.missedAim }),
       sources: this.sources.result(),
       passed: this.byVerdict.get('passed') ?? 0,
@@ -199,6 +204,11 @@ class Sum {
       within: runs <= barShare * this.runs,
     };
   }
+}
+
+function vacuousText({ seed, detail }: RunRow): string {
+  const { pending } = JSON.parse(detail || '{}');
+  return `seed ${seed} is vacuous, because what it should test did not happen${pending ? ` (${pending})` : ''}`;
 }
 
 function count(counts: Map<string, number>, name: string): void {

@@ -58,6 +58,8 @@ export interface System {
   needsOneProcess?(): boolean;
   /** Whether a user's definition has one of the ready workloads. */
   readonly hasWorkload?: boolean;
+  /** Of a user's system of programs. */
+  readonly scope?: Scope;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
   scripts?(): readonly CompiledScript[];
   /** The executables and libraries with the code of the user's services. */
@@ -127,6 +129,15 @@ export interface System {
   readonly workloads?: readonly Workload[];
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;
+}
+
+/** What a verdict about a system rests on. The lists are in words. */
+export interface Scope {
+  readonly hasClient: boolean;
+  /** The kind of its workload. */
+  readonly workload?: string;
+  readonly checks: readonly string[];
+  readonly turnedOff: readonly string[];
 }
 
 interface OwnScenarios {

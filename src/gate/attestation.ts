@@ -68,6 +68,8 @@ export interface Attestation {
   /** First 32 hexadecimal digits of the SHA-256 of each plan that ran, in their order, and the SHA-256 of that list. */
   readonly plans: { readonly sha256: string; readonly hashes: readonly string[] };
   readonly totals: ReportTotals;
+  /** The lines that say what was checked and tried in the user's systems, and what was not. */
+  readonly basis?: readonly string[];
   readonly runsBySystem?: Readonly<Record<string, number>>;
   /** What the scenarios that passed have assumed, or could not check. */
   readonly restsOn?: readonly string[];

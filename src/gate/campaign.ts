@@ -64,9 +64,9 @@ export class GateCampaign {
     this.searches = searchesOf({ work, shard, stream: this.stream, isLate, onCounted: (result) => this.count(result) });
   }
 
-  /** Fills the records, and closes the workers. */
+  /** Fills the records. Runs that nobody needs any more may still be under way afterwards. */
   async run(): Promise<void> {
-    const { work, records, builds, workers } = this.setting;
+    const { work, records, builds } = this.setting;
     const beganMs = performance.now();
     const limitMs = (work.policy.time_max ?? Infinity) / 1_000;
     const late = Promise.withResolvers<void>();
@@ -79,7 +79,6 @@ export class GateCampaign {
       await Promise.race([this.runAll(), late.promise]);
     } finally {
       clearTimeout(timer);
-      await workers.close();
     }
     records.seeds = this.searches.length === 0 ? 0 : Math.min(...this.searches.map(({ search }) => search.seeds));
     records.builds = builds.of(work.systems);

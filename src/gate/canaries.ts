@@ -1,23 +1,20 @@
 import type { Canary } from '../campaign/gate/evidence.ts';
-import { HARNESS_MUTANTS, runHarnessMutants } from '../campaign/selfcheck/harness-mutants.ts';
+import { runHarnessMutants } from '../campaign/selfcheck/harness-mutants.ts';
 import { type MutantRow, runMutants } from '../campaign/selfcheck/mutants.ts';
 import { DEFAULT_STRATEGY, strategyInAnySystem } from '../campaign/strategy.ts';
 import { addedSystems, plantedBugs } from '../cluster/registry/registry.ts';
+import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isInShard } from '../plan/shard.ts';
 import type { ReportContext } from '../results/context.ts';
+import { builtInCanariesOf, huntBuiltIn } from './built-in-canaries.ts';
 import type { Hunt } from './hunt.ts';
-import { huntRelease, releaseRow } from './own-canaries.ts';
+import { huntRelease, huntRow } from './own-canaries.ts';
 import type { CanaryRow, GateRecords } from './records.ts';
 
 /** Seeds that are tried at a time. */
 const BATCH = 8;
 const SIMULATOR = 'firedrill';
-
-/** Every planted bug that a policy may name. */
-export function canaryNames(): string[] {
-  return [...plantedBugs(), ...HARNESS_MUTANTS].map(({ id }) => id);
-}
 
 /** Looks for the known bugs that a policy names, to show that the tests can fail. */
 export async function huntCanaries(hunt: Hunt): Promise<void> {
@@ -29,16 +26,30 @@ export async function huntCanaries(hunt: Hunt): Promise<void> {
     const tested = owners.filter(({ id }) => work.systems.has(id));
     return (tested.length > 0 ? tested : owners).map((system) => huntRelease(system, release, hunt));
   });
+  const planted = [...work.systems].flatMap((system) =>
+    builtInCanariesOf(work.policy).map((id) => huntBuiltIn(systemOf(system), id, hunt)),
+  );
   const own = [...new Set(mutants)].filter((_, at) => isInShard(at, records.shard));
-  await Promise.all([...ofReleases, huntMutants(own, seedsMax, hunt).then((rows) => records.mutants.push(...rows))]);
+  await Promise.all([
+    ...ofReleases,
+    ...planted,
+    huntMutants(own, seedsMax, hunt).then((rows) => records.mutants.push(...rows)),
+  ]);
 }
 
-export function canaryRows(shards: readonly GateRecords[], context: ReportContext): CanaryRow[] {
+export function canaryRows(
+  shards: readonly GateRecords[],
+  ofCandidate: ReadonlySet<string>,
+  context: ReportContext,
+): CanaryRow[] {
   const hunts = Map.groupBy(
     shards.flatMap((each) => each.hunts),
-    ({ id, system }) => `${system} ${id}`,
+    ({ id, system, builtIn }) => `${system} ${id} ${builtIn !== undefined}`,
   );
-  return [...shards.flatMap(({ mutants }) => mutants), ...[...hunts.values()].map((each) => releaseRow(each, context))];
+  return [
+    ...shards.flatMap(({ mutants }) => mutants),
+    ...[...hunts.values()].map((each) => huntRow(each, ofCandidate, context)),
+  ];
 }
 
 function placeOf(system: string | undefined): string {
@@ -60,7 +71,9 @@ export function canaryLines(canaries: readonly Canary[]): string[] {
 
 /** Reports have no column for the system, so a mutant's status names it. */
 export function withPlace(row: CanaryRow): CanaryRow {
-  return row.part === 'release' ? row : { ...row, status: `${row.status} ${placeOf(row.system)}` };
+  return row.part === 'release' || row.part === 'built-in'
+    ? row
+    : { ...row, status: `${row.status} ${placeOf(row.system)}` };
 }
 
 async function huntMutants(mutants: readonly string[], seedsMax: number, { stream, work }: Hunt): Promise<CanaryRow[]> {

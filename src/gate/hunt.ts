@@ -1,6 +1,9 @@
 /** Runs a canary on the plans that the candidate has passed, so that a failure is due to the canary. */
+
 import { UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
+import { failuresOf, type KeyedFailure, waives } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
+import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isInShard } from '../plan/shard.ts';
@@ -65,4 +68,12 @@ export async function* canaryRuns(
       yield (await running.shift()!).result;
   }
   for (const run of running) yield (await run).result;
+}
+
+/** The failures of a run that are neither waived nor accepted. */
+export function openFailures(result: RunResult, { waivers }: GateWork): KeyedFailure[] {
+  if (result.verdict !== 'failed') return [];
+  return failuresOf(systemOf(result.plan.system), result).filter(
+    (each) => !waivers.some((waiver) => waives(waiver, each)),
+  );
 }

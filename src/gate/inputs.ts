@@ -6,7 +6,8 @@ import { type KeptEntry, readCorpus, usualCorpus } from '../campaign/corpus.ts';
 import type { GatePolicy } from '../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../campaign/gate/read-policy.ts';
 import type { Upgrade } from '../campaign/gate/upgrade-plans.ts';
-import { allSystems, FIRST_SYSTEM_ID, systemIds } from '../cluster/registry/registry.ts';
+import { HARNESS_MUTANTS } from '../campaign/selfcheck/harness-mutants.ts';
+import { allSystems, FIRST_SYSTEM_ID, plantedBugs, systemIds } from '../cluster/registry/registry.ts';
 import { readText } from '../plan/input/text.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import type { ReportContext } from '../results/context.ts';
@@ -14,7 +15,6 @@ import { replicatedSystem } from '../scenarios/format/own-defaults.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import { refuseBroken } from '../scenarios/selection/select.ts';
 import { type Attestation, sha256 } from './attestation.ts';
-import { canaryNames } from './canaries.ts';
 import type { GateConfig } from './config.ts';
 import { drawnSystems } from './runs.ts';
 
@@ -107,7 +107,7 @@ export function policyNames(all: readonly ScenarioEntry[]): PolicyNames {
       return [...new Set([...listed, ...all.flatMap(({ mustReach }) => mustReach)])];
     },
     get mutants() {
-      return canaryNames();
+      return [...plantedBugs(), ...HARNESS_MUTANTS].map(({ id }) => id);
     },
     severities: [...new Set(all.map(({ severity }) => severity))].filter((severity) => severity !== ''),
   };

@@ -2,16 +2,19 @@ import { activeConfig } from '../campaign/active-config.ts';
 import { ownBuild } from '../campaign/bullmq/build.ts';
 import { ownCommit } from '../campaign/commit.ts';
 import type { GateEvidence } from '../campaign/gate/evidence.ts';
-import { type GateReason, type GateRule, gateReasons, runReasons } from '../campaign/gate/rules.ts';
+import { type GateReason, type GateRule, gateReasons, isWaived, runReasons } from '../campaign/gate/rules.ts';
+import { findSystem } from '../engine/systems/known.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { RunResult } from '../plan/result.ts';
 import { shardText } from '../plan/shard.ts';
 import { durationText } from '../report/duration.ts';
 import type { ReportModel } from '../report/model.ts';
+import { withoutClientText } from '../results/without-client.ts';
 import type { ReportContext } from '../results/context.ts';
 import { reportLines } from '../system/explain/race-summary.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import type { Attestation, Attested } from './attestation.ts';
+import { basisOf } from './basis.ts';
 import type { Builds } from './builds.ts';
 import { canaryRows, withPlace } from './canaries.ts';
 import { coverageOf, type GateCoverage } from './code-coverage.ts';
@@ -54,11 +57,7 @@ interface Sums {
   readonly uses: UnsupportedUses;
 }
 
-function sumsOf(
-  { work, context, today, accepted }: Judging,
-  shards: readonly GateRecords[],
-  canaries: readonly CanaryRow[],
-): Sums {
+function sumsOf({ work, context, today, accepted }: Judging, shards: readonly GateRecords[]): Sums {
   const ledger = new GateLedger(context, work, longestMs(shards));
   const { packed, repeated } = distinctRuns(shards);
   const compared: RunResult[] = [];
@@ -75,7 +74,7 @@ function sumsOf(
     ...ledger.evidence(),
     today,
     required: work.required,
-    canaries,
+    canaries: [],
     accepted: accepted?.baseline ?? null,
     acceptedFailures: work.acceptedFailures.waivers,
   };
@@ -98,7 +97,7 @@ function partialReasons({ policy }: GateWork, shards: readonly GateRecords[], ev
 
 /** What the runs of one shard show by themselves. */
 export function judgeShard(judging: Judging, records: GateRecords): Pick<Attested, 'reasons' | 'exitCode' | 'totals'> {
-  const { ledger, evidence } = sumsOf(judging, [records], []);
+  const { ledger, evidence } = sumsOf(judging, [records]);
   const reasons = partialReasons(judging.work, [records], evidence);
   return { reasons, exitCode: exitOf(reasons), totals: ledger.totals() };
 }
@@ -106,8 +105,9 @@ export function judgeShard(judging: Judging, records: GateRecords): Pick<Atteste
 export function judge(judging: Judging, shards: readonly GateRecords[]): Judgement {
   const { work, context, builds } = judging;
   const { versions } = context.engine;
-  const canaries = canaryRows(shards, context);
-  const { ledger, evidence, compared, repeated, uses } = sumsOf(judging, shards, canaries);
+  const { ledger, evidence, compared, repeated, uses } = sumsOf(judging, shards);
+  const failed = evidence.runs.filter((run) => !run.expected && !isWaived(work.waivers, run));
+  const canaries = canaryRows(shards, new Set(failed.map(({ signature }) => signature)), context);
   const own = ownCode(ledger.judged, ledger.tried, evidence.systems);
   const code = coverageOf(
     work.policy,
@@ -116,12 +116,12 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   const corpus = judgedCorpus(work, shards);
   const isWhole = !shards.some(({ isOutOfTime }) => isOutOfTime);
   const reasons = isWhole
-    ? [...gateReasons(work.policy, evidence), ...own.reasons, ...code.reasons, ...corpus.reasons]
+    ? [...gateReasons(work.policy, { ...evidence, canaries }), ...own.reasons, ...code.reasons, ...corpus.reasons]
     : partialReasons(work, shards, evidence);
   const races = shards.flatMap((each) => each.races);
   const twins = shards.flatMap((each) => each.twins);
   const isUsers = own.code.length > 0 || (judging.isCommitNamed && activeConfig() === undefined);
-  const attestation: Attested = {
+  const facts: Attested = {
     subject: ledger.assembly.subject(),
     verdict: reasons.length === 0 ? 'passed' : 'failed',
     reasons,
@@ -145,6 +145,8 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     startedAt: shards.map(({ startedAt }) => startedAt).sort()[0]!,
     wallSeconds: Math.round(longestMs(shards) / 100) / 10,
   };
+  const basis = basisOf(work, facts, evidence.runs);
+  const attestation = { ...facts, ...(basis.length > 0 && { basis }) };
   const warnings = [...uses.warning(), ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`)];
   return { attestation, code, warnings, report: () => reportOf(judging, attestation, ledger, canaries) };
 }
@@ -172,10 +174,12 @@ async function reportOf(
   ledger: GateLedger,
   canaries: readonly CanaryRow[],
 ): Promise<ReportModel> {
-  const { verdict, reasons, commit, dirty, races, upgrade } = attestation;
+  const { verdict, reasons, commit, dirty, races, upgrade, basis } = attestation;
   const model = await gateModel({ inputs: work, ledger, canaries: canaries.map(withPlace), verdict, reasons, last });
   return {
     ...model,
+    title: model.title + (verdict === 'passed' ? withoutClientText([...work.systems].map(findSystem)) : ''),
+    gate: { ...model.gate!, ...(basis && { basis }) },
     made: { ...model.made, commit, dirty },
     ...ledger.restsOn(),
     ...(races && { races: races.flatMap(reportLines) }),
@@ -190,8 +194,17 @@ function attestedCanary({
   status,
   killingSeed,
   replay,
+  foundBy,
 }: CanaryRow): Attestation['canaries'][number] {
-  return { id, system: system!, killed, status, seed: killingSeed, ...(replay !== undefined && { replay }) };
+  return {
+    id,
+    system: system!,
+    killed,
+    status,
+    seed: killingSeed,
+    ...(replay !== undefined && { replay }),
+    ...(foundBy && { foundBy }),
+  };
 }
 
 const CODES: Partial<Record<GateRule, number>> = {

@@ -4,17 +4,18 @@ import { bundleOf, bundlePath, writeBundle } from '../campaign/bundles/bundle.ts
 import type { Canary } from '../campaign/gate/evidence.ts';
 import { onRelease } from '../campaign/gate/upgrade-plans.ts';
 import { firedrill } from '../campaign/project.ts';
+import { signatureOf } from '../campaign/signature.ts';
 import { targetWords } from '../campaign/target-words.ts';
-import { failuresOf, waives } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { withoutFaults } from '../plan/without.ts';
 import type { ReportContext } from '../results/context.ts';
-import { canaryRuns, type Hunt } from './hunt.ts';
+import { survivalText } from './built-in-canaries.ts';
+import { canaryRuns, type Hunt, openFailures } from './hunt.ts';
 import type { CanaryRow, HuntRecord } from './records.ts';
 
-function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<Canary, 'replay'> {
+export function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<Canary, 'replay'> {
   const bundle = bundlePath(`${reports}/canaries`, result);
   try {
     writeBundle(bundle, bundleOf(result, engine.versions));
@@ -26,12 +27,12 @@ function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<C
   }
 }
 
-function rowOf(system: string, id: string, runs: number, status: string, failed?: RunResult): CanaryRow {
+function rowOf({ id, system, builtIn }: HuntRecord, runs: number, status: string, failed?: RunResult): CanaryRow {
   const [seeds, spentUs] = failed === undefined ? [-1, -1] : [runs, failed.virtualUs];
   return {
     id,
     system,
-    part: 'release',
+    part: builtIn ? 'built-in' : 'release',
     property: failed?.property ?? '',
     killed: failed !== undefined,
     killingSeed: failed?.plan.seed ?? -1,
@@ -64,43 +65,43 @@ export async function huntRelease(system: System, release: string, hunt: Hunt): 
   hunt.records.hunts.push(record);
   for await (const result of canaryRuns(hunt, system, (plan) => onRelease(plan, release))) {
     record.runs++;
-    const failure = failuresOf(system, result).find(
-      (each) => !hunt.work.waivers.some((waiver) => waives(waiver, each)),
-    );
+    const [failure] = openFailures(result, hunt.work);
     if (!hasWorked(system, result)) record.idle++;
     else if (result.verdict === 'inconclusive') record.inconclusive++;
-    else if (result.verdict === 'failed' && failure !== undefined) {
+    else if (failure !== undefined) {
       if (await isBroken(result, hunt)) record.isBroken = true;
-      else record.found = { result, failure: failure.exact };
+      else record.found = { result, failure: failure.exact, property: failure.finding.property };
       return;
     }
   }
 }
 
-/** `hunts` has the record of one canary from each shard. It is found if any of them has found it. */
-export function releaseRow(hunts: readonly HuntRecord[], context: ReportContext): CanaryRow {
-  const { id, system } = hunts[0]!;
+/**
+ * `hunts` has the record of one canary from each shard. It is found if any of them has found it. `ofCandidate` has the
+ * signatures with which the candidate itself has failed the gate.
+ */
+export function huntRow(
+  hunts: readonly HuntRecord[],
+  ofCandidate: ReadonlySet<string>,
+  context: ReportContext,
+): CanaryRow {
+  const canary = hunts[0]!;
+  const { system, builtIn } = canary;
   const sum = (key: 'runs' | 'idle' | 'inconclusive'): number => hunts.reduce((total, each) => total + each[key], 0);
+  const survived = (status: string): CanaryRow => rowOf(canary, sum('runs'), status);
   if (hunts.some(({ isBroken }) => isBroken))
-    return rowOf(
-      system,
-      id,
-      sum('runs'),
-      'it crashes or stays down even without faults, so it says nothing about the tests',
-    );
+    return survived('it crashes or stays down even without faults, so it says nothing about the tests');
   const [first] = hunts.filter(({ found }) => found).sort((one, other) => one.runs - other.runs);
   if (first?.found !== undefined) {
-    const { result, failure } = first.found;
+    const { result, failure, property } = first.found;
+    if (builtIn && ofCandidate.has(signatureOf(result)))
+      return survived(`it failed with ${failure}, but so does the unchanged ${system}; fix that first`);
     const where = hunts.length > 1 ? ` of shard ${hunts.indexOf(first) + 1}` : '';
     const status = `${system} failed ${result.plan.scenario} in run ${first.runs}${where}: ${failure}`;
-    return { ...rowOf(system, id, first.runs, status, result), ...replayOf(result, context) };
+    return { ...rowOf(canary, first.runs, status, result), ...replayOf(result, context), foundBy: property };
   }
+  if (builtIn) return survived(survivalText(hunts));
   const why = sum('idle') === 0 ? '' : `, and in ${sum('idle')} of them it completed no operation`;
   const open = sum('inconclusive') === 0 ? '' : `; ${sum('inconclusive')} of its runs proved nothing`;
-  return rowOf(
-    system,
-    id,
-    sum('runs'),
-    `it ran ${sum('runs')} plans that the candidate of ${system} has passed${why}${open}`,
-  );
+  return survived(`it ran ${sum('runs')} plans that the candidate of ${system} has passed${why}${open}`);
 }

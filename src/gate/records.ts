@@ -20,7 +20,9 @@ export interface HuntRecord {
   idle: number;
   inconclusive: number;
   isBroken?: true;
-  found?: { readonly result: RunResult; readonly failure: string };
+  /** Of a built-in canary: the runs in which it did not take effect, and a failure that was no check of the data. */
+  readonly builtIn?: { unfired: number; noticed?: string };
+  found?: { readonly result: RunResult; readonly failure: string; readonly property: string };
 }
 
 export interface RetestRecord {

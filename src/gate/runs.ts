@@ -10,8 +10,10 @@ import { signatureOf } from '../campaign/signature.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import { isExpected } from '../plan/expected.ts';
+import { SHARED_MEMORY_LOST } from '../plan/losses.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
+import { explanation } from '../report/findings.ts';
 import { againOf } from '../results/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/selection/select.ts';
@@ -133,6 +135,7 @@ export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>)
         .join(' '),
     }),
     ...placedFinding(judged),
+    ...whyOf(judged),
   };
   return {
     result: judged,
@@ -140,6 +143,12 @@ export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>)
     run,
     wallMs: first.run.wallMs,
   };
+}
+
+function whyOf(result: RunResult): Pick<GateRun, 'why'> {
+  if (result.reason === 'vacuous') return { why: explanation(result) };
+  if (result.verdict !== 'failed' || !result.reached.some(([mark]) => mark === SHARED_MEMORY_LOST)) return {};
+  return { why: 'a power loss in this run took the files in /dev/shm; if they hold data, keep it on a disk instead' };
 }
 
 /** A failure that lies in one of the user's files is reported with that file and line. */

@@ -53,6 +53,30 @@ export interface SearchSetting {
   onCounted(result: RunResult): void;
 }
 
+function plansOf({ config }: SearchSetting['work'], system: System, strategy: string): (seed: number) => RunPlan {
+  return config?.planOf ?? strategyOf(strategy, { system });
+}
+
+export function searchOf(work: SearchSetting['work'], shard: Shard, system: System, strategy: string): Search {
+  const drawn = work.policy.drawn!;
+  const runsMax = runsOfShard(drawn, shard);
+  const derivers =
+    (DEFAULT_NAMES.includes(strategy) ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
+  const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && derivers.length > 0;
+  const seeds = drawn.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
+  const order = new CampaignOrder(
+    [{ scenario: drawnId(system.id), variant: 'swarm' }],
+    work.from,
+    work.from + seeds - 1,
+    shard,
+  );
+  return new Search(order, plansOf(work, system, strategy), derivers, {
+    window: windowOf(drawn, shard.count),
+    runsMax,
+    goesAround: false,
+  });
+}
+
 /** One strategy on one system. */
 export class GateSearch {
   readonly system: System;
@@ -69,28 +93,11 @@ export class GateSearch {
   private cutShort = 0;
 
   constructor(setting: SearchSetting, system: System, strategy: string, placeOf: (index: number) => number) {
-    const { work, shard } = setting;
-    const drawn = work.policy.drawn!;
-    const runsMax = runsOfShard(drawn, shard);
-    const derivers =
-      (DEFAULT_NAMES.includes(strategy) ? system.derivers?.() : deriversOfStrategy(system, strategy)) ?? [];
-    const needsLastSeed = runsMax !== undefined && strategy === CRASH_POINTS && derivers.length > 0;
-    const seeds = drawn.seeds ?? (needsLastSeed ? Math.ceil(runsMax * CRASH_SEEDS_SHARE) * shard.count : SEED_MAX);
-    const order = new CampaignOrder(
-      [{ scenario: drawnId(system.id), variant: 'swarm' }],
-      work.from,
-      work.from + seeds - 1,
-      shard,
-    );
     this.setting = setting;
     this.system = system;
     this.placeOf = placeOf;
-    this.planOf = work.config?.planOf ?? strategyOf(strategy, { system });
-    this.search = new Search(order, this.planOf, derivers, {
-      window: windowOf(drawn, shard.count),
-      runsMax,
-      goesAround: false,
-    });
+    this.planOf = plansOf(setting.work, system, strategy);
+    this.search = searchOf(setting.work, setting.shard, system, strategy);
   }
 
   async run(): Promise<void> {

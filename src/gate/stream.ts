@@ -1,7 +1,7 @@
 /** Every run of a gate goes through this stream, so a free worker gets the next one of whatever kind. */
 import { randomUUID } from 'node:crypto';
 import { type CampaignEngine, type GateRequest, workersOf } from '../campaign/engine.ts';
-import { planHash } from '../campaign/expand.ts';
+import { hashOf } from '../campaign/expand.ts';
 import type { PoolRun } from '../campaign/pool.ts';
 import { SecondRuns, serialisedPlan } from '../campaign/second-run.ts';
 import { type FirstRun, settle } from '../campaign/settle.ts';
@@ -9,7 +9,6 @@ import { SPARED } from '../campaign/spared-runs.ts';
 import type { Waiver } from '../campaign/waivers.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { planText } from '../plan/read.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { Builds } from './builds.ts';
 import { type GateRecords, packRuns, unpackRuns } from './records.ts';
@@ -34,8 +33,6 @@ interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
 
 /** The first run of a settled plan. */
 export type Ended = Pick<FirstRun, 'result' | 'isAccepted'>;
-
-const hashOf = (plan: RunPlan): string => planHash(planText(plan));
 
 export class RunStream {
   private readonly setting: StreamSetting;

@@ -1,10 +1,12 @@
 /** The work that a policy demands for a commit. Every shard, and their merge, comes to the same. */
+
 import type { RequiredGroup } from '../campaign/gate/evidence.ts';
 import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../campaign/strategy.ts';
 import type { Waiver } from '../campaign/waivers.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import { refusePlanted } from '../plan/planted.ts';
 import type { GateInputs } from './inputs.ts';
 import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, upgradeGroups, withUpgrade } from './runs.ts';
 
@@ -44,6 +46,7 @@ export function workOf(inputs: GateInputs, commit: string): GateWork {
   const groups = requiredGroups(policy, source);
   const rehearsed = rehearsalPlans(groups, from, policy.rehearsals?.seeds ?? 0, source);
   const { judged, twins } = withUpgrade(rehearsed, upgrade, from);
+  for (const plan of judged) refusePlanted(plan, `the scenario ${plan.scenario}`);
   const searched = policy.drawn === undefined ? [] : drawnSystems(policy).filter((each) => !each.firstRun?.isFutile);
   const systems = new Set([...judged.map(({ system }) => system), ...searched.map(({ id }) => id)]);
   const withoutFaults = addedSystems()

@@ -17,6 +17,10 @@ export interface CallInProgress {
   /** To how many pages it writes, and whether to several sectors of 512 bytes. */
   readonly pages: number;
   readonly spansSectors: boolean;
+  /** It is an fsync, or a write that syncs itself. */
+  readonly isSync: boolean;
+  /** Lets that sync report success and do nothing. */
+  skipSync(): void;
   /** False for a folder. */
   isOnFile(): boolean;
   /** Whether it needs blocks, and the disk still has some. */

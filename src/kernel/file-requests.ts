@@ -44,6 +44,7 @@ export class FileRequests {
   /** Whether the latest write went over more than one page. */
   wasLongWrite = false;
   private readonly watcher: CallWatcher;
+  private readonly skippedSyncs = new WeakSet<FileCall>();
   private count = 0;
 
   constructor(host: Machine, files: Files, watcher: CallWatcher) {
@@ -87,6 +88,9 @@ export class FileRequests {
       journal: files.journal,
       pages: write === undefined ? 0 : 1 + this.boundariesIn(write, host.disk.options.sectorBytes),
       spansSectors: write !== undefined && this.boundariesIn(write, TEAR_UNIT_BYTES) > 0,
+      isSync:
+        name === 'fsync' || (write !== undefined && (files.descriptors.get(write[1])!.flags & OPEN.O_DSYNC) !== 0),
+      skipSync: () => void this.skippedSyncs.add(call),
       isOnFile: () => !isFolder(path),
       needsRoom: () => this.needsRoom(call, path),
       writeSomePages: (draw) => write && this.writeSomePages(write, draw),
@@ -151,6 +155,7 @@ export class FileRequests {
 
   private withErrors(owner: Owner, call: FileCall): unknown {
     const { files, host } = this;
+    if (this.skippedSyncs.has(call)) return undefined;
     if (host.disk.faults.armed === 0 || !this.watcher.meetsDiskErrors || (call[0] !== 'read' && call[0] !== 'fsync'))
       return this.now(owner, call);
     const name = files.descriptors.get(call[1])?.name;
@@ -198,7 +203,8 @@ export class FileRequests {
     const offset = this.offsetOf(call) ?? 0;
     const flags = this.files.descriptors.get(call[1])?.flags ?? 0;
     const count = this.now(owner, call);
-    if (typeof count !== 'number' || !(flags & OPEN.O_DSYNC) || !owner.isAlive) return count;
+    if (typeof count !== 'number' || !(flags & OPEN.O_DSYNC) || !owner.isAlive || this.skippedSyncs.has(call))
+      return count;
     return this.withErrors(owner, ['fsync', call[1], scopeOfWrite(flags, offset, count)]) ?? count;
   }
 
@@ -220,7 +226,8 @@ export class FileRequests {
     const { flags } = files.descriptors.get(fd)!;
     const count = files.store(fd, at, bytes, position, (part) => {
       const token = this.token(({ error }) => {
-        if (typeof count === 'string' || !(flags & OPEN.O_DSYNC)) done(count === bytes.length ? error || count : count);
+        if (typeof count === 'string' || !(flags & OPEN.O_DSYNC) || this.skippedSyncs.has(call))
+          done(count === bytes.length ? error || count : count);
         else this.begin(owner, ['fsync', fd, scopeOfWrite(flags, at[1], count)], (failed) => done(failed ?? count));
       });
       return host.disk.write(host.incarnation, ...at, part, token, 0);
@@ -237,6 +244,16 @@ export class FileRequests {
     }
     this.watcher.retired.passesSync(this.host.id, name);
     if (!owner.isAlive) return;
+    if (this.skippedSyncs.has(call)) {
+      // A sync of no file takes its time, and has no effect.
+      this.host.disk.fsync(
+        this.host.incarnation,
+        '',
+        this.token(() => done(undefined)),
+        0,
+      );
+      return;
+    }
     const token = this.token(({ error }) => {
       // A folder that every host has is not a file of the disk.
       const hasFailed = error !== '' && !(isFolder(name) && error === 'ENOENT');

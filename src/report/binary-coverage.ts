@@ -12,7 +12,7 @@ function untestedLines({ untested }: BinaryCoverage): string[] {
   );
 }
 
-/** For the summary of a campaign or gate. */
+/** For the summary of a campaign. */
 export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
   const { binary, lack, functions, functionsReached, lines, linesReached, untested, growth } = coverage;
   if (functions === 0) return [plainText(`No functions of ${binary} are known. It ${lack || 'has not run'}.`)];
@@ -26,4 +26,12 @@ export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
       : ['The largest untested functions, by what their names suggest:', ...untestedLines(coverage)]),
     'Libraries count only if you choose them, as docs/guides/inside-binaries.md says.',
   ].map(plainText);
+}
+
+/** A gate's summary leaves the list of untested functions to its report. */
+export function briefCoverageLines(coverage: BinaryCoverage): string[] {
+  const lines = binaryCoverageLines({ ...coverage, untested: [] });
+  return coverage.untested.length === 0
+    ? lines
+    : [...lines.slice(0, -1), 'report.html lists the largest untested functions.'];
 }

@@ -316,6 +316,8 @@ interface ReportGate {
   readonly verdict: 'passed' | 'failed';
   readonly policy: string;
   readonly policySha256: string;
+  /** What was checked and tried, and what was not. */
+  readonly basis?: readonly string[];
   /** In order of weight. */
   readonly reasons: readonly { readonly rule: string; readonly text: string; readonly replay: string | null }[];
 }

@@ -5,14 +5,13 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { CampaignEngine, RangeJob } from '../engine.ts';
 import type { Expand } from '../engine-local.ts';
-import { plansOf } from '../expand.ts';
+import { hashOf, plansOf } from '../expand.ts';
 import type { PoolRun } from '../pool.ts';
 import { buildWith, ownBuild } from './build.ts';
 import { ConnectionNews, checkRedis, readRedisUrl, refusalOf, withoutPassword } from './connection.ts';
 import {
   type AnswerContent,
   type Build,
-  hashOf,
   type JobData,
   jobData,
   jobId,

@@ -3,9 +3,8 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { z } from 'zod';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
-import { planText } from '../../plan/read.ts';
 import type { RangeJob } from '../engine.ts';
-import { planHash } from '../expand.ts';
+import { hashOf } from '../expand.ts';
 import type { PoolRun } from '../pool.ts';
 import type { PlanlessResult } from '../worker-protocol.ts';
 
@@ -219,11 +218,6 @@ export function refusalOf(text: string, remedy: string, build: Build): Answer {
 /** Reads an answer of our own build. @throws Error that names what is wrong with it */
 export function readAnswer(answer: unknown): AnswerContent {
   return parsed(answerForm, unpack(parsed(z.object({ packed }), answer, 'an answer').packed), 'an answer');
-}
-
-/** Identity of a plan by its canonical text, whatever the order of its keys. */
-export function hashOf(plan: RunPlan): string {
-  return planHash(planText(plan));
 }
 
 function parsed<T>(form: z.ZodType<T>, value: unknown, what: string): T {

@@ -23,6 +23,8 @@ export interface GateRun {
   readonly again: string;
   /** Of a run of Linux programs that ended differently the second time: the first differing system call, in words. */
   readonly difference?: string;
+  /** What more is known about its end: why it is inconclusive, or a likely cause of its failure. */
+  readonly why?: string;
   readonly readBack?: ReadBack | undefined;
   /** Of a failure in a runbook or a rule file: `FILE:LINE: what is wrong`. */
   readonly placed?: string;
@@ -65,11 +67,13 @@ export interface Canary {
   readonly id: string;
   /** The system that had the bug, or `firedrill` for one in the simulator. Absent in attestations of earlier releases. */
   readonly system?: string;
-  /** `release` for a release of the user's system. All others are mutants. */
+  /** `release` for a release of the user's system, and `built-in` for a bug planted in it. All others are mutants. */
   readonly part?: string;
   readonly killed: boolean;
   readonly status: string;
   readonly replay?: string;
+  /** The property that has failed. Absent for mutants, and in attestations of earlier releases. */
+  readonly foundBy?: string;
 }
 
 /** Everything that a gate decides on. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { BUILT_IN_CANARIES, type BuiltInCanary } from '../../plan/planted.ts';
 import { EXCUSES, type Excuse } from '../../plan/read-back.ts';
 import { duration } from '../../scenarios/format/schema-values.ts';
 import { WINDOW_DEFAULT, WINDOW_MAX } from '../search/window.ts';
@@ -119,6 +120,10 @@ export const policySchema = z.strictObject({
     .enum(['some', 'none'])
     .default('some')
     .describe('with none, the gate can pass although no fault took effect'),
+  durability: z
+    .enum(['promised', 'none'])
+    .optional()
+    .describe('with none, the store may lose writes in a power loss, so the canary no-sync is left out'),
   read_back: readBack.optional().describe('from how many members each run of a workload must read all data back'),
   allow: z
     .array(z.enum(INCONCLUSIVE_WORDS))
@@ -140,11 +145,16 @@ export const policySchema = z.strictObject({
   canaries: z
     .strictObject({
       releases: z.array(WORDS).min(1).optional().describe('tags of operations.releases that the gate must fail'),
+      built_in: z
+        .array(z.enum(Object.keys(BUILT_IN_CANARIES) as BuiltInCanary[]))
+        .min(1)
+        .optional()
+        .describe('bugs that firedrill plants in your unchanged programs'),
       mutants: z.array(WORDS).min(1).optional(),
       seeds_max: z.int().min(1).max(100_000).default(200),
     })
-    .refine(({ releases, mutants }) => releases !== undefined || mutants !== undefined, {
-      error: 'names no canary: give releases or mutants',
+    .refine((given) => (given.built_in ?? given.releases ?? given.mutants) !== undefined, {
+      error: 'names no canary: give built_in, releases or mutants',
     })
     .optional(),
   bounds: z

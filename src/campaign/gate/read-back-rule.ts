@@ -9,6 +9,9 @@ interface Reason {
   readonly replay: string | null;
 }
 
+const ASK_EACH_NODE =
+  'send each request to the `node` that it names; if your client cannot, add `dump` to the adapter, or not-asked to read_back.except';
+
 export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
   if (wanted === undefined) return [];
   const rule = 'not-read-back';
@@ -16,7 +19,11 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
   const ended = runs.filter(({ verdict, readBack }) => verdict !== 'inconclusive' && readBack !== undefined);
   if (ended.length === 0)
     return [
-      { rule, text: 'the policy has read_back, but no run of a system with a workload has passed', replay: null },
+      {
+        rule,
+        text: 'the policy has read_back, but no run of a system with a workload has passed; a system without one needs `workload` and an adapter (docs/guides/your-log.md)',
+        replay: null,
+      },
     ];
   const short = ended.flatMap((run) => {
     const { members, excused } = run.readBack!;
@@ -35,6 +42,7 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
     `${short.length} of ${ended.length} ${ended.every(({ verdict }) => verdict === 'passed') ? 'passed' : 'finished'} runs did not read back from ${wanted.members} members`,
     `${run.scenario} seed ${run.seed} ${readBackText(run.readBack!)}`,
     ...[...dumps, ...unread].map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
+    ...(unread.some(({ excuse }) => excuse === 'not-asked') ? [ASK_EACH_NODE] : []),
   ];
   return [{ rule, text: facts.join('; '), replay: run.again || null }];
 }

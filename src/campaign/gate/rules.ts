@@ -75,6 +75,8 @@ function name({ scenario, variant, profile, seed, derived }: GateRun): string {
   return `${scenario} ${variant}${profile === 'intended' ? '' : ` ${profile}`} ${runName({ seed, derived })}`;
 }
 
+const whyOf = ({ why }: GateRun): string => (why ? `: ${why}` : '');
+
 function lostRuns({ runs }: GateEvidence): GateReason[] {
   return runs.flatMap((run) => {
     if (run.reason === 'nondeterminism') {
@@ -118,7 +120,7 @@ function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[
     ...[...failures].map(([what, list]) => {
       const { seed, derived, again, placed } = list[0]!;
       const text = `${what} (${runCount(list.length)}, first ${runName({ seed, derived })})`;
-      return reason('unexpected-failure', placed === undefined ? text : `${text}: ${placed}`, again);
+      return reason('unexpected-failure', placed === undefined ? text + whyOf(list[0]!) : `${text}: ${placed}`, again);
     }),
     ...[...passes].map(([what, list]) =>
       reason('unexpected-pass', `${what} is expected to fail and passed (${runCount(list.length)})`, list[0]!.again),
@@ -142,7 +144,10 @@ function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason
   return required.flatMap(({ scenario, variant, profile }) => {
     const own = runs.filter((run) => run.scenario === scenario && run.variant === variant && run.profile === profile);
     if (own.some(({ verdict }) => verdict !== 'inconclusive')) return [];
-    const why = own.length === 0 ? 'did not run' : `${runCount(own.length)}, all inconclusive (${own[0]!.reason})`;
+    const why =
+      own.length === 0
+        ? 'did not run'
+        : `${runCount(own.length)}, all inconclusive (${own[0]!.reason})${whyOf(own[0]!)}`;
     return [reason('required-run-missing', `${scenario} ${variant} ${profile}: ${why}`, own[0]?.again ?? null)];
   });
 }
@@ -151,8 +156,11 @@ function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
   return canaries
     .filter(({ killed }) => !killed)
     .map(({ id, part, status }) =>
-      part === 'release'
-        ? reason('canary-survived', `the release ${id} was not found to be faulty: ${status}`)
+      part === 'release' || part === 'built-in'
+        ? reason(
+            'canary-survived',
+            `${part === 'release' ? `the release ${id} was not found to be faulty` : `the planted bug ${id} was not found`}: ${status}`,
+          )
         : reason(
             'canary-survived',
             `the mutant ${id} was not found (${status})`,
@@ -212,13 +220,20 @@ function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, { runs }
   const reasons = [...refused].map(([why, list]) =>
     reason(
       'verdict-not-allowed',
-      `${runCount(list.length)} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}`,
+      `${runCount(list.length)} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}${whyOf(list[0]!)}`,
       list[0]!.again,
     ),
   );
   if (vague.length <= max * runs.length) return reasons;
   const share = `${vague.length} of ${runs.length} runs are inconclusive, and the limit is ${percent(max)}`;
-  return [...reasons, reason('too-many-inconclusive', share, vague[0]!.again)];
+  return [
+    ...reasons,
+    reason(
+      'too-many-inconclusive',
+      `${share}; ${name(vague[0]!)} is ${vague[0]!.reason}${whyOf(vague[0]!)}`,
+      vague[0]!.again,
+    ),
+  ];
 }
 
 function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidence): GateReason[] {

@@ -1,4 +1,5 @@
 /** Which failure a bundle stands for. */
+
 import type { Accepted } from '../../campaign/accepted.ts';
 import { readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
 import { announceWait } from '../../campaign/run-progress.ts';
@@ -13,6 +14,7 @@ import {
 } from '../../campaign/waivers.ts';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { refusePlanted } from '../../plan/planted.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { withNeededFiles } from '../../report/explain/needed-files.ts';
 import { withoutNeedlessHits } from '../../report/explain/needed-hits.ts';
@@ -38,7 +40,9 @@ export async function failureIn(
   accepted: Accepted,
   runPlan: () => Promise<RunPlanFunction>,
 ): Promise<Chosen> {
-  const { data: named } = FAILURE_KEY.safeParse(readIntact(path).content['failure']);
+  const { content } = readIntact(path);
+  refusePlanted(Object(content['plan']), path);
+  const { data: named } = FAILURE_KEY.safeParse(content['failure']);
   if (named === undefined) return replayed(path, accepted, await runPlan());
   const isReplayed = REPLAYED.test(named.signature) && named.files === undefined;
   const again = isReplayed ? await replayed(path, accepted, await runPlan(), named).catch(ignoreUserError) : undefined;

@@ -25,6 +25,7 @@ import { targetWords } from '../../campaign/target-words.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Engine } from '../../results/engine.ts';
@@ -104,6 +105,7 @@ const TOO_RARE =
 
 async function add(options: CorpusOptions, out: CommandOutput, runner: Runner): Promise<number> {
   const bundle = readBundle(options.bundle!);
+  refusePlanted(bundle.plan, options.bundle!);
   const result = (await runner.execute([bundle.plan]))[0]!;
   const entry = await measuredEntry(bundle, result, options, runner);
   if (options.database !== null) markKnown(options.database, entry);

@@ -9,7 +9,7 @@ import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
-import { isBuiltIn } from '../../engine/systems/known.ts';
+import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import type { FuzzReport, ReportedOdd } from '../../fuzz/report.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -19,6 +19,7 @@ import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { countText, paceText } from './progress-text.ts';
 
@@ -78,7 +79,8 @@ function verdictLine(
     return paint.doubtful(
       `fuzz PASSED: no unexpected failure${when}, but no run passed, so an accepted failure may hide others`,
     );
-  return paint.good(`fuzz PASSED: no unexpected failure${when}`);
+  const caveat = withoutClientText([findSystem(campaign.system)]);
+  return paint[caveat === '' ? 'good' : 'doubtful'](`fuzz PASSED: no unexpected failure${when}${caveat}`);
 }
 
 function workLines(report: FuzzReport, columns: number): string[] {
@@ -164,6 +166,7 @@ function totalsLines(report: FuzzReport, paint: Painter): string[] {
       ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
       : []),
     ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
+    ...(summary.firstVacuous ? [plainText(summary.firstVacuous)] : []),
     ...(bound === null ? [] : [paint.good(bound.text)]),
     ...(features === 0 ? [] : [`coverage: ${features} features`]),
   ];

@@ -22,13 +22,14 @@ import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import { type Shard, shardText, WHOLE } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { binaryCoverageLines } from '../../report/binary-coverage.ts';
+import { briefCoverageLines } from '../../report/binary-coverage.ts';
 import { reportContext } from '../../results/context.ts';
 import type { Engine } from '../../results/engine.ts';
 import { InterruptedFailures } from '../../results/interrupted-failures.ts';
 import type { ScenarioPages } from '../../results/scenario-pages.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
+import { tellStrength } from './strength.ts';
 import { gateText, shardLines } from './text.ts';
 
 export interface GateOptions {
@@ -52,6 +53,8 @@ export interface GateOptions {
   readonly merge?: readonly string[];
   /** The Redis behind which workers make the runs. Without it they run on this machine. */
   readonly redis?: string;
+  /** Reports which single syncs the policy would miss, instead of a verdict. */
+  readonly strength?: boolean;
 }
 
 /** What a gate takes from its surroundings, handed in by tests. */
@@ -85,6 +88,8 @@ export async function gate(
   const found = { ...options, policy: options.policy || findPolicy(options) };
   const judging = await prepare(found, engine, pages, surroundings);
   const { work, builds } = judging;
+  if (options.strength)
+    return withWorkers(options, engine, out, (workers) => tellStrength(judging, workers, options.json, out));
   if (options.merge !== undefined)
     return tell(
       judge(judging, readShards(options.merge, identityOf(work, builds, engine.versions), builds)),
@@ -115,9 +120,26 @@ function findPolicy({ out, accepted }: GateOptions): string {
   );
 }
 
-async function workersFor({ redis, jobs }: GateOptions, engine: Engine, out: CommandOutput): Promise<CampaignEngine> {
-  if (redis !== undefined) return engineOf({ engine: 'bullmq', redis }, 0, engine, out);
-  return new LocalEngine({ jobs: jobs ?? defaultJobs(), worker: engine.worker, watchdogMs: engine.watchdogMs });
+async function withWorkers<Value>(
+  { redis, jobs }: GateOptions,
+  engine: Engine,
+  out: CommandOutput,
+  use: (workers: CampaignEngine) => Promise<Value>,
+): Promise<Value> {
+  const workers =
+    redis === undefined
+      ? new LocalEngine({ jobs: jobs ?? defaultJobs(), worker: engine.worker, watchdogMs: engine.watchdogMs })
+      : await engineOf({ engine: 'bullmq', redis }, 0, engine, out);
+  // Ctrl-C must leave no worker computing, and no run in a queue.
+  const close = (): Promise<void> => workers.close();
+  const end = (signal: NodeJS.Signals): unknown => close().then(() => process.exit(signal === 'SIGINT' ? 130 : 143));
+  process.on('SIGINT', end).on('SIGTERM', end).on('exit', close);
+  try {
+    return await use(workers);
+  } finally {
+    process.off('SIGINT', end).off('SIGTERM', end).off('exit', close);
+    await close();
+  }
 }
 
 async function makeRuns(
@@ -127,14 +149,9 @@ async function makeRuns(
   out: CommandOutput,
   failures: InterruptedFailures,
 ): Promise<void> {
-  const workers = await workersFor(options, context.engine, out);
   const progress = await progressOn(out, options.json);
-  // Ctrl-C must leave no worker computing, and no run in a queue.
-  const close = (): Promise<void> => workers.close();
-  const end = (signal: NodeJS.Signals): unknown => close().then(() => process.exit(signal === 'SIGINT' ? 130 : 143));
-  process.on('SIGINT', end).on('SIGTERM', end).on('exit', close);
-  try {
-    await new GateCampaign({
+  const run = (workers: CampaignEngine): Promise<void> =>
+    new GateCampaign({
       work,
       records,
       builds,
@@ -144,10 +161,7 @@ async function makeRuns(
       onFailure: (result) => failures.add(result),
       onProgress: (state) => progress.show({ label: 'gate: runs', ...state }),
     }).run();
-  } finally {
-    process.off('SIGINT', end).off('SIGTERM', end).off('exit', close);
-    progress.end();
-  }
+  await withWorkers(options, context.engine, out, run).finally(() => progress.end());
 }
 
 /** Reads all input. Whether or not that works, no attestation of an earlier gate is left in the folder. */
@@ -169,7 +183,7 @@ async function prepare(
     const work = workOf(inputs, options.commit ?? commit.commit);
     return { work, context, builds, today, accepted, last, isCommitNamed: options.commit !== null };
   } finally {
-    withdrawAttestation(options.out, options.accepted);
+    if (!options.strength) withdrawAttestation(options.out, options.accepted);
   }
 }
 
@@ -204,7 +218,7 @@ async function tell(
     text,
     lcov,
   );
-  out.stdout(json ? text : gateText(attestation, model, binaries.flatMap(binaryCoverageLines), written));
+  out.stdout(json ? text : gateText(attestation, model, binaries.flatMap(briefCoverageLines), written));
   if (problem === null) return attestation.exitCode;
   out.stderr(`firedrill: ${problem.message}\n`);
   return worstExit([attestation.exitCode, EXIT.usage]);

@@ -24,6 +24,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
     ),
     value('shard', 'make only this part of the runs, such as 1/3, and leave their records in --out'),
     flag('merge', 'give the verdict and the attestation from the records of all shards'),
+    flag('strength', "turn off one sync of your programs at a time, and report whether the policy's runs notice"),
     value('engine', 'run the plans on this machine (local), or on workers behind a Redis queue (bullmq)', [
       'local',
       'bullmq',
@@ -72,14 +73,17 @@ function readOptions(values: Record<string, unknown>): GateOptions {
     out: text(values, 'out') ?? 'reports/gate',
     jobs: readJobs(text(values, 'jobs')),
     json: isSet(values, 'json'),
+    ...(isSet(values, 'strength') && { strength: true }),
     ...readMachines(values),
   };
 }
 
 function readMachines(values: Record<string, unknown>): Pick<GateOptions, 'shard' | 'merge' | 'redis'> {
   const [shard, redis, files] = [text(values, 'shard'), text(values, 'redis'), list(values, 'files')];
-  const [one, other] = ['verify', 'merge', shard === undefined ? 'redis' : 'shard'].filter((name) => values[name]);
+  const [one, other] = ['verify', 'merge', 'strength', 'shard'].filter((name) => values[name]);
   if (other !== undefined) throw new UserError(`--${one} and --${other} exclude each other`, 'leave out one of them');
+  if (redis !== undefined && (one === 'verify' || one === 'merge'))
+    throw new UserError(`--${one} needs no workers`, 'leave out --engine and --redis');
   if (isSet(values, 'merge') && files.length === 0)
     throw new UserError('--merge needs the folders of the shards', 'name them, as in --merge shards/1 shards/2');
   if (!isSet(values, 'merge') && files.length > 0)

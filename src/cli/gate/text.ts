@@ -4,7 +4,7 @@ import { absenceText } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
-import { isBuiltIn } from '../../engine/systems/known.ts';
+import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
 import { canaryLines, foundText } from '../../gate/canaries.ts';
 import { failsFor } from '../../gate/news.ts';
@@ -13,6 +13,7 @@ import { briefWorkLines } from '../../report/brief-work.ts';
 import { errorLines } from '../../report/first-run.ts';
 import { headlineWithNode } from '../../report/headline.ts';
 import type { ReportModel, ReportTotals } from '../../report/model.ts';
+import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 
 function reasonLines({ rule, text, replay }: GateReason, { signatures }: Pick<ReportModel, 'signatures'>): string[] {
@@ -22,13 +23,20 @@ function reasonLines({ rule, text, replay }: GateReason, { signatures }: Pick<Re
   return [`  ${rule}: ${text}`, ...below.map((line) => `    ${line}`)];
 }
 
+function verdictLine({ verdict, reasons, policy, runsBySystem = {} }: Attested): string {
+  const name = `${policy.name} (${policy.file})`;
+  if (verdict === 'passed')
+    return `gate PASSED: ${name}${withoutClientText(Object.keys(runsBySystem).map(findSystem))}`;
+  return `gate ${reasons[0]?.rule === 'out-of-time' ? 'INCONCLUSIVE' : 'FAILED'}: ${name}`;
+}
+
 export function gateText(
   attestation: Attested,
   model: ReportModel,
   coverage: readonly string[],
   written: readonly string[],
 ): string {
-  const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
+  const { reasons, totals, subject, seeds, versions, canaries, config } = attestation;
   const isOfModels = activeConfig() === undefined;
   const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
   // The reader of a model's result must first learn that it is no result of the shipped software (R30).
@@ -36,7 +44,7 @@ export function gateText(
   const hasFailures = reasons.some(({ rule }) => rule === 'unexpected-failure');
   return [
     ...(hasModel ? [subject] : []),
-    `gate ${verdict === 'passed' ? 'PASSED' : reasons[0]?.rule === 'out-of-time' ? 'INCONCLUSIVE' : 'FAILED'}: ${policy.name} (${policy.file})`,
+    verdictLine(attestation),
     ...reasons.flatMap((reason) => reasonLines(reason, model)),
     ...(config === null
       ? []
@@ -49,6 +57,7 @@ export function gateText(
       (isOfModels && canaries.length > 0 ? `${foundText(canaries)}; ` : '') +
       `seeds from ${seeds.from}, of commit ${seeds.commit}` +
       (seeds.shards ? `, in ${seeds.shards} shards` : ''),
+    ...(attestation.basis ?? []),
     ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
     ...(seeds.repeated
       ? [

@@ -1,5 +1,5 @@
 import { runName } from '../../plan/run-name.ts';
-import { binaryCoverageLines } from '../binary-coverage.ts';
+import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import { comparisonLines, type Explanation, secondsText } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
@@ -54,7 +54,10 @@ function summaryParts(model: ReportModel): string[] {
     signaturesPart(model),
     linesPart('The upgrade', model.upgrade),
     linesPart('The search for races', model.races),
-    linesPart('The code that was reached', model.binaries?.flatMap(binaryCoverageLines)),
+    linesPart(
+      'The code that was reached',
+      model.binaries?.flatMap(model.gate ? briefCoverageLines : binaryCoverageLines),
+    ),
     exercisedPart(model),
     ...model.signatures
       .filter((each, place) => each.unexpected || place === 0)
@@ -97,6 +100,7 @@ function headPart(model: ReportModel): string {
     // A gate's title names its verdict, which may allow runs that ended not as expected.
     gate === null ? `# ${asDeclared}: ${safe(title)}` : `# ${safe(title)}`,
     '',
+    ...(gate?.basis ? [...gate.basis.map((line) => `- ${safe(line)}`), ''] : []),
     safe(subject),
     '',
     `${runs} runs: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +

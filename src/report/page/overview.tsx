@@ -72,6 +72,13 @@ function Gate({ model }: { model: ReportModel }) {
   if (gate === null) return null;
   return (
     <Section title={`The gate ${gate.verdict}`}>
+      {gate.basis && (
+        <ul>
+          {gate.basis.map((line) => (
+            <li key={line}>{line}</li>
+          ))}
+        </ul>
+      )}
       {gate.verdict === 'passed' ? <Proved model={model} /> : null}
       <p class="quiet">
         Policy {gate.policy}, SHA-256 <code>{gate.policySha256}</code>

@@ -4,6 +4,7 @@ import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { asPlanned } from '../../plan/avoided.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
+import { PLANTED, plantedIn } from '../../plan/planted.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
@@ -11,6 +12,7 @@ import { checkForm } from '../definition/form.ts';
 import { partsOf } from '../definition/hosts.ts';
 import type { AnyProgram, SystemDefinition } from '../definition/programs.ts';
 import { programsForm, programsOf } from '../definition/programs-form.ts';
+import { scopeOf } from '../definition/scope.ts';
 import { withSources } from '../explain/sources.ts';
 import { CALL_SETTINGS } from '../faults/call-kinds.ts';
 import { PROGRAM_FAULTS, STARTS, TWO_CORES } from '../faults/program-faults.ts';
@@ -47,8 +49,11 @@ const FORM = programsForm({});
 export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 export function runnableOf(parts: Parts, replication?: Replication): Runnable<ProgramsSubject> {
-  const build: Builder<ProgramsSubject> = (engine, options, baseline) =>
-    new DeployedSubject(engine, options, { ...parts, definition: asPlanned(parts.definition, engine.plan) }, baseline);
+  const build: Builder<ProgramsSubject> = (engine, options, baseline) => {
+    const planned = asPlanned(parts.definition, engine.plan);
+    const definition = plantedIn(engine.plan) === 'old-disks' ? { ...planned, finalRestart: true } : planned;
+    return new DeployedSubject(engine, options, { ...parts, definition }, baseline);
+  };
   return { id: parts.name, definition: parts.general, build, replication };
 }
 
@@ -144,6 +149,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
       realFiles: parts.realFiles,
       launches: (plan) => launchesOf(definition, hosts, plan),
       scripts,
+      scope: scopeOf(definition),
       binaries: binariesFor(definition, hosts, system.firstRun !== undefined),
       faults: [...PROGRAM_FAULTS, ...system.faults!],
       settings: {
@@ -154,6 +160,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         [TWO_CORES]: -1,
         [STARTS]: 'real',
         [SPARES_CRASH]: 0,
+        [PLANTED]: '',
         episodes: 1,
       },
       shrinking: { ...system.shrinking, tighter: withFewerEpisodes },

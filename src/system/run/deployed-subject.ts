@@ -1,19 +1,28 @@
+import { plantedIn } from '../../plan/planted.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { equipHosts } from '../boot/hardware.ts';
 import { ContainerNames } from '../pods/names.ts';
 import { Pods } from '../pods/pods.ts';
+import { OldDisks } from './old-disks.ts';
+import type { RunParts } from './parts.ts';
 import { ProgramsSubject } from './programs-subject.ts';
+import { emptySharedMemory } from './shared-memory.ts';
 
 /** A run of programs whose hosts are as they are deployed: with their addresses, their disks, their further names and their pods. */
 export class DeployedSubject extends ProgramsSubject {
   readonly names: ContainerNames;
   protected readonly pods: Pods;
+  private readonly programsByHost: RunParts['hosts'];
+  private readonly withoutPower = new Set<number>();
+  private oldDisks: OldDisks | undefined;
 
   constructor(...parts: ConstructorParameters<typeof ProgramsSubject>) {
     super(...parts);
     const [engine, , { hosts }] = parts;
     const { world } = this;
+    this.programsByHost = hosts;
     equipHosts(world, hosts);
     this.pods = new Pods(engine, world, this.installations);
     this.restUsMax += this.pods.allowanceUs(this.upgrades);
@@ -24,6 +33,14 @@ export class DeployedSubject extends ProgramsSubject {
   override start(): void {
     super.start();
     this.pods.start();
+    if (plantedIn(this.engine.plan) !== 'old-disks') return;
+    this.oldDisks = new OldDisks(this.engine, this.installations);
+    this.oldDisks.saveWhen(this.servers, () => !this.isBooting && (this.cluster?.clients?.writes.length ?? 0) > 0);
+  }
+
+  override onStop(machine: Machine, cause: StopCause): void {
+    super.onStop(machine, cause);
+    if (cause === 'power-loss' && this.lastRestart !== 'kill') this.withoutPower.add(machine.id);
   }
 
   override quiet(): void {
@@ -52,6 +69,9 @@ export class DeployedSubject extends ProgramsSubject {
   }
 
   protected override boot(machine: Machine): Kernel {
+    if (this.lastRestart !== undefined) this.oldDisks?.putBack(machine);
+    if (this.withoutPower.delete(machine.id))
+      emptySharedMemory(this.world, machine, this.programsByHost[machine.id] ?? []);
     if (!this.pods.kubelets.has(machine.id)) return super.boot(machine);
     return (this.kernels[machine.id] = this.pods.boot(machine, this.startup?.contextOf(machine, this) ?? this));
   }

@@ -48,7 +48,7 @@ it('a policy can demand functions', REPETITION, () => {
   };
   const { code, out, err } = gate('append, install_snapshot');
   expect(out.match(/coverage-too-low: .*/g), err).toEqual(['coverage-too-low: no run reached install_snapshot']);
-  expect([code, out]).toEqual([1, expect.stringContaining('The largest untested functions')]);
+  expect([code, out]).toEqual([1, expect.stringContaining('report.html lists the largest untested functions')]);
   expect(gate('apend')).toMatchObject({
     code: 64,
     err: expect.stringMatching(/policy.yaml:4.*nearest names are append/s),

@@ -1,0 +1,41 @@
+/** Bugs that firedrill can plant in an unchanged program, because it answers the program's calls and owns its disks. */
+import type { RunPlan } from './plan.ts';
+import { UserError } from './user-error.ts';
+import { workMark } from './work-marks.ts';
+
+/** The setting of a plan that names its bug: a built-in canary, or `ONE_SYNC` and the words of a site. */
+export const PLANTED = 'planted';
+
+export const BUILT_IN_CANARIES = {
+  'no-sync': 'every sync reports success and does nothing',
+  'old-disks': 'at the last restart, all disks come back as they were after the first write',
+} as const;
+
+export type BuiltInCanary = keyof typeof BUILT_IN_CANARIES;
+
+/** Only the syncs at one site do nothing. Without a site all of them work, and the run only lists their sites. */
+export const ONE_SYNC = 'sync at ';
+
+/** The marks of such runs: the bug has taken effect, and a sync was called at a site. */
+export const PLANTED_FIRED = workMark('total', 'planted bug');
+export const SYNC_SITE = workMark('total', ONE_SYNC);
+
+export const plantedIn = ({ settings }: Pick<RunPlan, 'settings'>): string => String(settings?.[PLANTED] ?? '');
+
+export const withPlanted = (plan: RunPlan, bug: string): RunPlan => ({
+  ...plan,
+  settings: { ...plan.settings, [PLANTED]: bug },
+});
+
+export function plantedText(bug: string): string {
+  return BUILT_IN_CANARIES[bug as BuiltInCanary] ?? `the ${bug.slice(ONE_SYNC.length)} does nothing`;
+}
+
+/** Such a run says nothing about the user's release, so it must be kept nowhere as if it did. */
+export function refusePlanted(plan: Pick<RunPlan, 'settings'>, place: string): void {
+  if (plantedIn(plan) === '') return;
+  throw new UserError(
+    `${place}: firedrill has planted a bug in this run (${plantedText(plantedIn(plan))}), so it says nothing about your system`,
+    `use a run without the setting ${PLANTED}`,
+  );
+}

@@ -1,0 +1,117 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { projectOf } from '../linux/code/kit.ts';
+import { compiled } from '../linux/kit.ts';
+import { kvStore } from '../linux/kv-store.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { scratch } from '../support/scratch.ts';
+
+const root = compiled({
+  adapter: ['kv-adapter.c'],
+  sound: ['-g', '-DSKIPS=0', 'kv.c'],
+  unsynced: ['-DSKIPS=8', 'kv.c'],
+  inMemory: ['-DSKIPS=0', '-DNAME="/dev/shm/1.log"', 'kv.c'],
+});
+
+const DEMANDS = 'read_back: all\ncanaries: {built_in: [no-sync, old-disks]}';
+
+function gateOf(definition: object, keys = DEMANDS, ...flags: string[]) {
+  const folder = projectOf(definition, { 'firedrill.gate.yaml': `version: 1\nname: x\ndrawn: {runs: 2}\n${keys}\n` });
+  const { code, out, err } = firedrillIn(folder, 'gate', '--commit', 'a', '--jobs', '1', ...flags);
+  return { code, out, said: out + err, folder };
+}
+
+/** The sound store, with an adapter that has these exports. */
+function withAdapter(exports: string) {
+  const source = `import { connect } from 'node:net';
+    const ask = (host, line, signal) => new Promise((resolve, reject) => {
+      let answer = '';
+      const socket = connect({ host, port: 7000, signal }, () => socket.write(line.padEnd(40)));
+      socket.on('error', reject).on('close', () => reject(new Error('no answer'))).on('data', (bytes) => {
+        if ((answer += bytes).length < 40) return;
+        resolve(answer.slice(1).trim() || null);
+        socket.destroy();
+      });
+    });
+    ${exports}`;
+  const store = kvStore(root, 'sound');
+  const folder = scratch({ 'adapter.mjs': source });
+  return {
+    ...store,
+    workload: { ...store.workload, clients: 1, adapter: { entry: join(folder, 'adapter.mjs'), root: folder } },
+  };
+}
+
+it('a sound store finds both canaries, says so at once, and keeps their runs apart', () => {
+  const { code, out, said, folder } = gateOf(kvStore(root, 'sound'));
+  expect(code, said).toBe(0);
+  for (const summary of [out, readFileSync(join(folder, 'reports/gate/summary.md'), 'utf8').replaceAll('\\', '')])
+    expect(summary.split('\n', 10).join('\n')).toMatch(
+      /Checked: the answers of the key-value.*1 of 1 member.*2 runs with random faults.*crash points.*no-sync was found.*old-disks was found by the check of the data.*Turned off.*disk errors/s,
+    );
+  expect(out).toContain('2 runs: 2 passed');
+  const [bundle] = /reports\/gate\/canaries\/\S+/.exec(out)!;
+  for (const line of [`accept ${bundle} --reason x`, `corpus add ${bundle} --note x`])
+    expect(firedrillIn(folder, ...line.split(' '))).toMatchObject({
+      code: 64,
+      err: expect.stringContaining('planted a bug'),
+    });
+  expect(firedrillIn(folder, 'replay', bundle).out).toContain('firedrill has planted a bug');
+});
+
+it('a pass without a client says so in its first line, and is none if canaries are demanded', () => {
+  const idle = { name: 'idle', root, services: { n1: { command: ['./sound'] } }, requireWork: false };
+  const { out, folder } = gateOf(idle, '');
+  expect(out).toMatch(/^gate PASSED.*no client, so only crashes were checked\n/);
+  expect(firedrillIn(folder, 'fuzz', '--seed', '1', '--jobs', '1').out).toMatch(/^fuzz PASSED.*only crashes/m);
+  expect(gateOf(idle)).toMatchObject({ code: 1, out: expect.stringContaining('add `workload` and an adapter') });
+});
+
+it('an adapter that answers reads from its own memory misses the canaries', () => {
+  const forgetful = withAdapter(`const known = new Map();
+    export const put = ({ node, key, value, signal }) => ask(node, key + ' ' + value, signal).then(() => void known.set(key, value));
+    export const get = ({ node, key, signal }) => ask(node, key, signal).then(() => known.get(key) ?? null);`);
+  const { code, said } = gateOf(forgetful);
+  expect([code, said]).toEqual([1, expect.stringMatching(/old-disks was not found.*nothing from its own memory/)]);
+  expect(said).toContain('2 runs: 2 passed');
+});
+
+it('an adapter that asks one node does not pass', () => {
+  const store = withAdapter(`export const get = ({ key, signal }) => ask('n1', key, signal);
+    export const put = async ({ key, value, signal }) => void (await ask('n1', key + ' ' + value, signal));`);
+  const { code, said } = gateOf({
+    ...store,
+    services: { ...store.services, n2: store.services.n1 },
+    writesNeedQuorum: false,
+  });
+  expect([code, said]).toEqual([2, expect.stringContaining('send each request to the `node` that it names')]);
+});
+
+it('a power loss takes data in /dev/shm, and a kill does not', () => {
+  const store = kvStore(root, 'inMemory');
+  const { code, said } = gateOf(store);
+  expect([code, said]).toEqual([1, expect.stringContaining('keep it on a disk instead')]);
+  expect(said).toContain('0 of 2 canaries found');
+  expect(gateOf({ ...store, faults: ['process.crash'] }, '').code).toBe(0);
+});
+
+it('a store that promises no durability has to say so', () => {
+  const store = { ...kvStore(root, 'unsynced'), faults: ['process.crash'] };
+  expect(gateOf(store)).toMatchObject({ code: 1, out: expect.stringContaining('"durability: none"') });
+  expect(gateOf(store, `${DEMANDS}\ndurability: none`)).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(
+      /Canaries: old-disks was found.*\nTurned off or ignored: random power losses;.*durability/,
+    ),
+  });
+});
+
+it('the report of strength notices the sync of the log, and not that of its folder, which the other covers', () => {
+  const { code, out, said } = gateOf(kvStore(root, 'sound'), '', '--strength', '--json');
+  expect(code, said).toBe(0);
+  expect(JSON.parse(out).sites).toMatchObject([
+    { file: '*.log', functions: ['main'], failure: expect.stringContaining('INV-WORKLOAD') },
+    { file: '.', failure: null, runs: 2, reached: 2 },
+  ]);
+});
