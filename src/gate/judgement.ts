@@ -6,11 +6,9 @@ import { type GateReason, type GateRule, gateReasons, isWaived, runReasons } fro
 import { findSystem } from '../engine/systems/known.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { RunResult } from '../plan/result.ts';
-import { shardText } from '../plan/shard.ts';
-import { durationText } from '../report/duration.ts';
 import type { ReportModel } from '../report/model.ts';
-import { withoutClientText } from '../results/without-client.ts';
 import type { ReportContext } from '../results/context.ts';
+import { withoutClientText } from '../results/without-client.ts';
 import { reportLines } from '../system/explain/race-summary.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import type { Attestation, Attested } from './attestation.ts';
@@ -75,6 +73,7 @@ function sumsOf({ work, context, today, accepted }: Judging, shards: readonly Ga
     today,
     required: work.required,
     canaries: [],
+    late: shards.flatMap(({ shard, isOutOfTime }) => (isOutOfTime ? shard : [])),
     accepted: accepted?.baseline ?? null,
     acceptedFailures: work.acceptedFailures.waivers,
   };
@@ -83,22 +82,10 @@ function sumsOf({ work, context, today, accepted }: Judging, shards: readonly Ga
 
 const longestMs = (shards: readonly GateRecords[]): number => Math.max(...shards.map(({ wallMs }) => wallMs));
 
-/** While runs are missing, a canary or a coverage point that is missing too says nothing. */
-function partialReasons({ policy }: GateWork, shards: readonly GateRecords[], evidence: GateEvidence): GateReason[] {
-  const late = shards
-    .filter(({ isOutOfTime }) => isOutOfTime)
-    .map(({ shard }): GateReason => {
-      const whose = shard.count === 1 ? '' : ` of shard ${shardText(shard)}`;
-      const text = `the runs${whose} had not ended after ${durationText(policy.time_max!)}; raise time_max, or use more workers or shards`;
-      return { rule: 'out-of-time', text, replay: null };
-    });
-  return [...runReasons(policy, evidence), ...late];
-}
-
 /** What the runs of one shard show by themselves. */
 export function judgeShard(judging: Judging, records: GateRecords): Pick<Attested, 'reasons' | 'exitCode' | 'totals'> {
   const { ledger, evidence } = sumsOf(judging, [records]);
-  const reasons = partialReasons(judging.work, [records], evidence);
+  const reasons = runReasons(judging.work.policy, evidence);
   return { reasons, exitCode: exitOf(reasons), totals: ledger.totals() };
 }
 
@@ -114,10 +101,9 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     shards.flatMap((each) => each.code),
   );
   const corpus = judgedCorpus(work, shards);
-  const isWhole = !shards.some(({ isOutOfTime }) => isOutOfTime);
-  const reasons = isWhole
-    ? [...gateReasons(work.policy, { ...evidence, canaries }), ...own.reasons, ...code.reasons, ...corpus.reasons]
-    : partialReasons(work, shards, evidence);
+  const isWhole = evidence.late!.length === 0;
+  const further = isWhole ? [...own.reasons, ...code.reasons, ...corpus.reasons] : [];
+  const reasons = [...gateReasons(work.policy, { ...evidence, canaries }), ...further];
   const races = shards.flatMap((each) => each.races);
   const twins = shards.flatMap((each) => each.twins);
   const isUsers = own.code.length > 0 || (judging.isCommitNamed && activeConfig() === undefined);

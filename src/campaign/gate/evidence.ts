@@ -1,5 +1,6 @@
 import type { CrashPointCount } from '../../plan/crash-point-sum.ts';
 import type { ReadBack } from '../../plan/read-back.ts';
+import type { Shard } from '../../plan/shard.ts';
 import type { KeyedFailure, Waiver } from '../waivers.ts';
 
 /** One run as a gate judges it. Times are virtual microseconds; -1: none. */
@@ -88,6 +89,8 @@ export interface GateEvidence {
   readonly features: number;
   /** Marks with the number of runs that reached them. */
   readonly marks: ReadonlyMap<string, number>;
+  /** The shards whose runs `time_max` has ended. */
+  readonly late?: readonly Shard[];
   readonly canaries: readonly Canary[];
   /** The waivers of `firedrill.accepted.yaml`. They count like those of the policy, except that one may go unused. */
   readonly acceptedFailures?: readonly Waiver[];

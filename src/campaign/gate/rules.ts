@@ -1,5 +1,6 @@
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { runName } from '../../plan/run-name.ts';
+import { shardText } from '../../plan/shard.ts';
 import { hasMissedAim } from '../../plan/tried.ts';
 import { covers } from '../signature.ts';
 import { SPARED } from '../spared-runs.ts';
@@ -45,6 +46,8 @@ export interface GateReason {
 
 /** Why a gate stays shut, in order of weight; empty: it opens. */
 export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  // While runs are missing, a canary or a coverage point that is missing too says nothing.
+  if (evidence.late?.length) return runReasons(policy, evidence);
   const reasons: GateReason[] = [
     ...runReasons(policy, evidence),
     ...workReasons(policy, evidence),
@@ -62,9 +65,19 @@ export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateRea
   return reasons.sort((one, other) => weight(one) - weight(other));
 }
 
-/** The reasons that single runs give, which no further run can take away. */
+/** The reasons that no further run can take away, so that a shard can give them too. */
 export function runReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
-  return [...lostRuns(evidence), ...unexpectedRuns(policy, evidence)];
+  return [...lostRuns(evidence), ...unexpectedRuns(policy, evidence), ...lateShards(policy, evidence)];
+}
+
+function lateShards({ time_max: limitUs = 0 }: GatePolicy, { late = [] }: GateEvidence): GateReason[] {
+  return late.map((shard) => {
+    const runs = shard.count === 1 ? 'the runs' : `the runs of shard ${shardText(shard)}`;
+    return reason(
+      'out-of-time',
+      `${runs} had not ended after ${seconds(limitUs)}; raise time_max, or use more workers or shards`,
+    );
+  });
 }
 
 function reason(rule: GateRule, text: string, replay: string | null = null): GateReason {
