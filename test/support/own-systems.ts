@@ -2,6 +2,7 @@ import { flushCompileCache } from 'node:module';
 import { afterAll } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
+import { forgetFileValues } from '../../src/plan/secrets/files.ts';
 import { forgetSecrets } from '../../src/plan/secrets/masking.ts';
 
 // Test files share a process, so the config, systems and secrets that a file has added go with it.
@@ -9,6 +10,7 @@ afterAll(() => {
   setActiveConfig(undefined);
   register();
   forgetSecrets();
+  forgetFileValues();
   // Node writes its cache at exit, and vitest kills its workers.
   flushCompileCache();
 });

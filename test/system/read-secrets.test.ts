@@ -78,6 +78,7 @@ it.each([
   ['/etc/nsswitch.conf', 'passwd: compat', 'compat'],
   ['/entry.sh', 'key=listeners\npassword="$FROM_ENV1"', 'listeners" "$FROM_ENV1'],
   ['/log.properties', 'log4j.authorizerAppender=org.apache.log4j.FileAppender', 'org.apache.log4j.FileAppender'],
+  ['/build.json', '{"digest": "sha256:0a1b2c3d4e5f"}', 'sha256:0a1b2c3d4e5f'],
   ['/app.conf', 'user_agent="firefox"', 'firefox'],
 ])('an ordinary value in %s is not', (path, text, value) => {
   declareFile(path, Buffer.from(text));

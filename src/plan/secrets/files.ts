@@ -9,7 +9,8 @@ export const SETTINGS_FILE = /\.(conf|cnf|cfg|ini|properties|toml|ya?ml|json)$/;
 /** A longer file holds data rather than settings. */
 export const SETTINGS_LENGTH_MAX = 200_000;
 
-const CODE = /\.(so[.\d]*|jar|class|pyc?|[cm]?[jt]sx?|map|wasm|rb|p[lm]|beam|html?|css|sql|proto)$/;
+const CODE =
+  /\.(so[.\d]*|jar|class|pyc?|[cm]?[jt]sx?|map|wasm|rb|p[lm]|beam|html?|css|sql|proto|prisma|graphql|ejs|hbs|pug|md)$/;
 /** The files of distributions and runtimes have no secret of the user's, but they have lines such as `passwd: compat`. */
 const DISTRIBUTED = [
   /\/(node_modules|site-packages|dist-packages|zoneinfo|locale|gconv|terminfo|ssl\/certs)\//,
@@ -23,6 +24,8 @@ const LEFT_OUT = '<left out>';
 /** By their first letters. A config may have loaded another copy of firedrill than the command did. */
 const shared = globalThis as unknown as Record<symbol, Map<string, Set<string>> | undefined>;
 const values = (shared[Symbol.for('firedrill.file-values')] ??= new Map<string, Set<string>>());
+
+export const forgetFileValues = (): void => values.clear();
 
 export const mayHoldSecrets = (path: string, size: number): boolean =>
   size <= SETTINGS_LENGTH_MAX && !CODE.test(path) && !DISTRIBUTED.some((pattern) => pattern.test(path));
@@ -57,12 +60,14 @@ export function declareFile(path: string, bytes: Uint8Array): void {
 function isLikelySecret(before: string, value: string): boolean {
   if (value.length < VALUE_LENGTH_MIN || /^[$%`(/]|\$[{(]|\{\{|\s|^([a-z\d]+\.){2,}[A-Z]/.test(value)) return false;
   const isNamedClearly = /(pass(word|wd|phrase)?|secret|token|\buser_[\w.-]+|:\/\/[^\s:]*)\W+$/i.test(before);
-  return isNamedClearly || /^(?=.*\d)(?=.*[a-z]).{10,}$/.test(value);
+  // A bundle may list the same digest or commit.
+  const isDigest = /(hash|digest)\W+$/i.test(before);
+  return isNamedClearly || (!isDigest && /^(?=.*\d)(?=.*[a-z]).{10,}$/.test(value));
 }
 
 /** All words but the names of settings, and the parts of words such as `user:password@host`. */
 function valuesIn(settings: string): string[] {
-  const withoutNames = settings.replace(/^[ \t-]*[A-Za-z_.-]+(?= *=[^=\n]|:\s)|"[A-Za-z_.-]+"(?=:)/gm, ' ');
+  const withoutNames = settings.replace(/^[ \t-]*[A-Za-z_][A-Za-z_.-]*(?= *=[^=\n]|:\s)|"[A-Za-z_.-]+"(?=:)/gm, ' ');
   const words = [/[\s"']+=?/, /[\s"'=,;<>]+/, /[\s"'=,;<>:@&(){}[\]]+/].flatMap((gap) => withoutNames.split(gap));
   return words.filter((word) => !/^\d+(\.\d+){3}(:\d+)?$/.test(word));
 }
@@ -112,7 +117,7 @@ export function withoutFileValues(data: string): string {
 
 /** A line of settings with its name, and with only those values that are too short or too usual to be a secret. */
 export function outlineOf(line: string): string {
-  const [name = ''] = /^[\s"{-]*[A-Za-z_.-]+\d?(?="?\s*[=:{]\s|"?[=:][^=]|:$| +\S)/.exec(line) ?? [];
+  const [name = ''] = /^[\s"{-]*[A-Za-z_][A-Za-z_.-]*\d?(?="?\s*[=:{]\s|"?[=:][^=]|:$| +\S)/.exec(line) ?? [];
   const isHarmless = (word: string): boolean =>
     word.length < VALUE_LENGTH_MIN ||
     isPublic(word.replace(/^\w+:\/\/|(:\d{1,5})+$/g, '')) ||
