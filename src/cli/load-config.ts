@@ -6,7 +6,7 @@ import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
 import { drawnId } from '../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
-import type { BaselineUse } from '../engine/systems/defined.ts';
+import { type BaselineUse, isOfOtherCopy } from '../engine/systems/defined.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
@@ -16,6 +16,9 @@ const NEEDING: readonly string[] = ['run', 'fuzz', 'explore', 'boot'];
 
 /** These go on with many runs after the one without faults, so they say at once if that has failed. */
 const SEARCHING: readonly string[] = ['run', 'fuzz', 'explore', 'gate', 'drill'];
+
+const OTHER_COPY =
+  'imports another copy of firedrill than the one that runs this command, so results may be incomplete; run `npx firedrill` in the project';
 
 const CI_BINARIES = 'reports/binaries.tar.gz';
 
@@ -48,6 +51,7 @@ export async function loadConfig(
     const systems = await readConfig(file);
     const names = systems.map(({ name }) => name);
     if (isFound) tell(`using ${file} (${names.join(', ')}); --no-config turns this off`);
+    if (systems.some(isOfOtherCopy)) tell(`warning: ${file} ${OTHER_COPY}`);
     const named = systems.filter(({ name }) => name === places.system || places.named?.includes(drawnId(name)));
     // `boot` is for systems that cannot be prepared yet.
     if (command !== 'boot')

@@ -27,27 +27,34 @@ export interface SentNews extends RunNews {
 
 type Reached = Map<string, { readonly places: Set<number>; reported: number }>;
 
-let binaries: Reached | undefined;
+interface Collected {
+  binaries?: Reached | undefined;
+  readonly jacocoData: Map<object, Uint8Array>;
+}
+
+/** The command's copy of firedrill reports what the config's copy collects, and the two may differ. */
+const shared = globalThis as unknown as Record<symbol, Collected | undefined>;
+const collected: Collected = (shared[Symbol.for('firedrill.reached')] ??= { jacocoData: new Map() });
+const { jacocoData } = collected;
 /** A worker behind a queue may serve one gate after another. */
 let gate: { readonly name: string; readonly reached: Reached } | undefined;
-const jacocoData = new Map<object, Uint8Array>();
 
 /** Begins to collect if the parent has named a folder. Returns what to call after each run. */
 export function collectReached(): (traceHash: string) => void {
   const folder = process.env[FOLDER_VARIABLE];
   if (folder === undefined) return () => {};
-  binaries = new Map();
+  collected.binaries = new Map();
   return (traceHash) => saveNews(folder, takeNews(traceHash, false));
 }
 
 /** Collects during the next run if it is one of a gate's candidate. Returns what to call after it. */
 export function collectFor(name: string | undefined): ((result: RunResult) => SentNews) | undefined {
   if (name === undefined) {
-    if (gate !== undefined) binaries = undefined;
+    if (gate !== undefined) collected.binaries = undefined;
     return undefined;
   }
   if (gate?.name !== name) gate = { name, reached: new Map() };
-  binaries = gate.reached;
+  collected.binaries = gate.reached;
   return (result) => {
     // A worker does not know which failures are accepted. Any other fails a gate by itself.
     const mayBeAccepted = result.verdict === 'failed' && !isExpected(result);
@@ -57,7 +64,7 @@ export function collectFor(name: string | undefined): ((result: RunResult) => Se
 
 function takeNews(traceHash: string, isCutShort: boolean): SentNews {
   const places: Record<string, number[]> = {};
-  for (const [key, binary] of binaries!) {
+  for (const [key, binary] of collected.binaries!) {
     places[key] = [...binary.places].slice(binary.reported);
     // A later run must be able to report these places too.
     if (isCutShort) for (const place of places[key]) binary.places.delete(place);
@@ -76,11 +83,12 @@ export function saveNews(folder: string, { jacoco, ...news }: SentNews): void {
 
 /** The set to which a run adds what it reaches. Undefined unless coverage is collected. */
 export function reachedIn(key: string): Set<number> | undefined {
+  const { binaries } = collected;
   if (binaries?.has(key) === false) binaries.set(key, { places: new Set(), reported: 0 });
   return binaries?.get(key)?.places;
 }
 
 /** Each answer of a JVM's agent includes its earlier ones. */
 export function keepJacocoData(jvm: object, bytes: Uint8Array): void {
-  if (binaries !== undefined) jacocoData.set(jvm, bytes);
+  if (collected.binaries !== undefined) jacocoData.set(jvm, bytes);
 }

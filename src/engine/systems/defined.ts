@@ -3,6 +3,9 @@ import type { System } from '../system.ts';
 /** The key under which a user's definition keeps what makes a system of it. */
 const PREPARE = Symbol.for('firedrill.prepare');
 const CONFIG = Symbol.for('firedrill.config');
+const COPY = Symbol.for('firedrill.copy');
+/** The folder of this copy of firedrill. */
+const ownCopy = (): string => new URL('../../..', import.meta.url).href;
 
 export interface Defined {
   readonly name: string;
@@ -20,8 +23,10 @@ export function defined(name: string, prepare: (use: BaselineUse) => Promise<Sys
   const systems: Partial<Record<BaselineUse, Promise<System>>> = {};
   const once = (use: BaselineUse = 'kept'): Promise<System> => systems.fresh ?? (systems[use] ??= prepare(use));
   const config = fileInStack(/firedrill\.config\.[cm]?[jt]s/);
-  return Object.assign({ name }, { [PREPARE]: once, [CONFIG]: config });
+  return Object.assign({ name }, { [PREPARE]: once, [CONFIG]: config, [COPY]: ownCopy() });
 }
+
+export const isOfOtherCopy = (system: Defined): boolean => Reflect.get(system, COPY) !== ownCopy();
 
 /** The config that a system comes from, if it does: commands can then load the system, too. */
 export function configOf(system: Defined): string | undefined {

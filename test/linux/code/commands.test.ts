@@ -1,9 +1,10 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { scratch } from '../../support/scratch.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { IDLE, needs } from '../kit.ts';
 import { ledgerFolder, lineOf, projectOf } from './kit.ts';
@@ -25,6 +26,7 @@ it('coverage follows exec, fork and libraries, survives crashes, and does not ch
   expect(out, err).toMatch(
     /reached 4 of 8 functions and \d+ of \d+ lines of \S+\/ledger\.\n.*\n {2}snapshots +install_snapshot /,
   );
+  expect(err).not.toContain('another copy');
   expect(out).toMatch(/reached 1 of 1 functions .*libchecksum\.so/);
   expect(out).toMatch(/No functions of \S+\/stripped are known\. It has no symbols/);
   expect(readFileSync(join(folder, 'reports/lcov.info'), 'utf8').split('\n')).toEqual(
@@ -107,4 +109,16 @@ describe('a core file', () => {
     expect(stdout.match(new RegExp(`in cross .*ledger.c:${line('deadlock')}`, 'g')), stdout).toHaveLength(2);
     expect(stdout).toContain('$1 = 42');
   });
+});
+
+it('a config that imports another copy of firedrill gets its coverage, and a warning', REPETITION, () => {
+  const [folder, copy, own] = [project(APPENDING), scratch(), join(import.meta.dirname, '../../..')];
+  for (const name of ['src', 'scenarios', 'package.json'])
+    cpSync(join(own, name), join(copy, name), { recursive: true });
+  symlinkSync(join(own, 'node_modules'), join(copy, 'node_modules'));
+  rmSync(join(folder, 'node_modules/firedrill/src'));
+  symlinkSync(join(copy, 'src'), join(folder, 'node_modules/firedrill/src'));
+  const { out, err } = firedrillIn(folder, 'fuzz', '--seeds', '1', '--jobs', '1', '--coverage');
+  expect(out, err).toMatch(/reached [1-4] of 8 functions/);
+  expect(err).toContain('imports another copy of firedrill');
 });
