@@ -32,7 +32,7 @@ const LONG = [
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
   'test/linux/{buggy-store,regressions,retest,spinning}.test.ts',
-  'test/report/page/{kinds,steps}.test.ts',
+  'test/report/page/{history,kinds,steps}.test.ts',
   'test/replicated/{incidents,member-incidents,planner,programs}.test.ts',
 ];
 

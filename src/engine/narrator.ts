@@ -1,5 +1,6 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
+import type { OperationEvent } from '../sim/events.ts';
 import { RECORD, type TraceRecord } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
 
@@ -16,6 +17,8 @@ export interface Narrator {
   weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
   /** What a reader should rule out before blaming the system. */
   caveats?(plan: RunPlan): readonly string[];
+  /** The operations of clients that contradict each other, in the order of their numbers in the steps. */
+  contradiction?(run: FailedRun): readonly OperationEvent[];
   /** Its servers keep copies of one log and elect a leader, so views call them replicas and show their terms. */
   readonly isReplicated?: true;
   /** The text of a file that the `source` of a moment on this host names. */

@@ -1,5 +1,6 @@
 import type { BinaryCoverage } from '../plan/own-code.ts';
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
+import type { ClientHistory } from './clients/history.ts';
 import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
 import type { MutantFate } from './mutant-table.ts';
@@ -179,6 +180,10 @@ export interface ReportDetail {
   readonly statements?: readonly ReportStatement[];
   /** Of a cluster or of Linux programs: what the nodes printed near the steps, with all faults. */
   readonly output?: readonly OutputLine[];
+  /** Of a run with a workload. Absent in the reports and recordings of former releases. */
+  readonly history?: ClientHistory;
+  /** Of a stored run: a sentence that says how the present build differs from its own. */
+  readonly otherBuild?: string;
   readonly findings: readonly ReportFinding[];
   /** The window of the trace, at most `DETAIL_EVENTS_MAX` records, with whole-run figures of what lies outside. */
   readonly trace: TraceModel;

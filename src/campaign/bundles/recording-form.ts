@@ -46,6 +46,16 @@ const layout = z.looseObject({
 
 const trace = z.looseObject({ hosts: objects, records: objects, messages: objects, spans: objects, states: objects });
 
+const operation = z.looseObject({ client: text, callUs: number, endUs: number, ending: text, text });
+const history = z.looseObject({
+  operations: z.array(operation).min(1),
+  answers: z.array(numbers),
+  intervalUs: number.positive(),
+  latencies: rowsOf('number', 'number', 'string'),
+  commits: z.array(z.object({ node: text, numbers })),
+  leaders: objects,
+});
+
 export const RECORDING_PARTS = {
   summary: z.looseObject({
     account: accountForm.loose(),
@@ -79,9 +89,13 @@ export const RECORDING_PARTS = {
       alerts: z.array(text),
       findings: z.array(z.object({ row: number, property: text, text })),
       terminal: z.array(z.object({ row: number, tone: text, text })),
+      contradiction: z.array(operation).optional(),
     }),
   }),
-  report: z.looseObject({ subject: text, detail: z.looseObject({ findings: objects, trace }) }),
+  report: z.looseObject({
+    subject: text,
+    detail: z.looseObject({ findings: objects, trace, history: history.optional() }),
+  }),
   trace,
 };
 

@@ -3,6 +3,7 @@ import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
 import { Comparison } from './comparison.tsx';
 import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
 import { Events } from './events.tsx';
+import { History } from './history.tsx';
 import { Commands, Logs, States } from './logs.tsx';
 import { Output } from './output.tsx';
 import { Figures, Section, ShellLine, Verdict } from './parts.tsx';
@@ -61,6 +62,7 @@ function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
   }
   return (
     <>
+      {detail.otherBuild === undefined ? null : <p class="other-build">{detail.otherBuild}</p>}
       <h2 class="headline">{explanation.headline}</h2>
       <p>
         <Verdict verdict={run.verdict} expected={run.expected} />{' '}
@@ -88,24 +90,26 @@ function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
 
 /** A panel that has nothing to show for this system or this run is left out. */
 function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
-  const { trace, logs, commands, explanation, output } = detail;
+  const { trace, logs, commands, explanation, output, history } = detail;
   const [wantsTrace, setWantsTrace] = useState<boolean>();
   const showsTrace = output === undefined || (wantsTrace ?? chosen.event >= 0);
   const cursor = cursorOf(detail, chosen);
   const onEvent = (event: number) => onChoose({ event, step: -1 });
+  const onStep = (step: number) => onChoose({ step, event: -1 });
   return (
     <>
+      {history === undefined ? null : <History {...{ detail, history, cursor, onStep }} />}
       {explanation?.comparison === undefined ? null : (
         <Comparison
           comparison={explanation.comparison}
           steps={explanation.steps}
           current={cursor.step}
-          onChoose={(step) => onChoose({ step, event: -1 })}
+          onChoose={onStep}
         />
       )}
       {trace.spans.length === 0 && explanation === undefined ? null : (
         <Section title="Timeline">
-          <Timeline detail={detail} cursor={cursor} onStep={(step) => onChoose({ step, event: -1 })} />
+          <Timeline detail={detail} cursor={cursor} onStep={onStep} />
         </Section>
       )}
       <Source detail={detail} cursor={cursor} />

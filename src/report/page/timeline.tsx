@@ -7,7 +7,7 @@ import { Names, useSideways } from './sideways.tsx';
 import { type Bar, type Fold, foldedScale, LETTER, lanesOf } from './timeline-layout.ts';
 import { durationOf, momentOf } from './words.ts';
 
-const ROW = 18;
+export const ROW = 18;
 const WIDTH = 900;
 const RIGHT = WIDTH - 12;
 const STEPS_HEIGHT = 30;
@@ -163,7 +163,7 @@ function StepMarks({ steps, place, left, current, onStep }: StepMarksProps) {
   );
 }
 
-function Span({ bar, y, onShow }: { bar: Bar; y: number; onShow: (span: TraceSpan) => void }) {
+export function Span({ bar, y, onShow }: { bar: Bar; y: number; onShow: (span: TraceSpan) => void }) {
   const { span, label, x, width, labelAt } = bar;
   const labelX = labelAt === 'inside' ? x + 4 : labelAt === 'left' ? x - 3 : x + width + 3;
   const leads = span.kind === 'view' && span.detail !== '' ? ' leads' : '';
@@ -187,9 +187,10 @@ function Span({ bar, y, onShow }: { bar: Bar; y: number; onShow: (span: TraceSpa
   );
 }
 
-function spanText(span: TraceSpan, trace: TraceModel): string {
+export function spanText(span: TraceSpan, trace: TraceModel): string {
   const host = trace.hosts.find((each) => each.host === span.host)?.name;
   const where = host === undefined ? '' : ` on ${host}`;
   const when = `${momentOf(span.fromUs)} to ${momentOf(span.toUs)} (${durationOf(span.toUs - span.fromUs)})`;
+  if (span.kind === 'view' && span.host < 0) return `${span.name} reports that it leads, ${when}`;
   return `${span.kind} ${span.name}${where}, ${when}${span.detail === '' ? '' : `: ${span.detail}`}`;
 }

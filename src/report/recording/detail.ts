@@ -1,6 +1,8 @@
 /** What a report shows of one run in full. */
+
 import { systemOf } from '../../engine/systems/known.ts';
 import type { Finding } from '../../plan/result.ts';
+import { type ClientOperation, isContradicting, numberedText } from '../clients/history.ts';
 import { mainFinding } from '../explain/explain.ts';
 import type { Explanation } from '../explanation.ts';
 import { findingText } from '../findings.ts';
@@ -9,6 +11,7 @@ import { showsOutputFirst } from '../program-line.ts';
 import type { OutputLine } from '../trace-model.ts';
 import { causalChain, outputAround, windowWithSteps } from '../trace-window.ts';
 import { excerptsOf, statementsOf } from './around-steps.ts';
+import { condensed, operationsOf } from './client-history.ts';
 import { traceHostName } from './host-names.ts';
 import { serverHosts, type TracedRun } from './trace-of-run.ts';
 
@@ -27,11 +30,16 @@ export function detailWithoutRun(
   const records =
     system.narrator?.source === undefined ? trace.records : trace.records.filter(({ kind }) => kind !== 'timer');
   const window = windowWithSteps({ ...trace, records }, atUs, steps, DETAIL_EVENTS_MAX);
+  const operations = operationsOf(recorded);
+  const lines = [...operations.filter(isContradicting).map(lineOf), ...output].sort(
+    (one, other) => one.atUs - other.atUs,
+  );
   return {
     ...(explanation === null ? {} : { explanation }),
     excerpts: excerptsOf(system.narrator, steps),
     statements: statementsOf(recorded.records, timesUs),
-    ...(showsOutputFirst(system) && { output: outputAround(output, timesUs, DETAIL_EVENTS_MAX) }),
+    ...(showsOutputFirst(system) && { output: outputAround(lines, timesUs, DETAIL_EVENTS_MAX) }),
+    ...(operations.length > 0 && { history: condensed(operations, trace, timesUs) }),
     findings: result.findings.map((finding) => ({
       property: finding.property,
       site: finding.site,
@@ -46,6 +54,10 @@ export function detailWithoutRun(
     commands: result.commands,
     logs: applied.logs(serverHosts(result.plan), numberOf(reported, 'op'), atUs),
   };
+}
+
+function lineOf(operation: ClientOperation): OutputLine {
+  return { atUs: operation.endUs, node: '', kind: 'failure', text: `${operation.client}: ${numberedText(operation)}` };
 }
 
 /** Where it failed: the replica that the finding names, else where the last event was. */

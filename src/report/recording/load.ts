@@ -59,7 +59,7 @@ export class SavedRun {
   }
 
   /** For the terminal view. */
-  view(): Recording {
+  view(otherBuild?: string): Recording {
     const { layout: parts, facts, items } = this.file.part('view');
     const layout = new StateLayout({ ...(parts as unknown as RecordedParts), unused: new Set(parts.unused) });
     const fits = items.every(({ firstRow, keyframe, rows }, at) => {
@@ -68,7 +68,7 @@ export class SavedRun {
     });
     if (!fits) throw this.file.error('the recording is damaged: the rows of its part "view" do not fit together');
     const { account, meaning } = this.summary;
-    const known = { result: this.result, explanation: meaning, explained: account.explanation };
+    const known = { result: this.result, explanation: meaning, explained: account.explanation, otherBuild };
     const all = { ...(facts as unknown as SavedFacts), ...known, reproduced: 'unknown' } as const;
     return new Recording(layout, all, items.map(restoredChunk));
   }

@@ -2,12 +2,15 @@ import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { runTitle } from '../../plan/run-name.ts';
+import { isContradicting } from '../clients/history.ts';
+import type { Recorded } from '../explain/explain.ts';
 import { explainChecked } from '../explain/needless.ts';
 import { explanation } from '../findings.ts';
 import { showsOutputFirst } from '../program-line.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
 import { Recording } from '../tui/recording/recording.ts';
 import { kindNumber } from '../tui/recording/words.ts';
+import { operationsOf } from './client-history.ts';
 import { Recorder, type RecorderOptions } from './recorder.ts';
 import type { SavedFacts } from './saved.ts';
 import { savedOdds } from './saved-odds.ts';
@@ -35,7 +38,7 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
   recorder.end();
   const { layout, writer } = recorder.made;
   const facts = {
-    ...factsOf(plan, recorder, title),
+    ...factsOf(plan, recorder, recorded, title),
     result,
     explanation: explanation(result),
     ...(explained === null ? {} : { explained }),
@@ -45,7 +48,7 @@ export async function recordRun(plan: RunPlan, runPlan: RunPlanFunction, given: 
 }
 
 /** The facts that come from a recorder that has ended. */
-export function factsOf(plan: RunPlan, recorder: Recorder, title = titleOf(plan)): SavedFacts {
+export function factsOf(plan: RunPlan, recorder: Recorder, recorded: Recorded, title = titleOf(plan)): SavedFacts {
   const rows = rowsOfKind(recorder.made.writer.chunks, kindNumber('finding'));
   return {
     title,
@@ -54,6 +57,7 @@ export function factsOf(plan: RunPlan, recorder: Recorder, title = titleOf(plan)
     alerts: plan.alerts?.rules ?? [],
     findings: recorder.findings.map((finding, index) => ({ ...finding, row: rows[index] ?? finding.row })),
     terminal: recorder.terminal,
+    contradiction: operationsOf(recorded).filter(isContradicting),
   };
 }
 

@@ -65,7 +65,7 @@ export function recordingOf(traced: TracedRun, { account, output, scenario }: Su
       view: {
         ...whole(writer.chunks.map(savedChunk)),
         layout: { ...layout.parts, unused: [...(layout.parts.unused ?? [])] },
-        facts: factsOf(watched.plan, watched.recorder),
+        facts: factsOf(watched.plan, watched.recorder, recorded),
       },
     },
   );

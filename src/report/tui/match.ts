@@ -1,5 +1,6 @@
 import { isLifeLine, printedIn } from '../program-line.ts';
 import type { Chunk } from './recording/chunk.ts';
+import { contradictingRows } from './recording/contradiction.ts';
 import type { Recording } from './recording/recording.ts';
 import { ROW_KINDS } from './recording/words.ts';
 import { hostNamed } from './seek.ts';
@@ -57,12 +58,14 @@ const BESIDE_OUTPUT: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /** What programs have printed, with the faults and the restarts between their lines. */
-export function outputMatch(): RowMatch {
+export function outputMatch(run: Recording): RowMatch {
+  const answers = contradictingRows(run);
   const isOutput = oncePerPlace((chunk, number) => {
     const text = chunk.wordsAt(number);
     return printedIn(text) !== undefined || isLifeLine(text);
   });
   const accepts = (chunk: Chunk, row: number): boolean => {
+    if (answers.has(row)) return true;
     const kind = ROW_KINDS[chunk.kindAt(row)];
     return kind === 'log' ? isOutput(chunk, chunk.textNumberAt(row)) : BESIDE_OUTPUT.has(kind);
   };

@@ -51,7 +51,7 @@ function bodyOf(session: Session, view: View, size: ScreenSize): readonly Line[]
   const run = leadRun(session, view);
   const { explained } = run.facts;
   if (view.showsSteps && explained !== undefined)
-    return [titleLine(run, run.endRow - 1, columns), ...stepsLines(explained, view.step, rows - 1, columns)];
+    return [titleLine(run, run.endRow - 1, columns), ...stepsLines(explained, view.step, rows - 1, columns, run.facts)];
   return session.comparison === null ? oneRun(run, view, size) : twoRuns(session, view, size);
 }
 

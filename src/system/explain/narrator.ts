@@ -9,7 +9,7 @@ import { discardedMoments, undoneMoments } from './file-moments.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
 import { type Loss, lastRestartCause, lossesOf, lossMoments } from './losses.ts';
 import { newLineMoments } from './new-lines.ts';
-import { notedMoments } from './notes.ts';
+import { contradictionOf, notedMoments } from './notes.ts';
 import { outageMoments } from './outage.ts';
 import { suspectRestart } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
@@ -33,6 +33,7 @@ export function narratorWith(
   return {
     moments: (run) => withCode(run, moments(run, replication, source, fixedAddresses)),
     violations: VIOLATIONS,
+    contradiction: contradictionOf,
     caveats: (plan) => (usesTemplates(plan) ? [OF_TEMPLATES] : []),
     ...(source && { source }),
   };

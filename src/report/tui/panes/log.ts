@@ -1,8 +1,10 @@
 import { withoutTime } from '../../../plan/line-kinds.ts';
+import { type ClientOperation, numberedText } from '../../clients/history.ts';
 import { instantText } from '../../duration.ts';
 import { printedIn } from '../../program-line.ts';
 import { cell, cellText, fitLine, type Line, shortNames, type Tone } from '../line.ts';
 import type { RowMatch } from '../match.ts';
+import { contradictingRows } from '../recording/contradiction.ts';
 import type { Recording } from '../recording/recording.ts';
 import { FLAG, ROW_KINDS, type RowKind } from '../recording/words.ts';
 import { nameCells } from './names.ts';
@@ -25,8 +27,9 @@ const ABOVE = 0.6;
 /** The log around a row: what caused an event first, what it did indented below it. `>` marks the row itself. */
 export function logLines(run: Recording, row: number, filter: RowMatch | null, height: number, width: number): Line[] {
   const isOutput = filter?.isOutput === true;
+  const answers = contradictingRows(run);
   const lineAt = (at: number): Line =>
-    isOutput ? outputLine(run, at, at === row) : logLine(run, at, at === row, width);
+    isOutput ? outputLine(run, at, at === row, answers.get(at)) : logLine(run, at, at === row, width);
   const own = lineAt(row);
   // A printed line is often wider than the screen, so the chosen one is shown whole.
   const present = isOutput ? unfolded(own, Math.ceil(height / 2), width) : [own];
@@ -70,7 +73,7 @@ function logLine(run: Recording, row: number, here: boolean, width: number): Lin
 }
 
 /** As `replay --logs` prints it, but without a program's own time stamp, for which a screen has no room. */
-function outputLine(run: Recording, row: number, here: boolean): Line {
+function outputLine(run: Recording, row: number, here: boolean, answer: ClientOperation | undefined): Line {
   const { atUs, host, kind, text } = run.row(row);
   const { hosts, serverCount } = run.layout.parts;
   const word = ROW_KINDS[kind] ?? 'note';
@@ -81,5 +84,7 @@ function outputLine(run: Recording, row: number, here: boolean): Line {
     word === 'fault' ? `fault ${text.replace(/hosts? ([\d, ]+)$/, (_, ids) => ids.replace(/\d+/g, nameOf))}` : text;
   const said = printed === undefined ? `* ${named}` : `| ${withoutTime(printed)}`;
   const head = `${here ? '>' : ' '}${cell(instantText(atUs), 11, 'right')} ${cellText(nameOf(host)).padEnd(nameWidth)}`;
+  if (answer !== undefined)
+    return [{ text: `${head} ${cellText(numberedText(answer))}`, tone: here ? 'cursor' : 'bad' }];
   return [{ text: `${head} ${cellText(said)}`, tone: here ? 'cursor' : (TONES[word] ?? 'plain') }];
 }

@@ -1,10 +1,14 @@
 import { type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
 import { cellText, type Line, line, type Tone } from '../line.ts';
-import type { Recording } from '../recording/recording.ts';
+import { contradictingRows } from '../recording/contradiction.ts';
+import type { Recording, RecordingFacts } from '../recording/recording.ts';
 import { failureRow } from '../seek.ts';
 import { wrapped } from './lower.ts';
+import { operationLines } from './operations.ts';
 
 const TONES: Partial<Record<Step['kind'], Tone>> = { violation: 'bad', fault: 'warn', defect: 'warn', wait: 'warn' };
+
+const OPERATIONS_SHARE = 0.6;
 
 /** The explanation over the whole screen. Where it does not fit, only the chosen step is shown in full. */
 export function stepsLines(
@@ -12,6 +16,7 @@ export function stepsLines(
   chosen: number,
   height: number,
   width: number,
+  { contradiction = [], otherBuild = '' }: Partial<RecordingFacts> = {},
 ): Line[] {
   const timeWidth = Math.max(...steps.map(({ atUs }) => secondsText(atUs).length));
   const indent = ' '.repeat(timeWidth + 7);
@@ -26,7 +31,12 @@ export function stepsLines(
       ...wrap(step.jump ?? '').map((text) => line(`${indent}${text}`, 'bad')),
     ];
   };
-  const head = [...wrapped(cellText(headline), width).map((text) => line(text, 'title')), line('')];
+  const top = [
+    ...wrapped(cellText(otherBuild), width).map((text) => line(text, 'warn')),
+    ...wrapped(cellText(headline), width).map((text) => line(text, 'title')),
+    line(''),
+  ];
+  const head = [...top, ...operationLines(contradiction, Math.ceil((height - top.length) * OPERATIONS_SHARE), width)];
   const foot = notes.flatMap((note) => wrapped(cellText(note), width)).map((text) => line(text, 'quiet'));
   const whole = steps.map((step, index) => linesOf(step, index, true));
   const fits = head.length + whole.flat().length <= height;
@@ -37,7 +47,11 @@ export function stepsLines(
 }
 
 /** The row of a step in the recording; -1 where the recording has dropped it to stay within its bound. */
-export function rowOfStep(run: Recording, { atUs, event, host, kind }: Step): number {
+export function rowOfStep(run: Recording, { atUs, event, host, kind, text }: Step): number {
+  const answer = [...contradictingRows(run)].find(
+    ([, { number, endUs }]) => endUs === atUs && text.startsWith(`#${number} `),
+  );
+  if (answer !== undefined) return answer[0];
   if (
     kind === 'violation' &&
     run.facts.findings[0] !== undefined &&

@@ -1,5 +1,6 @@
 import type { FaultPlan } from '../../../plan/plan.ts';
 import type { RunResult } from '../../../plan/result.ts';
+import type { ClientOperation } from '../../clients/history.ts';
 import type { Explanation } from '../../explanation.ts';
 import type { Chunk, Row } from './chunk.ts';
 import { type Landmark, landmarksIn } from './landmarks.ts';
@@ -29,6 +30,10 @@ export interface RecordingFacts {
   readonly explanation: string;
   /** The steps of a run that failed. */
   readonly explained?: Explanation;
+  /** The operations that contradict each other. Absent in the recordings of former releases. */
+  readonly contradiction?: readonly ClientOperation[];
+  /** Of a saved run: a sentence that says how the present build differs from its own. */
+  readonly otherBuild?: string | undefined;
   /** The log begins with only the nodes' output and the faults. */
   readonly showsOutputFirst?: boolean;
   /** Whether it was the run that its bundle tells of; `unknown` where there is no bundle. */
