@@ -1,5 +1,5 @@
 /** Accepted failures among the runs of a campaign. They are looked up when runs are read, so an entry also counts for stored runs. */
-import { systemOf } from '../engine/systems/known.ts';
+import { findSystem, systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, RunResult } from '../plan/result.ts';
 import type { Accepted } from './accepted.ts';
@@ -17,7 +17,10 @@ export function failuresOfRow(row: RunRow): KeyedFailure[] {
   if (row.verdict !== 'failed' || row.expected || row.planJson === '') return [];
   const plan = JSON.parse(row.planJson) as RunPlan;
   const { findings } = JSON.parse(row.detail) as { findings: Finding[] };
-  return failuresOf(systemOf(plan.system), { plan, property: row.property, findings });
+  const system = findSystem(plan.system);
+  // A report without the config has no entries to match. Its keys keep the hosts' names, so more failures count as new.
+  if (system === undefined && wasAccepted(row)) return [];
+  return failuresOf(system ?? { id: plan.system, hosts: () => [] }, { plan, property: row.property, findings });
 }
 
 /** A resumed search must learn the same from a run again, although the file of accepted failures may have changed. */

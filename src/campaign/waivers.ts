@@ -46,6 +46,8 @@ export const WAIVER = z.strictObject({
   expires: DAY.optional(),
 });
 
+type KeyedSystem = Pick<System, 'id' | 'hosts' | 'narrator'>;
+
 export type Waiver = z.output<typeof WAIVER>;
 
 /** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
@@ -102,7 +104,7 @@ const TEXT_MAX = 120;
  * The distinct failures of a run. One run of a user's system can fail several checks, and a waiver of one must not hide
  * the others. In a built-in model one fault breaks several properties at once, and the run names the one that counts.
  */
-export function failuresOf(system: System, { plan, property, findings }: FailedRun): KeyedFailure[] {
+export function failuresOf(system: KeyedSystem, { plan, property, findings }: FailedRun): KeyedFailure[] {
   const isOurs = isBuiltIn(system.id);
   const counted = isOurs ? findings.filter((each) => each.property === property).slice(0, 1) : findings;
   const failures = new Map<string, KeyedFailure>();
@@ -117,7 +119,7 @@ export function failuresOf(system: System, { plan, property, findings }: FailedR
   return [...failures.values()];
 }
 
-function usersFailure(system: System, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
+function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
   const { property, site, args } = finding;
   const exact = failureSignature(property, site);
   const origin = originOf(
@@ -194,6 +196,10 @@ export function waiverText(key: FailureKey): string {
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
 export function waives(waiver: FailureKey, failure: Matched): boolean {
+  // Text that is pasted from a page may have no-break spaces. A program may also print them, so both forms count.
+  const text = JSON.stringify(waiver);
+  const plain = text.replace(/[\u00a0\u2007\u202f]/g, ' ');
+  if (plain !== text && waives(JSON.parse(plain), failure)) return true;
   const { key, exact, former, formerCircumstance, conditions = [], atWrapper } = failure;
   if (atWrapper !== undefined && waives(waiver, atWrapper)) return true;
   const circumstances = [key.circumstance, formerCircumstance];
@@ -233,7 +239,7 @@ export const hasExpired = ({ expires }: Waiver, today: string): boolean => expir
 const unformatted = (code: string): string => code.replace(/[\s;]|,$/g, '').replace(/["`]/g, "'");
 
 /** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
-function codeAt(system: System, plan: FailedRun['plan'], { site, args }: Finding): string {
+function codeAt(system: KeyedSystem, plan: FailedRun['plan'], { site, args }: Finding): string {
   const host = system.hosts(plan).findIndex(({ name }) => name === args['on']);
   const texts = [...site.matchAll(SOURCE_PLACE)].flatMap(([, file, line]) => {
     const lines = system.narrator?.source?.(host, file!)?.split('\n', Number(line)) ?? [];

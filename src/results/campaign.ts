@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { Accepted } from '../campaign/accepted.ts';
-import { waiverNote, waiverOfRow } from '../campaign/accepted-runs.ts';
+import { waiverNote, waiverOfRow, wasAccepted } from '../campaign/accepted-runs.ts';
 import { activeConfig } from '../campaign/active-config.ts';
 import { builtBy, isOtherBuild } from '../campaign/bundles/built-by.ts';
 import { bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
@@ -16,6 +17,7 @@ import { targetWords } from '../campaign/target-words.ts';
 import { seenText, Triage } from '../campaign/triage.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import type { FirstRun } from '../engine/first-run.ts';
+import { findSystem } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
 import { ignoreUserError, UserError } from '../plan/user-error.ts';
@@ -33,11 +35,11 @@ import type {
 import type { MutantFate } from '../report/mutant-table.ts';
 import { recordingBeside } from '../report/recording/load.ts';
 import { NOTHING_TESTED, PARTIAL, STOPPED } from '../report/shortfall.ts';
-import { requireSystem } from '../scenarios/format/plan-names.ts';
 import { TRIED_NOTHING } from '../system/explain/race-summary.ts';
 import { ReportAssembly } from './assemble.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from './explained.ts';
+import { otherBuildOf } from './other-build.ts';
 import { runId } from './run.ts';
 
 const CHUNK = 1_024;
@@ -55,15 +57,14 @@ export interface CampaignReportOptions {
 
 /** Reads a campaign, and writes the bundles of the first failures of its worst signatures. */
 export async function campaignModel(options: CampaignReportOptions, present: ReportContext): Promise<ReportModel> {
-  const accepted = await Accepted.read(activeConfig()?.file);
   const store = CampaignStore.read(options.db);
   try {
     const record = campaignOf(store, options);
-    requireSystem(record.spec.system, options.db);
+    const accepted = isLoaded(record) ? await Accepted.read(activeConfig()?.file) : undefined;
     if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
-    const context = withProject(present, record.spec.project);
+    const context = contextOf(record, options.db, present);
     const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
-    const assembly = new ReportAssembly(context);
+    const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
     if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
     const indexOf = new Map<string, number>();
     const notes = new Map<string, string>();
@@ -73,10 +74,10 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
       for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
         const run = runOfRow(row, record, context);
         if (run.signature !== '') indexOf.set(run.id, row.index);
-        const waiver = waiverOfRow(accepted, row);
-        exercised.add({ ...row, isAccepted: waiver !== undefined });
-        if (waiver !== undefined) notes.set(run.signature, waiverNote(waiver, 'accepted'));
-        assembly.add(waiver === undefined ? run : { ...run, expected: true });
+        const note = acceptanceOf(row, accepted);
+        exercised.add({ ...row, isAccepted: note !== undefined });
+        if (note !== undefined) notes.set(run.signature, note);
+        assembly.add(note === undefined ? run : { ...run, expected: true });
       }
     }
     const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
@@ -100,7 +101,7 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
     const binaries = store.binariesOf(record.id);
     return {
       ...model,
-      made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill }) },
+      made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
       signatures,
       ...restsOn,
       ...(races.length > 0 && { races }),
@@ -109,6 +110,36 @@ export async function campaignModel(options: CampaignReportOptions, present: Rep
   } finally {
     store.close();
   }
+}
+
+/** The artifact of a CI job is often read where its config or its programs are missing. */
+const isLoaded = ({ spec }: CampaignRecord): boolean => findSystem(spec.system) !== undefined;
+
+const storedSubject = ({ spec }: CampaignRecord): string =>
+  `Subject: ${spec.system} on simulated hosts, as its campaign stored it. The config was not loaded, and nothing was run.`;
+
+interface CampaignContext extends ReportContext {
+  /** Where a run's bundle is, or else where it is to be written. */
+  bundleOf(run: Parameters<typeof bundlePath>[1]): string;
+}
+
+function contextOf(record: CampaignRecord, db: string, present: ReportContext): CampaignContext {
+  return {
+    ...withProject(present, record.spec.project),
+    // A built-in scenario may have the name of one of the user's.
+    ...(!isLoaded(record) && { entries: new Map(), pages: { ...present.pages, page: () => null } }),
+    bundleOf(run) {
+      const paths = [present.reports, dirname(db)].map((folder) => bundlePath(folder, run));
+      return paths.find(hasRecording) ?? paths.find(existsSync) ?? paths[0]!;
+    },
+  };
+}
+
+/** The note of an accepted run. Only its system can match a failure with the present entries. */
+function acceptanceOf(row: RunRow, accepted: Accepted | undefined): string | undefined {
+  if (accepted === undefined) return wasAccepted(row) ? 'accepted when the campaign ran' : undefined;
+  const waiver = waiverOfRow(accepted, row);
+  return waiver && waiverNote(waiver, 'accepted');
 }
 
 /** A folder called corpus may hold anything, which must not cost the report. */
@@ -126,7 +157,7 @@ function triaged(
   rows: readonly ReportSignature[],
   store: CampaignStore,
   { id, spec }: CampaignRecord,
-  accepted: Accepted,
+  accepted: Accepted | undefined,
   notes: ReadonlyMap<string, string>,
 ): ReportSignature[] {
   const kept = usualCorpus().filter(({ entry }) => entry.plan.system === spec.system);
@@ -173,13 +204,12 @@ function lastIndex(store: CampaignStore, id: number): number {
   return [...store.storedIndexes(id)].reduce((last, index) => Math.max(last, index), -1);
 }
 
-function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext): ReportRun {
+function runOfRow(row: RunRow, { spec }: CampaignRecord, context: CampaignContext): ReportRun {
   const { index, seed, scenario, variant, verdict, expected, reason, property, signature, traceHash, events } = row;
   const profile = spec.profile;
   const named = { scenario, variant, profile, seed } as RunPlan;
   const derived = derivedName(row);
-  const bundle =
-    row.planJson === '' ? null : bundlePath(context.reports, { plan: JSON.parse(row.planJson), traceHash });
+  const bundle = row.planJson === '' ? null : context.bundleOf({ plan: JSON.parse(row.planJson), traceHash });
   const there = bundle !== null && existsSync(bundle);
   return {
     id: `${runId(named)}-${index}`,
@@ -210,8 +240,12 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
 }
 
 /** Only plans of the default strategy and of scenario files follow from their seed; others need their bundle. */
-function seedLine({ scenario, origin }: RunRow, named: RunPlan, { entries, firedrill }: ReportContext): string {
-  return systemDrawnAs(scenario) !== undefined && !DEFAULT_NAMES.includes(origin)
+function seedLine(
+  { scenario, variant, origin }: RunRow,
+  named: RunPlan,
+  { entries, firedrill }: ReportContext,
+): string {
+  return (variant === 'swarm' || systemDrawnAs(scenario) !== undefined) && !DEFAULT_NAMES.includes(origin)
     ? ''
     : againOf(named, entries, firedrill);
 }
@@ -230,21 +264,29 @@ function explanationOf({ verdict, property, reason, detail }: RunRow): string {
 /** A failure runs again only if there is no time limit and no recording, or if the campaign has not explained it. */
 async function detailOfRow(
   store: CampaignStore,
-  { id }: CampaignRecord,
+  record: CampaignRecord,
   index: number,
   run: ReportRun,
-  context: ReportContext,
+  context: CampaignContext,
   problems: string[],
   untilMs: number,
 ): Promise<ReportDetail | null> {
+  const { id } = record;
   const [row] = store.runs(id, index, index);
   if (row === undefined || row.planJson === '' || row.verdict !== 'failed') return null;
   const plan = JSON.parse(row.planJson) as RunPlan;
-  const bundle = bundlePath(context.reports, { plan, traceHash: row.traceHash });
+  const bundle = context.bundleOf({ plan, traceHash: row.traceHash });
   const stored = store.explained<Explained>(id, index) ?? recordedBeside(bundle);
+  if (stored === undefined && !isLoaded(record)) {
+    problems.push(`${run.id}: the campaign has not explained this failure, and that needs the config and the programs`);
+    return null;
+  }
   const runsAgain =
     stored === undefined ||
-    (untilMs === Infinity && !hasRecording(bundle) && !isOtherBuild(stored.bundle, context.engine.versions));
+    (untilMs === Infinity &&
+      isLoaded(record) &&
+      !hasRecording(bundle) &&
+      !isOtherBuild(stored.bundle, context.engine.versions));
   if (runsAgain) await completeSystem(plan.system);
   const explained: ExplainedNow | null = runsAgain ? await explainAgain(plan, run, context.engine, untilMs) : stored;
   if (explained === null) {
@@ -254,7 +296,12 @@ async function detailOfRow(
     return null;
   }
   if (runsAgain || !existsSync(bundle)) writeBundle(bundle, explained.bundle, explained.recording);
-  return { ...explained.detail, run: { ...run, bundle, replay: `${context.firedrill} replay ${targetWords(bundle)}` } };
+  const otherBuild = explained.bundle.project && otherBuildOf(explained.bundle, context.engine.versions);
+  return {
+    ...explained.detail,
+    ...(otherBuild && { otherBuild }),
+    run: { ...run, bundle, replay: `${context.firedrill} replay ${targetWords(bundle)}` },
+  };
 }
 
 /** A report does not change the database, so what an earlier one has explained is only in the recording. */

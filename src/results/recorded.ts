@@ -31,6 +31,7 @@ export async function recordedModel(
   saved: SavedRun,
   path: string,
   mutants: readonly MutantFate[],
+  otherBuild: string | undefined,
 ): Promise<ReportModel> {
   const { bundle, result, summary } = saved;
   const { listings, isExpected } = summary.account;
@@ -47,6 +48,7 @@ export async function recordedModel(
   const model = await assembly.model({ kind: 'bundle', title, source: path, mutants }, async () => ({
     run,
     ...detail,
+    ...(otherBuild && { otherBuild }),
   }));
   return { ...model, ...(listings && { listings }) };
 }

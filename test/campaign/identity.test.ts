@@ -66,3 +66,10 @@ it('lint warns about a wide entry, and fails nothing', async () => {
     expect.stringMatching(/a\.yaml:3:.*warning: the entry is not specific.*\(accepted\)/s),
   ]);
 });
+
+it('a no-break space in a pasted entry counts as a space, unless the failure has it too', () => {
+  const keyOf = (circumstance: string) => ({ scenario: 's', signature: 'INV-WORKLOAD @ lost', circumstance });
+  const matches = (circumstance: string) =>
+    waives(keyOf('across a\u00a0crash'), { key: keyOf(circumstance), exact: '' });
+  expect(['across a crash', 'across a\u00a0crash', 'without a restart'].map(matches)).toEqual([true, true, false]);
+});

@@ -38,8 +38,8 @@ it(
     const fuzz = run(cwd, 'fuzz --seeds 1..40 --jobs 1 --db s.db');
     expect(fuzz).toMatchObject({ code: 1, err: expect.stringContaining('using firedrill.config.ts (shop)') });
     const replay = /npx firedrill (replay .*)/.exec(fuzz.out)![1]!;
-    for (const line of ['report s.db --format markdown', replay])
-      expect(run(cwd, `${line} --no-config`)).toMatchObject({ code: 64, err: expect.stringContaining('add --config') });
+    expect(run(cwd, 'report s.db --format markdown --no-config').code).toBe(0);
+    expect(run(cwd, `${replay} --no-config`)).toMatchObject({ code: 64, err: expect.stringContaining('add --config') });
   },
 );
 

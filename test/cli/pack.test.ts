@@ -1,11 +1,13 @@
 /** The real files that a bundle lists, the pack beside it, and what a replay says when it differs. */
+
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { differingCallLines, packedCalls } from '../../src/campaign/differing-call.ts';
+import { fillPack } from '../../src/campaign/pack/pack.ts';
 import { isPackable } from '../../src/campaign/pack/packable.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { declareSecret } from '../../src/plan/secrets/masking.ts';
@@ -117,6 +119,23 @@ describe.skipIf(!needs())('a pack', () => {
     writeFileSync(packedIn(folder, 'node'), 'other bytes');
     const { code, err } = await replayIn(folder);
     expect([code, err]).toEqual([64, expect.stringContaining('this copy of /app/node in the pack is damaged')]);
+  });
+
+  it('is repaired by the next bundle, which also removes what a killed process has left', () => {
+    const folder = elsewhere();
+    const [place, real] = [packedIn(folder, 'node'), join(folder, 'node')];
+    const left = [2 ** 30, process.ppid].map((pid) => `${place}.unfinished-${pid}`);
+    for (const path of [place, ...left]) writeFileSync(path, 'cut');
+    const contents = () => new Map([[`sha256:${basename(place)}`, { path: '/app/node', real }]]);
+    fillPack(dirname(place), { contents } as never);
+    expect([readFileSync(place).equals(readFileSync(real)), ...left.map(existsSync)]).toEqual([true, false, true]);
+  });
+
+  it('has a recording that says when a program was built again', async () => {
+    const folder = elsewhere();
+    expect((await replayIn(folder, '--logs')).out).not.toContain('another build');
+    buildLibrary(folder, 0);
+    expect((await replayIn(folder, '--logs')).out).toMatch(/another build: \S+libanswer\.so has changed since\.\n/);
   });
 
   it('names the file that it lacks as the cause of another run', async () => {

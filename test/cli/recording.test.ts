@@ -104,7 +104,7 @@ describe.skipIf(!needs())('a recording', () => {
 
     const options = { what: bundle, variant: null, seed: { kind: 'unset' }, compare: false, other: null } as const;
     const screens = async (rerun: boolean) => {
-      const session = await sessionOf({ ...options, rerun }, listen(), ownEngine({ firedrill: '0', node: 'v0' }));
+      const session = await sessionOf({ ...options, rerun }, listen(), ownEngine(document.versions.replay));
       const rows = Array.from({ length: session.runs[0].endRow }, (_, row) => row);
       return rows.map((row) => screenLines(session, { ...firstView(session), row }, { columns: 120, rows: 40 }));
     };

@@ -1,6 +1,6 @@
 /** A pack is a folder beside the bundles. It has the programs and libraries that their runs have read, named by their digests. */
 import { hash } from 'node:crypto';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { attempt } from '../../plan/attempt.ts';
 import { makeFolder, writeUnmasked } from '../../plan/input/write-file.ts';
@@ -24,14 +24,36 @@ export function packFolderOf(bundle: string): string {
   return process.env['FIREDRILL_PACK'] || (existsSync(beside) ? beside : shared);
 }
 
-/** Adds the files that the pack lacks. Throws what the file system says. */
+/** By path, the size and time at which a file was found whole. A campaign writes many bundles into one pack. */
+const whole = new Map<string, string>();
+
+function isWhole(place: string, digest: string): boolean {
+  const found = statSync(place, { throwIfNoEntry: false });
+  if (!found?.isFile()) return found !== undefined;
+  const state = `${found.size} ${found.ctimeMs}`;
+  if (whole.get(place) !== state && attempt(() => digestOf(readFileSync(place)), '') !== digest) return false;
+  whole.set(place, state);
+  return true;
+}
+
+/** A process that was killed while it wrote has left such a file. That of a living process is still being written. */
+function removeUnfinished(folder: string): void {
+  for (const name of attempt(() => readdirSync(folder), [])) {
+    const pid = /^[\da-f]{64}\.unfinished-(\d+)$/.exec(name)?.[1];
+    if (pid !== undefined && (Number(pid) === process.pid || !existsSync(`/proc/${pid}`)))
+      attempt(() => rmSync(join(folder, name)), undefined);
+  }
+}
+
+/** Adds the files that the pack lacks, and replaces damaged ones. Throws what the file system says. */
 export function fillPack(folder: string, files: RealFiles): void {
   if (folder === OFF) return;
+  removeUnfinished(folder);
   const refused = keptOut.get(files) ?? new Set<string>();
   keptOut.set(files, refused);
   for (const [digest, { path, real }] of files.contents()) {
     const place = join(folder, nameOf(digest));
-    if (refused.has(digest) || existsSync(place)) continue;
+    if (refused.has(digest) || isWhole(place, digest)) continue;
     const bytes = attempt(() => readFileSync(real), undefined);
     if (bytes !== undefined && digestOf(bytes) === digest && isPackable(path, bytes)) {
       makeFolder(folder);

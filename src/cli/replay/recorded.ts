@@ -1,4 +1,5 @@
 /** `replay` without a run: it shows a bundle's recording, or else the little that the bundle itself has kept. */
+
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { readIntact } from '../../campaign/bundles/bundle.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -11,6 +12,7 @@ import type { Kept, SavedRun } from '../../report/recording/load.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { type TraceLine, traceTable } from '../../report/trace-table.ts';
 import type { Engine } from '../../results/engine.ts';
+import { otherBuildOf } from '../../results/other-build.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { logLines, logsWithin } from './logs.ts';
 import type { ReplayOptions } from './options.ts';
@@ -64,15 +66,21 @@ export function showRecording(saved: SavedRun, options: ReplayOptions, out: Comm
   const shown = shownOf(saved, options);
   const { path } = saved.file;
   const { hash, events } = saved.bundle.expected;
+  const otherBuild = otherBuildOf(saved.bundle, engine.versions);
   const ending = isView(options)
     ? `recorded: hash ${hash}, ${events} events. Nothing was run: this is ${path}, and --rerun runs the plan${options.strace ? ' and shows the data of the calls' : ''}.`
     : `NOT RUN HERE: the plan cannot run, so this is its recording ${path} (hash ${hash}, ${events} events).`;
   if (options.json) {
-    const document = { ...documentOf(saved.bundle, saved.summary.account, options, engine), ...resultOf(saved) };
+    const document = {
+      ...documentOf(saved.bundle, saved.summary.account, options, engine),
+      ...resultOf(saved),
+      otherBuild,
+    };
     const { gaps, ...parts } = shown;
     out.stdout(`${JSON.stringify({ ...document, ...parts, ...(gaps.length > 0 && { gaps }) }, null, 2)}\n`);
   } else {
-    const lines = [...bodyLines(saved, shown, painter(out.colour)), '', ...shown.gaps, plainText(ending)];
+    const remarks = [...shown.gaps, ...(otherBuild ? [otherBuild] : []), ending].map(plainText);
+    const lines = [...bodyLines(saved, shown, painter(out.colour)), '', ...remarks];
     out.stdout(`${lines.join('\n')}\n`, 'painted');
   }
   if (!isView(options)) return EXIT.inconclusive;

@@ -14,11 +14,15 @@ import { recordedModel } from '../../results/recorded.ts';
 import type { ReportOptions } from './options.ts';
 
 /** Reads what is to be reported, whatever it is. */
-export async function reportModel(options: ReportOptions, context: ReportContext | SavedRun): Promise<ReportModel> {
+export async function reportModel(
+  options: ReportOptions,
+  context: ReportContext | SavedRun,
+  otherBuild?: string,
+): Promise<ReportModel> {
   const { what, campaign } = options;
   const mutants = options.mutants === null ? [] : readMutants(options.mutants);
   if (campaign !== null && context instanceof SavedRun) refuseCampaign(what);
-  if (context instanceof SavedRun) return recordedModel(context, what, mutants);
+  if (context instanceof SavedRun) return recordedModel(context, what, mutants, otherBuild);
   if (isDatabase(what))
     return campaignModel({ db: what, campaign, mutants, runsAgain: options.format === 'html' }, context);
   const source = readReportSource(what);

@@ -10,6 +10,7 @@ import { windowAround } from '../../report/trace-window.ts';
 import { onlyBundles, tracedBundle } from '../../results/bundle.ts';
 import { type ReportContext, reportContext } from '../../results/context.ts';
 import type { Engine } from '../../results/engine.ts';
+import { otherBuildOf } from '../../results/other-build.ts';
 import { readReportSource } from '../../results/read.ts';
 import type { ScenarioPages } from '../../results/scenario-pages.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
@@ -30,9 +31,11 @@ export async function report(
   if (path !== null) refuseOwnInput(options.what, path, '--out');
   const saved = options.rerun ? undefined : recordingBeside(options.what);
   if (saved !== undefined) out.stderr(`firedrill report: reading ${saved.file.path}; --rerun runs the plan\n`);
+  const otherBuild = saved && otherBuildOf(saved.bundle, engine.versions);
+  if (otherBuild !== undefined) out.stderr(`${otherBuild}\n`);
   const source = saved ?? (await reportContext(engine, pages ?? (await engine.pages!()), options.reports));
   const drawn = options.format === 'perfetto' || options.format === 'shiviz';
-  const written = drawn ? await traceText(options, source) : await modelText(options, source);
+  const written = drawn ? await traceText(options, source) : await modelText(options, source, otherBuild);
   // What a log may show stays text; annotations are meant as orders, and a page must keep the hashes of its scripts.
   if (path === null)
     out.stdout(written, options.format === 'github' || options.format === 'html' ? 'document' : 'plain');
@@ -64,8 +67,12 @@ function placeOf(
   return join(reports, `${basename(what, extname(what))}.${ENDINGS[format]}`);
 }
 
-async function modelText(options: ReportOptions, source: ReportContext | SavedRun): Promise<string> {
-  const model = await reportModel(options, source);
+async function modelText(
+  options: ReportOptions,
+  source: ReportContext | SavedRun,
+  otherBuild?: string,
+): Promise<string> {
+  const model = await reportModel(options, source, otherBuild);
   switch (options.format) {
     case 'html':
       return (await import('../../results/html.ts')).htmlReport(model);

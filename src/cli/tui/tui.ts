@@ -8,6 +8,7 @@ import { recordingBeside } from '../../report/recording/load.ts';
 import type { Recording } from '../../report/tui/recording/recording.ts';
 import type { Session } from '../../report/tui/view.ts';
 import type { Engine } from '../../results/engine.ts';
+import { otherBuildOf } from '../../results/other-build.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../../scenarios/selection/select.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
@@ -76,7 +77,7 @@ export async function sessionOf(given: TuiOptions, out: CommandOutput, engine: E
   const record = recorder(engine, out);
   // The neighbour of a comparison runs on the present build, so the failure has to run on that too.
   const run =
-    (options.compare ? undefined : savedView(options.what, options, out)) ??
+    (options.compare ? undefined : savedView(options.what, options, out, engine)) ??
     (await record(await wantedOf(options, engine), ''));
   const other = await otherRun(options, run, engine, record, out);
   if (other === null) return { runs: [run], comparison: null };
@@ -86,12 +87,12 @@ export async function sessionOf(given: TuiOptions, out: CommandOutput, engine: E
 
 type Record = (wanted: Wanted, change: string) => Promise<Recording>;
 
-function savedView(bundle: string, options: TuiOptions, out: CommandOutput): Recording | undefined {
+function savedView(bundle: string, options: TuiOptions, out: CommandOutput, engine: Engine): Recording | undefined {
   const saved = options.rerun ? undefined : recordingBeside(bundle);
   if (saved === undefined) return undefined;
   if (bundle === options.what) refuseChoice(options);
   out.stderr(`firedrill tui: reading ${saved.file.path}; --rerun runs the plan\n`);
-  return saved.view();
+  return saved.view(otherBuildOf(saved.bundle, engine.versions));
 }
 
 function refuseChoice({ variant, seed }: TuiOptions): void {
@@ -115,7 +116,8 @@ async function otherRun(
   record: Record,
   out: CommandOutput,
 ): Promise<Recording | null> {
-  if (options.other !== null) return savedView(options.other, options, out) ?? record(fileWanted(options.other), '');
+  if (options.other !== null)
+    return savedView(options.other, options, out, engine) ?? record(fileWanted(options.other), '');
   if (!options.compare) return null;
   if (run.facts.result.verdict !== 'failed') {
     throw new UserError('this run does not fail, so it has no passing neighbour', 'leave out --compare, or use --with');

@@ -1,0 +1,48 @@
+/** Says whether a stored run is of another build than the present one. It loads no config, and runs nothing. */
+import { dirname, join } from 'node:path';
+import { activeConfig } from '../campaign/active-config.ts';
+import type { BundleContent } from '../campaign/bundle-form.ts';
+import { builtBy } from '../campaign/bundles/built-by.ts';
+import type { Versions } from '../campaign/bundles/versions.ts';
+import { UNKNOWN_COMMIT } from '../campaign/commit.ts';
+import { findConfig } from '../campaign/config.ts';
+import { seenTreesOf } from '../campaign/pack/seen-form.ts';
+import { projectOf } from '../campaign/project.ts';
+import { attempt } from '../plan/attempt.ts';
+import type { SeenTree } from '../plan/real-files.ts';
+import { digestOf } from '../system/programs/digests.ts';
+
+const NAMED_MAX = 3;
+const PROJECT = '/app/';
+
+/** The project's files and the commands that have other contents here. A missing file is no other build. */
+function changedIn({ root, files, commands, image }: SeenTree, folder: string): string[] {
+  if (image !== undefined) return [];
+  return Object.entries(files).flatMap(([path, { digest }]) => {
+    const isOfProject = path.startsWith(PROJECT);
+    if (digest === undefined || !(isOfProject || commands.some(([, each]) => each === path))) return [];
+    const real = isOfProject ? join(folder, root, path.slice(PROJECT.length)) : path;
+    const now = attempt(() => digestOf(real), digest);
+    return now === digest || now === 'missing' ? [] : [real];
+  });
+}
+
+function changesOfProject({ files = [], project }: BundleContent, config: string): string[] {
+  const trees = attempt(() => seenTreesOf(files, ''), []);
+  const changed = [...new Set(trees.flatMap((tree) => changedIn(tree, dirname(config))))];
+  const more = changed.length > NAMED_MAX ? ` and ${changed.length - NAMED_MAX} more` : '';
+  if (changed.length > 0)
+    return [`${changed.slice(0, NAMED_MAX).join(', ')}${more} ${changed.length > 1 ? 'have' : 'has'} changed since`];
+  const [was, is] = [project?.commit ?? UNKNOWN_COMMIT, projectOf().commit];
+  const isOther = was !== is && ![was, is].includes(UNKNOWN_COMMIT);
+  return isOther ? [`it ran at commit ${was.slice(0, 12)}, and the project is at ${is.slice(0, 12)}`] : [];
+}
+
+/** One sentence, or undefined where no difference is known. */
+export function otherBuildOf(bundle: BundleContent, versions: Versions): string | undefined {
+  const config = activeConfig()?.file ?? attempt(() => findConfig(), undefined);
+  const changes = config === undefined ? [] : changesOfProject(bundle, config);
+  if (!bundle.firedrill.startsWith(builtBy(versions, '')))
+    changes.push(`firedrill ${bundle.firedrill.replace(/(\+\w+)\..*/, '$1')} made it, which is not this one`);
+  return changes.length === 0 ? undefined : `This recording is of another build: ${changes.join('; ')}.`;
+}
