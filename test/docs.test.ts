@@ -26,7 +26,6 @@ const POINTERS = [
   'docs/fidelity.md',
   'docs/policy.md',
   'docs/guides/races.md',
-  'docs/reference/snapshots.md',
   ...filesUnder('docs/models'),
 ];
 
