@@ -1,10 +1,11 @@
-# Gives one verdict on your system before a deploy. A deploy job can depend on this one and cite its attestation.json.
+# Gives one verdict on your system before a deploy. A workflow that deploys can call this one, and verify its attestation.json.
 # ACCEPTED names the attestation of the last accepted run, if you keep one.
 name: firedrill gate
 on:
   push:
     tags: ['v*']
   workflow_dispatch:
+  workflow_call:
 permissions:
   contents: read
 env:

@@ -24,6 +24,7 @@ firedrill-nightly:
   after_script:
     # If fuzz could not start, the database has only earlier nights, which must not pass for this one.
     - test -e reports/began && test reports/campaigns.db -nt reports/began || exit 0
+    - npx firedrill report reports/campaigns.db --format markdown --out reports/summary.md
     - npx firedrill report reports/campaigns.db --format junit --out reports/junit.xml
     - npx firedrill report reports/campaigns.db --format json --out reports/report.json
   artifacts:
@@ -33,6 +34,7 @@ firedrill-nightly:
       - reports/excused/
       - reports/logged/
       - reports/campaigns.db*
+      - reports/summary.md
       - reports/report.json
       - reports/junit.xml
     reports:

@@ -117,8 +117,8 @@ it('init gives a cluster of Linux programs a short gate, and says so', () => {
       export default defineSystem({ services: { a: { command: ['sleep', '999'] } }, durationMs: 300, timeoutMs: 1000,
         workload: { kind: 'set', adapter: new URL('./adapter.mjs', import.meta.url) } });`,
   });
-  expect(firedrillIn(folder, 'init', '--ci', 'none').out).toContain('random faults for five minutes');
-  expect(readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8')).toMatch(/time: 5m\n.*seeds: 1\n/s);
+  expect(firedrillIn(folder, 'init', '--ci', 'none').out).toContain('40 runs with random faults');
+  expect(readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8')).toMatch(/runs: 40\n.*seeds: 1\n/s);
 });
 
 it('init writes the config of a log, and lets git ignore the built adapter', () => {

@@ -10,7 +10,7 @@ import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
 /** Secrets and the state of tools belong to one machine, so a run must not depend on them. */
 const PRIVATE =
   /\/(\.env(\.(?!example$|defaults$|schema$)[^/]*)?|[^/]+\.env|\.(git|hg|npmrc|netrc|DS_Store|firedrill))$/;
-const WRITTEN_BY_COMMANDS = /^(firedrill\.(accepted\.yaml|gate\.yaml|build\.sh|gitlab-ci\.yml)|\.github)$/;
+const WRITTEN_BY_COMMANDS = /^(firedrill\.(accepted\.yaml|gate\.yaml|(build|install)\.sh|gitlab-ci\.yml)|\.github)$/;
 const CORPUS_ENTRY = /^inv-.*-[0-9a-f]{8}\.json$/;
 const CODE = /\.[cm]?[jt]sx?$/;
 const FOLDER_BYTES = 4_096;

@@ -1,44 +1,72 @@
-/** The CI jobs of a cluster. They install its toolchain, build it, and keep the binaries that a replay needs. */
+/** The CI jobs of a cluster. One builds it, a matrix of shards tests that build, and the last merges their results. */
+import { dirname, resolve } from 'node:path';
+import { isChart, isKustomization } from '../../containers/kubernetes/tools.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import type { Answers } from './answers.ts';
 import { ciFiles } from './templates.ts';
-import { aptStep, textOf, toolchainSteps } from './toolchains.ts';
+import { aptStep, helmStep, textOf, toolchainSteps } from './toolchains.ts';
 
 export const BUILD_SCRIPT = 'firedrill.build.sh';
 export const IMAGES_ARCHIVE = 'reports/images.tar';
-/** An archive keeps the permission to execute, which GitHub's artifacts lose. */
-const BINARIES_ARCHIVE = 'reports/binaries.tar.gz';
-const BUILD_START = 'reports/build-start';
-
-/** A config may name only a start script, so the job takes what the build has made, without Cargo's intermediate files. */
-const KEEP_BINARIES = [
-  `find . -not -type d -cnewer ${BUILD_START}`,
-  String.raw`\( -perm -u+x -o -name '*.so*' -o -name '*.jar' -o -name '*.class' \)`,
-  "-not -path '*/target/*/deps/*' -not -path '*/target/*/build/*/build[-_]script*'",
-  `-print0 | tar -czf ${BINARIES_ARCHIVE} --null -T -`,
-].join(' ');
+export const INSTALL_SCRIPT = 'firedrill.install.sh';
 
 interface Launched {
   readonly command?: readonly string[];
   readonly image?: string | URL;
 }
 
+/** A definition has only the rendered pods, so the text of the config must show what renders them. */
+function renderersOf(config: string): string[] {
+  const text = textOf(config);
+  if (!/\bkubernetes\(/.test(text)) return [];
+  const paths = [...text.matchAll(/['"`]([^'"`\n]+)['"`]/g)].map(([, path]) => resolve(dirname(config), path!));
+  return [
+    ...(paths.some(isChart) || /^\s*(release|values):/m.test(text) ? ['helm'] : []),
+    ...(paths.some(isKustomization) ? ['kustomize'] : []),
+  ];
+}
+
+/** What a build leaves outside the project does not reach the other jobs. */
+function handOverProblems(script: string): string[] {
+  const problems: string[] = [];
+  if (/\b(apt(-get)?|dnf|pip3?|make|go|cargo|conda) (-\S+ )*install\b/.test(script))
+    problems.push(
+      `Only one job runs ${BUILD_SCRIPT}. If it installs something that the nodes need, move that to ${INSTALL_SCRIPT}, which every job runs.`,
+    );
+  if (/\bdocker .*\bbuild\b/.test(script) && !script.includes('docker save'))
+    problems.push(
+      `End ${BUILD_SCRIPT} with docker save -o ${IMAGES_ARCHIVE} IMAGE, so that the other jobs get your images.`,
+    );
+  return problems;
+}
+
 /** The files of the jobs, and what the user must still arrange for them. */
-export function clusterJobs({ services, workload }: SystemDefinition, answers: Pick<Answers, 'ci' | 'tooling'>) {
+export function clusterJobs(
+  { services, workload }: SystemDefinition,
+  answers: Pick<Answers, 'ci' | 'tooling'>,
+  config = '',
+) {
   const isGithub = answers.ci === 'github';
   const programs: Launched[] = [...Object.values(services).flat(), workload?.adapter].map(Object);
   const script = textOf(BUILD_SCRIPT).replace(/^\s*#.*/gm, '');
   const lines = programs.flatMap(({ command, image }) => (Array.isArray(command) && !image ? command.join(' ') : []));
-  const steps = toolchainSteps(isGithub, [script, ...lines].join('\n'));
-  // GitHub's runners have Docker.
+  const { runtimes: steps, compilers } = toolchainSteps(isGithub, [script, ...lines].join('\n'));
+  // GitHub's runners have Docker, helm and kustomize.
   if (!isGithub && programs.some(({ image }) => image)) steps.push(aptStep(isGithub, ['skopeo']));
-  steps.push(`mkdir -p reports && touch ${BUILD_START}`, `sh ${BUILD_SCRIPT}`, KEEP_BINARIES);
-  const artifacts = [BINARIES_ARCHIVE, ...(script.includes(IMAGES_ARCHIVE) ? [IMAGES_ARCHIVE] : [])];
-  const missing: string[] = [];
+  const missing = answers.ci === 'none' ? [] : handOverProblems(script);
   if (answers.ci === 'gitlab') {
+    const renderers = renderersOf(config);
+    if (renderers.includes('helm') || /\bhelm /.test(script)) steps.push(helmStep());
+    if (renderers.includes('kustomize'))
+      missing.push(
+        `${config} needs kustomize, which the image of the GitLab jobs lacks. Install it in ${INSTALL_SCRIPT}.`,
+      );
+    missing.push(
+      "The build reaches the other jobs as an artifact. If it exceeds GitLab's limit, by default 100 MB, raise that limit.",
+    );
     missing.push('A runner in Docker needs security_opt = ["seccomp=unconfined"].');
     for (const tool of new Set(script.match(/\b(docker|gradle)(?= )/g)))
       missing.push(`${BUILD_SCRIPT} runs ${tool}, which the image of the GitLab jobs lacks. Add it to the jobs.`);
   }
-  return { texts: ciFiles(answers, { steps, artifacts }), missing };
+  return { texts: ciFiles(answers, { steps, compilers }), missing };
 }

@@ -1,12 +1,15 @@
 /** `init` for a project whose own config has a workload or runs Linux programs. It needs only a policy and the files for CI. */
+
 import { existsSync } from 'node:fs';
-import { UserError } from '../../plan/user-error.ts';
+import { defaultJobs } from '../../campaign/default-jobs.ts';
+import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { ciOf, type InitOptions } from './answers.ts';
-import { BUILD_SCRIPT, clusterJobs } from './cluster-jobs.ts';
-import { Files } from './files.ts';
+import { BUILD_SCRIPT, clusterJobs, INSTALL_SCRIPT } from './cluster-jobs.ts';
+import { Files, mayWrite } from './files.ts';
 import { firstRun } from './first-run.ts';
+import { gateSize, measuredRunMs } from './gate-size.ts';
 import { toolingOf } from './project.ts';
 import { CONFIG, commandOf, example, POLICY } from './templates.ts';
 
@@ -31,9 +34,8 @@ const INCIDENTS = `rehearsals:
 # upgrade: {from: last, rollback: true}
 `;
 
-const SHORT_GATE = `The policy runs four standard scenarios once each, and random faults for five minutes, because a run of a real cluster costs many CPU seconds. Raise both in ${POLICY} for a release.`;
-
-const shortened = (policy: string): string => policy.replace('seeds: 300', 'time: 5m').replace('seeds: 5', 'seeds: 1');
+const sized = (policy: string, runs: number): string =>
+  policy.replace('seeds: 300', `runs: ${runs}`).replace('seeds: 5', 'seeds: 1');
 
 /** The project's usual build command, if it has one. Go puts its binaries where `programs` are. */
 export function usualBuild(programs: readonly string[]): string[] {
@@ -45,7 +47,7 @@ export function usualBuild(programs: readonly string[]): string[] {
 }
 
 export function buildScript(lines: readonly string[]): string {
-  const about = '# CI runs this before firedrill. It must build or install the programs that the config names.';
+  const about = `# CI runs this once, to build the programs that the config names into this folder.\n# Packages that they need go into ${INSTALL_SCRIPT}, which every job runs if it exists.`;
   return [about, 'set -e', ...lines, ''].join('\n');
 }
 
@@ -71,17 +73,21 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const files = new Files();
   const isDear = definition.workload !== undefined && executables !== '';
   const policy = example(POLICY) + (definition.workload ? INCIDENTS : '');
-  files.write(POLICY, isDear ? shortened(policy) : policy);
-  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
-  const jobs = clusterJobs(definition, { ci, tooling });
-  for (const [path, text] of jobs.texts) files.write(path, text.replaceAll(CONFIG, config));
   const run = await firstRun(config);
-  const { written, kept } = files;
   // A workload has had its writes acknowledged, although no route shows a change.
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;
+  const isTimed = isDear && verdict === 'passed' && mayWrite(POLICY);
+  const size = gateSize(isTimed ? await measuredRunMs(config).catch(ignoreUserError) : undefined, defaultJobs());
+  files.write(POLICY, isDear ? sized(policy, size.runs) : policy);
+  if (ci !== 'none') files.write(BUILD_SCRIPT, buildScript(usualBuild(executablesOf(definition))));
+  const jobs = clusterJobs(definition, { ci, tooling }, config);
+  for (const [path, text] of jobs.texts) files.write(path, text.replaceAll(CONFIG, config));
+  const { written, kept } = files;
   const missing = verdict === 'passed' ? [] : [...run.problems];
   if (written.includes(BUILD_SCRIPT) && executables !== '')
-    missing.push(`Make sure that ${BUILD_SCRIPT} builds or installs ${executables}. Committed files need nothing.`);
+    missing.push(
+      `Make sure that ${BUILD_SCRIPT} builds ${executables}, or that ${INSTALL_SCRIPT} installs what is not built. Committed files need nothing.`,
+    );
   if (ci !== 'none' && !existsSync(`${tooling.installIn}/package.json`))
     missing.push('CI installs firedrill from a package.json and its lock file. Add firedrill to one, and commit both.');
   if (options.workload !== undefined && options.workload !== workload?.kind)
@@ -98,7 +104,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
     firstRun: verdict,
     writes: [],
     missing,
-    notes: [...run.notes, ...(isDear && written.includes(POLICY) ? [SHORT_GATE] : [])],
+    notes: [...run.notes, ...(isDear && written.includes(POLICY) ? [size.note] : [])],
     next,
   };
 }

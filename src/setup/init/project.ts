@@ -1,5 +1,5 @@
 /** Reads the files of a Node project. Every path is relative to the working folder, with forward slashes. */
-import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, posix, relative, resolve } from 'node:path';
 import { projectFolders } from '../../campaign/config.ts';
 import { isRecord, parseJson } from '../../plan/input/json.ts';
@@ -124,8 +124,18 @@ export interface Tooling {
 
 const LOCKS = { pnpm: 'pnpm-lock.yaml', yarn: 'yarn.lock', npm: 'package-lock.json' } as const;
 
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 export function toolingOf(given: Tooling['manager'] | undefined): Tooling {
-  const folders = projectFolders(resolve('.'), true);
+  // A folder above that cannot be written is no part of the user's project, even if firedrill is installed there.
+  const folders = projectFolders(resolve('.'), true).filter(isWritable);
   const managers = Object.keys(LOCKS) as Tooling['manager'][];
   const signOf = (folder: string): Tooling['manager'] | undefined => {
     const declared = isFile(join(folder, 'package.json')) ? new Package(folder).manifest.packageManager : undefined;

@@ -152,8 +152,9 @@ ${UNLESS_RECORDED}
 
 /** What the jobs of a cluster do before they run firedrill, and which further files they keep. */
 interface ClusterBuild {
+  /** What every job installs, and what only the job that builds does. */
   readonly steps: readonly CiStep[];
-  readonly artifacts: readonly string[];
+  readonly compilers: readonly CiStep[];
 }
 
 /** `head` begins the line of a step. Actions name files from the root of the repository, where this is `folder`. */
@@ -164,14 +165,6 @@ function stepText(step: CiStep, head: string, folder: string): string {
     ([key, value]) => `    ${key}: ${JSON.stringify(key.endsWith('-file') ? posix.join(folder, value) : value)}`,
   );
   return [`- uses: ${step.uses}`, '  with:', ...inputs].map((line) => indent + line).join('\n');
-}
-
-/** Keeps the artifacts beside the bundles. The step for the corpus goes, because a cluster's gate retests that itself. */
-function forCluster(text: string, { artifacts }: ClusterBuild): string {
-  return text
-    .replace(/^( +- name: .*\n)?.* corpus run .*\n/m, '')
-    .replace(/^( +)path: (reports\/gate\/)$/m, '$1path: |\n$1  $2')
-    .replace(/^([ -]+)reports\/(?:runs|gate)\/$/gm, (line, head) => [line, ...artifacts].join(`\n${head}`));
 }
 
 /** The files of examples/ci, with this project's package manager, servers and folder. */
@@ -211,15 +204,21 @@ export function ciFiles(
     ...(cluster?.steps ?? []),
   ];
   const adapted = (text: string): string => {
-    const own = (cluster === undefined ? text : forCluster(text, cluster))
-      .replace(/^(.*)npm ci$/m, (_, head) => steps.map((step) => stepText(step, head, here)).join('\n'))
+    const linesOf = (all: readonly CiStep[], head: string): string =>
+      all.map((step) => stepText(step, head, here)).join('\n');
+    const own = text
+      .replace(/^(.*)npm ci$/gm, (_, head) => linesOf(steps, head))
+      .replace(/^(.*)(mkdir .*build-start)$/m, (_, head, line) => linesOf([...cluster!.compilers, line], head))
       .replaceAll('npx firedrill', commandOf(answers));
     if (!isBelow) return own;
     // Caches and artifacts are named from the root of the repository, commands from this folder.
     return own
       .replace(/^jobs:/m, () => `defaults:\n  run:\n    working-directory: ${JSON.stringify(here)}\njobs:`)
       .replace(/^( +(?:path: |junit: |- )?)(reports\/\S*)$/gm, (_, head, path) => `${head}${here}/${path}`)
-      .replace(/^( +)after_script:\n/m, (line, indent) => `${line}${indent}  - cd ${shellWord(here)}\n`);
+      .replace(/^( +)after_script:\n/gm, (line, indent) => `${line}${indent}  - cd ${shellWord(here)}\n`);
   };
-  return names.map(([from, to]) => [near(posix.join(tooling.root, to!)), adapted(example(from!))]);
+  return names.map(([from, to]) => [
+    near(posix.join(tooling.root, to!)),
+    adapted(example(cluster ? `cluster/${from}` : from!)),
+  ]);
 }

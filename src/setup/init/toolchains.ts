@@ -1,4 +1,5 @@
 /** Which compilers and runtimes a project needs, and the steps with which a CI job installs them. */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isFile } from './project.ts';
 
@@ -33,6 +34,7 @@ const TOOLCHAINS = Object.keys(SIGNS) as Toolchain[];
 /** These are for projects that name no version. */
 const USUAL_GO = '1.26.0';
 const USUAL_JAVA = '21';
+const USUAL_HELM = 'v4.2.0';
 
 export const textOf = (path: string): string => (isFile(path) ? readFileSync(path, 'utf8') : '');
 
@@ -117,6 +119,19 @@ function pythonSteps(isGithub: boolean, commands: string): CiStep[] {
 const STEPS = { go: goSteps, rust: rustSteps, java: javaSteps, cpp: cppSteps, python: pythonSteps };
 
 /** `commands` are the lines of the build script and the command lines of the config. */
-export function toolchainSteps(isGithub: boolean, commands: string): CiStep[] {
-  return toolchainsOf(commands).flatMap((name) => STEPS[name](isGithub, commands));
+export function toolchainSteps(isGithub: boolean, commands: string): { runtimes: CiStep[]; compilers: CiStep[] } {
+  const isRuntime = (name: Toolchain): boolean => name === 'java' || name === 'python';
+  const stepsOf = (name: Toolchain): CiStep[] => STEPS[name](isGithub, commands);
+  const all = toolchainsOf(commands);
+  return {
+    runtimes: all.filter(isRuntime).flatMap(stepsOf),
+    compilers: all.filter((name) => !isRuntime(name)).flatMap(stepsOf),
+  };
+}
+
+/** Another version may render a chart differently, so the jobs get the one of this machine. */
+export function helmStep(): string {
+  const { stdout } = spawnSync('helm', ['version', '--short'], { encoding: 'utf8', timeout: 30_000 });
+  const version = /^v\d+\.\d+\.\d+/.exec(stdout ?? '')?.[0] ?? USUAL_HELM;
+  return `curl -fsSL https://get.helm.sh/helm-${version}-linux-amd64.tar.gz | tar -xz --strip-components=1 -C /usr/local/bin linux-amd64/helm`;
 }

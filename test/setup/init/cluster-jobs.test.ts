@@ -1,9 +1,11 @@
 import { execSync, spawnSync } from 'node:child_process';
+import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import type { InitOptions } from '../../../src/setup/init/answers.ts';
 import { clusterJobs } from '../../../src/setup/init/cluster-jobs.ts';
+import { gateSize } from '../../../src/setup/init/gate-size.ts';
 import { lacksNodeCode } from '../../../src/setup/init/languages.ts';
 import { buildScript, usualBuild } from '../../../src/setup/init/linux-project.ts';
 import { toolingOf } from '../../../src/setup/init/project.ts';
@@ -35,6 +37,48 @@ it.each([
   expect(parsed).toEqual([building(github), building(github), building(gitlab)]);
 });
 
+it('one job builds, and all install the runtime', () => {
+  enter({ 'go.mod': '', 'pom.xml': '' });
+  for (const text of jobs('github'))
+    expect([/setup-go/g, /sh firedrill.build.sh/g, /setup-java/g].map((step) => text.match(step)!.length)).toEqual([
+      1, 1, 3,
+    ]);
+});
+
+it("GitLab's jobs install helm for a chart, and init names what does not reach the shards", () => {
+  enter({
+    'chart/Chart.yaml': '',
+    'config.mjs': "kubernetes(new URL('./chart', import.meta.url))",
+    'firedrill.build.sh': 'apt-get -y install etcd\ndocker build .',
+  });
+  const { texts, missing } = clusterJobs({ services: {} }, { ci: 'gitlab', tooling: toolingOf('npm') }, 'config.mjs');
+  expect(parse(texts[0]![1])['.firedrill'].before_script.join()).toContain('linux-amd64/helm');
+  expect(missing.join()).toMatch(/move that to firedrill.install.sh.*docker save/);
+  expect(jobs('gitlab').join()).not.toContain('helm');
+});
+
+it('a folder above that cannot be written gets no jobs', () => {
+  enter({ 'package.json': '{}', 'package-lock.json': '{}', 'log/go.mod': '' }, 'log');
+  expect(toolingOf('npm').root).toBe('..');
+  // Root may write anywhere.
+  const script = `const { toolingOf } = await import('${new URL('../../../src/setup/init/project.ts', import.meta.url)}');
+    if (process.getuid() === 0) process.setuid(65534);
+    console.log(toolingOf('npm').root);`;
+  chmodSync('..', 0o555);
+  const { stdout } = spawnSync(process.execPath, ['-e', script], { encoding: 'utf8' });
+  chmodSync('..', 0o755);
+  expect(stdout).toBe('.\n');
+});
+
+it.each([
+  [undefined, 2, 40, 'No run could be timed'],
+  [60_000, 2, 40, '22 minutes with 2 workers'],
+  [5_000, 2, 120, '6 minutes with 2 workers'],
+  [100, 64, 300, '1 minute with 50 workers'],
+])('runs of %s ms on %s cores give a gate of %s', (runMs, cores, runs, words) => {
+  expect(gateSize(runMs, cores)).toEqual({ runs, note: expect.stringContaining(words) });
+});
+
 it('the jobs create the virtual environment that the config uses', () => {
   enter({ 'requirements.txt': '' });
   expect(jobs('gitlab', ['.venv/bin/python', 'server.py'])[0]).toMatch(/-m venv .venv\n +- .venv\/bin\/python -m pip/);
@@ -45,10 +89,11 @@ it('the jobs keep what the build has made, also in a subfolder', ({ skip }) => {
   const build = 'sleep 0.05; mkdir bin; touch "bin/my server" a.jar a.o; chmod +x bin/*';
   enter({ 'log/go.mod': '', 'log/old.jar': '', 'log/firedrill.build.sh': build }, 'log');
   const gitlab = parse(jobs('gitlab')[0]!);
-  const lines = [...gitlab['.firedrill'].before_script.slice(-3), 'tar -tzf reports/binaries.tar.gz | sort'];
-  expect(execSync(lines.join(' && '), { encoding: 'utf8' })).toBe('./a.jar\n./bin/my server\n');
-  for (const job of ['firedrill-nightly', 'firedrill-gate'])
-    expect(gitlab[job].artifacts.paths).toContain('log/reports/binaries.tar.gz');
+  const lines = [...gitlab['firedrill-build'].script.slice(-3), 'tar -tzf reports/binaries.tar.gz | sort'];
+  expect(execSync(lines.join('\n'), { encoding: 'utf8' })).toBe('./a.jar\n./bin/my server\n');
+  for (const job of ['.firedrill-shard', 'firedrill-nightly', 'firedrill-gate'])
+    expect(gitlab[job].after_script[0]).toBe('cd log');
+  expect(gitlab['firedrill-build'].artifacts.paths).toContain('log/reports/binaries.tar.gz');
   for (const text of jobs('github'))
     expect(text).toMatch(/go-version-file: "log\/go.mod".*upload-artifact.* log\/reports\/binaries.tar.gz/s);
 });

@@ -1,0 +1,110 @@
+# Gives one verdict on your system before a deploy. A workflow that deploys can call this one, and verify its attestation.json.
+# ACCEPTED names the attestation of the last accepted run, if you keep one.
+name: firedrill gate
+on:
+  push:
+    tags: ['v*']
+  workflow_dispatch:
+  workflow_call:
+permissions:
+  contents: read
+env:
+  POLICY: firedrill.gate.yaml
+  ACCEPTED: ''
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: test ! -e firedrill.install.sh || sh firedrill.install.sh
+      - run: mkdir -p reports && touch reports/build-start
+      - run: sh firedrill.build.sh
+      # Only programs are handed on, because other files may hold secrets. An archive keeps their permission to execute.
+      - run: |
+          find . -not -type d -cnewer reports/build-start \
+            \( -perm -u+x -o -name '*.so*' -o -name '*.jar' -o -name '*.class' -o -name '*.tar' -o -path '*/charts/*.tgz' \) \
+            -not -path './reports/*' -not -path '*/target/*/deps/*' -not -path '*/target/*/build/*/build[-_]script*' \
+            -print0 | tar -czf reports/binaries.tar.gz --null -T -
+      - uses: actions/upload-artifact@v7
+        with:
+          name: firedrill-build
+          overwrite: true
+          path: |
+            reports/binaries.tar.gz
+            reports/images.tar
+
+  shard:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        # Add numbers to use more machines.
+        shard: [1, 2, 3]
+    env:
+      SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: test ! -e firedrill.install.sh || sh firedrill.install.sh
+      - uses: actions/download-artifact@v8
+        with:
+          name: firedrill-build
+          path: reports/
+      - run: |
+          tar -xzf reports/binaries.tar.gz
+          test ! -e reports/images.tar || docker load -i reports/images.tar
+      - run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --shard "$SHARD" --out reports/shard
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: firedrill-gate-shard-${{ matrix.shard }}
+          overwrite: true
+          path: reports/shard/
+
+  gate:
+    needs: [build, shard]
+    # The verdict and the reports matter most when a shard has failed.
+    if: ${{ !cancelled() && needs.build.result == 'success' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: test ! -e firedrill.install.sh || sh firedrill.install.sh
+      - uses: actions/download-artifact@v8
+        with:
+          name: firedrill-build
+          path: reports/
+      - run: |
+          tar -xzf reports/binaries.tar.gz
+          test ! -e reports/images.tar || docker load -i reports/images.tar
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: firedrill-gate-shard-*
+          path: reports/shards/
+      - run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --merge reports/shards --out reports/gate ${ACCEPTED:+--accepted "$ACCEPTED"}
+      - name: summary
+        if: always()
+        run: |
+          test -e reports/gate/summary.md || exit 0
+          cat reports/gate/summary.md >> "$GITHUB_STEP_SUMMARY"
+          cat reports/gate/annotations.txt
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: firedrill-gate
+          overwrite: true
+          path: reports/gate/

@@ -1,0 +1,122 @@
+# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, and the gate on tags.
+# A job that deploys extends .firedrill, needs firedrill-build and firedrill-gate, and begins with gate --verify.
+
+.firedrill:
+  image: node:24
+  stage: test
+  variables:
+    POLICY: firedrill.gate.yaml
+    FIREDRILL_FOR: 40m
+    # GitLab refuses an artifact above its limit, by default 100 MB. Above this size, a job leaves out its pack and keeps the bundles.
+    ARTIFACT_MB: 90
+  before_script:
+    - npm ci
+    - test ! -e firedrill.install.sh || sh firedrill.install.sh
+    - test ! -e reports/binaries.tar.gz || tar -xzf reports/binaries.tar.gz
+    - test ! -e reports/images.tar || docker load -i reports/images.tar
+
+firedrill-build:
+  extends: .firedrill
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_COMMIT_TAG
+  script:
+    - mkdir -p reports && touch reports/build-start
+    - sh firedrill.build.sh
+    # Only programs are handed on, because other files may hold secrets. An archive keeps their permission to execute.
+    - |
+      find . -not -type d -cnewer reports/build-start \
+        \( -perm -u+x -o -name '*.so*' -o -name '*.jar' -o -name '*.class' -o -name '*.tar' -o -path '*/charts/*.tgz' \) \
+        -not -path './reports/*' -not -path '*/target/*/deps/*' -not -path '*/target/*/build/*/build[-_]script*' \
+        -print0 | tar -czf reports/binaries.tar.gz --null -T -
+  artifacts:
+    paths:
+      - reports/binaries.tar.gz
+      - reports/images.tar
+
+.firedrill-shard:
+  extends: .firedrill
+  needs: [firedrill-build]
+  # Raise this to use more machines.
+  parallel: 3
+  timeout: 3h
+  # The merge gives the verdict, and refuses a missing shard.
+  allow_failure: true
+  after_script:
+    - &firedrill-fit |
+      bytes=$(tar -cz --exclude binaries.tar.gz --exclude images.tar reports | wc -c)
+      test "$bytes" -lt "${ARTIFACT_MB}000000" || find reports -type d -name pack -prune -exec rm -rv {} +
+  artifacts:
+    when: always
+    paths:
+      - reports/shards/
+
+firedrill-nightly-shard:
+  extends: .firedrill-shard
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  cache:
+    key: firedrill-campaigns
+    paths:
+      - reports/campaigns.db*
+    policy: pull
+  script:
+    - seed=$(echo "$CI_PIPELINE_ID" | cksum | cut -d ' ' -f 1)
+    - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX"
+
+firedrill-nightly:
+  extends: .firedrill
+  needs: [firedrill-build, firedrill-nightly-shard]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  cache:
+    key: firedrill-campaigns
+    paths:
+      - reports/campaigns.db*
+    when: always
+  script:
+    - touch reports/began
+    - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --merge reports/shards
+  after_script:
+    # If the merge has refused the shards, the database has only earlier nights, which must not pass for this one.
+    - test -e reports/began && test reports/campaigns.db -nt reports/began || exit 0
+    - npx firedrill report reports/campaigns.db --format markdown --out reports/summary.md
+    - npx firedrill report reports/campaigns.db --format junit --out reports/junit.xml
+    - npx firedrill report reports/campaigns.db --format json --out reports/report.json
+    - rm -rf reports/shards
+    - *firedrill-fit
+  artifacts:
+    when: always
+    paths:
+      - reports/runs/
+      - reports/excused/
+      - reports/logged/
+      - reports/campaigns.db*
+      - reports/summary.md
+      - reports/report.json
+      - reports/junit.xml
+    reports:
+      junit: reports/junit.xml
+
+firedrill-gate-shard:
+  extends: .firedrill-shard
+  rules:
+    - if: $CI_COMMIT_TAG
+  script:
+    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --out "reports/shards/$CI_NODE_INDEX"
+
+firedrill-gate:
+  extends: .firedrill
+  needs: [firedrill-build, firedrill-gate-shard]
+  rules:
+    - if: $CI_COMMIT_TAG
+  script:
+    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --merge reports/shards --out reports/gate
+  after_script:
+    - rm -rf reports/shards
+    - *firedrill-fit
+  artifacts:
+    when: always
+    paths:
+      - reports/gate/
+    reports:
+      junit: reports/gate/junit.xml

@@ -1,0 +1,109 @@
+/** Stands in for GitHub and GitLab. Each job gets a fresh checkout, and only artifacts and caches pass between jobs. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { scratch } from '../../support/scratch.ts';
+import { ROOT } from '../../tidy/source.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+const SHARDS = [1, 2];
+/** Nothing is installed. A night has two runs in the place of its time. */
+const TOOLS = `npm() { :; }; sudo() { :; }; apt-get() { :; }
+npx() {
+  shift
+  case "$*" in *" --for "*) set -- "$@" --runs 2 ;; esac
+  case "$*" in *--shard*) set -- "$@" --jobs 1 ;; esac
+  "${process.execPath}" "${ROOT}/dist/cli/main.js" "$@"
+}
+`;
+
+function copy(from: string, patterns: string[], to: string, below = ''): void {
+  for (const path of globSync(patterns, { cwd: from }))
+    cpSync(join(from, path), join(to, path.slice(below.length)), { recursive: true });
+}
+
+export class CiRunner {
+  readonly artifacts = scratch();
+  log = '';
+  private readonly cache = scratch();
+  private readonly project: string;
+  private readonly variables: Variables;
+
+  constructor(project: string, variables: Variables) {
+    this.project = project;
+    this.variables = variables;
+  }
+
+  /** Returns the jobs that have failed. */
+  github(file: string): string[] {
+    const { jobs, env } = parse(readFileSync(join(this.project, file), 'utf8'));
+    return Object.keys(jobs).flatMap((name) => {
+      if (jobs[name].uses) return this.github(jobs[name].uses);
+      const ends = (jobs[name].strategy ? SHARDS : [0]).map((shard) => {
+        const text = JSON.stringify(jobs[name]).replace(/\$\{\{ matrix.shard }}/g, `${shard}`);
+        const job = JSON.parse(text.replace(/\$\{\{ strategy.job-total }}/g, `${SHARDS.length}`));
+        const folder = this.checkout();
+        let isGreen = true;
+        for (const step of job.steps) {
+          if (!isGreen && !step.if?.startsWith('always()')) continue;
+          if (step.uses) this.action(folder, step.uses, step.with ?? {});
+          else if (!this.shell(folder, [step.run], { ...env, ...job.env })) isGreen = false;
+        }
+        return isGreen;
+      });
+      return ends.includes(false) ? [name] : [];
+    });
+  }
+
+  gitlab(file: string): string[] {
+    const all = parse(readFileSync(join(this.project, file), 'utf8'));
+    const jobOf = (name: string): typeof all => ({ ...(all[name].extends && jobOf(all[name].extends)), ...all[name] });
+    const names = Object.keys(all).filter((name) => !name.startsWith('.'));
+    return names.filter((name) => {
+      const job = jobOf(name);
+      const ends = (job.parallel ? SHARDS : [0]).map((shard) => {
+        const folder = this.checkout();
+        const env = { ...job.variables, CI_NODE_INDEX: shard, CI_NODE_TOTAL: SHARDS.length };
+        for (const needed of job.needs ?? []) copy(join(this.artifacts, needed), ['*'], folder);
+        if (job.cache) copy(this.cache, job.cache.paths, folder);
+        const isGreen = this.shell(folder, [...job.before_script, ...job.script], env);
+        this.shell(folder, job.after_script ?? [], env);
+        copy(folder, job.artifacts.paths, join(this.artifacts, name));
+        return isGreen;
+      });
+      return ends.includes(false) && !job.allow_failure;
+    });
+  }
+
+  has(path: string): boolean {
+    return existsSync(join(this.artifacts, path));
+  }
+
+  private action(folder: string, uses: string, { name, pattern, path = '' }: Variables): void {
+    const paths = path.trim().split('\n');
+    if (uses.includes('cache/restore')) copy(this.cache, paths, folder);
+    if (uses.includes('cache/save')) copy(folder, paths, this.cache);
+    // An artifact begins at the folder that its paths have in common.
+    if (uses.includes('upload')) copy(folder, paths, join(this.artifacts, name!), paths.length > 1 ? 'reports' : path);
+    if (uses.includes('download')) copy(this.artifacts, [name ?? pattern!], join(folder, path), name);
+  }
+
+  private checkout(): string {
+    const folder = scratch();
+    cpSync(this.project, folder, { recursive: true, verbatimSymlinks: true });
+    return folder;
+  }
+
+  private shell(cwd: string, lines: readonly string[], own: Variables): boolean {
+    const env = { ...process.env, GITHUB_STEP_SUMMARY: join(this.artifacts, 'summary.md'), ...own, ...this.variables };
+    const { status, stdout, stderr } = spawnSync('bash', ['-e', '-c', TOOLS + lines.join('\n')], {
+      cwd,
+      env,
+      encoding: 'utf8',
+    });
+    this.log += `$ ${lines.join('\n')}\n${stderr}${stdout}`;
+    return status === 0;
+  }
+}
