@@ -4,6 +4,7 @@
 //   node scripts/measure/buggy-store.mjs edits FOLDER --seeds 1..120
 //
 // It prints a line of JSON for each seed, and then the count of each outcome. It exits with 1 if an outcome is WRONG.
+// A pair has an outcome for each of gate, fuzz --for and explore.
 // FOLDER keeps the projects, each with the output of its commands in commands.log. It also keeps the results, so a second
 // call goes on where the first has stopped. --processes starts each command as users do, which is slower.
 // It needs cc, and go and rustc for the seeds that choose them. It runs the sources, and a build only makes it faster.
@@ -44,7 +45,8 @@ for (let seed = from; seed <= to; seed++) {
     appendFileSync(file, `${JSON.stringify(row)}\n`);
   }
   console.log(JSON.stringify(row));
-  counts[row.outcome] = (counts[row.outcome] ?? 0) + 1;
+  const outcomes = row.outcomes ? Object.entries(row.outcomes).map((each) => each.join(': ')) : [row.outcome];
+  for (const outcome of outcomes) counts[outcome] = (counts[outcome] ?? 0) + 1;
 }
 console.log(JSON.stringify(counts));
-process.exit(Object.keys(counts).some((outcome) => outcome.startsWith('WRONG')) ? 1 : 0);
+process.exit(Object.keys(counts).some((outcome) => outcome.includes('WRONG')) ? 1 : 0);

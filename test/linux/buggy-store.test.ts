@@ -8,13 +8,13 @@ import { needs } from './kit.ts';
 const SCRIPT = join(import.meta.dirname, '../../scripts/measure/buggy-store.mjs');
 const TIME = { timeout: sweep(600_000, 7_200_000) };
 
-/** The outcome of each seed. */
+/** The outcome of each seed, and for a pair that of each command. */
 function outcomes(test: string, seeds: string): string[] {
   const words = [SCRIPT, test, scratch(), '--seeds', seeds];
   const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   expect(stderr).toBe('');
   const rows = stdout.trim().split('\n').slice(0, -1);
-  return rows.map((row) => JSON.parse(row).outcome);
+  return rows.map((row) => JSON.parse(row)).flatMap((row) => row.outcome ?? Object.values(row.outcomes));
 }
 
 const wrongOf = (all: readonly string[]): string[] => all.filter((outcome) => outcome.startsWith('WRONG'));
@@ -24,15 +24,15 @@ const shareOf = (all: readonly string[], wanted: RegExp): number =>
 describe('with one bug accepted', () => {
   needs(...sweep([], ['go', 'rustc']));
 
-  it('a gate fails for another one, or says that it has tested too little', TIME, () => {
+  it('gate, fuzz and explore fail for another one, or say that they have tested too little', TIME, () => {
     // In the sample, both bugs exit through one helper with a timestamp before the level.
-    const all = outcomes('pairs', sweep('81..82', '1..200'));
+    const all = outcomes('pairs', sweep('81', '1..200'));
     expect(wrongOf(all)).toEqual([]);
     expect(shareOf(all, /^(failed|tested too little)$/)).toBeGreaterThanOrEqual(0.5);
   });
 
   it('a crash does not hide the write that the same power loss has taken', { ...REPETITION, ...TIME }, () => {
-    expect(outcomes('pairs', '5306')).toEqual(['failed']);
+    expect(outcomes('pairs', '5306')).toEqual(['failed', 'failed', 'failed']);
   });
 });
 

@@ -1,0 +1,42 @@
+// The commands that give a verdict on a pair of bugs. All projects of a group get the same seeds.
+// `read` gives the bundle of each failure that is not accepted, and all reasons why the command has not passed.
+
+/** The rules by which a gate says that it has tested too little. Any other that is not a failure stops the script. */
+const TOO_LITTLE = /^(too-many-|coverage-too-low|not-read-back|no-fault|no-work|verdict-not-allowed|required-run)/;
+
+const firstSeedOf = ({ group }) => 100 * group;
+const factorOf = ({ policy }) => (policy === 'more seeds' ? 4 : 1);
+
+export const VERDICTS = {
+  gate: {
+    line: ({ group }) => `gate --commit group-${group}`,
+    read({ reasons }) {
+      const odd = reasons.find(({ rule }) => rule !== 'unexpected-failure' && !TOO_LITTLE.test(rule));
+      if (odd !== undefined) throw new Error(`the gate failed for another reason: ${odd.text}`);
+      const failures = reasons.filter(({ rule }) => rule === 'unexpected-failure');
+      return {
+        bundles: failures.map(({ replay }) => replay && /\S+\.json/.exec(replay)[0]),
+        reasons: reasons.map(({ rule, text }) => `${rule}: ${text}`),
+      };
+    },
+  },
+  fuzz: {
+    // This is the search of a night. The limit of runs ends it at the same place on every machine.
+    line: (each) => `fuzz --for 1h --seed ${firstSeedOf(each)} --runs ${5 * factorOf(each)} --fail-fast`,
+    read({ signatures, exitCode }) {
+      const failures = signatures.filter(({ unexpected }) => unexpected);
+      return {
+        bundles: failures.map(({ bundle }) => bundle),
+        reasons: exitCode === 2 ? ['inconclusive'] : failures.map(({ signature }) => signature),
+      };
+    },
+  },
+  explore: {
+    line: (each) =>
+      `explore --seeds ${firstSeedOf(each) + 1}..${firstSeedOf(each) + 2 * factorOf(each)} --shrink-for 0s --reports reports`,
+    read: ({ systems: [{ verdict, failure, failures = [] }] }) => ({
+      bundles: failures.map(({ bundle }) => bundle),
+      reasons: verdict === 'passed' ? [] : [failure ?? verdict],
+    }),
+  },
+};
