@@ -14,6 +14,7 @@ import type { Image } from '../../node/realm/image.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Definition } from '../definition/definition.ts';
+import { digestOf } from '../programs/digests.ts';
 import { classesOf } from './jacoco.ts';
 
 const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
@@ -32,10 +33,11 @@ export class OwnBinary implements UserBinary {
   private map: CodeMap | undefined;
   private locks: Float64Array | undefined;
 
-  constructor(binary: Binary, key: string, file: CodeFile) {
+  constructor(binary: Binary, file: CodeFile) {
     this.binary = binary;
     this.path = shownPathOf(file);
-    this.key = key;
+    // Shards and the workers of a queue have their own copies of the file.
+    this.key = JSON.stringify([digestOf(file.real), file.packages]);
     this.packages = file.packages;
   }
 
@@ -69,7 +71,7 @@ export class OwnBinary implements UserBinary {
   private cached<Value>(kind: string, read: () => Value): Value {
     // Another build of firedrill may read binaries differently.
     const build = readdirSync(READERS).map((name) => statSync(new URL(name, READERS)).ctimeMs);
-    const key = `${Math.max(...build)} ${this.key}`;
+    const key = `${Math.max(...build)} ${JSON.stringify([this.binary.key, this.packages])}`;
     const known = readCached<Value>(kind, key);
     if (known !== undefined) return known;
     const value = read();
@@ -88,7 +90,7 @@ function ownBinary(file: CodeFile): OwnBinary | undefined {
   const binary = binaryAt(real);
   if (!binary?.hasSymbols) return undefined;
   const key = JSON.stringify([binary.key, packages]);
-  if (!known.has(key)) known.set(key, new OwnBinary(binary, key, file));
+  if (!known.has(key)) known.set(key, new OwnBinary(binary, file));
   const own = known.get(key)!;
   return LIBRARY.test(path) && own.code().functions.length === 0 ? undefined : own;
 }

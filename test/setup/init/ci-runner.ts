@@ -15,7 +15,7 @@ npx() {
   shift
   case "$*" in *" --for "*) set -- "$@" --runs 2 ;; esac
   case "$*" in *--shard*) set -- "$@" --jobs 1 ;; esac
-  "${process.execPath}" "${ROOT}/dist/cli/main.js" "$@"
+  "${process.execPath}" "${ROOT}/src/cli/main.ts" "$@"
 }
 `;
 
