@@ -1,14 +1,16 @@
 import { readBundle, writeRecording } from '../../campaign/bundles/bundle.ts';
 import { recordingPath } from '../../campaign/bundles/recording-file.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
 import type { Engine } from '../../results/engine.ts';
 import { checksEndMs, explainAgain } from '../../results/explained.ts';
+import type { CommandOutput } from '../terminal/output.ts';
 import { addWithFirstRun, lacksFirstRun } from './one-run.ts';
 
-/** Makes the recording that a search had no time for, and returns its path. */
-export async function recordBundle(file: string, engine: Engine): Promise<string> {
+/** Makes the recording that a search had no time for. */
+export async function recordBundle(file: string, json: boolean, out: CommandOutput, engine: Engine): Promise<number> {
   const bundle = readBundle(file);
   const { plan, expected } = bundle;
   if (!isRecorded(plan) || expected.verdict !== 'failed')
@@ -18,5 +20,7 @@ export async function recordBundle(file: string, engine: Engine): Promise<string
   if (explained?.recording === undefined)
     throw new UserError(`the run of ${file} does not repeat here`, 'leave out --record to see what differs');
   writeRecording(file, bundle, explained.recording);
-  return recordingPath(file);
+  const recording = recordingPath(file);
+  out.stdout(json ? `${JSON.stringify({ bundle: file, recording })}\n` : `recorded: ${recording}\n`);
+  return EXIT.expected;
 }

@@ -2,7 +2,6 @@
 import { readConfig } from '../../campaign/config.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { systemOf } from '../../explore/seeds.ts';
-import { countText } from '../../report/explain/words.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { POLICY } from './templates.ts';
 
@@ -34,6 +33,6 @@ export function gateSize(runMs: number | undefined, jobs: number): { readonly ru
 
 function timeText(runs: number, runMs: number, workers: number): string {
   const minutes = Math.ceil((Math.ceil((runs + SCENARIOS) / workers) * runMs) / 60_000);
-  const time = `${countText(minutes, 'minute')} with ${countText(workers, 'worker')}`;
+  const time = `${minutes} ${minutes === 1 ? 'minute' : 'minutes'} with ${workers} ${workers === 1 ? 'worker' : 'workers'}`;
   return `One run took ${(runMs / 1_000).toFixed(1)} s here, and at that pace the gate takes about ${time}.`;
 }

@@ -1,6 +1,7 @@
 /** The binaries that hold a user's own code. Reading one takes seconds, so the results are cached between processes. */
 
-import { readdirSync, statSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { HOME } from '../../kernel/calls.ts';
 import type { CodeFile } from '../../linux/surroundings.ts';
@@ -14,7 +15,6 @@ import type { Image } from '../../node/realm/image.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Definition } from '../definition/definition.ts';
-import { digestOf } from '../programs/digests.ts';
 import { classesOf } from './jacoco.ts';
 
 const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
@@ -37,7 +37,7 @@ export class OwnBinary implements UserBinary {
     this.binary = binary;
     this.path = shownPathOf(file);
     // Shards and the workers of a queue have their own copies of the file.
-    this.key = JSON.stringify([digestOf(file.real), file.packages]);
+    this.key = JSON.stringify([hash('sha256', readFileSync(file.real)), file.packages]);
     this.packages = file.packages;
   }
 
