@@ -41,14 +41,46 @@ function isFetched(example: string, fetch: string): boolean {
 /** What the templates talk to before they are filled in. Only n1 serves, and it loses its data when it restarts. */
 const SERVER = `import { createServer } from 'node:http'; import { hostname } from 'node:os'; import { text } from 'node:stream/consumers';
   const values = new Map(), log = [];
+  let holder, token = 0;
   createServer(async (request, response) => {
     const [, path, from] = request.url.split('/');
     if (path === 'log' && hostname() === 'n1')
       return response.end(from ? log.slice(from, +from + 5).join('\\n') : String(log.push(await text(request)) - 1));
+    if (path === 'set' && hostname() === 'n1')
+      return response.end(request.method === 'GET' ? log.join('\\n') : void log.push(await text(request)));
+    if (path === 'lock' && hostname() === 'n1') {
+      if (request.method === 'DELETE' && holder === from) holder = undefined;
+      return response.end(String(request.method === 'PUT' && (holder ??= from) === from && ++token));
+    }
+    if (path === 'transaction' && hostname() === 'n1') {
+      const steps = (await text(request)).trim().split('\\n').map((line) => line.split(' '));
+      const listOf = ([, key, value = '']) => values.set(key, [values.get(key), value].join(' ').trim()).get(key);
+      return response.end(steps.map(listOf).join('\\n'));
+    }
     if (request.method === 'PUT') values.set(request.url, await text(request));
     if (hostname() !== 'n1') return response.writeHead(503).end('not the "leader"\\n');
     response.writeHead(values.has(request.url) ? 200 : 404).end(values.get(request.url));
   }).listen(8000);`;
+
+/** Builds the adapter, and puts the server into the config. Returns the config's text. */
+function fillIn(folder: string): string {
+  sh(folder, 'test ! -e firedrill.build.sh || tail -n 1 firedrill.build.sh | sh');
+  writeFileSync(join(folder, 'store.mjs'), SERVER);
+  const config = join(folder, 'firedrill.config.mjs');
+  const filledIn = readFileSync(config, 'utf8')
+    .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./store.mjs', import.meta.url),")
+    .replace(' adapter:', ' clients: 1,$&')
+    .replace('ready:', 'faults: [], durationMs: 1000, $&');
+  writeFileSync(config, filledIn);
+  return filledIn;
+}
+
+async function expectLoss(folder: string, file: string | undefined, site: RegExp): Promise<void> {
+  const { result, subject } = await runSeed(await systemOf(await systemIn(folder, file)), 1, false);
+  expect(result.findings[0]?.site).toMatch(site);
+  // The history is checked before the last restart too, so it was right until then.
+  expect(subject.world.machines[0]!.incarnation).toBe(subject.world.machine('workload-1')!.incarnation + 1);
+}
 
 describe.each([
   ['go', 'go', 'go.mod', 'module example.com/own\n\ngo 1.21\n'],
@@ -65,23 +97,28 @@ describe.each([
     const folder = userProject({ [sign]: text });
     const { code, out } = firedrillIn(folder, 'init', '--json');
     expect([code, JSON.parse(out).found]).toEqual([2, { language }]);
-    sh(folder, 'test ! -e firedrill.build.sh || tail -n 1 firedrill.build.sh | sh');
-    writeFileSync(join(folder, 'store.mjs'), SERVER);
-    const config = join(folder, 'firedrill.config.mjs');
-    const filledIn = readFileSync(config, 'utf8')
-      .replace(/command: .*YOUR-SERVER.*/, "entry: new URL('./store.mjs', import.meta.url),")
-      .replace('cas: false,', '$& clients: 1,')
-      .replace('ready:', 'faults: [], durationMs: 1000, $&');
-    writeFileSync(config, filledIn);
+    const filledIn = fillIn(folder);
     writeFileSync(join(folder, 'log.mjs'), filledIn.replace("'key-value', cas: false", "'log'"));
     const ofLog = ['log.mjs', /^(lost|diverged)$/] as const;
-    for (const [file, site] of sweep([ofLog], [ofLog, [undefined, /^not linearizable$/]])) {
-      const { result, subject } = await runSeed(await systemOf(await systemIn(folder, file)), 1, false);
-      expect(result.findings[0]?.site).toMatch(site);
-      // The history is checked before the last restart too, so it was right until then.
-      expect(subject.world.machines[0]!.incarnation).toBe(subject.world.machine('workload-1')!.incarnation + 1);
-    }
+    for (const [file, site] of sweep([ofLog], [ofLog, [undefined, /^not linearizable$/]]))
+      await expectLoss(folder, file, site);
   });
+
+  it.for([
+    ['set', /^lost$/],
+    ['lock', /^(stale token|two holders)$/],
+    ['transactions', /^(lost|diverged)$/],
+  ] as const)(
+    'does so for the workload %s',
+    { ...(language !== 'javascript' && REPETITION), timeout: COLD_BUILD_MS },
+    async ([kind, site], { skip }) => {
+      skip(language === 'rust' && !isFetched('rust-log', 'cargo fetch'), 'run cargo fetch in examples/rust-log');
+      const folder = userProject({ [sign]: text });
+      firedrillIn(folder, 'init', '--workload', kind);
+      fillIn(folder);
+      await expectLoss(folder, undefined, site);
+    },
+  );
 });
 
 it('boot tries the adapter once it is edited, and init then writes the policy', {

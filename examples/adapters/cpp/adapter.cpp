@@ -8,12 +8,14 @@
 #include <sstream>
 #include <sys/socket.h>
 
-static std::optional<std::string> call(const std::string &method, const std::string &path, const Request &request);
+static std::optional<std::string> call(const std::string &method, const std::string &path, const Request &request,
+                                       const std::string &sent = "");
 
 // Runs in a thread of its own for each request, and returns the result as JSON.
 std::string perform(const Request &request) {
-  // FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
+  // FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
   // Throw NotDone only if the operation certainly has had no effect, and never will.
+  // WORKLOAD key-value register log
   if (request["op"] == "get") {
     const auto value = call("GET", "/kv/" + request["key"], request);
     return value ? json_string(*value) : "null";
@@ -35,6 +37,36 @@ std::string perform(const Request &request) {
     }
     return "[" + entries + "]";
   }
+  // WORKLOAD set
+  if (request["op"] == "add") {
+    call("POST", "/set", request);
+    return "null";
+  }
+  // All values, in any order.
+  if (request["op"] == "list") return json_words(call("GET", "/set", request).value());
+  // WORKLOAD lock
+  // False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
+  if (request["op"] == "acquire") return call("PUT", "/lock/" + request["owner"], request).value();
+  // This must leave the lock alone if another owner has it.
+  if (request["op"] == "release") {
+    call("DELETE", "/lock/" + request["owner"], request);
+    return "null";
+  }
+  // WORKLOAD transactions
+  // Do all steps in one transaction. Each appends its value to the list of its key, or reads that list.
+  // The result has an item for each step: nothing for an append, and the whole list for a read.
+  if (request["op"] == "transact") {
+    std::string sent, items, line;
+    for (const Request &step : request.steps()) sent += step["op"] + " " + step["key"] + " " + step["value"] + "\n";
+    std::istringstream lines(call("POST", "/transaction", request, sent).value() + "\n");
+    for (const Request &step : request.steps()) {
+      std::getline(lines, line);
+      if (!items.empty()) items += ",";
+      items += step["op"] == "read" ? json_words(line) : "null";
+    }
+    return "[" + items + "]";
+  }
+  // WORKLOAD any
   throw Unsupported();
 }
 
@@ -67,8 +99,9 @@ static std::string round_trip(const std::string &node, long timeout_ms, const st
   return response;
 }
 
-static std::optional<std::string> call(const std::string &method, const std::string &path, const Request &request) {
-  const std::string value = request["value"];
+static std::optional<std::string> call(const std::string &method, const std::string &path, const Request &request,
+                                       const std::string &sent) {
+  const std::string value = sent.empty() ? request["value"] : sent;
   const std::string message = method + " " + path + " HTTP/1.0\r\n" +
                               "Content-Length: " + std::to_string(value.size()) + "\r\n\r\n" + value;
   const std::string response = round_trip(request["node"], std::stol(request["timeoutMs"]), message);

@@ -1,14 +1,16 @@
 // Speaks firedrill's protocol, and is the same for every store. The standard library has no JSON, so this reads only
-// fields that are plain strings or numbers. For the steps of a transaction, use your project's JSON library.
+// fields that are plain strings or numbers, and the steps of a transaction.
 #pragma once
 
 #include <csignal>
 #include <cstdio>
 #include <iostream>
+#include <sstream>
 #include <stdexcept>
 #include <string>
 #include <thread>
 #include <unistd.h>
+#include <vector>
 
 // Thrown for an operation that the adapter does not have.
 struct Unsupported {};
@@ -31,6 +33,13 @@ struct Request {
     start++;
     return line.substr(start, line.find('"', start) - start);
   }
+
+  std::vector<Request> steps() const {
+    std::vector<Request> all;
+    for (size_t start = line.find('{', 1); start != std::string::npos; start = line.find('{', start + 1))
+      all.push_back({line.substr(start, line.find('}', start) + 1 - start)});
+    return all;
+  }
 };
 
 inline std::string json_string(const std::string &text) {
@@ -45,6 +54,14 @@ inline std::string json_string(const std::string &text) {
     }
   }
   return json + '"';
+}
+
+// The words of a text as a list.
+inline std::string json_words(const std::string &text) {
+  std::istringstream words(text);
+  std::string json;
+  for (std::string word; words >> word;) json += (json.empty() ? "" : ",") + json_string(word);
+  return "[" + json + "]";
 }
 
 std::string perform(const Request &request);

@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	// WORKLOAD key-value register log lock
 	"strconv"
+	// WORKLOAD any
 	"strings"
 	"syscall"
 )
@@ -16,13 +18,16 @@ import (
 type request struct {
 	ID, TimeoutMs        int
 	Op, Node, Key, Value string
+	Owner                string
+	Steps                []struct{ Op, Key, Value string }
 	From                 any // A number in "read", and a string in "cas".
 }
 
 // perform runs in a goroutine of its own for each request.
 func perform(ctx context.Context, r request) (any, error) {
-	// FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
+	// FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
 	switch r.Op {
+	// WORKLOAD key-value register log
 	case "get":
 		value, err := call(ctx, "GET", "/kv/"+r.Key, r)
 		if err == errNotFound {
@@ -47,6 +52,43 @@ func perform(ctx context.Context, r request) (any, error) {
 			entries = append(entries, map[string]any{"offset": from + index, "value": value})
 		}
 		return entries, err
+	// WORKLOAD set
+	case "add":
+		return call(ctx, "POST", "/set", r)
+	case "list":
+		// All values, in any order.
+		values, err := call(ctx, "GET", "/set", r)
+		return strings.Fields(values), err
+	// WORKLOAD lock
+	case "acquire":
+		// False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
+		token, err := call(ctx, "PUT", "/lock/"+r.Owner, r)
+		if err != nil || token == "false" {
+			return false, err
+		}
+		return strconv.Atoi(token)
+	case "release":
+		// This must leave the lock alone if another owner has it.
+		return call(ctx, "DELETE", "/lock/"+r.Owner, r)
+	// WORKLOAD transactions
+	case "transact":
+		// Do all steps in one transaction. Each appends its value to the list of its key, or reads that list.
+		// The result has an item for each step: nothing for an append, and the whole list for a read.
+		for _, step := range r.Steps {
+			r.Value += step.Op + " " + step.Key + " " + step.Value + "\n"
+		}
+		body, err := call(ctx, "POST", "/transaction", r)
+		if err != nil {
+			return nil, err
+		}
+		lines, items := strings.Split(body, "\n"), make([][]string, len(r.Steps))
+		for at, step := range r.Steps {
+			if step.Op == "read" {
+				items[at] = strings.Fields(lines[at])
+			}
+		}
+		return items, nil
+	// WORKLOAD any
 	}
 	return nil, errUnsupported
 }

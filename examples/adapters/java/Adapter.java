@@ -3,6 +3,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -12,8 +13,9 @@ import java.util.Map;
 public class Adapter {
     /** Runs in several threads at once. Returns null, a string, a number, a boolean, or lists and maps of these. */
     static Object perform(Map<String, String> request) throws Exception {
-        // FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
+        // FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
         switch (request.get("op")) {
+            // WORKLOAD key-value register log
             case "get":
                 // The value, or null if the key has none.
                 return call("GET", "/kv/" + request.get("key"), request);
@@ -29,6 +31,39 @@ public class Adapter {
                 call("GET", "/log/" + from, request).lines()
                     .forEach(value -> entries.add(Map.of("offset", from + entries.size(), "value", value)));
                 return entries;
+            // WORKLOAD set
+            case "add":
+                return call("POST", "/set", request);
+            case "list":
+                // All values, in any order.
+                return List.of(call("GET", "/set", request).lines().toArray());
+            // WORKLOAD lock
+            case "acquire":
+                // False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
+                String token = call("PUT", "/lock/" + request.get("owner"), request);
+                if (token.equals("false")) return false;
+                return Long.valueOf(token);
+            case "release":
+                // This must leave the lock alone if another owner has it.
+                return call("DELETE", "/lock/" + request.get("owner"), request);
+            // WORKLOAD transactions
+            case "transact":
+                // Do all steps in one transaction. Each appends its value to the list of its key, or reads that list.
+                // The result has an item for each step: nothing for an append, and the whole list for a read.
+                var steps = Lines.stepsOf(request);
+                var sent = new StringBuilder();
+                for (var step : steps)
+                    sent.append(step.get("op") + " " + step.get("key") + " " + step.getOrDefault("value", "") + "\n");
+                request.put("value", sent.toString());
+                String[] lines = call("POST", "/transaction", request).split("\n", -1);
+                var items = new ArrayList<List<String>>();
+                for (var step : steps) {
+                    String line = lines[items.size()];
+                    List<String> list = line.isEmpty() ? List.of() : List.of(line.split(" "));
+                    items.add(step.get("op").equals("read") ? list : null);
+                }
+                return items;
+            // WORKLOAD any
             default:
                 throw new Lines.Unsupported();
         }
@@ -48,7 +83,7 @@ public class Adapter {
         connection.setReadTimeout(timeoutMs);
         connection.setRequestMethod(method);
         if (!method.equals("GET")) {
-            byte[] value = request.get("value").getBytes();
+            byte[] value = request.getOrDefault("value", "").getBytes();
             connection.setDoOutput(true);
             // In any other mode Java silently repeats a request, which may then take effect twice.
             connection.setFixedLengthStreamingMode(value.length);

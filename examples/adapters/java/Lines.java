@@ -1,8 +1,10 @@
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.Executors;
@@ -10,12 +12,12 @@ import java.util.regex.Pattern;
 
 /**
  * Speaks firedrill's protocol, and is the same for every store. The JDK has no JSON, so this reads only fields that are
- * plain strings or numbers. For the steps of a transaction, use your project's JSON library.
+ * plain strings or numbers, and the steps of a transaction.
  */
 class Lines {
     static class Unsupported extends Exception {}
 
-    private static final Pattern FIELD = Pattern.compile("\"(\\w+)\":(?:\"([^\"]*)\"|(-?\\d+))");
+    private static final Pattern FIELD = Pattern.compile("\"(\\w+)\":(?:\"([^\"]*)\"|(-?\\d+|\\[[^\\]]*\\]))");
 
     static void serve() throws IOException {
         var answers = System.out;
@@ -28,9 +30,7 @@ class Lines {
         var threads = Executors.newCachedThreadPool();
         var input = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = input.readLine()) != null; ) {
-            var request = new HashMap<String, String>();
-            for (var field = FIELD.matcher(line); field.find(); )
-                request.putIfAbsent(field.group(1), field.group(field.group(2) == null ? 3 : 2));
+            var request = fieldsOf(line);
             threads.execute(() -> {
                 var answer = new HashMap<>(outcomeOf(request));
                 answer.put("id", Long.valueOf(request.get("id")));
@@ -38,6 +38,19 @@ class Lines {
             });
         }
         threads.shutdown();
+    }
+
+    static List<Map<String, String>> stepsOf(Map<String, String> request) {
+        var steps = new ArrayList<Map<String, String>>();
+        for (String step : request.get("steps").split("},")) steps.add(fieldsOf(step));
+        return steps;
+    }
+
+    private static Map<String, String> fieldsOf(String text) {
+        var fields = new HashMap<String, String>();
+        for (var field = FIELD.matcher(text); field.find(); )
+            fields.putIfAbsent(field.group(1), field.group(field.group(2) == null ? 3 : 2));
+        return fields;
     }
 
     private static Map<String, Object> outcomeOf(Map<String, String> request) {

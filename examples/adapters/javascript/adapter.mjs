@@ -1,7 +1,7 @@
 // Does the operations of the workload on one node. node_modules/firedrill/docs/reference/adapters.md has the rules.
 // An operation that throws may or may not have taken effect.
 
-// FILL IN: the port and the requests of your store, or the calls of its client library. Keep the two operations of your workload.
+// FILL IN: the port and the requests of your store, or the calls of its client library. Keep the operations of your workload.
 async function call(method, path, { node, value, signal }) {
   const response = await fetch(`http://${node}:8000${path}`, { method, body: value, signal });
   const text = await response.text();
@@ -10,6 +10,7 @@ async function call(method, path, { node, value, signal }) {
   return text;
 }
 
+// WORKLOAD key-value register log
 export async function put(request) {
   await call('PUT', `/kv/${request.key}`, request);
 }
@@ -25,3 +26,29 @@ export async function read(request) {
   const values = (await call('GET', `/log/${request.from}`, request)).split('\n').filter(Boolean);
   return values.map((value, index) => ({ offset: request.from + index, value }));
 }
+// WORKLOAD set
+export async function add(request) {
+  await call('POST', '/set', request);
+}
+
+/** Returns all values, in any order. */
+export const list = async (request) => (await call('GET', '/set', request)).split('\n').filter(Boolean);
+// WORKLOAD lock
+/** Returns false if another owner has the lock. Otherwise it returns a fencing token, or true if your lock has none. */
+export const acquire = async (request) => JSON.parse(await call('PUT', `/lock/${request.owner}`, request));
+
+/** Must leave the lock alone if another owner has it. */
+export async function release(request) {
+  await call('DELETE', `/lock/${request.owner}`, request);
+}
+// WORKLOAD transactions
+/**
+ * Does all steps in one transaction. A step is { op: 'append', key, value } or { op: 'read', key }.
+ * Returns an item for each step: null for an append, and the key's whole list for a read.
+ */
+export async function transact(request) {
+  const value = request.steps.map(({ op, key, value = '' }) => `${op} ${key} ${value}\n`).join('');
+  const lines = (await call('POST', '/transaction', { ...request, value })).split('\n');
+  return request.steps.map(({ op }, at) => (op === 'read' ? lines[at].split(' ').filter(Boolean) : null));
+}
+// WORKLOAD any

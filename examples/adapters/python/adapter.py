@@ -12,7 +12,8 @@ from http.client import HTTPConnection
 
 def perform(request):
     """Runs in a thread of its own for each request."""
-    # FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
+    # FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
+    # WORKLOAD key-value register log
     if request["op"] == "get":
         # The value, or None if the key has none.
         return call("GET", "/kv/" + request["key"], request)
@@ -25,6 +26,28 @@ def perform(request):
         # The next entries from this offset on. The list is empty only at the end of the log.
         values = call("GET", f"/log/{request['from']}", request).split()
         return [{"offset": offset, "value": value} for offset, value in enumerate(values, request["from"])]
+    # WORKLOAD set
+    if request["op"] == "add":
+        return call("POST", "/set", request)
+    if request["op"] == "list":
+        # All values, in any order.
+        return call("GET", "/set", request).split()
+    # WORKLOAD lock
+    if request["op"] == "acquire":
+        # False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
+        return json.loads(call("PUT", "/lock/" + request["owner"], request))
+    if request["op"] == "release":
+        # This must leave the lock alone if another owner has it.
+        return call("DELETE", "/lock/" + request["owner"], request)
+    # WORKLOAD transactions
+    if request["op"] == "transact":
+        # Do all steps in one transaction. Each appends its value to the list of its key, or reads that list.
+        # The result has an item for each step: nothing for an append, and the whole list for a read.
+        steps = request["steps"]
+        value = "".join(f"{step['op']} {step['key']} {step.get('value', '')}\n" for step in steps)
+        lines = call("POST", "/transaction", {**request, "value": value}).split("\n")
+        return [line.split() if step["op"] == "read" else None for step, line in zip(steps, lines)]
+    # WORKLOAD any
     raise NotImplementedError
 
 

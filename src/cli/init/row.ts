@@ -19,7 +19,14 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
       'python',
       'javascript',
     ]),
-    value('workload', 'what the clients of the cluster do (default: key-value)', ['log', 'key-value']),
+    value('workload', 'what the clients of the cluster do (default: key-value)', [
+      'log',
+      'key-value',
+      'register',
+      'set',
+      'lock',
+      'transactions',
+    ]),
     value('compose', 'the Compose file of the cluster (default: the one in this folder), or none'),
     value(
       'kubernetes',

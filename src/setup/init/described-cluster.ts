@@ -26,7 +26,7 @@ export const quotedPath = (path: string): string =>
   quoted(`./${relative('.', path).split('/').map(encodeURIComponent).join('/')}`);
 
 export function initialiseDescribed(cluster: DescribedCluster, options: InitOptions) {
-  const adapter = adapterTemplate(languageOf(options) ?? 'javascript');
+  const adapter = adapterTemplate(languageOf(options) ?? 'javascript', options.workload);
   const values: Record<string, string> = { ...cluster.values, KIND: kindText(options), ADAPTER: adapter.expression };
   const files = new Files();
   files.write(

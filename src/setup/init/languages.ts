@@ -12,6 +12,7 @@ import { commandOf, quoted } from './templates.ts';
 import { OWN_PYTHON, SYSTEM_PYTHON, textOf, toolchainsOf } from './toolchains.ts';
 
 type Language = NonNullable<InitOptions['language']>;
+type Kind = NonNullable<InitOptions['workload']>;
 
 interface Template {
   readonly files: readonly string[];
@@ -27,6 +28,15 @@ interface Template {
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
 const FOLDER = 'firedrill-adapter';
 const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
+
+const KEYS_OF: Readonly<Record<Kind, string>> = {
+  'key-value': ', cas: false',
+  register: ', cas: false',
+  log: '',
+  set: '',
+  lock: '',
+  transactions: ", isolation: 'serializable'",
+};
 
 const TEMPLATES: Readonly<Record<Language, Template>> = {
   go: {
@@ -107,8 +117,14 @@ const listed = (words: readonly string[]): string =>
   words.map((word) => quoted(word === SYSTEM_PYTHON && existsSync(OWN_PYTHON) ? OWN_PYTHON : word)).join(', ');
 
 /** The keys of the config's workload, except its adapter. */
-export const kindText = ({ workload }: InitOptions): string =>
-  workload === 'log' ? "kind: 'log'" : "kind: 'key-value', cas: false";
+export const kindText = ({ workload = 'key-value' }: InitOptions): string => `kind: '${workload}'${KEYS_OF[workload]}`;
+
+/** In a template, a comment `WORKLOAD` names the kinds that get the lines after it. */
+function linesFor(kind: Kind, template: string): string {
+  const parts = ['any', ...template.split(/^[ \t]*(?:\/\/|#) WORKLOAD (.*)\n/m)];
+  const isMeant = (kinds: string): boolean => kinds === 'any' || kinds.split(' ').includes(kind);
+  return parts.filter((_, at) => at % 2 === 1 && isMeant(parts[at - 1]!)).join('');
+}
 
 interface AdapterTemplate {
   /** How a config names the adapter. */
@@ -118,9 +134,12 @@ interface AdapterTemplate {
   readonly build: readonly string[];
 }
 
-export function adapterTemplate(language: Language): AdapterTemplate {
+export function adapterTemplate(language: Language, kind: Kind = 'key-value'): AdapterTemplate {
   const { files, adapter, build, built } = TEMPLATES[language];
-  const texts = files.map((name): [string, string] => [`${FOLDER}/${name}`, readTemplate(`${language}/${name}`)]);
+  const texts = files.map((name): [string, string] => [
+    `${FOLDER}/${name}`,
+    linesFor(kind, readTemplate(`${language}/${name}`)),
+  ]);
   if (built !== undefined) texts.push([`${FOLDER}/.gitignore`, `/${built}\n`]);
   return {
     expression:
@@ -135,7 +154,7 @@ export function unwrittenAdapter({ workload }: SystemDefinition, folder: string)
   const named = JSON.stringify(workload?.adapter) ?? '';
   const present = (Object.keys(TEMPLATES) as Language[])
     .filter((language) => named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`))
-    .flatMap((language) => adapterTemplate(language).texts)
+    .flatMap((language) => adapterTemplate(language, workload?.kind).texts)
     .filter(([path]) => isFile(resolve(folder, path)));
   return present.every(([path, text]) => textOf(resolve(folder, path)) === text) ? present[0]?.[0] : undefined;
 }
@@ -143,7 +162,7 @@ export function unwrittenAdapter({ workload }: SystemDefinition, folder: string)
 /** `present` is a config that the project has already. It is kept. */
 export function writeTemplates(language: Language, present: string | undefined, options: InitOptions) {
   const template = TEMPLATES[language];
-  const adapter = adapterTemplate(language);
+  const adapter = adapterTemplate(language, options.workload);
   const build = [...usualBuild(template.server), ...adapter.build];
   const config = readTemplate('config.template')
     .replace('$NAME', quoted(nameOf(options.name, basename(resolve()))))

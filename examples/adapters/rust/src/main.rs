@@ -9,9 +9,12 @@ use std::{net::TcpStream, time::Duration};
 
 /// Runs in a thread of its own for each request. Returns None for an operation that the adapter does not have.
 fn perform(request: &Value) -> Result<Option<Value>, Error> {
-    let key = request["key"].as_str().unwrap_or_default();
-    // FILL IN: call your client library in the two operations of your workload. You can also add "state" and "action".
+    // WORKLOAD key-value register log
+    let key = text(&request["key"]);
+    // WORKLOAD any
+    // FILL IN: call your client library in the operations of your workload. You can also add "state" and "action".
     Ok(match request["op"].as_str() {
+        // WORKLOAD key-value register log
         // The value, or null if the key has none.
         Some("get") => Some(call("GET", &format!("/kv/{key}"), request)?),
         Some("put") => Some(call("PUT", &format!("/kv/{key}"), request)?),
@@ -24,6 +27,31 @@ fn perform(request: &Value) -> Result<Option<Value>, Error> {
             let values = body.as_str().ok_or("there is no log")?.lines();
             Some(values.zip(from..).map(|(value, offset)| json!({ "offset": offset, "value": value })).collect())
         }
+        // WORKLOAD set
+        Some("add") => Some(call("POST", "/set", request)?),
+        // All values, in any order.
+        Some("list") => Some(call("GET", "/set", request)?.as_str().ok_or("there is no set")?.lines().collect()),
+        // WORKLOAD lock
+        // False if another owner has the lock. Otherwise a fencing token, or true if your lock has none.
+        Some("acquire") => {
+            let token = call("PUT", &format!("/lock/{}", text(&request["owner"])), request)?;
+            Some(serde_json::from_str(text(&token))?)
+        }
+        // This must leave the lock alone if another owner has it.
+        Some("release") => Some(call("DELETE", &format!("/lock/{}", text(&request["owner"])), request)?),
+        // WORKLOAD transactions
+        // Do all steps in one transaction. Each appends its value to the list of its key, or reads that list.
+        // The result has an item for each step: nothing for an append, and the whole list for a read.
+        Some("transact") => {
+            let steps = request["steps"].as_array().ok_or("there are no steps")?;
+            let line = |step: &Value| ["op", "key", "value"].map(|name| text(&step[name])).join(" ") + "\n";
+            let mut sent = request.clone();
+            sent["value"] = steps.iter().map(line).collect::<String>().into();
+            let body = call("POST", "/transaction", &sent)?;
+            let lists = text(&body).split('\n').map(|list| list.split_whitespace().collect::<Value>());
+            Some(steps.iter().zip(lists).map(|(step, list)| (step["op"] == "read").then_some(list)).collect())
+        }
+        // WORKLOAD any
         _ => None,
     })
 }
@@ -33,9 +61,13 @@ fn not_done(error: &Error) -> bool {
     error.downcast_ref().map(io::Error::kind) == Some(io::ErrorKind::ConnectionRefused)
 }
 
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
 /// Stands in for a client library.
 fn call(method: &str, path: &str, request: &Value) -> Result<Value, Error> {
-    let [node, value] = ["node", "value"].map(|name| request[name].as_str().unwrap_or_default());
+    let [node, value] = ["node", "value"].map(|name| text(&request[name]));
     let mut stream = TcpStream::connect((node, 8000))?;
     stream.set_read_timeout(request["timeoutMs"].as_u64().map(Duration::from_millis))?;
     let length = value.len();
