@@ -28,7 +28,7 @@ const LONG = [
   'test/gate/{can-fail,real-store,same-verdict}.test.ts',
   'test/fuzz/*.test.ts',
   'test/setup/init/matrix.test.ts',
-  'test/containers/{debian,evidence,jvm,pod-secrets,pod-sets}.test.ts',
+  'test/containers/{debian,evidence,jvm,pod-search,pod-secrets,pod-sets}.test.ts',
   'test/examples/!(tickets|counter).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',

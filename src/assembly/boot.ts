@@ -17,6 +17,7 @@ import type { NodeState } from '../system/definition/cluster.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { declareSecretsOf } from '../system/definition/secrets.ts';
 import { withStartup } from '../system/definition/startup-form.ts';
+import { obstaclesIn } from '../system/pods/obstacles.ts';
 import { certificateError } from '../system/prepare/certificates.ts';
 import { type Parts, runnableOf } from '../system/prepare/prepare.ts';
 import { type Builder, runBaseline } from '../system/prepare/system.ts';
@@ -137,7 +138,7 @@ function drive(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: Us
   const lines = [problem, ...world.machines.flatMap(({ id }) => subject.evidence.logs(id))];
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
   return {
-    problem: cause === undefined ? problem : `${problem}\n${cause.message}`,
+    problem: problem && [problem, cause?.message ?? [], obstaclesIn(world.marks)].flat().join('\n'),
     isBadInput: WRONG_ANSWER.test(subject.evidence.mistake?.problem ?? ''),
     atUs,
     operations: [...firstSuccesses(engine).values()],

@@ -152,6 +152,8 @@ interface OwnScenarios {
   readonly values: Readonly<Record<string, string>>;
   /** The digests of what its services are made of in a release; '' stands for the one that runs at first. */
   digests(release: string): Record<string, string>;
+  /** A line for each part of its manifests that is not simulated, and for each set that keeps no data. */
+  readonly notices: readonly string[];
   /** What the runs of this process have read in a release. The files in `also` are added with their present digests. */
   filesRead(release: string, also?: FilesRead): FilesRead;
   /** The tags of the releases that any of its services has. */

@@ -73,6 +73,8 @@ export interface Attestation {
   readonly runsBySystem?: Readonly<Record<string, number>>;
   /** What the scenarios that passed have assumed, or could not check. */
   readonly restsOn?: readonly string[];
+  /** A line for each part of the manifests that the runs did without, and for each set of nodes without a claim. */
+  readonly notSimulated?: readonly string[];
   /** A sentence for each stored failure whose retest has given an answer. */
   readonly corpus?: readonly string[];
   /** The work of all runs, and the errors of the runs without faults. Absent in attestations of 0.2.0 and earlier. */

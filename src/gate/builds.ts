@@ -5,9 +5,10 @@ import { activeConfig } from '../campaign/active-config.ts';
 import { releasePlan, type Upgrade } from '../campaign/gate/upgrade-plans.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { FilesRead, System } from '../engine/system.ts';
-import { KEY_PART } from '../plan/attested-keys.ts';
+import { KEY_PART, NOT_SIMULATED, POD_PART } from '../plan/attested-keys.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { isLoader } from '../plan/real-files.ts';
+import { maskedData } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { TextOutput } from '../report/text-output.ts';
@@ -65,6 +66,14 @@ export class Builds {
   }
 }
 
+export function noticesOf(systems: ReadonlySet<string>): string[] {
+  return [...new Set(addedSystems().flatMap(({ id, own }) => (own && systems.has(id) ? own.notices : [])))];
+}
+
+const isOfPods = (name: string): boolean => name.startsWith(POD_PART) || name.startsWith(NOT_SIMULATED);
+/** An earlier release recorded the key `pod`, and nothing of its context. */
+const lacksPods = (names: readonly string[]): boolean =>
+  names.some((name) => isKey(name) && name.endsWith('.pod')) && !names.some(isOfPods);
 const isKey = (name: string): boolean => name.startsWith(KEY_PART);
 const programsOf = ({ parts }: Build): [string, string][] => Object.entries(parts).filter(([name]) => !isKey(name));
 
@@ -85,7 +94,8 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
   const system = addedSystems().find((each) => each.id === id && each.own !== undefined);
   if (system === undefined)
     throw activeConfig()?.problem ?? new UserError(`there is no system ${id}`, 'name its config with --config');
-  const now = await buildOf(system, 'candidate', release, engine);
+  // The attestation is masked, and a Secret may hold a word that is also the name of an object.
+  const now = maskedData(await buildOf(system, 'candidate', release, engine));
   const hasKeys = Object.keys(parts).some(isKey);
   const isUnrecorded = (path: string): boolean => !hasKeys && !(path in parts) && isLoader(path);
   const ofFiles = Object.entries(system.own!.filesRead(release, files)).flatMap(([host, digests]) =>
@@ -99,6 +109,7 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
     }),
   );
   const ofParts = Object.keys({ ...parts, ...now.parts })
+    .filter((name) => !(isOfPods(name) && lacksPods(Object.keys(parts))))
     .filter(
       (name) => parts[name] !== now.parts[name] && !isUnrecorded(name) && !ofFiles.some(({ path }) => path === name),
     )
@@ -124,7 +135,7 @@ export async function verify(file: string, json: boolean, out: TextOutput, engin
   const lines = [
     `${file} ${holds ? 'holds' : 'does NOT hold'} for this build of ${covered.join(', ')}`,
     ...problems,
-    ...(builds.every(({ parts }) => Object.keys(parts).some(isKey))
+    ...(builds.every(({ parts }) => Object.keys(parts).some(isKey) && !lacksPods(Object.keys(parts)))
       ? []
       : ['it is of an earlier release, which did not record all keys of the definition']),
     ...notCovered.map((id) => `it says nothing about ${id}, ${why(id)}`),

@@ -13,7 +13,7 @@ import { reportLines } from '../system/explain/race-summary.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import type { Attestation, Attested } from './attestation.ts';
 import { basisOf } from './basis.ts';
-import type { Builds } from './builds.ts';
+import { type Builds, noticesOf } from './builds.ts';
 import { canaryRows, withPlace } from './canaries.ts';
 import { coverageOf, type GateCoverage } from './code-coverage.ts';
 import { compare } from './comparison.ts';
@@ -107,6 +107,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   const races = shards.flatMap((each) => each.races);
   const twins = shards.flatMap((each) => each.twins);
   const isUsers = own.code.length > 0 || (judging.isCommitNamed && activeConfig() === undefined);
+  const notSimulated = noticesOf(ledger.judged);
   const facts: Attested = {
     subject: ledger.assembly.subject(),
     verdict: reasons.length === 0 ? 'passed' : 'failed',
@@ -122,6 +123,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     config: work.config?.cited ?? null,
     seeds: seedsOf(work, shards, repeated),
     ...ledger.attested(),
+    ...(notSimulated.length > 0 && { notSimulated }),
     totals: ledger.totals(),
     ...(corpus.lines.length > 0 && { corpus: corpus.lines }),
     ...ledger.restsOn(),
@@ -133,7 +135,10 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   };
   const basis = basisOf(work, facts, evidence.runs);
   const attestation = { ...facts, ...(basis.length > 0 && { basis }) };
-  const warnings = [...uses.warning(), ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`)];
+  const warnings = [
+    ...uses.warning().filter((line) => !notSimulated.includes(line)),
+    ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`),
+  ];
   return { attestation, code, warnings, report: () => reportOf(judging, attestation, ledger, canaries) };
 }
 
@@ -160,12 +165,12 @@ async function reportOf(
   ledger: GateLedger,
   canaries: readonly CanaryRow[],
 ): Promise<ReportModel> {
-  const { verdict, reasons, commit, dirty, races, upgrade, basis } = attestation;
+  const { verdict, reasons, commit, dirty, races, upgrade, basis, notSimulated = [] } = attestation;
   const model = await gateModel({ inputs: work, ledger, canaries: canaries.map(withPlace), verdict, reasons, last });
   return {
     ...model,
     title: model.title + (verdict === 'passed' ? withoutClientText([...work.systems].map(findSystem)) : ''),
-    gate: { ...model.gate!, ...(basis && { basis }) },
+    gate: { ...model.gate!, ...(basis && { basis: [...basis, ...notSimulated] }) },
     made: { ...model.made, commit, dirty },
     ...ledger.restsOn(),
     ...(races && { races: races.flatMap(reportLines) }),

@@ -44,7 +44,7 @@ export interface Wire {
   /** Connections that may have something for their programs. */
   readonly readable: Set<Connection>;
   send(to: number, packet: Packet): void;
-  isPowered(host: number): boolean;
+  answersArp(connection: Connection): boolean;
   /** A coverage point, at which the search can aim faults. */
   passes(event: IoEvent): void;
   noteSplit(peer: number, key: number, bytes: number, readyBytes: number): void;
@@ -106,7 +106,7 @@ export class Connection implements StreamEnd {
   connect(attempt = 0): void {
     this.state = 'connecting';
     // After three seconds without an answer to ARP a neighbour counts as absent.
-    if (attempt >= 2 && !this.wire.isPowered(this.peer)) this.fail('EHOSTUNREACH');
+    if (attempt >= 2 && !this.wire.answersArp(this)) this.fail('EHOSTUNREACH');
     else if (attempt > SYN_RETRIES) this.fail('ETIMEDOUT');
     else {
       this.send('syn');

@@ -6,7 +6,7 @@ import type { Machine } from '../sim/host/machine.ts';
 import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
 import { type Allocation, type DiskStatus, type FileCalls, type FileStatus, OPEN } from './calls.ts';
 import type { FileChanges } from './file-changes.ts';
-import { type Inode, type Inodes, newInode, statusOf } from './inodes.ts';
+import { type Inode, type Inodes, inheritGroup, newInode, statusOf } from './inodes.ts';
 import { Space } from './space.ts';
 
 const BLOCK_BYTES = 4_096;
@@ -328,13 +328,14 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     return undefined;
   }
 
-  /** A name has come or gone. */
-  private renamed(name: string): void {
+  /** A name has come or gone. Returns its folder. */
+  private renamed(name: string): Inode {
     const parent = parentOf(name);
     const folder = this.inode(parent === '/' ? parent : `${parent}/`);
     folder.mtimeMs = folder.ctimeMs = this.unixMs();
     this.inodes.used.add(name);
     this.changes.note('rename', name);
+    return folder;
   }
 
   private create(name: string, mode?: number): undefined | string {
@@ -343,7 +344,7 @@ export class Files implements Omit<FileCalls, 'lstat' | 'lutime' | 'lchown' | 'r
     this.disk.createFile(name, 0);
     const inode = Object.assign(this.inode(name), this.inodes.creator);
     inode.mode = (mode ?? inode.mode) & 0o7777;
-    this.renamed(name);
+    inheritGroup(inode, this.renamed(name));
     return undefined;
   }
 

@@ -25,6 +25,15 @@ export function newInode(ino: number, kind: Inode['kind'], nowMs: number): Inode
   return { ino, kind, mode, uid: USER, gid: USER, ...times, target: '' };
 }
 
+export const SET_GROUP_ID = 0o2000;
+
+/** A folder with the set-group-ID bit gives its group to new files, and the bit too to new folders. */
+export function inheritGroup(inode: Inode, folder: Inode): void {
+  if (!(folder.mode & SET_GROUP_ID)) return;
+  inode.gid = folder.gid;
+  if (inode.kind === 'folder') inode.mode |= SET_GROUP_ID;
+}
+
 export function statusOf(inode: Inode, size: number, nlink = 1): FileStatus {
   const { target: _target, ...status } = inode;
   return { ...status, size, nlink };

@@ -6,7 +6,7 @@ import { type Address, type Bound, type DatagramPort, LOOPBACK, type StreamEnd, 
 import type { TurnClock } from './clock.ts';
 import { Connection, type Wire } from './connection.ts';
 import { markOf } from './io-marks.ts';
-import type { Names } from './names.ts';
+import type { Names, Silence } from './names.ts';
 import type { Owner } from './owner.ts';
 import { addressOn, hostAmong, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
 import { ANY_IPV4, destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
@@ -39,6 +39,8 @@ export class Sockets implements Wire {
   private readonly held: [to: number, packet: Packet][] = [];
   /** The names of coverage points are kept, because each write would otherwise join and hash one. */
   private readonly marks = new Map<string | number, string>();
+  /** The connections whose packets go nowhere. */
+  private readonly silenced = new Map<number, Silence>();
   private count = 0;
 
   constructor(world: World, host: Machine, agenda: Agenda, clock: TurnClock, accepted: Set<number>) {
@@ -72,7 +74,7 @@ export class Sockets implements Wire {
   connect(owner: Owner, to: Address & { host?: number }, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
     const { path } = to;
     const asked = path ?? destinationOf(to.address);
-    const balanced = this.names?.balance(asked, to.port);
+    const balanced = this.names?.balance(asked, to.port, this.host.id);
     const chosen = typeof balanced === 'object' ? balanced : undefined;
     const address = chosen === undefined ? asked : this.addressOf(chosen.host);
     const peer = path === undefined ? (to.host ?? this.hostAt(address)) : this.host.id;
@@ -92,6 +94,8 @@ export class Sockets implements Wire {
     else if (error !== '') connection.refuse(error);
     else {
       this.connections.set(keyOf(peer, flow.connection, fromPort), connection);
+      const silence = this.names?.pods?.silenceOf({ ...flow, protocol: 'TCP', from: this.host.id, to: peer });
+      if (silence !== undefined) this.silenced.set(keyOf(peer, flow.connection, fromPort), silence);
       this.passes({ type: 'connect', peer });
       this.hasConnected = true;
       connection.connect();
@@ -149,6 +153,7 @@ export class Sockets implements Wire {
         toPort: to.port,
         address,
       };
+      if (this.names?.pods?.silenceOf({ ...flow, protocol: 'UDP', from: host.id, to: peer })) return;
       counts[peer] = (counts[peer] ?? 0) + 1;
       this.send(peer, packetOf('datagram', flow, counts[peer], onRefused ? 1 : 0, Buffer.from(bytes)));
     };
@@ -187,6 +192,7 @@ export class Sockets implements Wire {
   }
 
   send(to: number, packet: Packet): void {
+    if (this.silenced.size > 0 && this.silenced.has(keyOf(to, packet.connection, packet.fromPort))) return;
     if (this.clock.isBusy) this.held.push([to, packet]);
     else if (this.host.isUp) this.host.send(to, packet);
     else this.world.network.send(this.host.id, to, packet);
@@ -211,21 +217,29 @@ export class Sockets implements Wire {
     this.world.trace.note(this.world.nowUs, this.host.id, text, { type: 'split-read', peer, key });
   }
 
-  isPowered(host: number): boolean {
-    return this.world.machines[host]?.powered === true;
+  answersArp({ peer, flow }: Connection): boolean {
+    const isVacant = this.silenced.get(keyOf(peer, flow.connection, flow.fromPort)) === 'vacant';
+    return !isVacant && this.world.machines[peer]?.powered === true;
+  }
+
+  /** One of the two hosts has given up its address, so their connections get no answer any more. */
+  loseTouchWith(peer: number): void {
+    for (const [key, connection] of this.connections) if (connection.peer === peer) this.silenced.set(key, 'vacant');
   }
 
   forget({ peer, flow }: Connection): void {
-    this.connections.delete(keyOf(peer, flow.connection, flow.fromPort));
+    const key = keyOf(peer, flow.connection, flow.fromPort);
+    this.connections.delete(key);
+    this.silenced.delete(key);
   }
 
   private addressOf(host: number): string {
     return addressOn(this.world.machines[host]!);
   }
 
-  /** -1 for an address that no host has. */
+  /** -1 for an address that no host has, or has had. */
   private hostAt(address: string): number {
-    const host = hostAmong(this.world.machines, address, this.host.id);
+    const host = this.names?.pods?.formerHostAt(address) ?? hostAmong(this.world.machines, address, this.host.id);
     return this.world.machines[host] === undefined ? -1 : host;
   }
 
@@ -245,6 +259,7 @@ export class Sockets implements Wire {
     const address = at.path ?? (isWildcard(at.address) ? '' : destinationOf(at.address));
     if (at.path === undefined && address !== '' && address !== ANY_IPV4 && this.hostAt(address) !== this.host.id)
       return 'EADDRNOTAVAIL';
+    if (this.names?.pods?.formerHostAt(address) !== undefined) return 'EADDRNOTAVAIL';
     const port = at.path === undefined ? at.port || this.freePort() : UNIX_PORT;
     const giveBack = owner.isAlive ? ports.take(address, port, receiver, at.isShared) : null;
     if (giveBack === null) return 'EADDRINUSE';

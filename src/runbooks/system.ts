@@ -13,8 +13,10 @@ import { DISK_ERRORS, USUAL_FAULTS } from '../system/definition/definition.ts';
 import { startMsOf } from '../system/definition/form.ts';
 import { keyDigestsOf } from '../system/definition/identity.ts';
 import { loadAtOnce } from '../system/definition/load-at-once.ts';
+import { podDigestsOf, podNoticesOf } from '../system/definition/pod-notices.ts';
 import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
 import { programsOf } from '../system/definition/programs-form.ts';
+import { podSettings } from '../system/planner/pod-plans.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
 import { pathOf } from '../system/programs/images.ts';
@@ -98,11 +100,16 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ...(system.environment && { environment: { ...system.environment, ...imageDigestsOf(prepared) } }),
     own: {
       cluster: operated,
-      settings: (seed) => diskSettings(seed, definition),
+      settings: (seed) => ({ ...diskSettings(seed, definition), ...podSettings(seed, definition) }),
       faultKinds,
       rules,
       values: valuesOf(definition),
-      digests: (tag) => ({ ...digestsOf(prepared, tag), ...keyDigestsOf(prepared.definition, tag) }),
+      digests: (tag) => ({
+        ...digestsOf(prepared, tag),
+        ...keyDigestsOf(prepared.definition, tag),
+        ...podDigestsOf(definition),
+      }),
+      notices: podNoticesOf(definition),
       filesRead: fileReaderOf(prepared),
       releases: [...new Set([...prepared.releases.values()].flatMap((byTag) => [...byTag.keys()]))],
       startWallMs: startMsOf(definition),

@@ -93,17 +93,15 @@ export function dockerArchiveOf(image: ImageParts): Buffer {
   return layerOf({ ...files, 'manifest.json': JSON.stringify([{ Config: config, RepoTags: null, Layers: layers }]) });
 }
 
+const printed = (line: string): string => execFileSync('sh', ['-c', line], { encoding: 'utf8' }).trim();
+
 /** A shell and the usual tools in one small program. */
 export function busyboxImage(more: Readonly<Record<string, Content>> = {}): ImageParts {
-  const printed = (line: string): string => execFileSync('sh', ['-c', line], { encoding: 'utf8' }).trim();
-  const program = printed('command -v busybox');
-  const libraries = printed(`ldd ${program} 2>&1 || true`).match(/\/\S+(?= \()/g) ?? [];
   const tools = printed('busybox --list')
     .split('\n')
     .filter((name) => name !== 'busybox');
   const files = {
-    'bin/busybox': fs.readFileSync(program),
-    ...Object.fromEntries(libraries.map((path) => [path.slice(1), fs.readFileSync(path)])),
+    ...programFiles('busybox'),
     ...Object.fromEntries(tools.map((name) => [`bin/${name}`, { link: 'busybox' }])),
     'tmp/': '',
   };
@@ -125,4 +123,26 @@ export function debianImage(): ImageParts {
     WorkingDir: '/srv',
   };
   return { layers: [tarOf(DEBIAN_ROOT, '.'), own], config };
+}
+
+/** A new authority, and a key and a certificate that it has signed. */
+export function certificates(): { ca: string; key: string; crt: string } {
+  const cwd = fs.mkdtempSync(join(tmpdir(), 'firedrill-keys-'));
+  const request = 'openssl req -x509 -newkey rsa:2048 -nodes';
+  const script = `${request} -subj /CN=ca -keyout ca.key -out ca
+    ${request} -subj /CN=log -addext subjectAltName=DNS:log -CA ca -CAkey ca.key -keyout key -out crt`;
+  execFileSync('sh', ['-ec', script], { cwd, stdio: 'pipe' });
+  const [ca = '', key = '', crt = ''] = ['ca', 'key', 'crt'].map((name) => fs.readFileSync(join(cwd, name), 'utf8'));
+  fs.rmSync(cwd, { recursive: true });
+  return { ca, key, crt };
+}
+
+/** A program of this machine with its libraries, as files of a layer. */
+export function programFiles(name: string): Record<string, Buffer> {
+  const program = printed(`command -v ${name}`);
+  const libraries = printed(`ldd ${program} 2>&1 || true`).match(/\/\S+(?= \()/g) ?? [];
+  return {
+    [`bin/${name}`]: fs.readFileSync(program),
+    ...Object.fromEntries(libraries.map((path) => [path.slice(1), fs.readFileSync(path)])),
+  };
 }

@@ -133,6 +133,7 @@ it('replaces images, and leaves out workloads and containers', () => {
   expect(() => read(documents, { without: ['metrics'] })).toThrow('without: the input has no metrics');
 });
 
+const contextOf = (...input: Parameters<typeof read>) => read(...input).services['log-0']!.pod!.context!;
 const binding = object('RoleBinding', 'peers', { subjects: [{ kind: 'ServiceAccount', name: 'default' }] });
 const ofClaim = { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'one' } }] };
 
@@ -143,10 +144,8 @@ it.each([
     'log.yaml:19:7: StatefulSet log: spec.template.spec.hostNetwork: hostNetwork is not simulated',
   ],
   [[withMain({ madeUp: 1 })], 'madeUp', 'containers[0].madeUp'],
-  [[withMain({ resources: { limits: { memory: '1Gi' } } })], 'limits', 'resources.limits'],
   [[withMain({ securityContext: { privileged: true } })], 'privileged', 'securityContext.privileged'],
   [[withMain({ readinessProbe: { grpc: { port: 1 } } })], 'readinessProbe', 'grpc is not simulated'],
-  [[withMain({ livenessProbe: { httpGet: { port: 1, scheme: 'HTTPS' } } })], 'livenessProbe', 'the scheme HTTPS'],
   [[withMain({}, { dnsPolicy: 'None' })], 'dnsPolicy', 'not simulated with this value'],
   [
     [withMain({ volumeMounts: [mount('v', '/v')] }, { volumes: [{ name: 'v', hostPath: { path: '/srv' } }] })],
@@ -159,27 +158,62 @@ it.each([
     'several pods mount the claim one',
   ],
   [[withMain({}), service('db', { type: 'ExternalName' })], 'type', 'Service db: spec.type'],
-  [[withMain({}), object('NetworkPolicy', 'closed')], 'NetworkPolicy', 'the kind NetworkPolicy is not simulated'],
+  [[withMain({}), object('CronJob', 'backup')], 'CronJob', 'the kind CronJob is not simulated'],
   [
     [withMain({}), { ...object('EtcdCluster', 'c'), apiVersion: 'etcd.io/v1' }],
     'EtcdCluster',
     "call Kubernetes' API are out of scope",
   ],
-  [[withMain({}), binding], 'RoleBinding', "this lets log call Kubernetes' API"],
+  [[withMain({}), object('MutatingWebhookConfiguration', 'm')], 'MutatingWebhookConfiguration', 'no webhook is called'],
 ])('refuses what is not simulated, until it is ignored by name (%#)', (documents, word, problem) => {
   expect(() => read(documents)).toThrow(problem);
   expect(() => read(documents)).toThrow(`add '${word}' to \`ignore\``);
-  expect(JSON.stringify(read(documents, { ignore: [word] }))).not.toMatch(/\/srv|Probe/);
+  expect(JSON.stringify(read(documents, { ignore: [word] }))).not.toMatch(/\/srv|Probe"/);
+  expect(Object.keys(contextOf(documents, { ignore: [word] }).notSimulated!)).toEqual([expect.stringContaining(word)]);
 });
 
-it('accepts a role binding that lets no pod call the API', () => {
-  const withRole = (verbs: string[]) => [
-    { ...binding, roleRef: { kind: 'Role', name: 'peers' } },
-    object('Role', 'peers', { rules: [{ verbs }] }),
-  ];
-  expect(() => read([withMain({}), ...withRole(['use', 'get'])])).toThrow("call Kubernetes' API");
-  expect(read([withMain({}), ...withRole(['use'])])).toEqual(read([withMain({})]));
-  expect(read([withMain({}, { automountServiceAccountToken: false }), binding])).toEqual(read([withMain({})]));
+it('accepts a role binding, and lists it', () => {
+  expect(Object.keys(contextOf([withMain({}), binding]).notSimulated!)).toEqual([
+    "RoleBinding peers (no pod can reach Kubernetes' API)",
+  ]);
+});
+
+it('simulates limits, policies and HTTPS probes, unless they are ignored', () => {
+  const keys = { resources: { limits: { memory: '1Ki' } }, livenessProbe: { httpGet: { port: 1, scheme: 'HTTPS' } } };
+  const simulated = (ignore: string[]) => {
+    const { context, livenessProbe } = read([withMain(keys), object('NetworkPolicy', 'closed')], { ignore }).services[
+      'log-0'
+    ]!.pod!;
+    return [context!.limits, context!.ingress, livenessProbe?.usesTls];
+  };
+  expect(simulated([])).toEqual([{ store: { memory: 1_024 } }, { 'log-0': [] }, true]);
+  expect(simulated(['limits', 'NetworkPolicy', 'livenessProbe'])).toEqual([{}, undefined, undefined]);
+});
+
+const from = (...peers: object[]) => ({ ingress: [{ from: peers, ports: [{ port: 'api' }] }] });
+const inNamespace = (name: string) => ({ matchLabels: { 'kubernetes.io/metadata.name': name } });
+const API = [{ protocol: 'TCP', from: 80, to: 80 }];
+
+it.each([
+  [from(), API],
+  [from({ podSelector: { matchLabels: { app: 'web' } } }), []],
+  [from({ podSelector: { matchExpressions: [{ key: 'tier', operator: 'NotIn', values: ['web'] }] } }), API],
+  [from({ podSelector: {}, namespaceSelector: inNamespace('other') }), []],
+  [from({ podSelector: {} }, { namespaceSelector: inNamespace('other') }), API],
+  [from({ ipBlock: { cidr: '203.0.113.0/24' } }), []],
+  [{ ingress: [{ ports: [{ protocol: 'UDP', port: 1, endPort: 9 }] }] }, [{ protocol: 'UDP', from: 1, to: 9 }]],
+  [{ policyTypes: ['Egress'] }, undefined],
+  [{ podSelector: { matchLabels: { app: 'web' } } }, undefined],
+])('works out the ports that a policy leaves open (%#)', (spec, open) => {
+  const set = statefulSet({ containers: [main({ ports: [{ name: 'api', containerPort: 80 }] })] }, { replicas: 2 });
+  expect(contextOf([set, object('NetworkPolicy', 'p', { spec })]).ingress?.['log-1']).toEqual(open);
+});
+
+it('gives out the values of secrets', () => {
+  const { secret } = read([withMain({}), object('Secret', 'keys', { data: { word: btoa('sesame') } })]);
+  expect(secret('keys', 'word')).toBe('sesame');
+  expect(() => secret('key', 'word')).toThrow(/no Secret key\n.*name one of keys/);
+  expect(() => secret('keys', 'toString')).toThrow('has no key toString');
 });
 
 it('lets a template of claims replace a volume of its name', () => {
@@ -203,6 +237,10 @@ it.each([
   [[withMain({}), object('Secret', 'keys', { data: { a: 'not base64!' } })], 'Secret keys: data.a: expected base64'],
   ['kind: {{ .Values.kind }}\n{{- if x }}', "this is a chart's template"],
   ['services: {a: {image: store}}', 'this looks like a Compose file'],
+  [[withMain({}), object('SERVICE', 'log')], /has no kind SERVICE; write Service$/],
+  [`\`\`\`yaml\n${textOf(CLUSTER)}\`\`\``, 'a Markdown code fence'],
+  [textOf(CLUSTER).replace('replicas: ', 'replicas:\u00a0'), 'no-break space'],
+  [textOf(CLUSTER).replace('  name: peers', '\u00a0\u00a0name: peers'), 'no-break space'],
   [[service('log', {})], 'no StatefulSet or Deployment'],
 ])('rejects bad input (%#)', (documents, problem) => {
   expect(() => read(documents)).toThrow(problem);
@@ -240,15 +278,21 @@ describe("the user's own tool", () => {
 
   describe('a chart that gives other output each time', () => {
     const chartOf = (documents: readonly object[]): string =>
-      withTool('helm', 'sed s/RANDOM/r$$/ "$(dirname "$0")/../output.yaml"', {
+      withTool('helm', 'sed s/RANDOM/$(printf r%09d $$)/ "$(dirname "$0")/../output.yaml"', {
         'Chart.yaml': '',
         'output.yaml': textOf(documents),
-        'own.yaml': textOf([object('Secret', 'keys', { stringData: { user: 'me', word: 'fixed' } })]),
+        'own.yaml': textOf([object('ConfigMap', 'keys', { data: { word: 'fixed' } })]),
       });
 
-    it('is refused by the key that differs, unless a later file replaces the object', () => {
-      const chart = chartOf([...CLUSTER, object('Secret', 'keys', { stringData: { user: 'me', word: 'RANDOM' } })]);
-      expect(() => kubernetes(chart)).toThrow(/^[^\n]*Secret keys: stringData.word: the chart gives this[^\n]*$/);
+    it('gets a stand-in in a secret, which is masked', () => {
+      const chart = chartOf([...CLUSTER, object('Secret', 'made', { stringData: { made: 'RANDOM' } })]);
+      const [one, other] = [1, 2].map(() => kubernetes(chart).secret('made', 'made'));
+      expect([one, masked(one!)]).toEqual([other, '<secret:made>']);
+    });
+
+    it('is refused by any other key that differs, unless a later file replaces the object', () => {
+      const chart = chartOf([...CLUSTER, object('ConfigMap', 'keys', { data: { user: 'me', word: 'RANDOM' } })]);
+      expect(() => kubernetes(chart)).toThrow(/^[^\n]*ConfigMap keys: data.word: the chart gives this[^\n]*$/);
       expect(kubernetes([chart, join(chart, 'own.yaml')])).toEqual(read(CLUSTER));
     });
 

@@ -23,6 +23,7 @@ export const STRATEGY_NAMES = [
   'takeover',
   'copies',
   'members',
+  'replacement',
   'crash-points',
   'uniform',
 ] as const;

@@ -58,6 +58,7 @@ export function gateText(
       `seeds from ${seeds.from}, of commit ${seeds.commit}` +
       (seeds.shards ? `, in ${seeds.shards} shards` : ''),
     ...(attestation.basis ?? []),
+    ...(attestation.notSimulated ?? []),
     ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
     ...(seeds.repeated
       ? [

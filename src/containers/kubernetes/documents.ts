@@ -1,11 +1,14 @@
 /** Reads manifests as `kubectl apply -f` takes them: files of YAML or JSON with any number of documents and lists, or a folder of such files. */
+
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { Tags } from 'yaml';
-import { type Diagnostic, InputError, type Located, type Path, wholeFile } from '../../plan/input/diagnostics.ts';
+import { type Diagnostic, InputError, Located, type Path, wholeFile } from '../../plan/input/diagnostics.ts';
+import { pastingErrors } from '../../plan/input/pasted.ts';
 import { readText } from '../../plan/input/text.ts';
 import { parseYamlDocuments } from '../../plan/input/yaml.ts';
 import { isTable, OLD_INTEGER } from '../compose/merge.ts';
+import { withStandIns } from './stand-ins.ts';
 import { isChart, isKustomization, KUSTOMIZATIONS, type Rendering, render } from './tools.ts';
 
 /** docs/reference/kubernetes.md states it. The parser takes about a second for each MiB. */
@@ -25,7 +28,7 @@ export interface Manifest {
   readonly name: string;
   readonly namespace: string;
   readonly value: Record<string, unknown>;
-  /** The places at which a chart gives another value each time, as it does for a password that it makes up. */
+  /** The places at which a chart gives another value each time, and for which there is no stand-in. */
   readonly random?: readonly Path[];
   at(path: Path, problem: string, remedy: string): Diagnostic;
 }
@@ -37,11 +40,24 @@ function asTexts(value: unknown, isData = false): unknown {
   return Object.fromEntries(kept.map(([key, inner]) => [key, asTexts(inner, key === 'data' || key === 'stringData')]));
 }
 
+/** As indentation, such a space is often valid YAML, and moves the key to another table. */
+function keyWithNoBreakSpace(value: unknown, path: Path): Path | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  for (const [key, inner] of Object.entries(value)) {
+    const found = key.includes('\u00a0') ? [...path, key] : keyWithNoBreakSpace(inner, [...path, key]);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
 function objectsIn(value: unknown, located: Located, base: Path, usualNamespace: string): Manifest[] {
   const inner = (items: unknown[], ...path: Path): Manifest[] =>
     items.flatMap((item, at) => objectsIn(item, located, [...base, ...path, at], usualNamespace));
   if (value === '' || (isTable(value) && Object.keys(value).length === 0)) return [];
   if (Array.isArray(value)) return inner(value);
+  const spaced = keyWithNoBreakSpace(value, base);
+  if (spaced !== undefined)
+    throw new InputError([located.at(spaced, 'this key has a no-break space', 'replace it with a space', true)]);
   const { kind, items = [], metadata, services } = Object(value);
   if (typeof kind === 'string' && kind.endsWith('List') && Array.isArray(items)) return inner(items, 'items');
   const { name, generateName, namespace } = Object(metadata);
@@ -70,25 +86,12 @@ function parse(text: string, file: string, namespace: string): Manifest[] {
         "this is a chart's template",
         'name the folder of the chart, or the output of helm template',
       );
-    if (error instanceof InputError) throw error;
+    if (error instanceof InputError) {
+      const causes = pastingErrors(text, new Located(file, text, () => 0), error.diagnostics);
+      throw causes.length > 0 ? new InputError(causes) : error;
+    }
     throw wholeFile(file, `the YAML is broken: ${(error as Error).message}`, 'let each << name a table');
   }
-}
-
-function differencesOf(one: unknown, other: unknown, path: Path = []): Path[] {
-  if (typeof one !== 'object' || typeof other !== 'object') return one === other ? [] : [path];
-  return Object.keys({ ...one, ...other }).flatMap((key) =>
-    differencesOf(Object(one)[key], Object(other)[key], [...path, Array.isArray(one) ? Number(key) : key]),
-  );
-}
-
-/** A random annotation or label only makes Helm replace the pods, so it gets a fixed value. */
-function compared(manifest: Manifest, again: Manifest | undefined): Manifest {
-  const isMarker = (path: Path): boolean => /(^|,)metadata,(annotations|labels)$/.test(path.slice(0, -1).join());
-  const paths = differencesOf(manifest.value, again?.value);
-  for (const path of paths.filter(isMarker))
-    path.slice(0, -1).reduce((part, key) => part[key], Object(manifest.value))[path.at(-1)!] = '';
-  return { ...manifest, random: paths.filter((path) => !isMarker(path)) };
 }
 
 function filesAt(path: string): string[] {
@@ -117,8 +120,7 @@ export function readManifests(paths: readonly string[], how: Rendering): Manifes
       const manifests = parse(text, title, how.namespace);
       // Every worker renders for itself, and all must get the same system.
       const second = isChart(path) ? render(path, how).text : text;
-      const again = second === text ? undefined : parse(second, title, how.namespace);
-      return again === undefined ? manifests : manifests.map((each, at) => compared(each, again[at]));
+      return second === text ? manifests : withStandIns(manifests, parse(second, title, how.namespace));
     }
     return filesAt(path).flatMap((each) => {
       const file = relative('.', each);

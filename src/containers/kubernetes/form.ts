@@ -96,11 +96,41 @@ function serviceForm({ keys, refuse }: Tables) {
   return keys({ spec }, { withoutEffect: OF_ANY });
 }
 
+function policyForm({ keys }: Tables) {
+  const expression = z.object({
+    key: TEXT,
+    operator: z.enum(['In', 'NotIn', 'Exists', 'DoesNotExist']),
+    values: z.array(TEXT).default([]),
+  });
+  const selector = keys({ matchLabels: TEXTS.default({}), matchExpressions: z.array(expression).default([]) });
+  const peer = keys({
+    podSelector: selector.optional(),
+    namespaceSelector: selector.optional(),
+    ipBlock: z.object({ cidr: TEXT, except: z.array(TEXT).default([]) }).optional(),
+  });
+  const port = keys({
+    protocol: z.enum(['TCP', 'UDP', 'SCTP']).default('TCP'),
+    port: TEXT.optional(),
+    endPort: PORT.optional(),
+  });
+  const [peers, ports] = [z.array(peer).default([]), z.array(port).default([])];
+  const ingress = keys({ from: peers, ports }).transform((rule) => ({ peers: rule.from, ports: rule.ports }));
+  const egress = keys({ to: peers, ports }).transform((rule) => ({ peers: rule.to, ports: rule.ports }));
+  const spec = keys({
+    podSelector: selector.prefault({}),
+    policyTypes: z.array(z.enum(['Ingress', 'Egress'])).default([]),
+    ingress: z.array(ingress).default([]),
+    egress: z.array(egress).default([]),
+  });
+  return keys({ spec: spec.prefault({}) }, { withoutEffect: OF_ANY });
+}
+
 export function formsFor(tables: Tables) {
   const rules = { withoutEffect: [...OF_ANY, 'immutable', 'type'] };
   return {
     workload: (kind: string) => workloadForm(tables, kind),
     Service: serviceForm(tables),
+    NetworkPolicy: policyForm(tables),
     ConfigMap: tables
       .keys({ data: PLAIN, binaryData: ENCODED }, rules)
       .transform(({ data, binaryData }) => ({ ...data, ...binaryData })),
@@ -113,3 +143,4 @@ export function formsFor(tables: Tables) {
 
 export type WorkloadSpec = z.output<ReturnType<typeof workloadForm>>['spec'];
 export type ServiceSpec = z.output<ReturnType<typeof serviceForm>>['spec'];
+export type PolicySpec = z.output<ReturnType<typeof policyForm>>['spec'];

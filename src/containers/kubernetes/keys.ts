@@ -45,13 +45,21 @@ export const ignoring = (key: string): string => `add '${key}' to \`ignore\` of 
 const asksForNothing = (value: unknown): boolean =>
   typeof value === 'string' ? /^(false|)$/.test(value) : Object.keys(Object(value)).length === 0;
 
-/** Makes the forms of tables. `ignore` lists the refused keys that the user does without. */
-export function tablesFor(ignore: readonly string[]) {
+/** Makes the forms of tables. `ignore` lists the refused keys that the user does without, and `onIgnored` hears of each use. */
+export function tablesFor(ignore: readonly string[], onIgnored: (word: string, value: unknown) => void) {
+  /** For a key that is simulated unless the user lists it. */
+  function isIgnored(word: string, value: unknown): boolean {
+    if (ignore.includes(word)) onIgnored(word, value);
+    return ignore.includes(word);
+  }
   /** `word` accepts the refusal under `ignore`. */
   function refuse(context: z.RefinementCtx, key: string, problem: string, word = key): void {
     const remedy = `remove it, or run without it: ${ignoring(word)}`;
-    if (!ignore.includes(word))
+    if (!isIgnored(word, word === key ? Object(context.value)[key] : context.value))
       context.addIssue({ code: 'custom', path: [key], message: problem, params: { remedy }, continue: true });
+  }
+  function unlessIgnored<Value>(word: string, form: z.ZodType<Value>) {
+    return form.transform((value) => (isIgnored(word, value) ? undefined : value)).optional();
   }
   function keys<Shape extends z.ZodRawShape>(
     shape: Shape,
@@ -66,7 +74,7 @@ export function tablesFor(ignore: readonly string[]) {
       }
     });
   }
-  return { keys, refuse };
+  return { keys, refuse, isIgnored, unlessIgnored };
 }
 
 export type Tables = ReturnType<typeof tablesFor>;

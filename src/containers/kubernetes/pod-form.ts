@@ -1,6 +1,6 @@
 /** The form of a pod's spec. docs/reference/kubernetes.md lists its keys. */
 import { z } from 'zod';
-import { COUNT, FLAG, INNER_PATH, LABEL, OUT_OF_SCOPE, PORT, QUANTITY, type Tables, TEXT } from './keys.ts';
+import { COUNT, FLAG, INNER_PATH, LABEL, PORT, QUANTITY, type Tables, TEXT } from './keys.ts';
 
 const WORDS = z.array(TEXT, 'expected a list of words');
 const MODE = COUNT.refine((mode) => mode <= 0o777, 'expected a mode from 0 to 0777');
@@ -21,20 +21,20 @@ const FIELD_ITEMS = z
   .optional();
 /** Permissions are recorded and not enforced, so none of these decides anything. */
 // biome-ignore format: a table
-const CONFINEMENTS = ['runAsNonRoot', 'seccompProfile', 'seLinuxOptions', 'appArmorProfile', 'windowsOptions'];
+const CONFINEMENTS = ['seccompProfile', 'seLinuxOptions', 'appArmorProfile', 'windowsOptions'];
 /** These choose a node, or concern the cluster around the pod. */
 // biome-ignore format: a table
 const PLACEMENT = [
   'affinity', 'nodeSelector', 'nodeName', 'tolerations', 'topologySpreadConstraints', 'priority', 'priorityClassName',
-  'preemptionPolicy', 'schedulerName', 'imagePullSecrets', 'automountServiceAccountToken', 'runtimeClassName', 'os', 'hostUsers',
+  'preemptionPolicy', 'schedulerName', 'imagePullSecrets', 'runtimeClassName', 'os', 'hostUsers',
 ];
 
 /** A probe or a hook that cannot be simulated is left out whole, so its own name accepts it under `ignore`. */
-function actionForms({ keys, refuse }: Tables, word: string) {
+function actionForms({ keys, refuse, isIgnored }: Tables, word: string) {
   const httpGet = keys({
     port: TEXT,
     path: TEXT.optional(),
-    scheme: TEXT.optional(),
+    scheme: z.enum(['HTTP', 'HTTPS', ''], 'expected HTTP or HTTPS').optional(),
     host: TEXT.optional(),
     httpHeaders: z.array(z.object({ name: TEXT, value: TEXT.default('') })).optional(),
   });
@@ -45,10 +45,14 @@ function actionForms({ keys, refuse }: Tables, word: string) {
     sleep: z.object({ seconds: COUNT }).optional(),
     grpc: z.unknown().optional(),
   };
-  const check = (action: z.output<z.ZodObject<typeof shape>>, context: z.RefinementCtx): void => {
+  type Action = z.output<z.ZodObject<typeof shape>>;
+  const check = (action: Action, context: z.RefinementCtx): void => {
     const reason = unsimulatedIn(action);
     if (reason !== undefined) refuse(context, ...reason, word);
   };
+  // Not every server speaks the TLS of the simulated kubelet, so `ignore` can leave these requests out too.
+  const kept = <Given extends Action>(action: Given): Given | undefined =>
+    unsimulatedIn(action) || (action.httpGet?.scheme === 'HTTPS' && isIgnored(word, action)) ? undefined : action;
   const numbers = z.object({
     initialDelaySeconds: COUNT,
     periodSeconds: COUNT,
@@ -58,19 +62,19 @@ function actionForms({ keys, refuse }: Tables, word: string) {
     terminationGracePeriodSeconds: COUNT,
   });
   return {
-    hook: keys(shape).superRefine(check).optional(),
+    hook: keys(shape).superRefine(check).transform(kept).optional(),
     probe: keys({ ...shape, ...numbers.partial().shape })
       .superRefine(check)
+      .transform(kept)
       .optional(),
   };
 }
 
 interface Request {
-  readonly scheme?: string | undefined;
   readonly host?: string | undefined;
 }
 
-export function unsimulatedIn(action: {
+function unsimulatedIn(action: {
   grpc?: unknown;
   httpGet?: Request | undefined;
   tcpSocket?: Request | undefined;
@@ -78,8 +82,6 @@ export function unsimulatedIn(action: {
   const { grpc, httpGet, tcpSocket } = action;
   const instead = 'is not simulated, but a command under exec is';
   if (grpc !== undefined) return ['grpc', `grpc ${instead}`];
-  if ((httpGet?.scheme || 'HTTP') !== 'HTTP')
-    return ['httpGet', `a request with the scheme ${httpGet!.scheme} ${instead}`];
   return httpGet?.host || tcpSocket?.host
     ? [httpGet ? 'httpGet' : 'tcpSocket', `a request with a host ${instead}`]
     : undefined;
@@ -110,11 +112,8 @@ function environmentForms({ keys }: Tables) {
 }
 
 function containerForm(tables: Tables) {
-  const { keys, refuse } = tables;
-  const resources = keys({ requests: AMOUNTS, limits: AMOUNTS }).superRefine(({ limits = {} }, context) => {
-    if (Object.keys(limits).length > 0)
-      refuse(context, 'limits', 'limits is not simulated, so no container is throttled or killed for its memory');
-  });
+  const { keys, unlessIgnored } = tables;
+  const resources = keys({ requests: AMOUNTS, limits: AMOUNTS });
   const capabilities = keys(
     {},
     {
@@ -126,6 +125,7 @@ function containerForm(tables: Tables) {
     {
       runAsUser: COUNT.optional(),
       runAsGroup: COUNT.optional(),
+      runAsNonRoot: unlessIgnored('runAsNonRoot', FLAG),
       readOnlyRootFilesystem: FLAG.optional(),
       capabilities: capabilities.optional(),
     },
@@ -180,14 +180,12 @@ export function claimForm({ keys }: Tables) {
 function volumeForm(tables: Tables) {
   const { keys } = tables;
   const defaultMode = MODE.optional();
-  const projection = keys(
-    {
-      configMap: NAMED.extend({ items: ITEMS }).optional(),
-      secret: NAMED.extend({ items: ITEMS }).optional(),
-      downwardAPI: z.object({ items: FIELD_ITEMS }).optional(),
-    },
-    { reasons: { serviceAccountToken: OUT_OF_SCOPE } },
-  );
+  const projection = keys({
+    configMap: NAMED.extend({ items: ITEMS }).optional(),
+    secret: NAMED.extend({ items: ITEMS }).optional(),
+    downwardAPI: z.object({ items: FIELD_ITEMS }).optional(),
+    serviceAccountToken: tables.unlessIgnored('serviceAccountToken', z.object({ path: INNER_PATH })),
+  });
   return keys(
     {
       name: LABEL,
@@ -206,13 +204,17 @@ function volumeForm(tables: Tables) {
 export function podForm(tables: Tables) {
   const { keys } = tables;
   const container = containerForm(tables);
-  const ofGroups = [
-    'fsGroup',
-    'fsGroupChangePolicy',
-    'supplementalGroups',
-    'supplementalGroupsPolicy',
-    'seLinuxChangePolicy',
-  ];
+  const security = keys(
+    {
+      runAsUser: COUNT.optional(),
+      runAsGroup: COUNT.optional(),
+      runAsNonRoot: tables.unlessIgnored('runAsNonRoot', FLAG),
+      fsGroup: tables.unlessIgnored('fsGroup', COUNT),
+      fsGroupChangePolicy: z.enum(['Always', 'OnRootMismatch', '']).optional(),
+      supplementalGroups: z.array(COUNT).optional(),
+    },
+    { withoutEffect: [...CONFINEMENTS, 'supplementalGroupsPolicy', 'seLinuxChangePolicy'] },
+  );
   return keys(
     {
       containers: z.array(container, 'expected a list of containers').min(1),
@@ -226,10 +228,8 @@ export function podForm(tables: Tables) {
       serviceAccountName: TEXT.optional(),
       serviceAccount: TEXT.optional(),
       restartPolicy: z.enum(['Always', 'OnFailure', 'Never']).optional(),
-      securityContext: keys(
-        { runAsUser: COUNT.optional(), runAsGroup: COUNT.optional() },
-        { withoutEffect: [...CONFINEMENTS, ...ofGroups] },
-      ).optional(),
+      automountServiceAccountToken: FLAG.optional(),
+      securityContext: security.optional(),
     },
     { withoutEffect: PLACEMENT, usual: { dnsPolicy: /^ClusterFirst(WithHostNet)?$/ } },
   );

@@ -1,9 +1,11 @@
 /** The objects of some manifests, checked against their forms. Everything that is refused is reported at once. */
+
 import type { z } from 'zod';
 import { type Diagnostic, InputError, MISTAKES_MAX, type Path } from '../../plan/input/diagnostics.ts';
 import type { Manifest } from './documents.ts';
-import { formsFor, type ServiceSpec, type WorkloadSpec } from './form.ts';
+import { formsFor, type PolicySpec, type ServiceSpec, type WorkloadSpec } from './form.ts';
 import { ignoring, OUT_OF_SCOPE, tablesFor } from './keys.ts';
+import { Omissions } from './omissions.ts';
 import type { Claim } from './pod-form.ts';
 
 const WORKLOADS = ['StatefulSet', 'Deployment', 'Job'];
@@ -13,10 +15,14 @@ const WITHOUT_EFFECT = [
   'Namespace', 'ServiceAccount', 'Role', 'ClusterRole', 'PodDisruptionBudget', 'PriorityClass', 'PodSecurityPolicy', 'StorageClass',
   'PersistentVolume', 'Ingress', 'IngressClass', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', 'Route', 'ServiceMonitor', 'PodMonitor', 'PrometheusRule',
 ];
+const BINDINGS = ['RoleBinding', 'ClusterRoleBinding'];
+// biome-ignore format: a table
+const KINDS = [...WORKLOADS, ...WITHOUT_EFFECT, ...BINDINGS, 'Service', 'ConfigMap', 'Secret', 'PersistentVolumeClaim', 'NetworkPolicy'];
+const IGNORED = 'listed under `ignore`';
+const LEFT_OUT = 'listed under `without`';
 const FIX_VALUE =
   'set it in a file under `values`, or save the output of helm template once, and give kubernetes() that file';
-const BUILT_IN_GROUP =
-  /^(v1|(apps|batch|autoscaling|policy|extensions|(?!apiextensions|admissionregistration)[\w.]+\.k8s\.io)\/.*)$/;
+const BUILT_IN_GROUP = /^(v1|(apps|batch|autoscaling|policy|extensions|(?!apiextensions)[\w.]+\.k8s\.io)\/.*)$/;
 
 export interface Workload extends Manifest {
   readonly spec: WorkloadSpec;
@@ -24,6 +30,10 @@ export interface Workload extends Manifest {
 
 export interface Service extends Manifest {
   readonly spec: ServiceSpec;
+}
+
+export interface Policy extends Manifest {
+  readonly spec: PolicySpec;
 }
 
 /** The entries of a config map or a secret. */
@@ -57,39 +67,67 @@ export class KubernetesProject {
   /** By `KIND NAMESPACE NAME`. */
   readonly entries = new Map<string, Entries>();
   readonly claims = new Map<string, Claim>();
+  readonly policies: Policy[] = [];
+  readonly omissions = new Omissions();
+  readonly ignore: readonly string[];
+  private readonly manifests: readonly Manifest[];
   private readonly found: Diagnostic[] = [];
-  private readonly ignore: readonly string[];
 
   /** `without` names workloads, objects as `KIND/NAME`, and containers as `WORKLOAD/CONTAINER`. */
   constructor(all: readonly Manifest[], without: readonly string[], ignore: readonly string[]) {
     this.ignore = ignore;
-    const forms = formsFor(tablesFor(ignore));
+    let current: Manifest;
+    const forms = formsFor(tablesFor(ignore, (word, value) => this.noteIgnored(current, word, value)));
     const isLeftOut = (each: Manifest): boolean =>
       without.includes(titleOf(each)) || (without.includes(each.name) && containersIn(each).length > 0);
-    const manifests = all.filter((each) => isInstalled(each) && !isLeftOut(each));
-    for (const manifest of manifests) {
-      const { kind, namespace, name } = manifest;
-      const key = `${kind} ${namespace} ${name}`;
-      if (!BUILT_IN_GROUP.test(String(manifest.value['apiVersion'] ?? 'v1'))) this.refuseKind(manifest, true);
-      else if (WORKLOADS.includes(kind))
-        this.read(withoutContainers(manifest, without), forms.workload(kind), ({ spec }) =>
-          this.workloads.push({ ...manifest, spec }),
-        );
-      else if (kind === 'Service')
-        this.read(manifest, forms.Service, ({ spec }) => this.services.push({ ...manifest, spec }));
-      else if (kind === 'ConfigMap' || kind === 'Secret')
-        this.read(manifest, forms[kind], (data) => this.entries.set(key, data));
-      else if (kind === 'PersistentVolumeClaim')
-        this.read(manifest, forms[kind], (claim) => this.claims.set(key, claim));
-      else if (kind.endsWith('RoleBinding')) this.refuseBinding(manifest, manifests);
-      else this.refuseKind(manifest, false);
+    this.manifests = all.filter((each) => isInstalled(each) && !isLeftOut(each));
+    for (current of all) {
+      if (isLeftOut(current)) this.omissions.addObject(current, LEFT_OUT);
+      else if (isInstalled(current)) this.take(current, forms, without);
+      if (current.kind === 'Job' && annotationOf(current, 'helm.sh/hook').includes('-upgrade') && !isLeftOut(current))
+        this.omissions.addObject(current, "an upgrade runs none of Helm's hooks");
     }
     if (this.found.length > 0) throw new InputError(withoutRepeats(this.found).slice(0, MISTAKES_MAX));
   }
 
+  /** For the kinds that have no form. A namespace is itself in none. */
+  objectNamed(kind: string, name: string, namespace?: string): Manifest['value'] | undefined {
+    return this.manifests.find(
+      (each) => each.kind === kind && each.name === name && each.namespace === (namespace ?? each.namespace),
+    )?.value;
+  }
+
+  noteIgnored(manifest: Manifest, word: string, value: unknown): void {
+    this.omissions.addPart(manifest, word, IGNORED, value);
+  }
+
+  private take(manifest: Manifest, forms: ReturnType<typeof formsFor>, without: readonly string[]): void {
+    const { kind, namespace, name } = manifest;
+    const key = `${kind} ${namespace} ${name}`;
+    for (const container of containersIn(manifest))
+      if (without.includes(`${name}/${container.name}`))
+        this.omissions.addPart(manifest, `the container ${container.name}`, LEFT_OUT, container);
+    if (!BUILT_IN_GROUP.test(String(manifest.value['apiVersion'] ?? 'v1'))) this.refuseKind(manifest, true);
+    else if (WORKLOADS.includes(kind))
+      this.read(withoutContainers(manifest, without), forms.workload(kind), ({ spec }) =>
+        this.workloads.push({ ...manifest, spec }),
+      );
+    else if (kind === 'Service')
+      this.read(manifest, forms.Service, ({ spec }) => this.services.push({ ...manifest, spec }));
+    else if (kind === 'ConfigMap' || kind === 'Secret')
+      this.read(manifest, forms[kind], (data) => this.entries.set(key, data));
+    else if (kind === 'PersistentVolumeClaim') this.read(manifest, forms[kind], (claim) => this.claims.set(key, claim));
+    else if (kind === 'NetworkPolicy' && !this.ignore.includes(kind))
+      this.read(manifest, forms[kind], ({ spec }) => this.policies.push({ ...manifest, spec }));
+    else if (BINDINGS.includes(kind)) this.omissions.addObject(manifest, "no pod can reach Kubernetes' API");
+    else this.refuseKind(manifest, false);
+  }
+
   private read<Value>(manifest: Manifest, form: z.ZodType<Value>, take: (value: Value) => void): void {
     for (const path of manifest.random?.slice(0, MISTAKES_MAX) ?? [])
-      this.found.push(manifest.at(path, 'the chart gives this another value each time', FIX_VALUE));
+      this.found.push(
+        manifest.at(path, 'the chart gives this another value each time, and there is no stand-in for it', FIX_VALUE),
+      );
     const { data, error } = form.safeParse(manifest.value);
     if (data !== undefined) take(data);
     for (const issue of error?.issues.slice(0, MISTAKES_MAX - this.found.length) ?? []) {
@@ -99,49 +137,27 @@ export class KubernetesProject {
     }
   }
 
-  private refuse(manifest: Manifest, path: Path, problem: string, remedy: string): void {
-    if (this.ignore.includes(manifest.kind) || this.found.length >= MISTAKES_MAX) return;
-    this.found.push(manifest.at(path, problem, `${remedy}: ${ignoring(manifest.kind)}`));
-  }
-
   private refuseKind(manifest: Manifest, isCustom: boolean): void {
     const { kind } = manifest;
     if (WITHOUT_EFFECT.includes(kind)) return;
-    if (isCustom)
-      this.refuse(
-        manifest,
-        ['kind'],
-        `${kind} needs an operator, and ${OUT_OF_SCOPE}`,
-        'add the objects that the operator makes, as kubectl get -o yaml shows them, and run without it',
-      );
-    else this.refuse(manifest, ['kind'], `the kind ${kind} is not simulated`, 'remove it, or run without it');
+    if (this.ignore.includes(kind)) this.omissions.addObject(manifest, IGNORED);
+    else if (this.found.length < MISTAKES_MAX) this.found.push(manifest.at(['kind'], ...refusalOf(kind, isCustom)));
   }
+}
 
-  /** Only a pod that calls the API needs a role, unless the role merely admits it under a security policy. */
-  private refuseBinding(binding: Manifest, manifests: readonly Manifest[]): void {
-    const wanted = Object(binding.value['roleRef']);
-    const role = manifests.find(({ kind, name }) => kind === wanted.kind && name === wanted.name);
-    if (role && [role.value['rules'] ?? []].flat().every((rule) => String(Object(rule).verbs) === 'use')) return;
-    const accounts = [binding.value['subjects'] ?? []]
-      .flat()
-      .map(Object)
-      .filter(({ kind }) => kind === 'ServiceAccount');
-    const caller = manifests.find((each) => {
-      const { serviceAccountName, serviceAccount, automountServiceAccountToken } = podSpecOf(each);
-      return (
-        containersIn(each).length > 0 &&
-        automountServiceAccountToken !== 'false' &&
-        accounts.some(({ name }) => name === (serviceAccountName || serviceAccount || 'default'))
-      );
-    });
-    if (caller !== undefined)
-      this.refuse(
-        binding,
-        ['subjects'],
-        `this lets ${caller.name} call Kubernetes' API, and ${OUT_OF_SCOPE}`,
-        `list ${caller.name} under \`without\`, or, if it works without the API, run without the binding`,
-      );
-  }
+function refusalOf(kind: string, isCustom: boolean): [problem: string, remedy: string] {
+  const meant = KINDS.find((each) => each !== kind && each.toLowerCase() === kind.trim().toLowerCase());
+  if (meant !== undefined) return [`Kubernetes has no kind ${kind}`, `write ${meant}`];
+  if (kind.endsWith('WebhookConfiguration'))
+    return [
+      'no webhook is called, so the pods run as the manifests describe them',
+      `turn it off in the chart's values, or list the workload that serves it under \`without\`, and ${ignoring(kind)}`,
+    ];
+  if (!isCustom) return [`the kind ${kind} is not simulated`, `remove it, or run without it: ${ignoring(kind)}`];
+  return [
+    `${kind} needs an operator, and ${OUT_OF_SCOPE}`,
+    `add the objects that the operator makes, as kubectl get -o yaml shows them, and run without it: ${ignoring(kind)}`,
+  ];
 }
 
 const podSpecOf = ({ value }: Manifest) => Object(Object(Object(value['spec']).template).spec);

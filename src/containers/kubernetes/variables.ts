@@ -1,5 +1,4 @@
 /** The variables of a container, as the kubelet works them out. */
-import { hash } from 'node:crypto';
 import type { ContainerSpec } from './pod-form.ts';
 import { type Entries, type KubernetesProject, reject, type Workload } from './project.ts';
 
@@ -18,6 +17,7 @@ export interface PodFacts {
   readonly labels: Readonly<Record<string, string>>;
   /** What stands for its address in a text. A job has none. */
   readonly address: string | undefined;
+  readonly uid: string;
   /** The variables that tell where the services are. */
   readonly links: Readonly<Record<string, string>>;
 }
@@ -67,8 +67,13 @@ export function entryOf(
     : reject(pod.workload, TEMPLATE, `the ${kind} ${source.name} has no key ${key}`, 'add it, or set optional: true');
 }
 
-function fieldOf({ workload, name, labels, address }: PodFacts, path: string): string {
-  const { metadata, spec } = workload.spec.template;
+export function accountOf(workload: Workload): string {
+  const { serviceAccountName, serviceAccount } = workload.spec.template.spec;
+  return serviceAccountName || serviceAccount || 'default';
+}
+
+function fieldOf({ workload, name, labels, address, uid }: PodFacts, path: string): string {
+  const { metadata } = workload.spec.template;
   const [, table, key] = /^metadata\.(labels|annotations)(?:\['(.*)'\])?$/.exec(path) ?? [];
   const all = new Map(Object.entries(table === 'labels' ? labels : metadata.annotations));
   if (key !== undefined) return all.get(key) ?? '';
@@ -81,12 +86,9 @@ function fieldOf({ workload, name, labels, address }: PodFacts, path: string): s
   const fields = new Map([
     ['metadata.name', name],
     ['metadata.namespace', workload.namespace],
-    [
-      'metadata.uid',
-      hash('sha256', `${workload.namespace}/${name}`).replace(/(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5'),
-    ],
+    ['metadata.uid', uid],
     ['spec.nodeName', name],
-    ['spec.serviceAccountName', spec.serviceAccountName || spec.serviceAccount || 'default'],
+    ['spec.serviceAccountName', accountOf(workload)],
   ]);
   const value = /^status\.(pod|host)IPs?$/.test(path) ? address : fields.get(path);
   return (

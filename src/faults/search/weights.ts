@@ -56,6 +56,8 @@ export const SEEDS_OF = {
   storm: 3,
   rounds: 2,
   ordeal: 1,
+  // Only a system with pods has this one.
+  replacement: 4,
 } as const;
 
 /** One in so many plans of the default search also walks through the minimal quorums. */

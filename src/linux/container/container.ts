@@ -1,4 +1,5 @@
 /** An image on one host. The host's disk is its writable layer, and holds its volumes. */
+
 import { posix } from 'node:path';
 import { type Files, isFolder } from '../../kernel/files.ts';
 import type { Attributes } from '../../kernel/inodes.ts';
@@ -12,6 +13,7 @@ import type { Tree } from '../files/tree.ts';
 import { NAME_SERVER } from '../net/name-server.ts';
 import { hostnameIn, type Surroundings } from '../surroundings.ts';
 import type { User } from '../tasks/credentials.ts';
+import type { Limits } from './control-group.ts';
 import type { ImageTree, Mount } from './image-tree.ts';
 import type { PodView } from './pod-view.ts';
 
@@ -24,6 +26,10 @@ export interface InPod {
   /** The full name of the pod, and the domains in which its resolver looks for short names. */
   readonly fullName: string | undefined;
   readonly search: readonly string[];
+  readonly limits: Limits | undefined;
+  readonly fsGroup: number | undefined;
+  /** Its processes are in these too, beside the groups of their user. */
+  readonly groups: readonly number[];
 }
 
 export interface ContainerOptions {
@@ -39,6 +45,9 @@ export interface ContainerOptions {
   /** The paths of the definition's `files`. */
   readonly given: readonly string[];
 }
+
+const TERMINATION_LOG = '/dev/termination-log';
+const UID_LENGTH = 36;
 
 const folderStatus = (path: string): Entry['status'] => ({ ...madeUpStatus('folder', path, 0o755), uid: 0, gid: 0 });
 const pathOfName = (name: string): string => (isFolder(name) ? name.slice(0, -1) : name);
@@ -67,11 +76,12 @@ export class Container implements Tree {
     this.generate('/etc/hostname', `${this.hostname}\n`);
     this.generate('/etc/hosts', `127.0.0.1\tlocalhost\n${addressOn(host.machine)}\t${names}\n`);
     this.generate('/etc/resolv.conf', `nameserver ${NAME_SERVER.address}\n${searching}`);
+    if (options.pod !== undefined) this.generate(TERMINATION_LOG, '', 0o666);
   }
 
   entry(path: string): Entry | null {
     const seen = this.seen(path);
-    const own = seen === undefined ? null : (this.generated.get(seen) ?? this.options.tree.entry(seen));
+    const own = seen === undefined ? null : (this.generated.get(seen) ?? this.inTree(seen));
     const entry = own ?? (this.options.pod?.view.leadsOn(path) ? { status: folderStatus(path) } : null);
     const changed = this.files.inodes.changedInImage.get(path);
     return entry && changed ? { ...entry, status: { ...entry.status, ...changed } } : entry;
@@ -88,8 +98,8 @@ export class Container implements Tree {
     const folder = this.seen(stored);
     if (folder === undefined) return [];
     const names = this.options.tree.names(folder);
-    if (folder !== '/etc') return names;
-    return [...new Set([...names, ...Array.from(this.generated.keys(), (path) => posix.basename(path))])];
+    const added = [...this.generated.keys()].filter((path) => posix.dirname(path) === folder);
+    return added.length === 0 ? names : [...new Set([...names, ...added.map((path) => posix.basename(path))])];
   }
 
   bytes(file: string): Uint8Array | null {
@@ -111,6 +121,16 @@ export class Container implements Tree {
   requireWritable(path: string): void {
     if (this.isReadOnly(path)) fail('EROFS');
     if (this.mountAt(path)?.access === 'shared') unsupported(`changing ${path}, which several services share`, 'EROFS');
+  }
+
+  /** Each mount of a pod is a bind mount, which neither a rename nor a link can leave. */
+  requireOneMount(path: string, to: string): void {
+    const { pod, tree } = this.options;
+    if (pod === undefined) return;
+    const [here, there] = [path, to].map((each) =>
+      pod.view.allSeen(each).map((seen) => tree.mountAt(posix.dirname(seen))),
+    );
+    if (!here!.some((mount) => there!.includes(mount))) fail('EXDEV');
   }
 
   isReadOnly(path: string): boolean {
@@ -142,6 +162,23 @@ export class Container implements Tree {
     else this.forget((path) => this.seen(path) !== undefined && (this.mountAt(path)?.kind ?? 'volume') === 'volume');
   }
 
+  /** The kubelet writes the files of secrets and their like for each pod, and lets its `fsGroup` read them. */
+  private inTree(seen: string): Entry | null {
+    const { tree, pod } = this.options;
+    const entry = tree.entry(seen);
+    if (entry?.text === undefined || pod === undefined) return entry;
+    const { around, machine } = this.host;
+    const { status, text } = entry;
+    const renewed = (): Buffer => {
+      const bytes = Buffer.from(text()).toString('latin1');
+      return Buffer.from(around.names?.pods?.renewed(machine.id, bytes) ?? bytes, 'latin1');
+    };
+    return {
+      status: pod.fsGroup === undefined ? status : { ...status, gid: pod.fsGroup, mode: status.mode | 0o440 },
+      text: status.size === UID_LENGTH ? renewed : text,
+    };
+  }
+
   private seen(path: string): string | undefined {
     const { pod } = this.options;
     return pod === undefined ? path : pod.view.seen(path);
@@ -151,9 +188,9 @@ export class Container implements Tree {
     return this.options.tree.mountAt(this.seen(path) ?? '');
   }
 
-  private generate(path: string, text: string): void {
+  private generate(path: string, text: string, mode = 0o644): void {
     if (this.options.tree.mountAt(path)?.target === path) return;
-    const status = { ...madeUpStatus('file', path, 0o644, text.length), uid: 0, gid: 0 };
+    const status = { ...madeUpStatus('file', path, mode, text.length), uid: 0, gid: 0 };
     this.generated.set(path, { status, text: () => text });
   }
 

@@ -39,8 +39,8 @@ export class VolumeHomes {
   }
 
   /** All folders of the disk that hold a part of a volume. */
-  foldersOf(name: string): string[] {
-    return this.bindingsOf({ name, target: '', kind: 'pod', access: 'writable' }).map(({ stored }) => stored);
+  foldersOf(name: string, subPath?: string): string[] {
+    return this.bindingsOf({ name, subPath, target: '', kind: 'pod', access: 'writable' }).map(({ stored }) => stored);
   }
 }
 
@@ -78,6 +78,14 @@ export class PodView {
     }
     const isOwn = this.root === '' ? !isWithin(stored, POD_FOLDER) : isWithin(stored, this.root);
     return isOwn ? stored.slice(this.root.length) || '/' : undefined;
+  }
+
+  /** A volume that is mounted twice shows a path of the disk in several places. */
+  allSeen(stored: string): string[] {
+    const bound = this.bindings.flatMap((each) =>
+      isWithin(stored, each.stored) ? moved(stored, each.stored, each.seen) : [],
+    );
+    return [this.seen(stored) ?? stored, ...bound.filter((seen) => this.stored(seen) === stored)];
   }
 
   /** Whether a path of the disk is a folder on the way to something that this container sees. */

@@ -18,12 +18,23 @@ const MOUNTS: readonly Mount[] = [
   { folder: '/dev/shm', type: 'tmpfs', source: 'shm', magic: 0x0102_1994, major: 0, minor: 3 },
 ];
 
+/** Only a container with limits finds it among its mounts. */
+export const CONTROL_GROUP: Mount = {
+  folder: '/sys/fs/cgroup',
+  type: 'cgroup2',
+  source: 'cgroup',
+  magic: 0x6367_7270,
+  major: 0,
+  minor: 4,
+};
+
 const mountsOfDisk = ({ folders }: OwnDisk, at: number): Mount[] =>
   folders.map((folder) => ({ ...ROOT, folder, source: `/dev/sda${at + 2}`, minor: at + 2 }));
 
 export function mountOf(path: string, disks: readonly OwnDisk[]): Mount {
   const own = ownDiskAt(disks, path);
   if (own !== undefined) return mountsOfDisk(own, disks.indexOf(own))[0]!;
+  if (path.startsWith(CONTROL_GROUP.folder)) return CONTROL_GROUP;
   return MOUNTS.find(({ folder }) => path === folder || path.startsWith(`${folder}/`)) ?? ROOT;
 }
 

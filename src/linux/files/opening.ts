@@ -26,6 +26,7 @@ export function changeAt(
   const before = entryAt(viewer, path);
   const hasSecondPath = call[0] === 'rename' || call[0] === 'link';
   if (before?.text !== undefined && container === undefined) fail('EACCES');
+  if (hasSecondPath) container?.requireOneMount(path, call[2]);
   for (const changed of hasSecondPath ? [path, call[2]] : [path]) {
     if (isKernelPath(changed)) fail('EACCES');
     container?.requireWritable(changed);

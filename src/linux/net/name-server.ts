@@ -42,7 +42,7 @@ export function answerQuery(asker: SocketOwner, query: Buffer, reply: (bytes: Bu
   const labels: string[] = [];
   let at = HEADER_BYTES;
   for (; query[at]; at += 1 + query[at]!) labels.push(query.toString('latin1', at + 1, at + 1 + query[at]!));
-  if (at + 5 > query.length) return;
+  if (at + 5 > query.length || host.around.names?.pods?.reachesNameServer(host.machine.id) === false) return;
   const type = query.readUInt16BE(at + 1);
   const record = recordOf(host, labels);
   const failsUs = host.conditions.lookupFailsUs(host.machine.id, record.host);

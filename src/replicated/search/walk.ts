@@ -24,7 +24,8 @@ export const canWalk = ({ absences, moves, learners }: Repertoire): boolean =>
 /** Some plans of each strategy walk while their own faults happen. */
 export function withWalk(plan: RunPlan, strategy: string, repertoire: Repertoire): RunPlan {
   const script = new FaultScript<string>(stream(plan.seed, 'with-walk'));
-  const isPure = ['walk', 'mix', 'uniform'].includes(strategy) || plan.faults.some(({ kind }) => kind === QUIET);
+  const isPure =
+    ['walk', 'mix', 'uniform', 'replacement'].includes(strategy) || plan.faults.some(({ kind }) => kind === QUIET);
   if (isPure || !canWalk(repertoire) || !script.draw.chance(1, WALKS_ONE_IN)) return plan;
   script.faults.push(...plan.faults);
   walk(script, repertoire);

@@ -32,10 +32,17 @@ const fileNameOf = ({ pathname }: URL): string => (pathname.endsWith('/') ? '' :
 
 /** Of the releases, only the attested one counts. */
 function keysOf(part: object, { release }: Setting): [string, unknown][] {
-  return Object.entries(part)
-    .map(([key, value]): [string, unknown] => [key, key === 'releases' ? value?.[release] : value])
-    .filter(([key, value]) => value !== undefined && !HARMLESS.includes(key))
-    .sort(([one], [other]) => (one < other ? -1 : 1));
+  return (
+    Object.entries(part)
+      .map(([key, value]): [string, unknown] => [key, key === 'releases' ? value?.[release] : value])
+      // The context of a pod has a digest of its own.
+      .map(([key, value]): [string, unknown] => [
+        key,
+        key === 'pod' && Object(value).context ? { ...Object(value), context: undefined } : value,
+      ])
+      .filter(([key, value]) => value !== undefined && !HARMLESS.includes(key))
+      .sort(([one], [other]) => (one < other ? -1 : 1))
+  );
 }
 
 export function keyDigestsOf(definition: SystemDefinition, release: string): Record<string, string> {

@@ -17,7 +17,7 @@ export function compose(files: Entry | readonly Entry[], options: Compose.Compos
 export function kubernetes(
   files: Entry | readonly Entry[],
   options: Kubernetes.KubernetesOptions = {},
-): Compose.Composed {
+): Kubernetes.Deployed {
   const { deployed, manifestsOf } = load<typeof Kubernetes>('kubernetes/kubernetes');
   return deployed(manifestsOf(files, options), options);
 }

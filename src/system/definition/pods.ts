@@ -1,12 +1,15 @@
 /** The key `pod` of a program that runs from an image. `kubernetes()` writes it, and docs/reference/kubernetes.md describes it. */
+
 import { z } from 'zod';
 import { CONTAINER_KEYS, type ImageOptions, NAME, VOLUME, WORDS } from './image-programs.ts';
+import { POD_CONTEXT, type PodContext } from './pod-context.ts';
 
 /** What a probe or a hook does: it runs a command, sends a GET if it has a `path`, connects to a `port`, or sleeps. */
 export interface PodAction {
   readonly command?: readonly string[];
   readonly port?: number;
   readonly path?: string;
+  readonly usesTls?: boolean;
   readonly headers?: readonly (readonly [name: string, value: string])[];
   readonly sleepSeconds?: number;
 }
@@ -81,16 +84,25 @@ export interface Pod extends Lifecycle {
   readonly subdomain?: string;
   readonly services?: readonly PodService[];
   readonly set?: PodSet;
+  /** Without it, the pod keeps its address. */
+  readonly context?: PodContext;
 }
 
 export const GRACE_SECONDS = 30;
 /** The cluster IP of Kubernetes' own API. Nothing answers there. */
 export const API_ADDRESS = '10.96.0.1';
 
+/** The mark of a pod that has replaced another, and has become ready. */
+export const POD_REPLACED = 'pod-replaced';
+
 export const companionsOf = ({ initContainers = [], sidecars = [] }: Pod): PodContainer[] => [
   ...initContainers,
   ...sidecars,
 ];
+
+/** By the number of a host. */
+export const podsOf = ({ services }: { readonly services: object }): (Pod | undefined)[] =>
+  Object.values(services).map((part) => Object([part].flat()[0]).pod);
 
 /** The domains in which a pod's resolver looks for a short name. The first is that of its own namespace. */
 export function searchPathOf({ namespace = 'default' }: Pod): string[] {
@@ -122,6 +134,7 @@ const ACTION = z
     port: PORT,
     path: z.string().startsWith('/'),
     headers: z.array(z.tuple([z.string(), z.string()])),
+    usesTls: z.boolean(),
     sleepSeconds: SECONDS,
   })
   .partial();
@@ -184,6 +197,7 @@ export const POD = LIFECYCLE.extend({
   subdomain: NAME.optional(),
   services: z.array(SERVICE).optional(),
   set: SET.optional(),
+  context: POD_CONTEXT.optional(),
 }).refine(({ name, initContainers = [], sidecars = [] }) => {
   const names = [name, ...[...initContainers, ...sidecars].map((each) => each.name)];
   return new Set(names).size === names.length;

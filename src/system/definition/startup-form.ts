@@ -50,10 +50,16 @@ function* mistakesOf(definition: SystemDefinition): Generator<string> {
     if (Reflect.get(definition, key)) yield `${key} cannot be combined with ${cause}`;
 }
 
-/** Replaces `{ip:NAME}` in every text. A part without one keeps its identity. */
-function withAddresses(part: unknown, services: ReadonlyMap<string, string>, path: readonly string[]): unknown {
+/** Replaces `{ip:NAME}` in every text. A part without one keeps its identity. `named` gains the hosts that others name so. */
+function withAddresses(
+  part: unknown,
+  services: ReadonlyMap<string, string>,
+  path: readonly string[],
+  named: Set<string>,
+): unknown {
   if (typeof part === 'string')
     return part.replace(/\{ip:([a-z][a-z0-9.-]*)\}/g, (whole, name: string) => {
+      if (!path.includes(name)) named.add(name);
       if (services.has(name)) return services.get(name)!;
       // A file may hold code, in which this is an object.
       if (path.includes('files')) return whole;
@@ -65,10 +71,22 @@ function withAddresses(part: unknown, services: ReadonlyMap<string, string>, pat
   const isPlain = Array.isArray(part) || Object.prototype.toString.call(part) === '[object Object]';
   if (!isPlain || path.length > DEPTH_MAX) return part;
   const changes = Object.entries(part as object).flatMap(([key, value]) => {
-    const replaced = withAddresses(value, services, [...path, key]);
+    const replaced = withAddresses(value, services, [...path, key], named);
     return Object.is(replaced, value) ? [] : [[key, replaced]];
   });
   return changes.length === 0 ? part : Object.assign(Array.isArray(part) ? [] : {}, part, Object.fromEntries(changes));
+}
+
+/** A pod whose address the definition gives to another program must stay there. */
+function withKeptAddresses(definition: SystemDefinition, named: ReadonlySet<string>): SystemDefinition {
+  const kept = Object.entries(definition.services).flatMap(([name, part]) => {
+    const { pod, address } = Object(part);
+    if (pod?.context === undefined || (address === undefined && !named.has(name))) return [];
+    return [[name, { ...Object(part), pod: { ...pod, context: { ...pod.context, keepsAddress: true } } }]];
+  });
+  return kept.length === 0
+    ? definition
+    : { ...definition, services: { ...definition.services, ...Object.fromEntries(kept) } };
 }
 
 /** The hosts of steps and jobs are listed among the auditors, because no fault is aimed at those and no scenario repeats them. */
@@ -79,7 +97,8 @@ export function withStartup(given: SystemDefinition): SystemDefinition {
   );
   const addresses = addressesOf(parts.map(fixedAddressOf));
   const services = new Map(Object.keys(given.services).map((name, host) => [name, addresses[host]!]));
-  const definition = withAddresses(given, services, []) as SystemDefinition;
+  const named = new Set<string>();
+  const definition = withKeptAddresses(withAddresses(given, services, [], named) as SystemDefinition, named);
   const { ready, auditors } = definition;
   const ofReady = typeof ready === 'object' && { ready: isReadiness(ready) ? CONDITION : STEP };
   const keys = z.looseObject({ ...STARTUP_KEYS, ...ofReady }).partial();

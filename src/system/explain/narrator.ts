@@ -3,6 +3,7 @@ import { addressOf } from '../../kernel/packet.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { usesTemplates } from '../faults/program-faults.ts';
+import { POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { withCode } from './code-moments.ts';
 import { endingMoments } from './ending-moments.ts';
 import { discardedMoments, undoneMoments } from './file-moments.ts';
@@ -96,7 +97,9 @@ function moments(
 ): Moment[] {
   const nameOf = (address: string): string =>
     fixed.includes(address) ? run.nameOf(fixed.indexOf(address)) : hostAt(run, address);
-  const named = (text: string): string => text.replace(/\b\d+\.\d+\.\d+\.\d+\b/g, nameOf);
+  // An address that pods give up and take over does not stand for one host.
+  const areFixed = (run.plan.settings?.[POD_ADDRESSES] ?? 'kept') === 'kept';
+  const named = (text: string): string => (!areFixed ? text : text.replace(/\b\d+\.\d+\.\d+\.\d+\b/g, nameOf));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
   const endings = endingMoments(run, lines);

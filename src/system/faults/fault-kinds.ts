@@ -1,4 +1,5 @@
 /** The faults that only hosts with programs can suffer. Each descriptor says what its fault does and how seeds generate it. */
+
 import type { Engine } from '../../engine/engine.ts';
 import { choice, number } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
@@ -10,6 +11,7 @@ import type { Stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Installation, Kernel } from '../../supervisor/kernel.ts';
 import type { Fault } from '../definition/definition.ts';
+import { POD_REPLACED } from '../definition/pods.ts';
 import type { ThreadDelays } from './thread-delays.ts';
 
 /** What these faults act on, in one run. */
@@ -80,7 +82,9 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
     strike(strike, own) {
       const working = kernelsOf(strike, own).filter(({ isWorking }) => isWorking);
       if (working.length === 0) return later('no program runs there');
-      return actOn(working, strike, own, (kernel) => kernel.terminate(strike.fault.durationUs));
+      const outcome = actOn(working, strike, own, (kernel) => kernel.terminate(strike.fault.durationUs));
+      // The clients go on working for as long as a fault is in force.
+      return strike.fault.endsOn?.mark === POD_REPLACED ? fired(() => {}) : outcome;
     },
   },
   {

@@ -18,6 +18,7 @@ import { CrashRuns } from './crash-runs.ts';
 import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
+import { podStrategies } from './pod-plans.ts';
 import { withStarts } from './starts.ts';
 import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
 
@@ -156,6 +157,7 @@ function searchOf(stage: Stage): StageSearch {
     { name: SWARM, share: moves.areAll ? SEEDS_OF.swarm : SEEDS_OF.swarmWithOwnFaults, plan: swarm },
     { name: 'uniform', share: 0, plan: uniform },
     ...(ofCluster.strategies ?? (moves.any.length > 0 ? [moves.mix([])] : [])),
+    ...podStrategies(stage, moves),
   ];
   const completed = (strategy: Strategy): Strategy => ({
     ...strategy,

@@ -1,4 +1,5 @@
 /** What probes, hooks and health checks do: a command in a container, or a request to its host. */
+
 import type { Closable } from '../../kernel/calls.ts';
 import { addressOn } from '../../kernel/packet.ts';
 import type { Channel, Report } from '../../node/processes.ts';
@@ -9,6 +10,7 @@ import type { Unit } from '../../supervisor/unit.ts';
 import type { PodAction } from '../definition/pods.ts';
 import { headerOf } from '../http/messages.ts';
 import { undecodedIn } from '../http/wire.ts';
+import { OLDER_TLS, TlsClient } from './tls-client.ts';
 
 const SHOWN_LENGTH_MAX = 200;
 /** As in Go's HTTP client, which the kubelet uses. */
@@ -68,13 +70,25 @@ function requestText({ path, headers = [] }: PodAction, authority: string, purpo
 }
 
 /** The kubelet follows a redirect only to the same host. Any other counts as a success. */
-function redirected({ machine, world, around }: Kernel, action: PodAction, location: string): PodAction | undefined {
+function redirected({ machine }: Kernel, action: PodAction, location: string): PodAction | undefined {
   const address = addressOn(machine);
-  const url = URL.parse(location, `http://${address}:${action.port}${action.path}`);
+  const url = URL.parse(location, `${action.usesTls ? 'https' : 'http'}://${address}:${action.port}${action.path}`);
   if (url?.hostname !== address) return undefined;
-  if (url.protocol === 'http:') return { ...action, port: Number(url.port || 80), path: url.pathname + url.search };
-  world.mark(around.unsupported('a redirect of a probe or a hook to HTTPS', 'the kubelet'), -1);
-  return undefined;
+  const usesTls = url.protocol === 'https:';
+  return { ...action, usesTls, port: Number(url.port || (usesTls ? 443 : 80)), path: url.pathname + url.search };
+}
+
+/** A text says why the request has failed. */
+function decrypted({ around, machine }: Kernel, tls: TlsClient, bytes: Uint8Array): Buffer | string {
+  try {
+    return tls.read(bytes);
+  } catch (error) {
+    const { message } = error as Error;
+    const remedy =
+      'allow TLS 1.3 in the server, or list the key, such as readinessProbe, under `ignore` of kubernetes()';
+    if (message === OLDER_TLS) around.diedOf(machine.id, `${OLDER_TLS} is not simulated`, remedy);
+    return `has failed in TLS: ${message}`;
+  }
 }
 
 /** The kubelet runs on the pod's node, so no partition comes between them. It asks at the pod's address, not at localhost. */
@@ -84,6 +98,7 @@ function request(kernel: Kernel, action: PodAction, purpose: Purpose, count = 1)
   let received = '';
   let outcome: string | undefined;
   let next: Attempt | undefined;
+  let tls: TlsClient | undefined;
   const end = (result: string): void => {
     if (outcome === undefined) agenda.after(0, () => connection.close());
     outcome ??= result;
@@ -102,12 +117,16 @@ function request(kernel: Kernel, action: PodAction, purpose: Purpose, count = 1)
   const owner = { isAlive: true, writesWhole: true, opened: new Set<Closable>(), enter: (go: () => void) => go() };
   const connection = sockets.connect(owner, to, {
     onOpen() {
+      const text = Buffer.from(requestText(action, `${to.address}:${to.port}`, purpose));
       if (action.path === undefined) end('');
-      else connection.write(Buffer.from(requestText(action, `${to.address}:${to.port}`, purpose)));
+      else if (action.usesTls) tls = new TlsClient(text, (bytes) => connection.write(bytes));
+      else connection.write(text);
     },
     onData(bytes) {
-      received += Buffer.from(bytes).toString('latin1');
-      read(false);
+      const plain = tls === undefined ? Buffer.from(bytes) : decrypted(kernel, tls, bytes);
+      if (typeof plain === 'string') end(plain);
+      else received += plain.toString('latin1');
+      read(tls?.hasEnded === true);
     },
     onEnd: () => read(true),
     onError: (code) => end(`has got ${code} on port ${to.port}`),

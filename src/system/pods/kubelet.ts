@@ -6,7 +6,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import type { Unit } from '../../supervisor/unit.ts';
-import { companionsOf, GRACE_SECONDS, type Pod, type PodContainer as Spec } from '../definition/pods.ts';
+import { companionsOf, GRACE_SECONDS, POD_REPLACED, type Pod, type PodContainer as Spec } from '../definition/pods.ts';
 import { podIn } from '../programs/pods.ts';
 import { PodContainer, type PodHost, type Role } from './container.ts';
 import { PodKernel, type PodSupervisor } from './pod-kernel.ts';
@@ -17,6 +17,14 @@ const RECREATION_US = SECOND;
 
 export const kubeletOf = (kernel: Kernel | undefined): Kubelet | undefined =>
   kernel instanceof PodKernel && kernel.kubelet instanceof Kubelet ? kernel.kubelet : undefined;
+
+/** Gives each new pod of a host another address. */
+interface Mover {
+  /** For how long the name server may still give what was true before. */
+  readonly cacheUs: Us;
+  onGone(): void;
+  onBack(): void;
+}
 
 export class Kubelet implements PodSupervisor, PodHost {
   readonly machine: Machine;
@@ -31,6 +39,8 @@ export class Kubelet implements PodSupervisor, PodHost {
   /** In a set with `OrderedReady`, the pods with lower ordinals. */
   predecessors: readonly Kubelet[] = [];
   onEvent: ((reason: string, text: string) => void) | undefined;
+  mover: Mover | undefined;
+  deletions = 0;
   private readonly engine: Engine;
   private main: Unit;
   private kernel: PodKernel | undefined;
@@ -41,6 +51,9 @@ export class Kubelet implements PodSupervisor, PodHost {
   private createsUs: Us = Infinity;
   private readySinceUs: Us = Infinity;
   private silentFromUs: Us = 0;
+  private namedFromUs: Us = 0;
+  /** Whether a pod was deleted, and none has been ready since. */
+  private isBeingReplaced = false;
 
   constructor(engine: Engine, machine: Machine, main: Unit, spec: Pod) {
     this.engine = engine;
@@ -72,10 +85,15 @@ export class Kubelet implements PodSupervisor, PodHost {
     return this.seemsAvailable && this.machine.isUp;
   }
 
+  /** Whether no answer about an earlier pod is cached any more. */
+  get isFoundByName(): boolean {
+    return this.exists && this.nowUs >= this.namedFromUs;
+  }
+
   /** Whether the node can be asked to work. A new one has the time of its probes, because peers may not find it before. */
   get isOnDuty(): boolean {
     const { life } = this.containers.find(({ role }) => role === 'main') ?? {};
-    if (life === undefined || life.stopping !== undefined) return false;
+    if (life === undefined || life.stopping !== undefined || !this.isFoundByName) return false;
     return this.isReady || this.nowUs >= life.startedUs + this.passingUs;
   }
 
@@ -123,6 +141,15 @@ export class Kubelet implements PodSupervisor, PodHost {
 
   /** The next start of the host makes a new pod. */
   forgetPod(): void {
+    if (this.exists) {
+      this.deletions++;
+      this.isBeingReplaced = true;
+      this.mover?.onGone();
+    }
+    this.clear();
+  }
+
+  private clear(): void {
     this.containers = [];
     this.deletion = undefined;
     this.readySinceUs = this.createsUs = Infinity;
@@ -216,9 +243,14 @@ export class Kubelet implements PodSupervisor, PodHost {
       const unit = { ...main, image, env: spec.env ?? {}, args: [], restart: 'always', isService: false } as const;
       return new PodContainer(spec, role, () => ({ ...unit, lives: 0, exitCode: null }), this);
     };
-    this.forgetPod();
+    this.clear();
+    if (isNewPod && this.deletions > 0 && this.mover !== undefined) {
+      this.mover.onBack();
+      this.namedFromUs = this.nowUs + this.mover.cacheUs;
+      this.excuse(this.namedFromUs);
+    }
     this.boot = kernel!.boot;
-    pod.empty(kernel!, isNewPod);
+    pod.mountVolumes(kernel!, isNewPod);
     this.containers = [
       ...initContainers.map((spec) => companion(spec, spec.keepsRunning ? 'helper' : 'init')),
       ...sidecars.filter(({ startsFirst }) => startsFirst).map((spec) => companion(spec, 'sidecar')),
@@ -240,6 +272,9 @@ export class Kubelet implements PodSupervisor, PodHost {
     const isReady =
       this.exists && this.containers.every((each) => each.hasCompleted || (each.role !== 'init' && each.isReady));
     this.readySinceUs = isReady && this.deletion === undefined ? Math.min(this.readySinceUs, nowUs) : Infinity;
+    if (!this.isBeingReplaced || !this.isAvailable) return;
+    this.isBeingReplaced = false;
+    this.engine.nemesis.onMark(POD_REPLACED, this.machine.id);
   }
 
   /** Each init container waits for the one before it. Once the others have run, a helper that restarts holds nothing up. */

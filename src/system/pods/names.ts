@@ -1,11 +1,14 @@
 /** The names that containers have beside those of their hosts: aliases, and the records of Kubernetes' services. */
+
 import type { NameRecord, Names } from '../../kernel/names.ts';
 import { addressOn } from '../../kernel/packet.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../sim/mix.ts';
+import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
 import { API_ADDRESS, type PodService, searchPathOf } from '../definition/pods.ts';
+import type { PodAddresses } from './addresses.ts';
 import type { Kubelet } from './kubelet.ts';
 import type { Pods } from './pods.ts';
 
@@ -33,24 +36,49 @@ function endpointsOf(kubelet: Kubelet, hostname: string): Endpoint[] {
   const { spec, machine } = kubelet;
   return (spec.services ?? []).map((service) => {
     const domain = `${service.name}.${searchPathOf(spec)[0]}`;
-    const label = spec.subdomain === service.name ? hostname : addressOn(machine).replaceAll('.', '-');
-    return { kubelet, service, domain, name: `${label}.${domain}` };
+    return {
+      kubelet,
+      service,
+      domain,
+      get name() {
+        return `${spec.subdomain === service.name ? hostname : addressOn(machine).replaceAll('.', '-')}.${domain}`;
+      },
+    };
   });
 }
 
+interface Cached {
+  readonly record: NameRecord | undefined;
+  readonly untilUs: Us;
+  /** The count of changes of pods when the record was read. */
+  readonly changes: number;
+}
+
 export class ContainerNames implements Names {
+  readonly pods: PodAddresses | undefined;
   private readonly world: World;
   private readonly installations: readonly Installation[];
   private readonly kubelets: ReadonlyMap<number, Kubelet>;
   private readonly endpoints: readonly Endpoint[];
-  private readonly onUnsupported: (what: string) => void;
+  private readonly clusterIps: ReadonlyMap<string, string>;
+  private readonly cache = new Map<string, Cached>();
+  private readonly onApiCall: (host: number) => void;
   private choices = 0;
 
-  constructor(world: World, { installations, kubelets }: Pods, onUnsupported: (what: string) => void) {
+  constructor(
+    world: World,
+    { installations, kubelets }: Pods,
+    addresses: PodAddresses,
+    onApiCall: (host: number) => void,
+  ) {
     this.world = world;
     this.installations = installations;
     this.kubelets = kubelets;
-    this.onUnsupported = onUnsupported;
+    this.onApiCall = onApiCall;
+    this.pods = kubelets.size === 0 ? undefined : addresses;
+    this.clusterIps = new Map(
+      [...kubelets.values()].flatMap(({ spec }) => Object.entries(spec.context?.clusterIps ?? {})),
+    );
     this.endpoints = [...kubelets.values()].flatMap((each) =>
       endpointsOf(each, this.aliasesOf(each.machine)[0] ?? each.machine.name),
     );
@@ -63,11 +91,15 @@ export class ContainerNames implements Names {
   }
 
   lookUp(name: string, from: number): NameRecord | undefined {
+    // A Node program asks for every address, to learn whether that is outside the system.
+    if (this.pods?.formerHostAt(name) !== undefined) return { addresses: [name], host: -1 };
+    const reversed = name.endsWith('.in-addr.arpa') ? name.split('.').slice(0, 4).reverse().join('.') : '';
+    if (this.pods?.formerHostAt(reversed) !== undefined) return NO_RECORD;
     if (this.kubelets.has(from)) {
       // The resolver of a pod has a search path of its own, and the bare name of another pod means nothing there.
       const host = this.world.machine(name)?.id;
       const isShort = host === undefined ? this.searched(name) !== undefined : this.kubelets.has(host);
-      return this.inCluster(name) ?? (isShort ? NO_RECORD : this.shared(name));
+      return this.throughCache(name, from) ?? (isShort ? NO_RECORD : this.shared(name));
     }
     return this.shared(name) ?? (this.world.machine(name) === null ? this.searched(name) : undefined);
   }
@@ -78,17 +110,32 @@ export class ContainerNames implements Names {
   }
 
   /** As kube-proxy does, this takes a ready pod at random for each connection, and refuses it if there is none. */
-  balance(address: string, port: number): ReturnType<Names['balance']> {
+  balance(address: string, port: number, from: number): ReturnType<Names['balance']> {
     if (this.kubelets.size === 0) return undefined;
-    if (address === API_ADDRESS) this.onUnsupported("a call of Kubernetes' API");
+    if (address === API_ADDRESS) this.onApiCall(from);
     const behind = this.endpoints.filter(({ service }) => service.address === address);
-    if (behind.length === 0) return undefined;
+    if (behind.length === 0) return [...this.clusterIps.values()].includes(address) ? 'ECONNREFUSED' : undefined;
     const targets = behind.filter(isPublished).flatMap(({ kubelet, service }) => {
       const mapping = service.ports.find((each) => each.port === port);
       return mapping === undefined ? [] : { host: kubelet.machine.id, port: mapping.targetPort };
     });
     const draw = mix2(this.world.seed, DOMAIN.program, -2, this.choices++) >>> 0;
     return targets[draw % targets.length] ?? 'ECONNREFUSED';
+  }
+
+  /** An answer, also a negative one, outlasts the replacement of a pod. Changes of readiness alone show at once. */
+  private throughCache(name: string, from: number): NameRecord | undefined {
+    const { nowUs } = this.world;
+    const { changes, cacheUs } = this.pods!;
+    const record = this.inCluster(name);
+    const last = this.cache.get(name);
+    const cached = last !== undefined && nowUs < last.untilUs ? last : undefined;
+    if (cached === undefined || cached.changes === changes) {
+      this.cache.set(name, { record, changes, untilUs: cached?.untilUs ?? nowUs + cacheUs });
+      return record;
+    }
+    if (cached.record?.addresses.join() !== record?.addresses.join()) this.pods!.misleads(from);
+    return cached.record;
   }
 
   private aliasesOf({ id }: Machine): readonly string[] {
@@ -109,7 +156,8 @@ export class ContainerNames implements Names {
 
   /** A host that is no pod, such as that of an adapter, finds the short names of every namespace. */
   private searched(name: string): NameRecord | undefined {
-    if (this.endpoints.some(({ service }) => service.address === name)) return { addresses: [name], host: -1 };
+    if (this.endpoints.some(({ service }) => service.address === name) || [...this.clusterIps.values()].includes(name))
+      return { addresses: [name], host: -1 };
     const domains = new Set([...this.kubelets.values()].flatMap(({ spec }) => searchPathOf(spec)));
     const candidates = [name.replace(/\.$/, ''), ...[...domains].map((domain) => `${name}.${domain}`)];
     return candidates.map((each) => this.inCluster(each)).find(Boolean);
@@ -124,7 +172,8 @@ export class ContainerNames implements Names {
     const [, portName, name = asked] = /^_([\w-]+)\._tcp\.(.*)$/.exec(asked) ?? [];
     const all = this.endpoints.filter((each) => each.domain === name || each.name === name);
     const [first] = all;
-    if (first === undefined) return undefined;
+    if (first === undefined)
+      return this.clusterIps.has(asked) ? { addresses: [this.clusterIps.get(asked)!], host: -1 } : undefined;
     const published = all.filter(isPublished);
     const record = recordOf(published.map(({ kubelet }) => kubelet.machine));
     const portsOf = ({ service }: Endpoint) =>

@@ -1,5 +1,8 @@
 /** The pods of one run. */
+
 import type { Engine } from '../../engine/engine.ts';
+import { CAVEAT } from '../../node/sources.ts';
+import { NOT_SIMULATED } from '../../plan/attested-keys.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
@@ -32,12 +35,12 @@ export class Pods {
     }
   }
 
-  /** What grace periods and probes add to the time that healthy services need. An ordered start and an upgrade take one pod after the other. */
+  /** What grace periods, probes and cached names add to the time that healthy services need. An ordered start and an upgrade take one pod after the other. */
   allowanceUs(upgraded: readonly { readonly host: number }[]): Us {
     const waits = [...this.kubelets.values()].map(
-      ({ machine, graceUs, passingUs, spec: { set } }) =>
+      ({ machine, graceUs, passingUs, mover, spec: { set } }) =>
         (set?.isOrdered || upgraded.some(({ host }) => host === machine.id) ? (set?.ordinal ?? 0) + 1 : 1) *
-        (graceUs + passingUs),
+        (graceUs + passingUs + (mover?.cacheUs ?? 0)),
     );
     return Math.max(0, ...waits);
   }
@@ -48,6 +51,10 @@ export class Pods {
 
   start(): void {
     if (this.kubelets.size === 0) return;
+    // Every command prints the caveats among a run's marks. These are no events, so nobody hears of them.
+    for (const { spec } of this.kubelets.values())
+      for (const phrase of Object.keys(spec.context?.notSimulated ?? {}))
+        this.engine.world.marks.set(CAVEAT + NOT_SIMULATED + phrase, 1);
     this.engine.repeat(LOOK_US, () => {
       for (const kubelet of this.kubelets.values()) kubelet.poll();
       return LOOK_US;

@@ -20,6 +20,7 @@ import { endingsAtAnswers } from '../planner/aimed-endings.ts';
 import { diskErrorsInCalls } from '../planner/call-steps.ts';
 import { HEAD_START_US, withFewerEpisodes } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
+import { usualPodSettings, withPodSettings } from '../planner/pod-plans.ts';
 import { serverFaultGenerator } from '../planner/server-faults.ts';
 import { BOOT_SETTINGS, sharedBootFor, sharesBoots } from '../planner/shared-boots.ts';
 import { threadHolds } from '../planner/thread-holds.ts';
@@ -157,6 +158,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         ...NOTHING_WITHHELD,
         ...BOOT_SETTINGS,
         ...CALL_SETTINGS,
+        ...usualPodSettings(definition),
         [TWO_CORES]: -1,
         [STARTS]: 'real',
         [SPARES_CRASH]: 0,
@@ -197,6 +199,7 @@ async function planningOf(
     steps: [
       (plan) => fromSavedDisks(plan, definition),
       (plan) => withDiskSettings(plan, definition),
+      (plan) => withPodSettings(plan, definition),
       diskErrorsInCalls(definition),
       threadHolds(definition, baseline),
     ],

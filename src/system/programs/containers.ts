@@ -11,7 +11,7 @@ import { ImageTree, type Mount } from '../../linux/container/image-tree.ts';
 import { userIn } from '../../linux/container/users.ts';
 import { ASSERTION_VARIABLES } from '../../linux/debugging/assertion-file.ts';
 import { start } from '../../linux/start.ts';
-import type { Commands, ContainerFacts } from '../../linux/surroundings.ts';
+import type { Commands, ContainerFacts, Launch, Surroundings } from '../../linux/surroundings.ts';
 import { signalName } from '../../linux/tasks/signals.ts';
 import { cacheFolder } from '../../node/cache-folder.ts';
 import { declareVariable } from '../../plan/secrets/masking.ts';
@@ -66,6 +66,12 @@ function usualVariables(ofImage: Readonly<Record<string, string>>, home: string,
   return { PATH: SYSTEM_PATH.join(':'), HOME: home, ...Object.fromEntries(kept), ...ASSERTION_VARIABLES };
 }
 
+function renewed(launch: Launch, { around, machine }: Surroundings): Launch {
+  const own = (text: string): string => around.names?.pods?.renewed(machine.id, text) ?? text;
+  const env = Object.fromEntries(Object.entries(launch.env).map(([name, value]) => [name, own(value)]));
+  return { ...launch, argv: launch.argv.map(own), env };
+}
+
 /** `options` let a pod act on the files of its main container. */
 type ContainerCommands = Commands & { readonly options: ContainerOptions };
 
@@ -94,7 +100,7 @@ export function commandsIn(tree: ImageTree, program: AnyProgram, pod?: InPod): C
   const options: ContainerOptions = {
     tree,
     ...(pod && { pod }),
-    user,
+    user: { ...user, groups: [...new Set([...user.groups, ...(pod?.groups ?? [])])] },
     hostname,
     hasInit: program.init === true,
     isReadOnly: program.readOnly === true,
@@ -105,7 +111,7 @@ export function commandsIn(tree: ImageTree, program: AnyProgram, pod?: InPod): C
   const { healthCheck = defaults.healthCheck, dependsOn = {} } = program;
   const mounts = volumes?.map((each) => ({ ...each, source: each.source !== undefined }));
   const { tree: _, pod: __, ...plain } = options;
-  const described = [plain, folder, stopSignal, mounts, names, healthCheck, dependsOn];
+  const described = [{ ...plain, user }, folder, stopSignal, mounts, names, healthCheck, dependsOn];
   const settings = JSON.stringify([...described, ...(unset ?? [])]);
   const lookups = (): string[] => tree.mountedLookups();
   const filesOn: ContainerFacts['filesOn'] = (host) => new Container(host, options).forOperator();
@@ -117,7 +123,8 @@ export function commandsIn(tree: ImageTree, program: AnyProgram, pod?: InPod): C
     launching: [digest, settings],
     opened: tree.opened,
     has: (name) => name === argv[0],
-    start(host, launch) {
+    start(host, given) {
+      const launch = pod === undefined ? given : renewed(given, host);
       const container = new Container(host, options);
       const env = { HOSTNAME: container.hostname, ...usual, ...launch.env };
       const executable = { addon, tree: container, cores, onHost, path: launch.argv[0]! };

@@ -1,13 +1,17 @@
 /** Loads the containers of a pod. This file is loaded only for systems that have some. */
-import { Container, type InPod } from '../../linux/container/container.ts';
+
+import { Container, type ContainerOptions, type InPod } from '../../linux/container/container.ts';
 import type { ImageTree } from '../../linux/container/image-tree.ts';
+import { giveToGroup } from '../../linux/container/ownership.ts';
 import { PodView, VolumeHomes } from '../../linux/container/pod-view.ts';
+import type { Surroundings } from '../../linux/surroundings.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { ownDiskAt } from '../../sim/disk/own-disks.ts';
 import { companionsOf, type Pod, searchPathOf } from '../definition/pods.ts';
 import type { AnyProgram } from '../definition/programs.ts';
 import { commandsIn, treeOf } from './containers.ts';
 import type { PodCommands } from './pods.ts';
+import { withAccount } from './service-account.ts';
 
 /** Kubernetes never runs an image's health check, and a group without a user keeps the image's user. */
 function inPod(program: AnyProgram, { image }: ImageTree, { sharesProcesses = false }: Pod): AnyProgram {
@@ -15,11 +19,50 @@ function inPod(program: AnyProgram, { image }: ImageTree, { sharesProcesses = fa
   return { ...program, ...(user && { user }), healthCheck: [], init: sharesProcesses };
 }
 
-function volumesOf(program: AnyProgram, pod: Pod, homes: VolumeHomes) {
-  const all = [program, ...companionsOf(pod)].flatMap(({ volumes = [] }) => volumes);
-  const named = all.flatMap(({ name, lasts }) =>
-    name === undefined ? [] : { name, lasts, folders: homes.foldersOf(name) },
+/** The kubelet does not read the image's /etc/passwd, so it cannot tell whether a user with a name is root. */
+async function checkedTreeOf(name: string, container: AnyProgram, pod: Pod, root: string): Promise<ImageTree> {
+  const tree = await treeOf(withAccount(container, pod), root);
+  const user = container.user?.split(':')[0] || tree.image.defaults.user.split(':')[0] || '0';
+  if (!pod.context?.nonRoot?.includes(name) || Number(user) > 0) return tree;
+  const reason = Number(user) === 0 ? 'would run as root' : `its image names the user ${user} and no number`;
+  throw new UserError(
+    `Kubernetes would not start the container ${name}, because it has runAsNonRoot and ${reason}`,
+    "set runAsUser; if your cluster assigns the user, add 'runAsNonRoot' to `ignore` of kubernetes() in the config",
   );
+}
+
+interface PodVolume {
+  readonly name: string;
+  readonly lasts: string | undefined;
+  readonly folders: readonly string[];
+}
+
+function mountVolumes(
+  host: Surroundings,
+  main: ContainerOptions,
+  volumes: readonly PodVolume[],
+  pod: Pod,
+  isNewPod: boolean,
+): void {
+  const { journal } = host.files.files;
+  const { fsGroup, checksOnlyRoot = false } = pod.context ?? {};
+  const ended = volumes.filter(({ lasts }) => lasts === 'boot' || (isNewPod && lasts === 'pod'));
+  new Container(host, main).forget((path) => ended.includes(ownDiskAt(volumes, path)!));
+  // Each pod has folders of its own on its node, so no power loss can bring back the files of the last one.
+  for (const { lasts, folders } of ended)
+    if (lasts === 'pod') journal.commit(journal.pendingOn(journal.diskAt(folders[0]!)));
+  if (fsGroup === undefined) return;
+  for (const { name, lasts, folders } of volumes)
+    if (name !== '') giveToGroup(host, folders, fsGroup, checksOnlyRoot && lasts === undefined);
+}
+
+function volumesOf(program: AnyProgram, pod: Pod, homes: VolumeHomes): PodVolume[] {
+  const all = [program, ...companionsOf(pod)].flatMap(({ volumes = [] }) => volumes);
+  const named = [...Map.groupBy(all, ({ name }) => name)].flatMap(([name, mounts]) => {
+    if (name === undefined) return [];
+    const folders = [...homes.foldersOf(name), ...mounts.map(({ subPath }) => homes.foldersOf(name, subPath)[0]!)];
+    return { name, lasts: mounts[0]!.lasts, folders: [...new Set(folders)] };
+  });
   const unknown = Object.keys(program.disks ?? {}).find(
     (key) => !key.startsWith('/') && !named.some(({ name }) => name === key),
   );
@@ -34,18 +77,20 @@ function volumesOf(program: AnyProgram, pod: Pod, homes: VolumeHomes) {
 export async function podCommands(program: AnyProgram, pod: Pod, root: string): Promise<PodCommands> {
   const { hostname, cores = 1, ioUring = true } = program;
   const { sharesProcesses = false, subdomain, initContainers = [] } = pod;
-  const tree = await treeOf(program, root);
+  const tree = await checkedTreeOf(pod.name, program, pod, root);
   const homes = new VolumeHomes(tree.mounts);
   const search = searchPathOf(pod);
   const fullName = subdomain && hostname && `${hostname}.${subdomain}.${search[0]}`;
   const placed = (name: string, { mounts }: ImageTree, hasPidOne: boolean): InPod => {
     const view = new PodView(name, name === pod.name, mounts, homes);
-    return { name, view, hasPidOne, sharesProcesses, fullName, search };
+    const { limits, fsGroup, groups = [] } = pod.context ?? {};
+    const added = { limits: limits?.[name], fsGroup, groups: [fsGroup ?? [], groups].flat() };
+    return { name, view, hasPidOne, sharesProcesses, fullName, search, ...added };
   };
   const main = commandsIn(tree, inPod(program, tree, pod), placed(pod.name, tree, true));
   const others = await Promise.all(
     companionsOf(pod).map(async (spec) => {
-      const own = await treeOf(spec, root);
+      const own = await checkedTreeOf(spec.name, spec, pod, root);
       const runsAlone = initContainers.includes(spec) && !spec.keepsRunning;
       const whole = inPod({ ...spec, ...(hostname && { hostname }), cores, ioUring }, own, pod);
       const place = placed(spec.name, own, runsAlone);
@@ -55,21 +100,20 @@ export async function podCommands(program: AnyProgram, pod: Pod, root: string): 
   );
   const volumes = volumesOf(program, pod, homes);
   const companions = Object.fromEntries(others.map(([name, { container }]) => [name, container!.digest]));
-  // The path of an image differs between machines, and its digest stands for it.
-  const described = JSON.stringify([pod, companions], (key, value) => (key === 'image' ? undefined : value));
+  // The path of an image differs between machines, and its digest stands for it. The context has a digest of its own.
+  const described = JSON.stringify([{ ...pod, context: undefined }, companions], (key, value) =>
+    key === 'image' ? undefined : value,
+  );
   const settings = main.container!.settings + described;
   return {
     ...main,
     container: { ...main.container!, settings, companions },
-    launching: [main.launching, described],
+    launching: [main.launching, described, pod.context],
     pod: {
       spec: pod,
       commands: new Map(others),
       foldersOf: (name) => homes.foldersOf(name),
-      empty(host, isNewPod) {
-        const ended = isNewPod ? ['pod', 'boot'] : ['boot'];
-        new Container(host, main.options).forget((path) => ended.includes(ownDiskAt(volumes, path)?.lasts ?? ''));
-      },
+      mountVolumes: (host, isNewPod) => mountVolumes(host, main.options, volumes, pod, isNewPod),
     },
   };
 }

@@ -9,8 +9,8 @@ export interface CompiledPod {
   readonly commands: ReadonlyMap<string, PodCommands>;
   /** Where a named volume is on the disk. */
   foldersOf(volume: string): string[];
-  /** Empties the volumes that last only for a pod, or only those that last for a boot. */
-  empty(host: Surroundings, isNewPod: boolean): void;
+  /** Empties the volumes that last only for a pod, or only those that last for a boot, and applies `fsGroup`. */
+  mountVolumes(host: Surroundings, isNewPod: boolean): void;
 }
 
 export interface PodCommands extends Commands {

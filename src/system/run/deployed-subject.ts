@@ -1,14 +1,22 @@
 import { plantedIn } from '../../plan/planted.ts';
+import { UserError } from '../../plan/user-error.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
+import type { Unit } from '../../supervisor/unit.ts';
 import { equipHosts } from '../boot/hardware.ts';
+import { PodAddresses } from '../pods/addresses.ts';
 import { ContainerNames } from '../pods/names.ts';
+import { API_CALL, obstaclesIn, WITHOUT_API } from '../pods/obstacles.ts';
 import { Pods } from '../pods/pods.ts';
 import { OldDisks } from './old-disks.ts';
 import type { RunParts } from './parts.ts';
 import { ProgramsSubject } from './programs-subject.ts';
 import { emptySharedMemory } from './shared-memory.ts';
+
+/** A program that exits so soon after a call of the API has probably given up because of it. */
+const GIVING_UP_US = SECOND;
 
 /** A run of programs whose hosts are as they are deployed: with their addresses, their disks, their further names and their pods. */
 export class DeployedSubject extends ProgramsSubject {
@@ -17,6 +25,8 @@ export class DeployedSubject extends ProgramsSubject {
   private readonly programsByHost: RunParts['hosts'];
   private readonly withoutPower = new Set<number>();
   private oldDisks: OldDisks | undefined;
+  /** By host: when it last called Kubernetes' API. */
+  private readonly apiCallUs = new Map<number, Us>();
 
   constructor(...parts: ConstructorParameters<typeof ProgramsSubject>) {
     super(...parts);
@@ -25,8 +35,14 @@ export class DeployedSubject extends ProgramsSubject {
     this.programsByHost = hosts;
     equipHosts(world, hosts);
     this.pods = new Pods(engine, world, this.installations);
+    const addresses = new PodAddresses(engine, world, this.pods, (host, untilUs) => {
+      this.faults.failedLookupUs[host] = untilUs;
+    });
     this.restUsMax += this.pods.allowanceUs(this.upgrades);
-    this.names = new ContainerNames(world, this.pods, (what) => world.mark(this.unsupported(what, 'a pod'), -1));
+    this.names = new ContainerNames(world, this.pods, addresses, (host) => {
+      this.apiCallUs.set(host, world.nowUs);
+      world.mark(this.unsupported(API_CALL, 'a pod'), -1);
+    });
     if (this.startup !== undefined) this.startup.kubelets = this.pods.kubelets;
   }
 
@@ -41,6 +57,23 @@ export class DeployedSubject extends ProgramsSubject {
   override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
     if (cause === 'power-loss' && this.lastRestart !== 'kill') this.withoutPower.add(machine.id);
+  }
+
+  override guarded<Ending>(drive: () => Ending, looping?: Ending): Ending {
+    try {
+      return super.guarded(drive, looping);
+    } catch (error) {
+      const obstacles = obstaclesIn(this.world.marks);
+      if (!(error instanceof UserError) || error.remedy === WITHOUT_API || obstacles.length === 0) throw error;
+      throw new UserError([error.problem, ...obstacles].join('\n'), error.remedy, error.diagnosis);
+    }
+  }
+
+  override failed(host: number, unit: Unit, code: number): void {
+    const { nowUs } = this.world;
+    if (nowUs - (this.apiCallUs.get(host) ?? -Infinity) < GIVING_UP_US && this.engine.nemesis.firstFiredUs < 0)
+      this.diedOf(host, `a pod: ${API_CALL} is not simulated, and the program then exited with ${code}`, WITHOUT_API);
+    super.failed(host, unit, code);
   }
 
   override quiet(): void {

@@ -1,11 +1,6 @@
 /** One container of a manifest, in the keys of a definition. */
 import { posix } from 'node:path';
-import {
-  type ContainerSpec,
-  type HookSpec,
-  type ProbeSpec,
-  unsimulatedIn,
-} from '../../../containers/kubernetes/pod-form.ts';
+import type { ContainerSpec, HookSpec, ProbeSpec } from '../../../containers/kubernetes/pod-form.ts';
 import { reject } from '../../../containers/kubernetes/project.ts';
 import { expanded, type PodFacts, TEMPLATE, variablesOf } from '../../../containers/kubernetes/variables.ts';
 import type { Lifecycle, PodAction, PodContainer, PodProbe } from '../pods.ts';
@@ -25,7 +20,7 @@ export function portIn(containers: readonly ContainerSpec[], port: string): numb
 }
 
 function actionOf(pod: PodFacts, container: ContainerSpec, spec: HookSpec | undefined): PodAction | undefined {
-  if (spec === undefined || unsimulatedIn(spec) !== undefined) return undefined;
+  if (spec === undefined) return undefined;
   const { exec, httpGet, tcpSocket, sleep } = spec;
   if (exec !== undefined) return { command: exec.command };
   if (sleep !== undefined) return { sleepSeconds: sleep.seconds };
@@ -40,7 +35,12 @@ function actionOf(pod: PodFacts, container: ContainerSpec, spec: HookSpec | unde
       'add it under ports, or give its number',
     );
   const headers = httpGet?.httpHeaders?.map(({ name, value }) => [name, value] as const);
-  return given({ port, path: httpGet && (httpGet.path ?? '').replace(/^\/?/, '/'), headers });
+  return given({
+    port,
+    path: httpGet && (httpGet.path ?? '').replace(/^\/?/, '/'),
+    headers,
+    usesTls: httpGet?.scheme === 'HTTPS',
+  });
 }
 
 function probeOf(pod: PodFacts, container: ContainerSpec, spec: ProbeSpec | undefined): PodProbe | undefined {

@@ -1,4 +1,5 @@
 /** Turns Kubernetes manifests into the services and jobs of a definition. docs/reference/kubernetes.md lists the keys. */
+
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
@@ -17,11 +18,13 @@ import { type PodFacts, TEMPLATE } from '../../../containers/kubernetes/variable
 import { UserError } from '../../../plan/user-error.ts';
 import { type Composed, hostOf } from '../compose.ts';
 import { checkForm, HOSTS_MAX, requireKnown } from '../form.ts';
+import { uidFrom } from '../pod-context.ts';
 import { companionsOf, type Pod, type PodContainer, type PodSet } from '../pods.ts';
 import type { Entry, ImageProgram } from '../programs.ts';
 import { ENTRY } from '../programs-form.ts';
 import { given, lifecycleOf, processOf } from './containers.ts';
-import { declareSecretsIn } from './secrets.ts';
+import { contextOf, sharedContextOf } from './context.ts';
+import { declareSecretsIn, secretIn } from './secrets.ts';
 import { linksIn, servicesOf } from './services.ts';
 import { disksOf } from './volumes.ts';
 
@@ -37,6 +40,13 @@ export interface KubernetesOptions {
   /** For a chart: the name of the release, by default `release`, and files with values. */
   readonly release?: string;
   readonly values?: readonly Entry[];
+  /** A replaced pod keeps its address, as with a network plugin that reserves one for each pod of a set. */
+  readonly keepAddresses?: boolean;
+}
+
+export interface Deployed extends Composed {
+  /** A value of a Secret, as the pods get it. Give it to an adapter under `env`. */
+  secret(name: string, key: string): string;
 }
 
 const NAMES = z.array(z.string());
@@ -48,6 +58,7 @@ const ARGUMENTS = z.strictObject({
   namespace: LABEL.optional(),
   release: LABEL.optional(),
   values: z.array(ENTRY).optional(),
+  keepAddresses: z.boolean().optional(),
 });
 
 const pathOf = (file: Entry): string => (file instanceof URL ? fileURLToPath(file) : resolve(file));
@@ -81,6 +92,7 @@ function factsOf(project: KubernetesProject, workload: Workload, name: string, o
     name,
     labels: { ...metadata.labels, ...(workload.kind === 'StatefulSet' && ofSet) },
     address: workload.kind === 'Job' ? undefined : `{ip:${hostOf(name)}}`,
+    uid: uidFrom(`${workload.namespace}/${name}`),
     links: linksIn(project, workload.namespace, spec.enableServiceLinks),
   };
 }
@@ -153,7 +165,8 @@ function programOf(facts: PodFacts, ordinal: number, { images = {} }: Kubernetes
 }
 
 /** What only shows when the objects are seen together. */
-function requireSimulated({ workloads }: KubernetesProject, { ignore = [] }: KubernetesOptions): void {
+function requireSimulated(project: KubernetesProject): void {
+  const { workloads, ignore } = project;
   const hosts = new Set<string>();
   const claims = new Set<string>();
   for (const workload of workloads) {
@@ -173,9 +186,11 @@ function requireSimulated({ workloads }: KubernetesProject, { ignore = [] }: Kub
         reject(workload, ['spec', 'replicas'], `there are more than ${HOSTS_MAX} pods`, `lower it, or ${leaveOut}`);
       for (const [at, { name: volume, persistentVolumeClaim: claim }] of volumes.entries()) {
         const isReplaced = workload.spec.volumeClaimTemplates.some(({ metadata }) => metadata.name === volume);
-        if (claim === undefined || isReplaced || ignore.includes('claimName')) continue;
+        if (claim === undefined || isReplaced) continue;
         const problem = `several pods mount the claim ${claim.claimName}, and a disk that hosts share is not simulated`;
-        if (claims.has(`${workload.namespace} ${claim.claimName}`))
+        const isShared = claims.has(`${workload.namespace} ${claim.claimName}`);
+        if (isShared && ignore.includes('claimName')) project.noteIgnored(workload, 'claimName', claim);
+        else if (isShared)
           reject(
             workload,
             [...TEMPLATE, 'volumes', at, 'persistentVolumeClaim', 'claimName'],
@@ -194,7 +209,7 @@ export function manifestsOf(files: Entry | readonly Entry[], options: Kubernetes
   return readManifests([files].flat().map(pathOf), { namespace, release, values: values.map(pathOf) });
 }
 
-export function deployed(manifests: readonly Manifest[], options: KubernetesOptions): Composed {
+export function deployed(manifests: readonly Manifest[], options: KubernetesOptions): Deployed {
   const { images = {}, without = [], ignore = [] } = options;
   const workloads = manifests.filter((each) => containersIn(each).length > 0);
   const used = workloads.flatMap(containersIn).map(({ image }) => String(image));
@@ -206,15 +221,14 @@ export function deployed(manifests: readonly Manifest[], options: KubernetesOpti
   requireKnown('kubernetes: images: the input', Object.keys(images), [...used, ...used.map(withoutTag)]);
   requireKnown('kubernetes: without: the input', without, [...parts, ...manifests.map(titleOf)]);
   const project = new KubernetesProject(manifests, without, ignore);
-  requireSimulated(project, options);
+  requireSimulated(project);
   const result: Composed = { services: {}, jobs: {} };
-  for (const workload of project.workloads) {
-    for (const [ordinal, name] of podNamesOf(workload).entries())
-      result[workload.kind === 'Job' ? 'jobs' : 'services'][hostOf(name)] = programOf(
-        factsOf(project, workload, name, ordinal),
-        ordinal,
-        options,
-      );
+  const shared = { ...sharedContextOf(project), ...given({ keepsAddress: options.keepAddresses }) };
+  const sets = project.workloads.map((each) => podNamesOf(each).map((name, at) => factsOf(project, each, name, at)));
+  for (const [ordinal, facts] of sets.flatMap((set) => [...set.entries()])) {
+    const program = programOf(facts, ordinal, options);
+    const pod = { ...program.pod!, context: { ...contextOf(facts, sets.flat(), program), ...shared } };
+    result[facts.workload.kind === 'Job' ? 'jobs' : 'services'][hostOf(facts.name)] = { ...program, pod };
   }
   if (Object.keys(result.services).length === 0)
     throw new UserError(
@@ -222,5 +236,6 @@ export function deployed(manifests: readonly Manifest[], options: KubernetesOpti
       'name the files that have them',
     );
   declareSecretsIn(project);
-  return result;
+  // Configs spread the result into their definition, which has no such key.
+  return Object.defineProperty(result, 'secret', { value: secretIn.bind(null, project) }) as Deployed;
 }

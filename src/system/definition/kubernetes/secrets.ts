@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { KubernetesProject } from '../../../containers/kubernetes/project.ts';
 import { declareFile } from '../../../plan/secrets/files.ts';
 import { declareSecret, declareVariable } from '../../../plan/secrets/masking.ts';
+import { UserError } from '../../../plan/user-error.ts';
 import { settingsIn } from '../secrets.ts';
 
 /** `base64` breaks its lines there. */
@@ -29,4 +30,25 @@ export function declareSecretsIn({ entries }: KubernetesProject): void {
       declareFile(key, bytes);
     }
   }
+}
+
+/** `name` may begin with a namespace and a slash. */
+export function secretIn({ entries }: KubernetesProject, name: string, key: string): string {
+  const all = [...entries].flatMap(([title, data]) => {
+    const [kind, namespace, own] = title.split(' ');
+    return kind === 'Secret' ? { own, full: `${namespace}/${own}`, data } : [];
+  });
+  const [found, ...others] = all.filter(({ own, full }) => name === own || name === full);
+  if (found === undefined || others.length > 0)
+    throw new UserError(
+      `kubernetes: secret: the manifests have ${found ? 'more than one' : 'no'} Secret ${name}`,
+      all.length === 0
+        ? 'give kubernetes() a file that has it'
+        : `name one of ${all.map(({ own, full }) => (found ? full : own)).join(', ')}`,
+    );
+  if (Object.hasOwn(found.data, key)) return found.data[key]!.toString();
+  throw new UserError(
+    `kubernetes: secret: the Secret ${name} has no key ${key}`,
+    `name one of ${Object.keys(found.data).join(', ')}`,
+  );
 }

@@ -13,6 +13,14 @@ function clusterIpOf({ services }: KubernetesProject, service: Service): string 
   return `10.96.${1 + Math.floor(place / 250)}.${1 + (place % 250)}`;
 }
 
+export function clusterIpsIn(project: KubernetesProject): Record<string, string> {
+  const all = project.services.map((each) => [
+    `${each.name}.${each.namespace}.svc.cluster.local`,
+    clusterIpOf(project, each),
+  ]);
+  return Object.fromEntries(all.filter(([, address]) => address !== undefined).sort());
+}
+
 export function linksIn(project: KubernetesProject, namespace: string, toAll: boolean): Record<string, string> {
   const own = project.services.filter((each) => toAll && each.namespace === namespace);
   const links = own.flatMap((service) => {

@@ -1,4 +1,5 @@
 /** The volumes of a pod's manifest, as mounts of its containers and as disks. */
+
 import { posix } from 'node:path';
 import type { Claim, ContainerSpec, VolumeSpec } from '../../../containers/kubernetes/pod-form.ts';
 import { reject } from '../../../containers/kubernetes/project.ts';
@@ -11,19 +12,25 @@ import {
   TEMPLATE,
 } from '../../../containers/kubernetes/variables.ts';
 import type { Volume } from '../image-programs.ts';
+import { ACCOUNT_TOKEN } from '../pod-context.ts';
 import type { ImageProgram } from '../programs.ts';
 
 type Contents = NonNullable<Volume['contents']>;
-type Projection = Pick<NonNullable<VolumeSpec['projected']>['sources'][number], 'configMap' | 'secret' | 'downwardAPI'>;
+type Projection = Pick<
+  NonNullable<VolumeSpec['projected']>['sources'][number],
+  'configMap' | 'secret' | 'downwardAPI' | 'serviceAccountToken'
+>;
 
 const BYTES_MIN = 4_096;
 
 function projected(
   pod: PodFacts,
   container: ContainerSpec,
-  { configMap, secret, downwardAPI }: Projection,
+  { configMap, secret, downwardAPI, serviceAccountToken }: Projection,
   usualMode = 0o644,
 ): Contents {
+  if (serviceAccountToken)
+    return { [posix.normalize(serviceAccountToken.path)]: { data: ACCOUNT_TOKEN, mode: usualMode } };
   const source = configMap ?? secret;
   const kind = configMap ? 'ConfigMap' : 'Secret';
   const all = Object.keys((source && entriesOf(pod, kind, source)) ?? {}).map((key) => ({
