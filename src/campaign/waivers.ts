@@ -3,12 +3,14 @@
 import { z } from 'zod';
 import type { System } from '../engine/system.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
+import { writePrinted } from '../plan/circumstance.ts';
 import { kindOfLine, levelOf } from '../plan/line-kinds.ts';
 import { neededFilesOf } from '../plan/losses.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, RunResult } from '../plan/result.ts';
 import { MASK, masked } from '../plan/secrets/masking.ts';
 import { bareName, isUnderFunctionsOf } from '../plan/site-words.ts';
+import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
 import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
 import { covers, failureSignature, signatureOf } from './signature.ts';
 
@@ -58,15 +60,9 @@ export type FailureKey = z.output<typeof FAILURE_KEY>;
 export interface KeyedFailure {
   readonly key: FailureKey;
   readonly exact: string;
-  /** The signature that earlier versions gave it, if that was another. */
-  readonly former?: string;
-  readonly formerCircumstance?: string;
-  /** The same crash at the place where it was thrown again, under which earlier versions filed it. */
-  readonly atWrapper?: KeyedFailure;
+  readonly former?: FormerNames<KeyedFailure>;
   /** The losses and crashes between the operations that contradict each other. */
   readonly conditions?: readonly string[];
-  /** What an entry with a `detail` is compared with, if the key has a `message` in its place. */
-  readonly formerDetail?: string;
   readonly origin?: Origin;
   /** The sources of a binary may be missing where it is tested. */
   readonly lacksSource?: boolean;
@@ -134,7 +130,6 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
   const isWhole = ofScript !== '' && (detail === said.message || OF_RUNTIME.test(detail));
   const files = neededFilesOf(finding) ?? [];
   const circumstance = circumstanceOf(finding);
-  const formerCircumstance = formerCircumstanceOf(finding);
   const { needs, conditions }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
   const key = {
     scenario: plan.scenario,
@@ -149,18 +144,13 @@ function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Fin
     ...(needs !== undefined && { needs: `${needs}`.split('\n') }),
     ...(files.length > 0 && { files }),
   };
-  const { wrapperSite, wrapperFunction = '', ...unwrapped } = args;
-  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args: { ...unwrapped, function: wrapperFunction } };
   return {
-    ...(wrapperSite !== undefined && { atWrapper: usersFailure(system, plan, wrapped) }),
     key,
     exact,
     finding,
     origin,
-    formerDetail: detail,
+    former: formerNamesOf(system, plan, finding),
     lacksSource: inFunction !== '' && code === '',
-    ...(args['formerSite'] !== undefined && { former: failureSignature(property, `${args['formerSite']}`) }),
-    ...(formerCircumstance !== undefined && { formerCircumstance }),
     ...(conditions !== undefined && { conditions: `${conditions}`.split('\n') }),
   };
 }
@@ -200,16 +190,18 @@ export function waives(waiver: FailureKey, failure: Matched): boolean {
   const text = JSON.stringify(waiver);
   const plain = text.replace(/[\u00a0\u2007\u202f]/g, ' ');
   if (plain !== text && waives(JSON.parse(plain), failure)) return true;
-  const { key, exact, former, formerCircumstance, conditions = [], atWrapper } = failure;
-  if (atWrapper !== undefined && waives(waiver, atWrapper)) return true;
-  const circumstances = [key.circumstance, formerCircumstance];
+  return identitiesOf<Matched>(failure).some((identity) => matches(waiver, identity));
+}
+
+function matches(waiver: FailureKey, failure: Matched & Identity): boolean {
+  const { key, exact, aliases, circumstances, conditions = [] } = failure;
   // A waiver may have been written before a value in it was known as a secret.
   const signature = masked(waiver.signature);
   return (
     waiver.scenario === key.scenario &&
     ([...circumstances, key.function].some((each) => covers(signature, narrowed(exact, each))) ||
       covers(signature, key.signature) ||
-      signature === former) &&
+      aliases.includes(signature)) &&
     (waiver.circumstance === undefined || circumstances.includes(waiver.circumstance)) &&
     (waiver.function === undefined || waiver.function === key.function) &&
     (waiver.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(need, each))) &&
@@ -217,7 +209,7 @@ export function waives(waiver: FailureKey, failure: Matched): boolean {
     (waiver.code === undefined ||
       failure.lacksSource === true ||
       unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
-    (waiver.detail === undefined || withoutSecrets(waiver.detail) === (key.detail ?? failure.formerDetail))
+    (waiver.detail === undefined || withoutSecrets(waiver.detail) === failure.detail)
   );
 }
 
@@ -270,14 +262,21 @@ function circumstanceOf({ property, site, args }: Finding): string {
   const printed = String(args['printed'] ?? '').replace(MASK, '0');
   // The reason why a service cannot start often has no level, as with `perror` or the cause of a Java exception.
   const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
-  if (isReason || levelOf(printed) === 'error') return `printing ${kindOfLine(printed)}`;
+  if (isReason || levelOf(printed) === 'error') return writePrinted(kindOfLine(printed));
   return /no-(progress|final-read)$|^nodes converge$/.test(site) ? 'without a printed error' : '';
 }
 
-function formerCircumstanceOf(finding: Finding): string | undefined {
-  const { formerCircumstance, formerPrinted } = finding.args;
-  if (finding.property === 'INV-WORKLOAD') return formerCircumstance?.toString();
-  return formerPrinted === undefined ? undefined : circumstanceOf({ ...finding, args: { printed: formerPrinted } });
+function formerNamesOf(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): FormerNames<KeyedFailure> {
+  const { wrapperSite, wrapperFunction = '', ...args } = finding.args;
+  const { formerSite, formerCircumstance, formerPrinted: printed } = args;
+  const ofPrinted = printed === undefined ? undefined : circumstanceOf({ ...finding, args: { printed } });
+  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args: { ...args, function: wrapperFunction } };
+  return {
+    signature: formerSite === undefined ? undefined : failureSignature(finding.property, `${formerSite}`),
+    circumstance: finding.property === 'INV-WORKLOAD' ? formerCircumstance?.toString() : ofPrinted,
+    detail: detailOf(finding),
+    atWrapper: wrapperSite === undefined ? undefined : usersFailure(system, plan, wrapped),
+  };
 }
 
 /** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */

@@ -26,3 +26,31 @@ export function readCircumstance(stored = ''): Circumstance | undefined {
   const restart = RESTARTS.find((each) => STORED[each] === stored);
   return restart && { restart };
 }
+
+const PRINTING = 'printing ';
+
+/** The circumstance of a stall in which a node has printed this kind of line. */
+export const writePrinted = (kindOfLine: string): string => PRINTING + kindOfLine;
+
+export const readPrinted = (stored = ''): string | undefined =>
+  stored.startsWith(PRINTING) ? stored.slice(PRINTING.length) : undefined;
+
+const LOST_CHANGES = {
+  write: 'the loss of a write to',
+  creation: 'the loss of the creation of',
+  removal: 'the loss of the removal of',
+  rename: 'the loss of the rename of',
+  truncation: 'the loss of the truncation of',
+  growth: 'the loss of the new size of',
+  reservation: 'the loss of a reservation of',
+  hole: 'the loss of a hole of',
+} as const;
+
+type LostChange = keyof typeof LOST_CHANGES;
+
+/** Begins one of the `needs` of an entry. The file follows. */
+export const writeLostChange = (change: LostChange): string => LOST_CHANGES[change];
+
+/** Returns undefined for the other needs, such as a crash point. */
+export const readLostChange = (need: string): LostChange | undefined =>
+  (Object.keys(LOST_CHANGES) as LostChange[]).find((change) => need.startsWith(`${LOST_CHANGES[change]} `));

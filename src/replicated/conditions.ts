@@ -1,5 +1,7 @@
 /** What restarts did to the nodes' files, in words that stay the same in another build. Accepted failures are known by these. */
+
 import type { Engine } from '../engine/engine.ts';
+import { writeLostChange } from '../plan/circumstance.ts';
 import { isAtSite, pointsOf } from '../plan/crash-points.ts';
 import { type Causes, CLEAN_POWER_LOSS } from '../plan/losses.ts';
 import { withInnermost, writeSiteWords } from '../plan/site-words.ts';
@@ -11,18 +13,6 @@ import { type UnsyncedWrite, UnsyncedWrites } from '../system/faults/crash-point
 
 /** The outer callers of a site change with edits that have nothing to do with it. */
 const CALLERS_KEPT = 3;
-
-/** Users have stored these words in their entries, so they must not follow a rewording of the explanations. */
-const STORED_WORDS: Readonly<Record<Undone['change'], string>> = {
-  write: 'the loss of a write to',
-  creation: 'the loss of the creation of',
-  removal: 'the loss of the removal of',
-  rename: 'the loss of the rename of',
-  truncation: 'the loss of the truncation of',
-  growth: 'the loss of the new size of',
-  reservation: 'the loss of a reservation of',
-  hole: 'the loss of a hole of',
-};
 
 interface Loss {
   readonly atUs: Us;
@@ -128,6 +118,6 @@ export class Conditions {
   /** How much of a write is lost differs between the runs of one bug. */
   private conditionOf({ change, path, to }: Undone): Condition {
     const kinds = [path, ...(to === undefined ? [] : [to])].map((each) => kindOfFile(each, this.hostNames));
-    return plain(`${STORED_WORDS[change]} ${kinds.join(' to ')}`, kinds.at(-1));
+    return plain(`${writeLostChange(change)} ${kinds.join(' to ')}`, kinds.at(-1));
   }
 }

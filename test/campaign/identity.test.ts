@@ -73,3 +73,13 @@ it('a no-break space in a pasted entry counts as a space, unless the failure has
     waives(keyOf('across a\u00a0crash'), { key: keyOf(circumstance), exact: '' });
   expect(['across a crash', 'across a\u00a0crash', 'without a restart'].map(matches)).toEqual([true, true, false]);
 });
+
+it.each<[string, Finding['args'], Partial<FailureKey>]>([
+  ['INV-AT-END', { formerSite: 'old' }, { signature: 'INV-AT-END @ old' }],
+  ['INV-WORKLOAD', { formerCircumstance: 'across a power loss' }, { circumstance: 'across a power loss' }],
+  ['INV-RECOVERS', { formerPrinted: 'ERROR no snapshot' }, { circumstance: 'printing ERROR no snapshot' }],
+  ['INV-NO-EXCEPTION', { wrapperSite: 'wrap.go:7' }, { signature: 'INV-NO-EXCEPTION @ crash at wrap.go:7' }],
+])('an entry of an earlier version covers %s with %j', (property, args, stored) => {
+  const entry = { scenario: 'app-swarm', signature: `${property} @ new`, ...stored };
+  expect([args, {}].map((each) => waives(entry, failureOf(property, 'new', each)))).toEqual([true, false]);
+});

@@ -1,5 +1,5 @@
 /** Says how much an entry covers. This decides no verdict: it serves `accept`, and the warnings of `lint` and the gate. */
-import { readCircumstance } from '../../plan/circumstance.ts';
+import { readCircumstance, readLostChange, readPrinted } from '../../plan/circumstance.ts';
 import { CLEAN_POWER_LOSS } from '../../plan/losses.ts';
 import { saysWhy } from '../../plan/messages.ts';
 import type { FailureKey } from '../waivers.ts';
@@ -36,7 +36,7 @@ function ofCrash(key: FailureKey, site: string): Width | undefined {
 }
 
 function ofStall(key: FailureKey, site: string): Width | undefined {
-  const printed = /^printing (.*)/.exec(key.circumstance ?? '')?.[1] ?? '';
+  const printed = readPrinted(key.circumstance) ?? '';
   if (!GENERAL_STALL.test(site) || saysWhy(printed) || hasOrigin(key, true)) return undefined;
   return {
     covers: `every bug that fails the check "${site}"`,
@@ -46,7 +46,7 @@ function ofStall(key: FailureKey, site: string): Width | undefined {
 
 function ofWorkload({ circumstance: given, needs = [], files }: FailureKey, site: string): Width | undefined {
   const [name = '', circumstance = given] = site.split(': ');
-  if (files === undefined && needs.some((need) => need.startsWith('the loss of ')))
+  if (files === undefined && needs.some((need) => readLostChange(need) !== undefined))
     return {
       covers: 'every run that loses these writes, and no run has shown that the failure needs them',
       remedy: 'remove the entry, and accept a bundle of the failure again',

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { asUnrepeated } from '../../../src/campaign/run-row.ts';
 import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
 import { testFolder } from './kit.ts';
 import { failedRow, passedRow, SPEC } from './rows.ts';
@@ -71,6 +72,20 @@ describe('the campaign store', () => {
     expect([store.totals(id), store.marks(id), store.featureCount(id), store.signatures(id)]).toEqual(before);
     expect(store.runs(id, 0, 0)).toEqual([passedRow(0)]);
     expect(store.storedIndexes(id)).toEqual(new Set([0, 1, 2, 3, 4, 5, 6]));
+  });
+
+  it('replaces all of a failure that was not repeated', () => {
+    const store = openNew();
+    const id = store.create(SPEC);
+    const first = { ...failedRow(0, 'INV-ONE', 'x'), detail: '{"findings":[]}', reached: [['both', 1]] as const };
+    const behind = {
+      ...failedRow(0, 'INV-OTHER', 'y'),
+      reached: first.reached,
+      planJson: '{"seed":9}',
+      traceHash: 'b',
+    };
+    for (const row of [asUnrepeated(first), behind]) store.putRuns(id, [row]);
+    expect([store.runs(id, 0, 0), store.marks(id)]).toEqual([[behind], [['both', 1]]]);
   });
 
   it('gives the same whatever the order and the batches', () => {
