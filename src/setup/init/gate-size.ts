@@ -9,7 +9,8 @@ const RUNS_MIN = 40;
 /** CI may have far fewer cores than this machine. */
 const RUNS_MAX = 300;
 const AIM_MS = 300_000;
-const SCENARIOS = 4;
+/** Four scenarios, and usually three runs for the canaries. */
+const OTHER_RUNS = 7;
 
 /** The real time of one run with random faults, which is longer than one without. */
 export async function measuredRunMs(config: string): Promise<number> {
@@ -32,7 +33,7 @@ export function gateSize(runMs: number | undefined, jobs: number): { readonly ru
 }
 
 function timeText(runs: number, runMs: number, workers: number): string {
-  const minutes = Math.ceil((Math.ceil((runs + SCENARIOS) / workers) * runMs) / 60_000);
+  const minutes = Math.ceil((Math.ceil((runs + OTHER_RUNS) / workers) * runMs) / 60_000);
   const time = `${minutes} ${minutes === 1 ? 'minute' : 'minutes'} with ${workers} ${workers === 1 ? 'worker' : 'workers'}`;
   return `One run took ${(runMs / 1_000).toFixed(1)} s here, and at that pace the gate takes about ${time}.`;
 }

@@ -34,6 +34,19 @@ const INCIDENTS = `rehearsals:
 # upgrade: {from: last, rollback: true}
 `;
 
+const DEMANDS = `# The gate must find these bugs, which firedrill plants in your programs, and read the data back from each member.
+# If your store promises no durability, add "durability: none".
+canaries: {built_in: [no-sync, old-disks]}
+read_back: {members: all, except: [leader-only, learner, passive, damaged, damaged-quorum, maybe-removed, no-data]}
+`;
+
+/** Locks and the user's own clients have no data that firedrill could read back. Without any client, the gate should fail. */
+function policyOf({ workload, clients, journeys }: SystemDefinition): string {
+  const hasOwnClients = journeys !== undefined || Object.keys(clients ?? {}).length > 0;
+  const owesData = workload === undefined ? !hasOwnClients : workload.kind !== 'lock';
+  return example(POLICY) + (workload ? INCIDENTS : '') + (owesData ? DEMANDS : '');
+}
+
 const sized = (policy: string, runs: number): string =>
   policy.replace('seeds: 300', `runs: ${runs}`).replace('seeds: 5', 'seeds: 1');
 
@@ -72,7 +85,7 @@ export async function initialiseLinux(definition: SystemDefinition, config: stri
   const executables = executablesOf(definition).join(', ');
   const files = new Files();
   const isDear = definition.workload !== undefined && executables !== '';
-  const policy = example(POLICY) + (definition.workload ? INCIDENTS : '');
+  const policy = policyOf(definition);
   const run = await firstRun(config);
   // A workload has had its writes acknowledged, although no route shows a change.
   const verdict = run.verdict === 'no write' && definition.workload ? 'passed' : run.verdict;

@@ -72,7 +72,7 @@ it('a folder above that cannot be written gets no jobs', () => {
 
 it.each([
   [undefined, 2, 40, 'No run could be timed'],
-  [60_000, 2, 40, '22 minutes with 2 workers'],
+  [60_000, 2, 40, '24 minutes with 2 workers'],
   [5_000, 2, 120, '6 minutes with 2 workers'],
   [100, 64, 300, '1 minute with 50 workers'],
 ])('runs of %s ms on %s cores give a gate of %s', (runMs, cores, runs, words) => {

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { policySchema } from '../../../src/campaign/gate/policy.ts';
 import { executablesOf } from '../../../src/setup/init/linux-project.ts';
 import { needs } from '../../linux/kit.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
@@ -18,6 +20,10 @@ it('init writes workflows that build a project of Linux programs', { timeout: 12
   const ended = firedrillIn(folder, 'init');
   expect(ended).toMatchObject({ code: 2, out: expect.stringContaining('the command ./server is not at') });
   expect(read('firedrill.build.sh')).toContain('go build');
+  expect(policySchema.parse(parse(read('firedrill.gate.yaml')))).toMatchObject({
+    canaries: { built_in: ['no-sync', 'old-disks'] },
+    read_back: { members: 'all' },
+  });
   for (const name of ['nightly', 'gate'])
     expect(read(`.github/workflows/firedrill-${name}.yml`)).toMatch(
       /run: sh firedrill.build.sh.*--config firedrill.config.mjs/s,
