@@ -47,8 +47,11 @@ export async function loadConfig(
   const file = places.config ?? findConfig();
   if (file === undefined) return;
   const config: ActiveConfig = { file, isFound };
+  let canDoWithout = isFound;
   try {
     const systems = await readConfig(file);
+    // Printed commands name the config, and a report is often made where its programs were never built.
+    canDoWithout ||= command === 'report';
     const names = systems.map(({ name }) => name);
     if (isFound) tell(`using ${file} (${names.join(', ')}); --no-config turns this off`);
     if (systems.some(isOfOtherCopy)) tell(`warning: ${file} ${OTHER_COPY}`);
@@ -65,7 +68,7 @@ export async function loadConfig(
     setActiveConfig(config);
     if (SEARCHING.includes(command)) await tellFailedFirstRuns(tell);
   } catch (error) {
-    if (!isFound || !isUserError(error)) throw error;
+    if (!canDoWithout || !isUserError(error)) throw error;
     const culprit = /^(.+?\.(?:http|rest|sql|env\.json)):\d/.exec(error.message)?.[1];
     const hint = culprit ? `${culprit} has an error` : `${file} cannot be used; --no-config leaves it out`;
     if (NEEDING.includes(command) || places.named?.some((name) => INCIDENTS.has(name))) {

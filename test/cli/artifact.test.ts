@@ -1,4 +1,5 @@
 /** What a CI job has published, read where neither the config nor the programs are. Release 0.3.0 wrote these files. */
+
 import { cpSync, globSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
@@ -10,6 +11,7 @@ import { firstView } from '../../src/report/tui/view.ts';
 import { ownEngine } from '../../src/results/own-engine.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { userProject } from '../support/user-project.ts';
 import { listen } from './kit.ts';
 
 function artifact(sql = '') {
@@ -74,4 +76,12 @@ it('a former recording opens without a history, and says that it is of another b
   const screen = JSON.stringify(screenLines(session, firstView(session), { columns: 120, rows: 40 }));
   expect(screen).toMatch(/another build.*After the power loss/);
   expect(screen).not.toContain('operations that contradict');
+});
+
+it('a config whose programs are missing costs only a warning', async () => {
+  const config = `import { defineSystem } from 'firedrill/node';
+    export default defineSystem({ name: 'kv', services: { n1: { command: ['bin/store'] } } });`;
+  const path = join(userProject({ 'kv.mjs': config }), 'kv.mjs');
+  const { code, out, err } = await firedrill('report', artifact().db, '--format', 'markdown', '--config', path);
+  expect([code, out, err]).toEqual([0, expect.stringContaining('2 failed'), expect.stringContaining('cannot be used')]);
 });

@@ -5,6 +5,7 @@ import { ROW, Span } from './timeline.tsx';
 import { type Bar, type Lane, LETTER } from './timeline-layout.ts';
 
 const [KINDS_MAX, ROWS_MAX, NAME_MAX] = [7, 2, 18];
+const START_US = 2e6;
 
 /** A span with the name of its lane, and the hosts that it is about. */
 interface Entry {
@@ -14,6 +15,9 @@ interface Entry {
 }
 
 const isOfLoad = ({ detail }: TraceSpan): boolean => detail.startsWith('load.');
+
+/** A node that fails at each start is not down for long, but reports no state. Any start takes a moment. */
+const isSilent = ({ name, fromUs, toUs }: TraceSpan): boolean => name === 'no state' && toUs - fromUs > START_US;
 
 function entriesOf({ trace: { spans, hosts }, history }: ReportDetail): Entry[] {
   const nameOf = (host: string | number): string => hosts[Number(host)]?.name ?? '';
@@ -25,14 +29,16 @@ function entriesOf({ trace: { spans, hosts }, history }: ReportDetail): Entry[] 
       return { lane: kind, label: /^hosts? ([\d, ]+)$/.exec(where)?.[1]?.replace(/\d+/g, nameOf) ?? '', span };
     });
   // The power loss at the end of a run is no fault of its plan.
-  const down = spans.filter(({ kind, fromUs }) => kind === 'down' && fromUs > 0);
+  const down = spans.filter((span) => span.fromUs > 0 && (span.kind === 'down' || isSilent(span)));
   const outages = down.flatMap((span): Entry[] => {
     const together = down.filter(({ fromUs, toUs }) => fromUs === span.fromUs && toUs === span.toUs);
     const label = together
       .map(({ host }) => nameOf(host))
       .sort()
       .join(', ');
-    return together[0] === span ? [{ lane: 'down', label, span: { ...span, name: label, host: -1 } }] : [];
+    return together[0] === span
+      ? [{ lane: span.name, label, span: { ...span, kind: 'down', name: label, detail: span.name, host: -1 } }]
+      : [];
   });
   const leaders = (history?.leaders ?? []).map(
     ({ node, ...times }): Entry => ({

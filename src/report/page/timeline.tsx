@@ -191,6 +191,7 @@ export function spanText(span: TraceSpan, trace: TraceModel): string {
   const host = trace.hosts.find((each) => each.host === span.host)?.name;
   const where = host === undefined ? '' : ` on ${host}`;
   const when = `${momentOf(span.fromUs)} to ${momentOf(span.toUs)} (${durationOf(span.toUs - span.fromUs)})`;
+  if (span.kind === 'down' && span.host < 0) return `${span.name}: ${span.detail}, ${when}`;
   if (span.kind === 'view' && span.host < 0) return `${span.name} reports that it leads, ${when}`;
   return `${span.kind} ${span.name}${where}, ${when}${span.detail === '' ? '' : `: ${span.detail}`}`;
 }
