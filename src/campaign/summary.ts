@@ -196,12 +196,13 @@ class Sum {
 
   private bar(reason: string, barShare: number): InconclusiveBar {
     const runs = (this.byReason.get(reason) ?? 0) - (reason === 'vacuous' ? this.missedAim : 0);
+    const counted = this.runs - this.missedAim;
     return {
       reason,
       runs,
-      share: this.runs === 0 ? 0 : runs / this.runs,
+      share: counted === 0 ? 0 : runs / counted,
       barShare,
-      within: runs <= barShare * this.runs,
+      within: runs <= barShare * counted,
     };
   }
 }

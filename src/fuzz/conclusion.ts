@@ -65,7 +65,7 @@ export async function conclude(
     nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
     exercised: withLoggedErrors(exercised.result(), logged, options.reports, engine.versions),
     firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
-    nothingTested: noWork || (summary.runs === 0 ? (ending.nothingTested ?? '') : ''),
+    nothingTested: noWork || (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : ''),
     accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
     scenarios: (await engine.source()).list(),
     problems: bundles.problem === null ? [] : [bundles.problem],

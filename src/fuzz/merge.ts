@@ -1,11 +1,13 @@
 /** Joins the shards of a campaign into one new campaign of the database. It repeats none of their runs. */
+
 import { join } from 'node:path';
 import { CampaignStore } from '../campaign/store/campaign-store.ts';
 import { copyRuns } from '../campaign/store/copy.ts';
+import { shardText } from '../plan/shard.ts';
 import { FuzzBundles } from './bundles.ts';
 import { conclude, type Ending, type FuzzContext } from './conclusion.ts';
 import { mergedMemory } from './merged-memory.ts';
-import type { FuzzReport } from './report.ts';
+import { type FuzzReport, NO_RUN } from './report.ts';
 import { copyBundleFiles } from './shard-bundles.ts';
 import type { EndedShard } from './shard-files.ts';
 
@@ -33,7 +35,18 @@ export function mergeShards(shards: readonly EndedShard[], context: FuzzContext)
   );
   store.throughput(id, { ...ending.session, atMs: ending.session.wallMs, features: store.featureCount(id) });
   const bundles = new FuzzBundles(options.reports, engine.versions, []);
-  return conclude(store.campaign(id)!, context, ending, { bundles, engine: null, campaign: '', own: engine });
+  return conclude(
+    store.campaign(id)!,
+    context,
+    { ...ending, nothingTested: untestedIn(shards) },
+    { bundles, engine: null, campaign: '', own: engine },
+  );
+}
+
+/** The runs of the others must not hide a shard whose time ended before its first result. */
+function untestedIn(shards: readonly EndedShard[]): string {
+  const empty = shards.find(({ ending }) => ending.nothingTested && ending.nothingTested !== NO_RUN);
+  return empty === undefined ? '' : `in shard ${shardText(empty.shard)}, ${empty.ending.nothingTested}`;
 }
 
 function mergedEnding(endings: readonly Ending[], reports: string): Ending {

@@ -100,10 +100,13 @@ export interface ReportParts
   readonly problems: readonly string[];
 }
 
+/** A shard may rightly say this, if there are more shards than seeds. */
+export const NO_RUN = 'nothing was tested: the campaign has no run';
+
 export function fuzzReport(parts: ReportParts): FuzzReport {
   const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
   const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
-  const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
+  const nothingTested = parts.nothingTested || (isEmpty ? NO_RUN : '');
   const { campaignSeed: _, firstRun: _shownApart, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];

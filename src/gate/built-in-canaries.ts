@@ -1,10 +1,12 @@
 /** Canaries that need no other build: bugs that firedrill plants in the candidate itself. */
+
 import type { GatePolicy } from '../campaign/gate/policy.ts';
 import { onRelease } from '../campaign/gate/upgrade-plans.ts';
+import { signatureOf } from '../campaign/signature.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
-import { type BuiltInCanary, PLANTED_FIRED, withPlanted } from '../plan/planted.ts';
-import type { RunResult } from '../plan/result.ts';
+import { type BuiltInCanary, ONLY_RESTART, PLANTED_FIRED, withPlanted } from '../plan/planted.ts';
+import { isLost, type RunResult } from '../plan/result.ts';
 import { withoutFaults } from '../plan/without.ts';
 import { countText } from '../report/explain/words.ts';
 import { canaryRuns, type Hunt, openFailures } from './hunt.ts';
@@ -23,16 +25,23 @@ export function builtInCanariesOf({ canaries, durability }: GatePolicy): BuiltIn
 }
 
 /** After elections or changes of members, old disks would break the checks of the states before any data is read. */
-async function* calmRuns({ work, stream, records: { shard } }: Hunt, system: System): AsyncGenerator<RunResult> {
+async function* calmRuns(
+  { work, stream, records: { shard } }: Hunt,
+  system: System,
+  record: HuntRecord,
+): AsyncGenerator<RunResult> {
   if (shard.index !== shard.count - 1) return;
   for (let at = 0; at < Math.min(CALM_RUNS_MAX, work.policy.canaries!.seeds_max); at++) {
     const calm = withoutFaults(system.draw(work.from + at));
     const plan = system === work.upgrade?.system ? onRelease(calm, work.upgrade.to) : calm;
     const [control, planted] = await Promise.all([
-      stream.run(plan, AS_CANARY),
+      // A store without durability may keep all in memory. There the restart itself is the planted loss.
+      stream.run(work.policy.durability === 'none' ? plan : withPlanted(plan, ONLY_RESTART), AS_CANARY),
       stream.run(withPlanted(plan, 'old-disks'), AS_CANARY),
     ]);
     if (control.result.verdict === 'passed') yield planted.result;
+    else if (isLost(control.result)) record.hasLostRun = true;
+    else record.builtIn!.control ??= signatureOf(control.result) || control.result.reason;
   }
 }
 
@@ -43,12 +52,14 @@ export async function huntBuiltIn(system: System, id: BuiltInCanary, hunt: Hunt)
   if (system.scope?.workload === undefined) return;
   // A crash does not show that the adapter's reads are checked, and one canary has to.
   const needsData = id === 'old-disks' || !builtInCanariesOf(hunt.work.policy).includes('old-disks');
-  const runs = id === 'old-disks' ? calmRuns(hunt, system) : canaryRuns(hunt, system, (plan) => withPlanted(plan, id));
+  const runs =
+    id === 'old-disks' ? calmRuns(hunt, system, record) : canaryRuns(hunt, system, (plan) => withPlanted(plan, id));
   for await (const result of runs) {
     record.runs++;
     const failures = openFailures(result, hunt.work);
     const failure = failures.find(({ finding }) => finding.property === CHECK_OF_DATA || !needsData);
-    if (!result.reached.some(([mark]) => mark === PLANTED_FIRED)) builtIn.unfired++;
+    if (isLost(result)) record.hasLostRun = true;
+    else if (!result.reached.some(([mark]) => mark === PLANTED_FIRED)) builtIn.unfired++;
     else if (failure !== undefined) {
       record.found = { result, failure: failure.exact, property: failure.finding.property };
       return;
@@ -69,6 +80,9 @@ export function survivalText(hunts: readonly HuntRecord[]): string {
   const noticed = hunts.find(({ builtIn }) => builtIn!.noticed)?.builtIn?.noticed;
   if (systemOf(system).scope?.workload === undefined)
     return `${system} has no programs with a workload, so nothing checks its data; add \`workload\` and an adapter (docs/guides/your-log.md)`;
+  const control = hunts.at(-1)!.builtIn!.control;
+  if (runs === 0 && control !== undefined)
+    return `a restart of all nodes ends in ${control} even without it; fix that, or ${NO_PROMISE}`;
   if (runs === 0) return `${system} has passed no plan to plant it in; fix the other failures first`;
   if (noticed !== undefined)
     return `it showed as ${noticed}, but no check of the data has failed; demand old-disks, and let the adapter's reads return what a node has, also if that is less than before`;

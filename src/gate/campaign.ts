@@ -98,12 +98,12 @@ export class GateCampaign {
     const beginTime = (): void => {
       this.searchEndsMs = performance.now() + (work.policy.drawn?.time ?? Infinity) / 1_000;
     };
-    await Promise.all([
+    const others = Promise.all([
       Promise.all([...passes, this.runTwins()]).then(beginTime),
       ...searches.map((search) => search.run()),
-      retestCorpus(work, stream, records),
       huntCanaries({ work, stream, records, passes, searches }),
     ]);
+    await Promise.all([others, retestCorpus(work, stream, records, others)]);
     const further = searches.reduce((sum, each) => sum + each.further, 0);
     if (further > 0)
       this.say(`${countText(further, 'further seed')} ran, because accepted failures had cut others short`);

@@ -26,7 +26,9 @@ export async function huntCanaries(hunt: Hunt): Promise<void> {
     const tested = owners.filter(({ id }) => work.systems.has(id));
     return (tested.length > 0 ? tested : owners).map((system) => huntRelease(system, release, hunt));
   });
-  const planted = [...work.systems].flatMap((system) =>
+  // A web service beside a cluster needs none. If no system has a workload, their records say so.
+  const clusters = [...work.systems].filter((id) => systemOf(id).scope?.workload);
+  const planted = (clusters.length > 0 ? clusters : [...work.systems]).flatMap((system) =>
     builtInCanariesOf(work.policy).map((id) => huntBuiltIn(systemOf(system), id, hunt)),
   );
   const own = [...new Set(mutants)].filter((_, at) => isInShard(at, records.shard));

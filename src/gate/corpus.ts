@@ -3,7 +3,7 @@
 import { type CorpusEntry, type KeptEntry, storedFailure } from '../campaign/corpus.ts';
 import type { GateReason } from '../campaign/gate/rules.ts';
 import { onRelease, UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
-import { isRetested, retest, retestText } from '../campaign/retest/retest.ts';
+import { isRetested, type Retest, retest, retestText } from '../campaign/retest/retest.ts';
 import type { Execute } from '../campaign/retest/runner.ts';
 import { announceWait } from '../campaign/run-progress.ts';
 import { WINDOW_DEFAULT } from '../campaign/search/window.ts';
@@ -29,8 +29,13 @@ function omissionLine(omission: string, entries: readonly KeptEntry[]): string {
 const groupsOf = ({ corpus, systems }: GateWork): Map<string, KeptEntry[]> =>
   Map.groupBy(corpus, ({ entry }) => omissionOf(entry, systems));
 
-/** The entries take turns, and their runs go first, because each has a limit of real time. */
-export async function retestCorpus(work: GateWork, stream: RunStream, records: GateRecords): Promise<void> {
+/** The entries take turns, and their runs go first, because each has a limit of real time. `others` are the rest of the gate. */
+export async function retestCorpus(
+  work: GateWork,
+  stream: RunStream,
+  records: GateRecords,
+  others: Promise<unknown>,
+): Promise<void> {
   const { upgrade, policy, acceptedFailures } = work;
   const onCandidate = (plan: RunPlan): RunPlan =>
     plan.system === upgrade?.system.id && !UPGRADE_SCENARIOS.includes(plan.scenario)
@@ -43,13 +48,19 @@ export async function retestCorpus(work: GateWork, stream: RunStream, records: G
   const forMs = policy.corpus_time && policy.corpus_time / 1_000;
   // A retest may make more runs than it needs. They count for the coverage of code, which must not depend on the workers.
   const width = policy.coverage?.functions === undefined ? stream.workers : WINDOW_DEFAULT;
+  let isAlone = false;
+  const alone = Promise.allSettled([others]).then(() => (isAlone = true));
   const entries = groupsOf(work).get('') ?? [];
   const failing: { readonly plan: RunPlan; readonly place: number }[] = [];
   for (const [number, { name, entry }] of entries.entries()) {
     if (!isInShard(number, records.shard)) continue;
     checkPlanNames(entry.plan, `${name}: plan`);
     announceWait(`retesting corpus entry ${name} with variations of its plan; corpus_time in the policy limits that`);
-    const tested = await retest(storedFailure(entry), { execute, width, forMs, isAccepted });
+    const attempt = (): Promise<Retest> => retest(storedFailure(entry), { execute, width, forMs, isAccepted });
+    const wasAlone = isAlone;
+    const first = await attempt();
+    // Time that went to the gate's other runs must not cost the verdict.
+    const tested = first.isOutOfTime && !wasAlone ? await alone.then(attempt) : first;
     const text = `corpus entry ${name}: ${retestText(tested)}`;
     const hasAnswer = tested.answer === 'passes' || tested.answer === 'fails';
     records.retests.push({

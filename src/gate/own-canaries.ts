@@ -7,7 +7,7 @@ import { firedrill } from '../campaign/project.ts';
 import { signatureOf } from '../campaign/signature.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import type { System } from '../engine/system.ts';
-import type { RunResult } from '../plan/result.ts';
+import { isLost, type RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { withoutFaults } from '../plan/without.ts';
 import type { ReportContext } from '../results/context.ts';
@@ -66,7 +66,8 @@ export async function huntRelease(system: System, release: string, hunt: Hunt): 
   for await (const result of canaryRuns(hunt, system, (plan) => onRelease(plan, release))) {
     record.runs++;
     const [failure] = openFailures(result, hunt.work);
-    if (!hasWorked(system, result)) record.idle++;
+    if (isLost(result)) record.hasLostRun = true;
+    else if (!hasWorked(system, result)) record.idle++;
     else if (result.verdict === 'inconclusive') record.inconclusive++;
     else if (failure !== undefined) {
       if (await isBroken(result, hunt)) record.isBroken = true;
@@ -100,6 +101,8 @@ export function huntRow(
     const status = `${system} failed ${result.plan.scenario} in run ${first.runs}${where}: ${failure}`;
     return { ...rowOf(canary, first.runs, status, result), ...replayOf(result, context), foundBy: property };
   }
+  if (hunts.some(({ hasLostRun }) => hasLostRun))
+    return { ...survived('one of its runs crashed or hung its worker'), hasLostRun: true };
   if (builtIn) return survived(survivalText(hunts));
   const why = sum('idle') === 0 ? '' : `, and in ${sum('idle')} of them it completed no operation`;
   const open = sum('inconclusive') === 0 ? '' : `; ${sum('inconclusive')} of its runs proved nothing`;

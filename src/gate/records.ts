@@ -20,12 +20,13 @@ export interface HuntRecord {
   idle: number;
   inconclusive: number;
   isBroken?: true;
-  /** Of a built-in canary: the runs in which it did not take effect, and a failure that was no check of the data. */
-  readonly builtIn?: { unfired: number; noticed?: string };
+  hasLostRun?: true;
+  /** Of a built-in canary: the runs in which it did not take effect, a failure that was no check of the data, and that of its control. */
+  readonly builtIn?: { unfired: number; noticed?: string; control?: string };
   found?: { readonly result: RunResult; readonly failure: string; readonly property: string };
 }
 
-export interface RetestRecord {
+interface RetestRecord {
   readonly name: string;
   readonly text: string;
   /** Of a retest that has neither passed nor failed. */

@@ -32,7 +32,7 @@ export async function gateModel(parts: GateParts): Promise<ReportModel> {
   const model = await ledger.assembly.model(
     {
       kind: 'gate',
-      title: `gate ${verdict}: ${cited.name}`,
+      title: `gate ${reasons[0]?.rule === 'out-of-time' ? 'inconclusive' : verdict}: ${cited.name}`,
       source: cited.file,
       coverage: features < 0 ? null : { features, points: [] },
       marks: ledger

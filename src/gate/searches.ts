@@ -31,6 +31,9 @@ const CRASH_SEEDS_SHARE = 1 / 4;
 /** Each seed brings derived runs with it. This is on the low side, so that the default window is too. */
 const RUNS_PER_SEED = 2;
 
+/** Canaries need plans that have passed. By default, three of four runs may end in an accepted failure instead. */
+const RUNS_PER_PASS_MAX = 5;
+
 function runsOfShard({ runs }: Drawn, shard: Shard): number | undefined {
   return runs && Math.max(shareOfShard(runs, shard), Math.min(runs, SHARD_RUNS_MIN));
 }
@@ -129,7 +132,7 @@ export class GateSearch {
     this.search.report(slot, { ...result, isAccepted });
     if (slot.derived === undefined && isCutShort(ended)) this.cutShort++;
     if (slot.derived === undefined || work.policy.drawn!.runs !== undefined) onCounted(result);
-    if (slot.index >= (work.policy.canaries?.seeds_max ?? 0)) return;
+    if (slot.index >= RUNS_PER_PASS_MAX * (work.policy.canaries?.seeds_max ?? 0)) return;
     this.passes[slot.index] = result.verdict === 'passed' ? result.plan : null;
     this.change.resolve();
     this.change = Promise.withResolvers();

@@ -11,7 +11,7 @@ import { isExpected } from '../plan/expected.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { Builds } from './builds.ts';
-import { type GateRecords, packRuns, unpackRuns } from './records.ts';
+import { FIRST_PLACE, type GateRecords, packRuns, unpackRuns } from './records.ts';
 import { type GatedRun, gatedRun } from './runs.ts';
 
 export interface StreamSetting {
@@ -122,7 +122,11 @@ export class RunStream {
       },
     });
     this.ahead.delete(hash);
-    records.settled[hash] = packRuns(settled.map(gatedRun));
+    const isFurtherOfShard = records.shard.count > 1 && place >= FIRST_PLACE.furtherSeeds && place < FIRST_PLACE.probes;
+    const runs = settled
+      .map(gatedRun)
+      .map((each) => ({ ...each, run: { ...each.run, ...(isFurtherOfShard && { isFurtherOfShard }) } }));
+    records.settled[hash] = packRuns(runs);
     return settled[0].isAccepted;
   }
 

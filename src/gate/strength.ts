@@ -76,7 +76,8 @@ export class Strength {
       if (!hasMark(result, PLANTED_FIRED)) return result;
       reached++;
       const failure = openFailures(result, this.work).find(({ exact }) => !this.ownFailures.has(exact));
-      if (failure === undefined || (known ?? (await this.runWithout('', plan))).verdict === 'failed') return result;
+      if (failure === undefined || openFailures(known ?? (await this.runWithout('', plan)), this.work).length > 0)
+        return result;
       found = {
         failure: failure.exact,
         ...replayOf({ ...result, plan: withPlanted(result.plan, ONE_SYNC + site) }, context),

@@ -13,6 +13,9 @@ export const BUILT_IN_CANARIES = {
 
 export type BuiltInCanary = keyof typeof BUILT_IN_CANARIES;
 
+/** The control of `old-disks`. Both end with a restart of all services, even if the definition has none. */
+export const ONLY_RESTART = 'last-restart';
+
 /** Only the syncs at one site do nothing. Without a site all of them work, and the run only lists their sites. */
 export const ONE_SYNC = 'sync at ';
 

@@ -305,3 +305,10 @@ describe('a configuration', () => {
     expect(productRefusals({ 'cluster-size': 3 })).toEqual([]);
   });
 });
+
+it('a derived run that misses its aim neither counts as inconclusive nor makes up for a seed that is', () => {
+  const missed = Array(8).fill({ ...vague('vacuous'), derived: 'crash-4' });
+  const rules = (...runs) =>
+    gateReasons(policy('inconclusive_max: 10%\n'), evidence([run(), ...missed, ...runs])).map(({ rule }) => rule);
+  expect([rules(), rules(vague('vacuous'))]).toEqual([[], ['too-many-inconclusive']]);
+});

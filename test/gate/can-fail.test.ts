@@ -11,6 +11,7 @@ const root = compiled({
   adapter: ['kv-adapter.c'],
   sound: ['-g', '-DSKIPS=0', 'kv.c'],
   unsynced: ['-DSKIPS=8', 'kv.c'],
+  forgetful: ['-DSKIPS=0', '-DNAME=(unlink("1.log"),"1.log")', 'kv.c'],
   inMemory: ['-DSKIPS=0', '-DNAME="/dev/shm/1.log"', 'kv.c'],
 });
 
@@ -94,6 +95,14 @@ it('a power loss takes data in /dev/shm, and a kill does not', () => {
   expect([code, said]).toEqual([1, expect.stringContaining('keep it on a disk instead')]);
   expect(said).toContain('0 of 2 canaries found');
   expect(gateOf({ ...store, faults: ['process.crash'] }, '').code).toBe(0);
+});
+
+it('data that a restart loses anyway does not count as finding old disks', () => {
+  const store = { ...kvStore(root, 'forgetful'), faults: ['process.pause'], finalRestart: false };
+  expect(gateOf(store, 'canaries: {built_in: [old-disks], seeds_max: 1}')).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/a restart of all nodes ends in INV-WORKLOAD.*even without it/),
+  });
 });
 
 it('a store that promises no durability has to say so', () => {

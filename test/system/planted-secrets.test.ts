@@ -1,7 +1,10 @@
 /** A secret in each place of a definition is printed in many forms, and must be in no file and no line of any command. */
+
 import { chmodSync, globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { unpackRuns } from '../../src/gate/records.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { sweep } from '../support/sweep.ts';
@@ -159,6 +162,12 @@ function check(runtime: keyof typeof PROGRAMS, fails: string): void {
   if (runtime === 'linux' && fails) {
     expect(outputs.get(bundle!.replace(/json$/, 'recording'))).toContain('<secret:DB_PASSWORD>');
     expect(globSync('reports/runs/pack/*', { cwd })).not.toEqual([]);
+  }
+  if (runtime === 'linux' && fails) {
+    run('gate --commit a --jobs 1 --shard 1/1');
+    const shard = JSON.parse(String(gunzipSync(readFileSync(join(cwd, 'reports/gate/shard-1-of-1.json.gz')))));
+    const text = JSON.stringify([shard, Object.values<string>(shard.records.settled).map(unpackRuns)]);
+    expect([placesIn(text), text.includes('<secret:')]).toEqual([[], true]);
   }
   for (const line of sweep([], furtherLines(bundle!, runtime, fails))) run(line);
   expect(placesIn(inputs['firedrill.config.js'])).toEqual(PLACES);

@@ -10,6 +10,8 @@ export interface GateRun {
   readonly profile: string;
   readonly seed: number;
   readonly derived?: string | undefined;
+  /** A shard has run this seed in the place of one that was cut short, although the gate may be above `waived_max`. */
+  readonly isFurtherOfShard?: true;
   readonly verdict: string;
   readonly reason: string;
   readonly property: string;
@@ -75,6 +77,8 @@ export interface Canary {
   readonly replay?: string;
   /** The property that has failed. Absent for mutants, and in attestations of earlier releases. */
   readonly foundBy?: string;
+  /** It was not found, and a run that might have found it has no result. */
+  readonly hasLostRun?: true;
 }
 
 /** Everything that a gate decides on. */

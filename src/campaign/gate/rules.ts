@@ -168,18 +168,17 @@ function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason
 function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
   return canaries
     .filter(({ killed }) => !killed)
-    .map(({ id, part, status }) =>
-      part === 'release' || part === 'built-in'
-        ? reason(
-            'canary-survived',
-            `${part === 'release' ? `the release ${id} was not found to be faulty` : `the planted bug ${id} was not found`}: ${status}`,
-          )
-        : reason(
-            'canary-survived',
-            `the mutant ${id} was not found (${status})`,
-            `npx firedrill mutants ${id} --starts 1`,
-          ),
-    );
+    .map(({ id, part, status, hasLostRun }) => {
+      if (hasLostRun) return reason('lost-run', `the canary ${id} was not found: ${status}`);
+      if (part === 'release')
+        return reason('canary-survived', `the release ${id} was not found to be faulty: ${status}`);
+      if (part === 'built-in') return reason('canary-survived', `the planted bug ${id} was not found: ${status}`);
+      return reason(
+        'canary-survived',
+        `the mutant ${id} was not found (${status})`,
+        `npx firedrill mutants ${id} --starts 1`,
+      );
+    });
 }
 
 function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures = [] }: GateEvidence): GateReason[] {
@@ -210,7 +209,7 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
     .filter((run) => !(run.derived?.startsWith(SPARED) && isWaived(waivers, run)));
   const waivedOf = (runs: readonly GateRun[]): GateRun[] => runs.filter((run) => isWaived(waivers, run));
   const check = (what: string, all: readonly GateRun[]): GateReason[] => {
-    const seeds = all.filter(({ derived }) => derived === undefined);
+    const seeds = all.filter(({ derived, isFurtherOfShard }) => derived === undefined && !isFurtherOfShard);
     const runs = [seeds, all].find((each) => waivedOf(each).length > policy.waived_max * each.length);
     if (runs === undefined) return [];
     const waived = waivedOf(runs);
@@ -223,11 +222,10 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
   return reasons.length > 0 ? reasons : check('this gate', judged);
 }
 
-function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, { runs }: GateEvidence): GateReason[] {
+function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, evidence: GateEvidence): GateReason[] {
+  const runs = evidence.runs.filter((run) => !hasMissedAim(run));
   const LOST = ['crashed', 'hung', 'nondeterminism'];
-  const vague = runs.filter(
-    (run) => run.verdict === 'inconclusive' && !LOST.includes(run.reason) && !hasMissedAim(run),
-  );
+  const vague = runs.filter((run) => run.verdict === 'inconclusive' && !LOST.includes(run.reason));
   const refused = new Map<string, GateRun[]>();
   for (const run of vague) if (!allow.some((word) => word === run.reason)) add(refused, run.reason, run);
   const reasons = [...refused].map(([why, list]) =>

@@ -29,7 +29,7 @@ function reportLines({ sites, ownFailures, lost }: StrengthReport): string[] {
   const unnoticed = sites.filter(({ failure }) => failure === null);
   return [
     sites.length === 0
-      ? 'No run has synced a file, so there is no sync to turn off.'
+      ? 'No scenario and no run with random faults has synced a file, so there is no sync to turn off. Upgrades are left out.'
       : `The policy's runs noticed the loss of ${noticed.length} of ${countText(sites.length, 'sync')}, each turned off by itself.`,
     ...[...noticed, ...unnoticed].flatMap((each) => [
       `${each.system}: ${each.site}`,

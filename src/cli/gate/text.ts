@@ -62,7 +62,7 @@ export function gateText(
     ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
     ...(seeds.repeated
       ? [
-          `${seeds.repeated} more plans equal one of these, and were neither run nor counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
+          `${seeds.repeated} more plans equal one of these, and were ${seeds.shards ? 'not' : 'neither run nor'} counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
         ]
       : []),
     ...(isOfModels ? [] : canaryLines(canaries)),

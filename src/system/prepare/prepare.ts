@@ -4,7 +4,7 @@ import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { asPlanned } from '../../plan/avoided.ts';
 import { SPARES_CRASH } from '../../plan/losses.ts';
-import { PLANTED, plantedIn } from '../../plan/planted.ts';
+import { ONLY_RESTART, PLANTED, plantedIn } from '../../plan/planted.ts';
 import type { Passage } from '../../servers/faults.ts';
 import { binariesFor } from '../code/own-binary.ts';
 import { folderOfDefinition } from '../definition/defined.ts';
@@ -52,7 +52,9 @@ export type Parts = Awaited<ReturnType<typeof partsFor>>;
 export function runnableOf(parts: Parts, replication?: Replication): Runnable<ProgramsSubject> {
   const build: Builder<ProgramsSubject> = (engine, options, baseline) => {
     const planned = asPlanned(parts.definition, engine.plan);
-    const definition = plantedIn(engine.plan) === 'old-disks' ? { ...planned, finalRestart: true } : planned;
+    const definition = ['old-disks', ONLY_RESTART].includes(plantedIn(engine.plan))
+      ? { ...planned, finalRestart: true }
+      : planned;
     return new DeployedSubject(engine, options, { ...parts, definition }, baseline);
   };
   return { id: parts.name, definition: parts.general, build, replication };

@@ -43,7 +43,11 @@ it('a gate has the coverage of a JVM that never exits in order', { timeout: 600_
   const { out, err } = firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
   expect(out.match(/coverage-too-low: .*/g), err).toEqual(['coverage-too-low: no run reached install']);
   expect(out).toContain(`reached 2 of 5 functions and 5 of 11 lines of ${MAIN}.`);
-  expect(out).toMatch(/snapshots +\S+Snapshot\.install /);
+  const { binaries } = JSON.parse(readFileSync(join(folder, 'reports/gate/report.json'), 'utf8'));
+  expect(binaries[0].untested[0]).toMatchObject({
+    topic: 'snapshots',
+    name: expect.stringContaining('Snapshot.install'),
+  });
   const [lcov] = globSync(join(folder, 'reports/**/lcov.info'));
   expect(readFileSync(lcov!, 'utf8').split('\n')).toEqual(
     expect.arrayContaining(['SF:com/example/server/Ledger.java', `DA:${line('append')},1`, `DA:${line('never')},0`]),
