@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { proxyRoutes } from './nats-routes.mjs';
 import { imageDisk, runCases, smallDisk, start, until } from './processes.mjs';
 
 const [executable = 'nats-server', ...names] = process.argv.slice(2);
@@ -12,10 +13,13 @@ const NODES = [1, 2, 3];
 const SYNCS = execFileSync(executable, ['--version']).includes('v2.9.') ? '' : ', sync_interval: always';
 const STREAM = { name: 'log', subjects: ['log'], storage: 'file', num_replicas: 3 };
 
-async function request(subject, content = {}, node = 1) {
+async function request(subject, content = {}, node = 1, id = '') {
   const socket = connect({ host: '127.0.0.1', port: 24220 + node, signal: AbortSignal.timeout(3_000) });
   const [inbox, body] = [`inbox.${crypto.randomUUID()}`, JSON.stringify(content)];
-  socket.write(`CONNECT {"verbose":false}\r\nSUB ${inbox} 1\r\nPUB ${subject} ${inbox} ${body.length}\r\n${body}\r\n`);
+  const head = id && `NATS/1.0\r\nNats-Msg-Id: ${id}\r\n\r\n`;
+  const command = id ? `HPUB ${subject} ${inbox} ${head.length}` : `PUB ${subject} ${inbox}`;
+  socket.write(`CONNECT {"verbose":false,"headers":${id !== ''}}\r\nSUB ${inbox} 1\r\n`);
+  socket.write(`${command} ${head.length + body.length}\r\n${head}${body}\r\n`);
   let text = '';
   for await (const part of socket) {
     text += part;
@@ -34,14 +38,14 @@ async function publish(count, node) {
   for (let sent = 0; sent < count; sent++) await ask('log', 'acknowledged', node);
 }
 
-function startNode(folder, node, limit = '') {
-  const routes = NODES.map((each) => `"nats://127.0.0.1:2622${each}"`);
+function startNode(folder, node, limit = '', routePort = 26220) {
+  const routes = NODES.map((each) => `"nats://127.0.0.1:${routePort + each}"`);
   const settings = `
     server_name: n${node}
     listen: "127.0.0.1:2422${node}"
     http: "127.0.0.1:2822${node}"
     jetstream { store_dir: "${folder}/n${node}"${SYNCS}${limit} }
-    cluster { name: real, listen: "127.0.0.1:2622${node}", routes: [${routes}] }`;
+    cluster { name: real, listen: "127.0.0.1:2622${node}", advertise: "127.0.0.1:${routePort + node}", routes: [${routes}] }`;
   writeFileSync(`${folder}/n${node}.conf`, settings);
   return start([executable, '--config', `${folder}/n${node}.conf`]);
 }
@@ -189,6 +193,39 @@ async function zeroedBlock(folder, { keepsSize = true, signal = 'SIGTERM' }) {
   ];
 }
 
+/** In 2.15.3, a route also carries a message to the former leader, which stores it again if it leads when that arrives. */
+async function lateRoute(folder, { id }) {
+  const routes = proxyRoutes(NODES);
+  const leaderAmong = (nodes) =>
+    until('a leader', async () => {
+      const states = await Promise.all(nodes.map(async (node) => (await monitor(node, 'raftz?acc=$G')).json()));
+      return nodes.find((_, at) => Object.values(states[at].$G)[0].state === 'LEADER') ?? false;
+    });
+  try {
+    for (const node of NODES) startNode(folder, node, '', 27220);
+    const { leader: first, followers } = await createStream();
+    routes.isolate(first);
+    const second = await leaderAmong(followers);
+    const third = followers.find((node) => node !== second);
+    await sleep(1_000);
+    await request('log', 'sent once', second, id);
+    routes.isolate(second);
+    await sleep(1_000);
+    while ((await leaderAmong([first, third])) !== first)
+      await request('$JS.API.STREAM.LEADER.STEPDOWN.log', { placement: { preferred: `n${first}` } }, third).catch(() =>
+        sleep(500),
+      );
+    await sleep(1_000);
+    routes.isolate(undefined);
+    await sleep(3_000);
+    const block = readFileSync(`${folder}/n${first}/jetstream/$G/streams/log/msgs/1.blk`, 'latin1');
+    const copies = block.split('sent once').length - 1;
+    return [copies > 1, `the stream has ${copies === 1 ? '1 copy' : `${copies} copies`} of one publish`];
+  } finally {
+    routes.close();
+  }
+}
+
 /** In 2.9.10, a follower whose last entry has another term than the leader's keeps that entry. */
 async function oldLeaderReturns(folder, { writesAlone }) {
   const servers = NODES.map((node) => startNode(folder, node));
@@ -238,6 +275,8 @@ await runCases(
     zeros: (folder) => zeroedBlock(folder, {}),
     'zeros-without-index': (folder) => zeroedBlock(folder, { signal: 'SIGKILL' }),
     'zeros-control': (folder) => zeroedBlock(folder, { keepsSize: false }),
+    'late-route': (folder) => lateRoute(folder, {}),
+    'late-route-with-id': (folder) => lateRoute(folder, { id: 'one' }),
     'old-leader': (folder) => oldLeaderReturns(folder, { writesAlone: true }),
     'old-leader-control': (folder) => oldLeaderReturns(folder, { writesAlone: false }),
     deadlock: (folder) => fullFollower(folder, { fills: true }),
