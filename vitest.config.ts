@@ -32,7 +32,7 @@ const LONG = [
   'test/examples/!(tickets|counter).test.ts',
   'test/linux/code/{commands,go,jvm}.test.ts',
   'test/linux/servers/*.test.ts',
-  'test/linux/{buggy-store,regressions,retest,spinning}.test.ts',
+  'test/linux/{buggy-store,causes,regressions,retest,spinning}.test.ts',
   'test/report/page/{history,kinds,steps}.test.ts',
   'test/replicated/{incidents,member-incidents,planner,programs}.test.ts',
 ];

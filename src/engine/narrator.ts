@@ -32,7 +32,23 @@ export interface FailedRun {
   readonly records: readonly TraceRecord[];
   /** The log records of similar runs that passed, where some were made. */
   readonly passing?: readonly (readonly TraceRecord[])[] | undefined;
+  /** The losses without which a further run has failed in the same way. */
+  readonly harmless?: readonly LostFile[] | undefined;
   nameOf(host: number): string;
+}
+
+/** Marks the first symptom of a failure. The steps are chosen backwards from it. */
+export interface Symptom {
+  /** Only weighty steps lie before this time. */
+  readonly sinceUs: number;
+  /** The host has failed on its own files, so neither its peers nor the network have a part in it. */
+  readonly isLocal?: boolean;
+}
+
+/** The unsynced changes to a kind of file that power losses undo from a time on. */
+export interface LostFile {
+  readonly kind: string;
+  readonly fromUs: number;
 }
 
 /** Something that happened, and may become a step of the explanation. */
@@ -57,6 +73,13 @@ export interface Moment {
   readonly isDecisive?: boolean;
   /** The last acknowledged write before an outage. */
   readonly isOnset?: boolean;
+  readonly symptom?: Symptom;
+  /** The fault that has hit its host last is shown with it. */
+  readonly followsFault?: boolean;
+  /** A sentence with which the headline begins. */
+  readonly opening?: string;
+  /** The headline has its `cause` only if the failure goes away in a run that is spared this loss. */
+  readonly loss?: LostFile;
   /** How the headline refers to it after the word "after". */
   readonly cause?: string;
 }
@@ -82,11 +105,17 @@ export function worded(records: readonly TraceRecord[], wordings: readonly Wordi
 export const NOTE = {
   /** The engine begins a phase of its checks. */
   phase: 'check: ',
+  /** All services of a user's system restart after its faults. This is a record of the operator. */
+  lastRestart: 'at the end all services ',
   /** The state of an alert's rule when a property about that alert failed. */
   rule: 'rule: ',
   /** An injected bug acted again, where only its first time is a mark. */
   mutant: 'mutant acts',
 } as const;
+
+/** The place of the restart at the end of a run, or -1. */
+export const lastRestartIn = ({ records }: Pick<FailedRun, 'records'>): number =>
+  records.findIndex(({ kind, text }) => kind === RECORD.operator && text.startsWith(NOTE.lastRestart));
 
 /** Leaves a note in a recorded trace. Notes are no part of the hash. */
 export function leaveNote({ trace, nowUs }: World, text: string, host = -1): void {

@@ -14,9 +14,10 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
-import { explain, failedRun } from '../report/explain/explain.ts';
+import { type Run, runUntil } from '../report/explain/changed-runs.ts';
+import { explain } from '../report/explain/explain.ts';
+import { checkFaults } from '../report/explain/needed-faults.ts';
 import { withNeededFiles } from '../report/explain/needed-files.ts';
-import { checkKinds, type Run, runUntil } from '../report/explain/needed-kinds.ts';
 import { notesOnExt4 } from '../report/explain/on-ext4.ts';
 import { countText } from '../report/explain/words.ts';
 import { explanationLines } from '../report/explanation.ts';
@@ -141,9 +142,7 @@ async function explained(
   const run = runBefore(endsMs, runs.run, watcher);
   const isChecked =
     system.hasWorkload && shrunk && options.shrinkRuns > 0 && options.shrinkMs > 0 && shrunk.ended !== 'cancelled';
-  const check = isChecked
-    ? await checkKinds(system, failedRun(system, recorded, finding), run, shrunk.ended === 'done')
-    : undefined;
+  const check = isChecked ? await checkFaults(system, recorded, finding, run, shrunk.ended === 'done') : undefined;
   const shown = check?.smaller ?? { recorded, finding };
   const smallest = shown.recorded.result;
   const tested = (await withNeededFiles(smallest, shown.finding, run).catch(ignoreUserError)) ?? shown.finding;

@@ -47,7 +47,7 @@ export interface Wire {
   answersArp(connection: Connection): boolean;
   /** A coverage point, at which the search can aim faults. */
   passes(event: IoEvent): void;
-  noteSplit(peer: number, key: number, bytes: number, readyBytes: number): void;
+  noteSplit(peer: number, bytes: number, readyBytes: number): void;
   forget(connection: Connection): void;
 }
 
@@ -314,7 +314,7 @@ export class Connection implements StreamEnd {
       this.wire.readable.add(this);
     });
     const count = isLate ? -1 : this.inbox.cut(readyBytes, mix1(draw, DOMAIN.program, 0));
-    if (!isLate) this.wire.noteSplit(this.peer, key, count, readyBytes);
+    if (!isLate) this.wire.noteSplit(this.peer, count, readyBytes);
     return count;
   }
 

@@ -212,9 +212,9 @@ export class Sockets implements Wire {
     this.host.reached(this.marks.get(key)!, event);
   }
 
-  noteSplit(peer: number, key: number, bytes: number, readyBytes: number): void {
+  noteSplit(peer: number, bytes: number, readyBytes: number): void {
     const text = `a split read gives it only the first ${bytes} of ${readyBytes} bytes from ${this.world.machines[peer]?.name}`;
-    this.world.trace.note(this.world.nowUs, this.host.id, text, { type: 'split-read', peer, key });
+    this.world.trace.note(this.world.nowUs, this.host.id, text, { type: 'split-read' });
   }
 
   answersArp({ peer, flow }: Connection): boolean {

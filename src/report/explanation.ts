@@ -1,18 +1,30 @@
+import type { LostFile } from '../engine/narrator.ts';
+import type { FaultPlan } from '../plan/plan.ts';
 import { type Painter, painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
 
 /** Why a run failed, as every view shows it first. Plain data, made by `src/report/explain`. */
 export interface Explanation {
-  /** One sentence. That of an outage has another before it, with the time of the last write. */
+  /** The failure, and what it needs. Further sentences may date its first symptom, or name the command that finds its cause. */
   readonly headline: string;
   /** At most {@link STEPS_MAX}, or a few more for a workload, in the order of time. The last one is the violation. */
   readonly steps: readonly Step[];
   /** What else a reader has to know: that the failure is expected, safeguards that are off, faults that are not shown. */
   readonly notes: readonly string[];
+  readonly tested?: Tested;
   /** What `firedrill why` found, where it was run. */
   readonly odds?: Odds;
   /** Of a finding of the search for races. It stands before the steps. */
   readonly comparison?: Comparison;
+}
+
+/** What changed runs have shown about a failure. */
+export interface Tested {
+  /** The fewest faults with which it has come. */
+  readonly faults: readonly FaultPlan[];
+  /** The labels of those among them that it needs. */
+  readonly needed: readonly string[];
+  readonly loss?: LostFile;
 }
 
 /** How a trial differs from the runs in which its requests came one after the other, or were not interrupted. */

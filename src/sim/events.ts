@@ -120,8 +120,7 @@ export type NoteEvent =
     }
   /** An exit, a crash or a fatal line that nothing excuses. */
   | { readonly type: 'fatal'; readonly line: string }
-  /** `key` is that of its random decision. */
-  | { readonly type: 'split-read'; readonly peer: number; readonly key: number }
+  | { readonly type: 'split-read' }
   /** Files that have ended with their container or pod. */
   | { readonly type: 'discard'; readonly paths: readonly string[] }
   /** The times of the plan count from here. */

@@ -133,7 +133,7 @@ describe.skipIf(!needs())('on Linux programs', () => {
     const { code, out, err } = await firedrill('fuzz', '--seeds', '1..3', ...places, ...db);
     expect(code, err).toBe(1);
     expect(err.match(/^failure in .*\n {2}replay: .*/gm)).toEqual([expect.stringMatching(/seed 1: .*n1 crashed/)]);
-    expect(out).toMatch(/^campaign 1: .*\nfuzz FAILED: 1 distinct failure\nnew: After the .*power.*\n {2}replay: /);
+    expect(out).toMatch(/^campaign 1: .*\nfuzz FAILED: 1 distinct failure\nnew: .*n1 crashed.*\n {2}replay: /);
     const [bundle] = globSync(join(folder, 'reports/runs/*.json'));
     // The worker that explains the failure has made no run without faults, and must still know the system's libraries.
     expect(JSON.stringify(JSON.parse(readFileSync(bundle!, 'utf8')).account.listings)).toContain('libc.so');

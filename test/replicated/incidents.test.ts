@@ -112,13 +112,13 @@ describe('the standard incidents', { timeout }, () => {
     expect([verdict, faultsFired]).toEqual(['passed', ['follower', 'leader', 'all']]);
   });
 
-  it('the headline of a failure names a fault, and not the burst of writes', async () => {
+  it('the headline of a failure names neither a fault nor a burst that no run has tested', async () => {
     const plan = onRelease(source.plan('quorum-loss', 'safe', 1), 'answers-alone');
     const burst = source.plan('lagging-follower', 'safe', 1).faults.find(({ kind }) => kind === 'load.burst')!;
     const faults = [...plan.faults, { ...burst, trigger: plan.faults[0]!.trigger, params: { writes: 2 } }];
     const { headline, steps } = (await explained({ ...plan, faults }))!;
     expect(steps.map(({ text }) => text)).toContain('the clients begin a burst of 2 writes');
-    expect(headline).toMatch(/^After the host.down fault on /);
+    expect(headline).toMatch(/^In this run, .* run `firedrill shrink`/);
   });
 });
 

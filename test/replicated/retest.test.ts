@@ -15,7 +15,7 @@ import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
-import { runUntil } from '../../src/report/explain/needed-kinds.ts';
+import { runUntil } from '../../src/report/explain/changed-runs.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, keyValue, REFUSED, serverOf, storeSystem } from './stores.ts';
 

@@ -33,6 +33,8 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly hasSlowRuns?: boolean;
   /** The failure to keep, where the run has several, and the hash that the run must have again. */
   readonly known?: { readonly failure: Failure; readonly traceHash: string };
+  /** Fewer faults with which an explanation has already seen the failure. */
+  readonly enough?: RunPlan['faults'] | undefined;
   /** A run of the plan that the caller has just made. */
   readonly whole?: Awaited<ReturnType<RunPlanFunction>>;
   /** Hears of the best plan so far, before each run of the search. */
@@ -112,6 +114,8 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
       await materialise(search);
       await reduceDecisions(search, LIST_PARTS[0] as number);
     });
+  if (options.enough !== undefined && options.enough.length < plan.faults.length)
+    await search.improve({ ...plan, faults: options.enough });
   await pass('what never happened', () => dropUnfired(search));
   await keepLastHits(search);
   await pass('order of hosts', () => calmScheduling(search));

@@ -26,7 +26,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import type { Account } from '../../report/account.ts';
+import { type Account, isAccount } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
 import { runForRecording } from '../../report/recording/save.ts';
@@ -58,6 +58,8 @@ export interface ShrinkCommandOptions {
 
 /** Marks that help to read a story; the others are left to `replay`. */
 const TOLD_MARKS = /^(view-|recovery-|client-evicted|state-transfer|assertion-failed|mutant-fired)/;
+/** The rest of the time goes to the runs that test the headline. */
+const SHARE_BESIDE_CHECKS = 0.8;
 
 /**
  * Makes the failing plan of a bundle small and tells its story. Returns 0 with a smaller plan (or the same one, when it
@@ -98,12 +100,13 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   }
   // The run that records the result needs its time too, and a margin if it can be cut off.
   const keptMs = (options.forMs === undefined ? 1 : RECORDING_FACTOR) * (performance.now() - beganMs);
-  const seconds = (endsMs - performance.now() - keptMs) / 1_000;
+  const share = systemOf(bundle.plan.system).hasWorkload ? SHARE_BESIDE_CHECKS : 1;
+  const seconds = (share * (endsMs - performance.now() - keptMs)) / 1_000;
   if (bundle.environment !== undefined)
     announceWait(
       `trying smaller plans for about ${Math.max(0, Math.round(seconds))} s, and then recording the smallest`,
     );
-  const shrunk = await search(whole, { ...options, seconds }, out, engine);
+  const shrunk = await search(whole, bundle, { ...options, seconds }, out, engine);
   if (shrunk === null) {
     out.stderr('firedrill shrink: the bundle does not reproduce: it failed once and not again\n');
     return EXIT.nondeterminism;
@@ -142,6 +145,7 @@ function checkPlaces({ bundle, out, saveScenario }: ShrinkCommandOptions): void 
 
 async function search(
   whole: RunOutcome,
+  { account }: BundleContent,
   options: ShrinkCommandOptions,
   out: CommandOutput,
   engine: Engine,
@@ -152,6 +156,7 @@ async function search(
   try {
     return await shrink(plan, await engine.runPlan(), {
       whole,
+      enough: isAccount(account) ? account.explanation.tested?.faults : undefined,
       hasSlowRuns: environmentOf(plan.system) !== undefined,
       runsMax: options.runsMax,
       wallMs: options.seconds * 1_000,
@@ -172,6 +177,7 @@ async function search(
 interface Kept {
   readonly bundle: string;
   readonly scenario: string | null;
+  readonly account: Account | undefined;
 }
 
 function keep(
@@ -184,7 +190,7 @@ function keep(
   const bundle = options.out ?? bundlePath(options.reports, result).replace(/\.json$/, '-shrunk.json');
   writeBundle(bundle, { ...bundleOf(result, engine.versions), account }, recording);
   const path = options.saveScenario;
-  if (path === null) return { bundle, scenario: null };
+  if (path === null) return { bundle, scenario: null, account };
   const { property, site } = shrunk.failure;
   const { plan } = result;
   const text = planScenarioText(plan, `${property} at ${site}`, [
@@ -196,7 +202,7 @@ function keep(
   } catch (error) {
     throw new UserError(`cannot write the scenario ${path}: ${systemReason(error)}`, 'name a file that can be written');
   }
-  return { bundle, scenario: path };
+  return { bundle, scenario: path, account };
 }
 
 function report(
@@ -204,10 +210,11 @@ function report(
   bundle: BundleContent,
   shrunk: Shrunk,
   final: RunOutcome,
-  kept: Kept,
+  { account, ...kept }: Kept,
   out: CommandOutput,
 ): void {
-  const story = storyOf(shrunk, final);
+  // The headline of a workload's failure names only the faults that further runs have tested.
+  const story = { ...storyOf(shrunk, final), ...(account?.explanation.tested && { explanation: account.explanation }) };
   if (!shrunk.materialised) {
     out.stderr(
       'firedrill shrink: the run with its random decisions listed did not fail in the same way, so the rates were kept\n',

@@ -129,11 +129,12 @@ export class Copies {
     return kindOfFile(masked(path), this.hostNames);
   }
 
-  /** For the explanation: what became of each value that a finding names. */
+  /** For the explanation: what became of each value that a finding or one of its operations names. */
   private noteLives(): void {
     const { findings, world } = this.engine;
     const named = findings.flatMap(({ args }) => String(args['problem']).match(/\bv\d{3,}\b/g) ?? []);
-    for (const value of this.seesValues ? new Set(named) : []) {
+    const written = world.trace.records.flatMap(({ event }) => (event?.type === 'operation' && event.value) || []);
+    for (const value of this.seesValues ? new Set([...named, ...written]) : []) {
       const number = Number(value.slice(1));
       const write = this.written.acknowledged.get(number);
       if (write === undefined) continue;

@@ -102,8 +102,9 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
     moment.kind === 'event' && moment.weight >= 8 ? [timeOf(moment)] : [],
   );
   const isLate = finding.property === 'INV-AT-END' && pivotMoment === undefined && weighty.length > 0;
-  const pivotUs =
-    pivotMoment === undefined ? (isLate ? (weighty.at(-1) as number) : finding.atUs) : timeOf(pivotMoment);
+  const symptom = groups.find(({ moment }) => moment.symptom)?.moment;
+  const failedUs = symptom === undefined ? finding.atUs : timeOf(symptom);
+  const pivotUs = pivotMoment === undefined ? (isLate ? (weighty.at(-1) as number) : failedUs) : timeOf(pivotMoment);
   // A wait is made endless by what happens after it has begun.
   const [fromUs, toUs] =
     pivotMoment?.kind === 'wait' ? [pivotUs, pivotUs + SECOND] : [isLate ? (weighty[0] as number) : pivotUs, pivotUs];
@@ -111,7 +112,9 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
   const written = groups.findLastIndex(({ moment }) => moment.weight >= 8 && WRITES.test(moment.text));
   const centre = isLate ? groups.findLastIndex(({ moment }) => timeOf(moment) <= pivotUs) : pivot;
   const involved = [finding.args['replica'], finding.args['host'], pivotMoment?.host];
-  const faultsUs = groups.flatMap(({ moment }) => (moment.kind === 'fault' ? [timeOf(moment)] : []));
+  const faultsUs = groups.flatMap(({ moment }) =>
+    moment.kind === 'fault' && moment.weight > 0 ? [timeOf(moment)] : [],
+  );
   let divider = -Infinity;
   return groups.map(({ moment }, at) => {
     if (DIVIDING.includes(moment.kind)) divider = at;

@@ -1,18 +1,26 @@
-import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import type { FailedRun, LostFile, Moment } from '../../engine/narrator.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
-import { type Explanation, type Odds, type OddsJump, oddsText, type Step, secondsText } from '../explanation.ts';
+import {
+  type Explanation,
+  type Odds,
+  type OddsJump,
+  oddsText,
+  type Step,
+  secondsText,
+  type Tested,
+} from '../explanation.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
-import { type FaultMoment, faultMoments } from './fault-moments.ts';
-import { fromOnset, withFewHits } from './focus.ts';
+import { type FaultMoment, faultList, faultMoments } from './fault-moments.ts';
+import { backFromSymptom, faultsBehind, fromOnset, withFewHits } from './focus.ts';
 import { givenExplanation } from './given.ts';
-import { ruleLines, violationOf } from './violation.ts';
+import { ruleLines, violationOf, withoutOldError } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
-import { neededPhrases, settingNotes, withKeyFaults } from './workload-faults.ts';
+import { CAUSE_WEIGHT, isFault, neededPhrases, settingNotes, withKeyFaults } from './workload-faults.ts';
 import { decisionMoments, mutantMoments, worldMoments } from './world-moments.ts';
 
 /** A run that was made with `recording`. */
@@ -39,8 +47,15 @@ export interface FaultCheck {
   readonly needless: ReadonlySet<string>;
   /** Whether the runs ended before the faults of the headline were checked. */
   readonly isUnsure: boolean;
-  /** For a workload: the kinds of faults without which it did not fail so. Its headline names no others. */
+  /** For a workload: the labels of faults without which it did not fail so. Its headline names no others. */
   readonly needed?: ReadonlySet<string>;
+  /** The fewest faults with which it has failed. */
+  readonly faults?: Tested['faults'];
+  readonly harmless?: FailedRun['harmless'];
+  readonly loss?: LostFile | undefined;
+  /** The place of a split read that it needs. */
+  readonly split?: number | undefined;
+  readonly notes?: readonly string[];
   readonly passing?: FailedRun['passing'];
   /** The run without the needless faults, whose effects would mislead a reader. */
   readonly smaller?: { readonly recorded: Recorded; readonly finding: Finding } | undefined;
@@ -49,17 +64,39 @@ export interface FaultCheck {
 /** The operations that contradict each other take several steps by themselves. */
 const WORKLOAD_STEPS_MAX = 14;
 const NEEDED_NOTE =
-  'The failure vanished when any kind of fault in the headline was left out. One may matter only by its effect on timing.';
+  'The failure vanished when any fault in the headline was left out. One may matter only by its effect on timing.';
+
+const FINDS_CAUSE = 'To find its cause, run `firedrill shrink`.';
+
+/** A loss or a split read is a cause only if a changed run has shown that. */
+function withProof(
+  { records, nameOf }: FailedRun,
+  moments: readonly Moment[],
+  { loss, split }: Partial<FaultCheck>,
+): Moment[] {
+  const proved = moments.map((moment): Moment => {
+    const { cause: _suspected, ...plain } = moment;
+    const isNeeded = moment.loss?.kind === loss?.kind && moment.loss?.fromUs === loss?.fromUs;
+    return moment.loss === undefined ? moment : isNeeded ? { ...moment, weight: CAUSE_WEIGHT } : plain;
+  });
+  if (split === undefined) return proved;
+  const { host, text } = records[split]!;
+  const details = ['TCP keeps no boundaries, so a reader must collect bytes until its message is complete'];
+  const cause = `a split read on ${nameOf(host)}`;
+  return [...proved, { place: split, host, kind: 'check', text, details, weight: CAUSE_WEIGHT, cause }];
+}
 
 function chosenOf(system: System, recorded: Recorded, finding: Finding, check: Partial<FaultCheck>, odds?: Odds) {
-  const run = { ...failedRun(system, recorded, finding), passing: check.passing };
-  const [left, dropped] = [[] as Moment[], [] as FaultMoment[]];
-  for (const moment of momentsOf(system, recorded, run)) {
-    if (moment.kind === 'fault' && check.needless?.has((moment as FaultMoment).fault.label))
-      dropped.push(moment as FaultMoment);
-    else left.push(moment);
-  }
-  const moments = withFewHits(run, system.hasWorkload ? fromOnset(run, withKeyFaults(left, check.needed)) : left);
+  const run = { ...failedRun(system, recorded, finding), passing: check.passing, harmless: check.harmless };
+  const all = withProof(run, momentsOf(system, recorded, run), check);
+  const behind = faultsBehind(run, all);
+  const dropped = all.filter(isFault).filter(({ fault }) => check.needless?.has(fault.label));
+  const left = all.flatMap((moment) => {
+    if (behind.has(moment) && system.hasWorkload) return { ...moment, weight: CAUSE_WEIGHT };
+    return dropped.includes(moment as FaultMoment) ? [] : moment;
+  });
+  const narrowed = system.hasWorkload ? fromOnset(run, backFromSymptom(run, withKeyFaults(left, check.needed))) : left;
+  const moments = withFewHits(run, narrowed);
   return {
     run,
     moments,
@@ -90,14 +127,20 @@ export function explain(
   recorded: Recorded,
   finding: Finding,
   odds?: Odds,
-  check?: FaultCheck,
+  check?: Partial<FaultCheck>,
 ): Explanation {
   const given = givenExplanation(recorded.records);
   if (given !== undefined) return given;
   const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check ?? {}, odds);
   const leading = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
-  const faults = system.hasWorkload && run.plan.alerts === null ? neededPhrases(run, moments, check?.needed) : leading;
-  const [sentence, facts] = violationOf(system, finding, run.nameOf);
+  const needsProof = system.hasWorkload || check?.needed !== undefined;
+  const faults = needsProof ? neededPhrases(run, moments, check?.needed) : leading;
+  const { symptom, place: symptomPlace = Infinity } = moments.find((moment) => moment.symptom) ?? {};
+  const isOpen = ({ fault, traits, place }: FaultMoment): boolean =>
+    place <= symptomPlace && !traits.ordinary && !check?.needless?.has(fault.label);
+  const hasCause = faults.length > 0 || chosen.some(({ moment }) => moment.kind === 'check' && moment.cause);
+  const lacksCause = needsProof && !hasCause && moments.filter(isFault).some(isOpen);
+  const [sentence, facts] = violationOf(system, withoutOldError(run, symptom?.sinceUs), run.nameOf);
   const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
   const named = finding.args['replica'] ?? finding.args['host'] ?? on;
   const violation: Step = {
@@ -110,8 +153,12 @@ export function explain(
     details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
     ...(typeof finding.args['at'] === 'string' && finding.args['at'] !== '' ? { source: finding.args['at'] } : {}),
   };
+  const headline = withOpenings(headlineOf(sentence, moments, chosen, faults, dropped.length > 0), moments);
   return {
-    headline: withOnset(headlineOf(sentence, moments, chosen, faults, dropped.length > 0), run, moments),
+    headline: lacksCause ? `${headline} ${FINDS_CAUSE}` : headline,
+    ...(check?.faults && {
+      tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
+    }),
     steps: withJumps([...inOrder(chosen).map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
     ...(odds === undefined ? {} : { odds }),
     notes: [
@@ -122,17 +169,19 @@ export function explain(
       ...((check?.needed?.size ?? 0) > 1 ? [NEEDED_NOTE] : []),
       ...settingNotes(run),
       ...faultNotes(moments, chosen, run),
-      ...(dropped.length === 0 ? [] : [`The same failure also comes without ${faultList(dropped, run)}.`]),
+      ...(dropped.length === 0 ? [] : [`The same failure also comes without ${briefList(dropped, run)}.`]),
+      ...(check?.notes ?? []),
     ],
   };
 }
 
 /** The step of the last write has the clients' error, so the headline of an outage leaves it out. */
-function withOnset(headline: string, { records }: FailedRun, moments: readonly Moment[]): string {
-  const onset = moments.find(({ isOnset }) => isOnset);
-  if (onset === undefined) return headline;
-  const brief = headline.replace(/: no write is acknowledged: .*/s, '.');
-  return `The last write was acknowledged at ${secondsText(records[onset.place]!.atUs)}. ${brief}`;
+function withOpenings(headline: string, moments: readonly Moment[]): string {
+  const brief = moments.some(({ isOnset }) => isOnset)
+    ? headline.replace(/: no write is acknowledged: .*/s, '.')
+    : headline;
+  const openings = moments.flatMap(({ opening }) => opening ?? []);
+  return openings.length === 0 ? brief : [...openings, brief.replace(/^In this run,/, 'In the end,')].join(' ');
 }
 
 /** A jump stands at the step at which it happens, or else at the step that it follows. */
@@ -164,7 +213,7 @@ export function failedRun(system: System, { result: { plan }, records }: Recorde
 /** Everything that could become a step. */
 export function momentsOf(system: System, { result, decisions = [] }: Recorded, run: FailedRun): Moment[] {
   const all: Moment[] = [
-    ...faultMoments(run, system.faults),
+    ...faultMoments(run, system.faults).filter(({ weight }) => weight > 0),
     ...commandMoments(run, result),
     ...worldMoments(run),
     ...mutantMoments(run, system.mutants),
@@ -281,13 +330,16 @@ function weaknessNotes(system: System, { plan, finding }: FailedRun): string[] {
   return weaknesses.length === 0 ? [] : [`Missing safeguards that may matter here: ${weaknesses.join('; ')}.`];
 }
 
-function faultList(faults: readonly FaultMoment[], { records }: FailedRun): string {
-  return faults.map(({ fault, place }) => `${fault.kind} at ${secondsText(records[place]?.atUs ?? 0)}`).join(', ');
+const LISTED_MAX = 4;
+
+function briefList(faults: readonly FaultMoment[], run: FailedRun): string {
+  const more = faults.length - LISTED_MAX;
+  return faultList(faults.slice(0, LISTED_MAX), run) + (more > 0 ? ` and ${countText(more, 'later fault')}` : '');
 }
 
 function faultNotes(moments: readonly Moment[], chosen: readonly Chosen[], run: FailedRun): string[] {
   const hidden = moments.filter((moment) => moment.kind === 'fault' && !chosen.some((each) => each.moment === moment));
-  const last = (hidden as FaultMoment[]).slice(-4);
+  const last = (hidden as FaultMoment[]).slice(-LISTED_MAX);
   const such = hidden.length > last.length ? ', the last being' : ':';
   return hidden.length === 0
     ? []

@@ -37,8 +37,6 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   return turns.flatMap(([place, { a, c, host, atUs, text }]): FaultMoment[] => {
     const fault = faults.get(c | 0);
     if (fault === undefined || a % 2 === 1) return [];
-    // The search uses an idle stretch without a length only to time the next fault.
-    if (fault.kind === 'load.idle' && fault.params['forUs'] === 1) return [];
     const kind = faultKind(fault.kind, ownKinds);
     const hosts = hostsIn(text);
     const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
@@ -67,8 +65,14 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
       hosts,
       endUs,
     };
+    // The search uses an idle stretch without a length only to time the next fault.
+    if (fault.kind === 'load.idle' && fault.params['forUs'] === 1) return [{ ...moment, weight: 0 }];
     return [inWorkload(run, moment)];
   });
+}
+
+export function faultList(faults: readonly FaultMoment[], { records }: FailedRun): string {
+  return faults.map(({ fault, place }) => `${fault.kind} at ${secondsText(records[place]?.atUs ?? 0)}`).join(', ');
 }
 
 const hostsIn = (text: string): number[] => (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);

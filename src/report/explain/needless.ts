@@ -2,9 +2,11 @@ import type { System } from '../../engine/system.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Explanation, Odds } from '../explanation.ts';
-import { explain, explainRun, failedRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
+import type { Run } from './changed-runs.ts';
+import { explain, explainRun, failedRun, mainFinding, momentsOf, namedFaults, type Recorded } from './explain.ts';
+import { checkFaults } from './needed-faults.ts';
 import { withNeededFiles } from './needed-files.ts';
-import { checkKinds, type Run } from './needed-kinds.ts';
+import { checkLosses } from './needed-losses.ts';
 import { notesOnExt4 } from './on-ext4.ts';
 
 /** Each fault takes one or two whole runs to check, and the reader is waiting. */
@@ -23,30 +25,33 @@ async function explainWithNeededFaults(
 ): Promise<Explanation | null> {
   const { plan, verdict } = recorded.result;
   const finding = mainFinding(system, recorded.result);
-  // The faults of a scenario are its incident, and the built-in models have too many for a few runs to decide.
-  const isChecked = system.digest !== undefined && plan.alerts === null;
+  // The faults of a web service's scenario are its incident, and the built-in models have too many for a few runs to decide.
+  const isChecked = system.digest !== undefined && (plan.alerts === null || system.hasWorkload);
   if (finding === undefined || verdict !== 'failed' || !isChecked) return explainRun(system, recorded, odds);
   if (system.hasWorkload) {
+    const check = await checkFaults(system, recorded, finding, run, false);
     const tested = (await withNeededFiles(recorded.result, finding, run).catch(ignoreUserError)) ?? finding;
-    return explain(
-      system,
-      recorded,
-      tested,
-      odds,
-      await checkKinds(system, failedRun(system, recorded, finding), run, false),
-    );
+    return explain(system, recorded, tested, odds, check);
   }
   const failsWith = async (isKept: (fault: FaultPlan) => boolean): Promise<boolean> => {
     const { result } = await run({ ...plan, faults: plan.faults.filter(isKept) }, { recording: false });
     return result.findings.some(({ property, site }) => property === finding.property && site === finding.site);
   };
+  const fired = { ...plan, faults: plan.faults.filter(({ label }) => recorded.result.faultsFired.includes(label)) };
+  const ofLosses = await checkLosses(
+    fired,
+    finding,
+    momentsOf(system, recorded, failedRun(system, recorded, finding)),
+    run,
+  );
   let failsUnaided: boolean | undefined;
   const needless = new Set<string>();
   const checked = new Set<string>();
   for (;;) {
     const label = namedFaults(system, recorded, finding, needless, odds).find((each) => !checked.has(each));
     if (label === undefined) break;
-    if (checked.size === CHECKS_MAX) return explain(system, recorded, finding, odds, { needless, isUnsure: true });
+    if (checked.size === CHECKS_MAX)
+      return explain(system, recorded, finding, odds, { ...ofLosses, needless, isUnsure: true });
     checked.add(label);
     const isLeft = (fault: FaultPlan): boolean => fault.label !== label && !needless.has(fault.label);
     if (!(await failsWith(isLeft))) continue;
@@ -55,15 +60,16 @@ async function explainWithNeededFaults(
       !(failsUnaided ??= await failsWith(() => false)) && (await failsWith((fault) => fault.label === label));
     if (!isEnough) needless.add(label);
   }
-  return explain(system, recorded, finding, odds, { needless, isUnsure: false });
+  return explain(system, recorded, finding, odds, { ...ofLosses, needless, isUnsure: false });
 }
 
 /** Explains a failed run with what further runs show: which faults it needs, and whether it also comes on ext4. */
 export async function explainChecked(...args: Parameters<typeof explainWithNeededFaults>): Promise<Explanation | null> {
   const [system, recorded, run, odds] = args;
-  const explanation =
-    (await explainWithNeededFaults(...args).catch(ignoreUserError)) ?? explainRun(system, recorded, odds);
-  if (explanation === null) return null;
-  const notes = await notesOnExt4(recorded, mainFinding(system, recorded.result)!, run);
+  const checked = await explainWithNeededFaults(...args).catch(ignoreUserError);
+  if (checked === null) return null;
+  const finding = mainFinding(system, recorded.result)!;
+  const explanation = checked ?? explain(system, recorded, finding, odds, { needed: new Set() });
+  const notes = await notesOnExt4(recorded, finding, run);
   return { ...explanation, notes: [...explanation.notes, ...notes] };
 }

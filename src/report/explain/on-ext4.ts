@@ -15,7 +15,7 @@ const FULL_DISK = ['disk.full', 'disk.full-in-call', 'disk.no-space'];
  * There is no note for a run in which the disk neither lost nor refused anything.
  */
 export async function notesOnExt4(
-  { result: { plan }, records }: Pick<RunOutcome, 'result' | 'records'>,
+  { result: { plan, faultsFired }, records }: Pick<RunOutcome, 'result' | 'records'>,
   finding: Finding,
   run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
 ): Promise<string[]> {
@@ -36,14 +36,21 @@ export async function notesOnExt4(
   const plans: RunPlan[] = [{ ...plan, settings }];
   for (let outcome = 1; hasLost && outcome <= OUTCOMES; outcome++)
     plans.push({ ...undecided, settings: { ...settings, outcome } });
+  let incomplete = 0;
   for (const each of plans) {
     const outcome = await run(each, { recording: false }).catch(ignoreUserError);
     if (outcome === undefined) return [];
     const { findings } = outcome.result;
+    if (faultsFired.some((label) => !outcome.result.faultsFired.includes(label))) incomplete++;
     if (findings.some(({ property, site }) => property === finding.property && site === finding.site))
       return ['The same failure also comes on ext4 in its default mode.'];
   }
   const runs = plans.length === 1 ? 'a run' : `${plans.length} runs`;
+  if (incomplete > 0)
+    return [
+      `It is not known whether this failure comes on ext4 in its default mode. It came with ${freedoms.join(' and ')}, and not in ${runs} on ext4, ` +
+        `but some of its faults no longer took effect ${plans.length === 1 ? 'there' : `in ${incomplete} of them`}.`,
+    ];
   return [
     `This failure seems to need more freedom than ext4 takes. It came with ${freedoms.join(' and ')}, ` +
       `and not in ${runs} of the same faults on ext4 in its default mode.`,

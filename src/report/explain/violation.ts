@@ -68,6 +68,18 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
   return [`${sentence}${where}${isShort && about !== '' ? ` (${about})` : ''}`, below];
 }
 
+/** A finding quotes its node's last error. That misleads if the node has since restarted, and run until its symptom. */
+export function withoutOldError({ records, finding }: FailedRun, sinceUs = 0): Finding {
+  const { printed, ...args } = finding.args;
+  const line = printed === undefined ? undefined : records.findLast(({ text }) => text.includes(`${printed}`));
+  const isOld =
+    line &&
+    records.some(
+      ({ kind, host, atUs }) => kind === RECORD.start && host === line.host && atUs > line.atUs && atUs < sinceUs,
+    );
+  return isOld ? { ...finding, args } : finding;
+}
+
 function namesIn(template: string): string[] {
   return [...template.matchAll(/\{@?(\w+)\}/g)].map(([, name]) => name as string);
 }

@@ -94,7 +94,7 @@ function timeOf({ records }: FailedRun, { place }: Moment): number {
 /** The moments that the search can tell apart, in the order of time. */
 function suspectsOf(run: FailedRun, all: readonly Moment[]): Moment[] {
   const events = all
-    .filter(({ kind }) => kind === 'event')
+    .filter(({ kind, weight }) => kind === 'event' && weight > 0)
     .sort((one, other) => other.weight - one.weight || other.place - one.place);
   const ends = all.flatMap((moment): Moment[] => {
     const { fault, endUs } = moment as Partial<FaultMoment>;

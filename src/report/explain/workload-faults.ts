@@ -4,22 +4,27 @@ import type { FaultMoment } from './fault-moments.ts';
 import { listText } from './words.ts';
 
 export const KEY_WEIGHT = 15;
+/** Of a fault that no narrowing of the steps may hide. */
+export const CAUSE_WEIGHT = 16;
 
 export const isFault = (moment: Moment): moment is FaultMoment => moment.kind === 'fault';
 
-/** The last fault of each needed kind is always shown. So is the last action of each name, and the last fault within one. */
+/** A needed fault is always shown. So is the last action of each name, and the last fault within one. */
 export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): Moment[] {
   const faults = moments
     .filter(isFault)
     // A delete that matters is among the operations that are shown.
     .filter(({ fault }) => fault.kind !== 'load.remove')
-    .filter(({ fault, traits, during }) => needed?.has(fault.kind) || traits.ordinary || during);
+    .filter(({ traits, during }) => traits.ordinary || during);
   const last = new Set<Moment>(new Map(faults.map((each) => [`${each.fault.kind} ${each.during}`, each])).values());
-  return moments.map((moment) => (last.has(moment) ? { ...moment, weight: KEY_WEIGHT } : moment));
+  return moments.map((moment) => {
+    if (isFault(moment) && needed?.has(moment.fault.label)) return { ...moment, weight: CAUSE_WEIGHT };
+    return last.has(moment) ? { ...moment, weight: KEY_WEIGHT } : moment;
+  });
 }
 
 /**
- * A phrase for each needed kind, in the order of time. A fault that was over before the contradicting operations began
+ * A phrase for the needed faults of each kind, in the order of time. A fault that was over before the contradicting operations began
  * has mostly just set the timing, so it is named only if no other is nearer.
  */
 export function neededPhrases(
@@ -27,7 +32,7 @@ export function neededPhrases(
   moments: readonly Moment[],
   needed: ReadonlySet<string> | undefined,
 ): string[] {
-  const all = moments.filter(isFault).filter(({ fault }) => needed?.has(fault.kind));
+  const all = moments.filter(isFault).filter(({ fault }) => needed?.has(fault.label));
   const [fromUs = 0] = records.flatMap(({ event }) => (event?.type === 'operation' ? event.callUs : []));
   const near = all.filter(({ traits, during, endUs }) => traits.ordinary || during || endUs >= fromUs);
   const faults = near.some(({ traits }) => !traits.ordinary) ? near : all;

@@ -5,18 +5,19 @@ import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
 
 const FRAMES_PER_LINE = 3;
 const WAITS_SHOWN = 3;
+const OTHER_FAULTS_MAX = 6;
 /** A lighter step gets only its file and line. */
 const DECISIVE_WEIGHT = 5;
 const OWN_EVENTS: ReadonlySet<TraceEvent['type'] | undefined> = new Set(['hold', 'failpoint', 'waits'] as const);
 
-function stackText(stack: CodeStack): string {
+export function stackText(stack: CodeStack): string {
   const frames = stack.slice(0, FRAMES_PER_LINE).map(({ name, source }) => (source ? `${name} (${source})` : name));
   return frames.join(', from ');
 }
 
 function withStack(moment: Moment, event: TraceEvent | undefined): Moment {
   const stack = (moment.kind === 'event' && event !== undefined && 'stack' in event && event.stack) || [];
-  if (stack.length === 0) return moment;
+  if (stack.length === 0 || moment.atUs !== undefined) return moment;
   if (moment.weight < DECISIVE_WEIGHT) return { ...moment, source: stack[0]!.source };
   const callers = stack.length > FRAMES_PER_LINE ? [`  from ${stackText(stack.slice(FRAMES_PER_LINE))}`] : [];
   return { ...moment, details: [`in ${stackText(stack)}`, ...callers, ...(moment.details ?? [])] };
@@ -49,8 +50,9 @@ function areUsual({ records, plan }: FailedRun, host: number, waiters: readonly 
 
 function ownMoments(run: FailedRun): Moment[] {
   const { records, plan, finding, nameOf } = run;
-  // Shrinking drops the holds after the last one that the failure needs.
-  const lastHold = records.findLastIndex(({ event }) => event?.type === 'hold');
+  // Shrinking drops the holds after the last one that the failure needs. Among many other faults, the last hold is no clue.
+  const hasManyFaults = plan.faults.filter(({ kind }) => kind !== 'thread.hold').length > OTHER_FAULTS_MAX;
+  const lastHold = hasManyFaults ? -1 : records.findLastIndex(({ event }) => event?.type === 'hold');
   return records.flatMap(({ event, host }, place): Moment[] => {
     const moment = { place, host, kind: 'event' } as const;
     if (event?.type === 'failpoint') return [{ ...moment, text: sentenceOf(event), weight: 10 }];

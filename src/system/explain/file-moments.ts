@@ -15,10 +15,10 @@ const SAME_WORK_US = SECOND / 10;
 
 type ValuesOf = (line: ProgramLine) => string[];
 
-const pathOf = ({ event }: ProgramLine): string => (event !== undefined && 'path' in event ? event.path : '');
+export const pathOf = ({ event }: ProgramLine): string => (event !== undefined && 'path' in event ? event.path : '');
 const discards = ({ event }: ProgramLine): boolean => event?.type === 'remove' || event?.type === 'truncate';
 
-function stepOf({ place, host, text }: ProgramLine, more: string, details: string[] = []): Moment {
+export function stepOf({ place, host, text }: ProgramLine, more: string, details: string[] = []): Moment {
   return { place, host, kind: 'event', text: text + more, details, weight: 13, topic: `${place}` };
 }
 

@@ -10,7 +10,7 @@ import { RECORD } from '../../sim/trace.ts';
 import { kindOfFile } from '../faults/crash-points/sites.ts';
 import { LAST_RESTART, lossNotes } from './notes.ts';
 import { outageBegin } from './outage.ts';
-import { suspectFromUs, suspectRestart } from './restart.ts';
+import { suspectFromUs } from './restart.ts';
 import type { ProgramLine } from './story.ts';
 
 const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
@@ -58,17 +58,20 @@ function unsurvived(run: FailedRun, lines: readonly ProgramLine[]): ReturnType<t
   });
 }
 
+const nodeNames = ({ plan, nameOf }: FailedRun): string[] =>
+  Array.from({ length: plan.cluster.replicaCount }, (_, host) => nameOf(host));
+
 /** Further runs may have shown which files the failure needs. */
-function mayBeNeeded(run: FailedRun, file: string): boolean {
+function mayBeNeeded(run: FailedRun, file: string, atUs: number): boolean {
   const needed = neededFilesOf(run.finding) ?? [];
-  const hostNames = Array.from({ length: run.plan.cluster.replicaCount }, (_, host) => run.nameOf(host));
-  const kinds = [hostNames, []].map((names) => kindOfFile(posix.resolve(HOME, file), new Set(names)));
+  const kinds = [nodeNames(run), []].map((names) => kindOfFile(posix.resolve(HOME, file), new Set(names)));
+  if (run.harmless?.some(({ kind, fromUs }) => kinds.includes(kind) && atUs >= fromUs)) return false;
   return needed.length === 0 || kinds.some((kind) => needed.includes(kind));
 }
 
 /** The likeliest cause comes first. A folder says nothing that the files in it do not. */
 export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] {
-  const notes = unsurvived(run, lines).filter(({ text }) => mayBeNeeded(run, fileIn(text)));
+  const notes = unsurvived(run, lines).filter(({ text, atUs }) => mayBeNeeded(run, fileIn(text), atUs));
   if (notes.length === 0) return [];
   const distinct = new Map(notes.map((note) => [`${note.host} ${note.atUs} ${note.text}`, note]));
   const reads = Map.groupBy(lines, pathRead);
@@ -111,40 +114,34 @@ function soughtIn({ finding }: FailedRun, losses: readonly Loss[]): Loss[] {
   return sought.filter(({ file }, at) => sought.findIndex((each) => each.file === file) === at).slice(0, SOUGHT_MAX);
 }
 
-export function lossMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
+/** `telling` are the losses that other steps build on. */
+export function lossMoments(run: FailedRun, losses: readonly Loss[], telling: readonly Loss[]): Moment[] {
   const sought = soughtIn(run, losses);
   const fromUs = suspectFromUs(run) ?? Infinity;
   const undone = [...Map.groupBy(losses, ({ host, atUs }) => `${host} ${atUs}`).values()].map((group): Moment => {
     const { host, atUs } = group[0]!;
     // A fault is recorded after its effects, but must be told before them.
     const fault = run.records.findLastIndex((record) => record.kind === RECORD.fault && record.atUs === atUs);
-    const place = Math.min(Math.max(group[0]!.place, fault + 1), run.records.length - 1);
+    const place = Math.max(group[0]!.place, fault);
     const text = `the power loss undoes what was never synced: ${lossText(group, LOSSES_MAX)}`;
+    if (group.some((loss) => telling.includes(loss)))
+      return { place, host, kind: 'event', text, weight: 14, topic: text, followsFault: true };
     const isSuspect = atUs >= fromUs || group.some((loss) => sought.includes(loss));
     return { place, host, kind: 'event', text, weight: isSuspect ? 12 : 6, topic: text };
   });
-  const [files, briefs] = [sought.map(({ file }) => file), sought.map(({ file }) => briefPath(file))];
-  const named = new Set(briefs).size === briefs.length ? briefs : [...new Set(files)];
-  const cause = `the loss of unsynced changes to ${listText(named)}, which the restarted program looked for`;
+  const hostNames = new Set(nodeNames(run).length > 1 ? nodeNames(run) : []);
   const lookups = sought.map(
-    ({ lookup, host, file }): Moment => ({
+    ({ lookup, host, file, atUs }): Moment => ({
       place: lookup!,
       host,
       kind: 'check',
       text: `looks for ${file}`,
       weight: 9.9,
-      cause,
+      cause: `the loss of unsynced changes to ${briefPath(file)}, which the restarted program looked for`,
+      loss: { kind: kindOfFile(posix.resolve(HOME, file), hostNames), fromUs: atUs },
     }),
   );
   return [...undone, ...lookups];
-}
-
-/** The losses that further runs have shown the failure to need. Without such runs, those of the node that the steps blame. */
-function blamedAmong(run: FailedRun, losses: readonly Loss[]): readonly Loss[] {
-  const needed = neededFilesOf(run.finding);
-  if (needed !== undefined) return needed.length === 0 ? [] : losses;
-  const restart = suspectRestart(run, []);
-  return restart === undefined ? losses : losses.filter(({ host }) => host === restart.host);
 }
 
 /** How a headline names the last restart at `place`, if it has lost data or the failed check had passed before it. */
@@ -156,7 +153,7 @@ export function lastRestartCause(run: FailedRun, place: number, all: readonly Lo
     return undefined;
   const losses = all.filter((loss) => loss.place > place);
   const what = `the ${text.includes('lose power') ? 'power loss' : 'restart'} at the end of the run`;
-  const blamed = soughtIn(run, all).length > 0 ? [] : blamedAmong(run, losses);
+  const blamed = neededFilesOf(run.finding)?.length ? losses : [];
   if (losses.length > 0) return blamed.length === 0 ? what : `${what}, which undid ${lossText(blamed, 1)}`;
   return property === 'INV-WORKLOAD' || site === 'service-stays-down' ? what : undefined;
 }

@@ -5,8 +5,10 @@ import { RECORD } from '../../sim/trace.ts';
 import { usesTemplates } from '../faults/program-faults.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { withCode } from './code-moments.ts';
-import { endingMoments } from './ending-moments.ts';
+import { discardedFiles, shortWrites } from './damage.ts';
+import { earlierFatal, leadToExit } from './fatal.ts';
 import { discardedMoments, undoneMoments } from './file-moments.ts';
+import { leadToLag } from './lag.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
 import { type Loss, lastRestartCause, lossesOf, lossMoments } from './losses.ts';
 import { newLineMoments } from './new-lines.ts';
@@ -16,6 +18,8 @@ import { suspectRestart } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
 import { suspectStatements } from './suspect-statements.ts';
 import { isAboutWaiting, waitMoments } from './waits.ts';
+import { leadToWrongAnswer } from './wrong-answer.ts';
+import { leadToWrongState } from './wrong-state.ts';
 
 export interface ClusterNarrator {
   /** The steps of the programs that explain a failed check of the cluster, and undefined for any other failure. */
@@ -102,21 +106,42 @@ function moments(
   const named = (text: string): string => (!areFixed ? text : text.replace(/\b\d+\.\d+\.\d+\.\d+\b/g, nameOf));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
-  const endings = endingMoments(run, lines);
   const losses = lossesOf(run, lines);
-  const phases = [...phaseMoments(run, losses), ...outageMoments(run, lines)];
-  if (endings !== undefined) return [...phases, ...endings, ...notedMoments(run)];
+  const ofExit = leadToExit(run, lines, losses);
+  const ofNode = ofExit ?? leadToLag(run, lines, losses);
+  const lead = ofNode ?? leadToWrongAnswer(run, lines, losses) ?? leadToWrongState(run, lines, losses);
+  const common = [
+    ...phaseMoments(run, losses),
+    ...lossMoments(run, ofNode?.losses ?? losses, lead?.losses ?? []),
+    ...outageMoments(run, lines),
+    ...(lead?.moments ?? []),
+    ...earlierFatal(run, ofExit?.moments ?? []),
+    ...discardedFiles(run, lines),
+    ...(ofExit === undefined ? shortWrites(run, lines) : []),
+  ];
+  if (ofExit !== undefined) return [...common, ...notedMoments(run)];
   const early = earlyAnswers(run, lines);
   const ofCluster = replication?.moments(run, lines);
-  if (ofCluster !== undefined) {
-    const restart = suspectRestart(run, lines);
-    // An answer before the sync is the whole story of the files.
-    const ofFiles =
-      early.length > 0 || restart === undefined
-        ? early
-        : [...undoneMoments(run, restart, losses), ...discardedMoments(run, restart, lines)];
-    return [...ofFiles, ...phases, ...ofCluster, ...newLineMoments(run, lines, restart), ...notedMoments(run)];
-  }
+  if (ofCluster === undefined)
+    return [...common, ...serviceMoments(run, all, lines, early, source), ...notedMoments(run)];
+  const restart = ofNode === undefined ? suspectRestart(run, lines) : undefined;
+  // An answer before the sync is the whole story of the files.
+  const ofFiles =
+    early.length > 0 || restart === undefined
+      ? early
+      : [...undoneMoments(run, restart, losses), ...discardedMoments(run, restart, lines)];
+  const printed = newLineMoments(run, lines, restart, common);
+  return [...ofFiles, ...common, ...ofCluster, ...printed, ...notedMoments(run)];
+}
+
+/** `all` has the lines about waiting, too. */
+function serviceMoments(
+  run: FailedRun,
+  all: readonly ProgramLine[],
+  lines: readonly ProgramLine[],
+  early: readonly Moment[],
+  source: Narrator['source'],
+): Moment[] {
   const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
@@ -146,17 +171,15 @@ function moments(
       count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
     ];
   });
-  return [...phases, ...said, ...early, ...waits, ...notedMoments(run)];
+  return [...said, ...early, ...waits];
 }
 
-/** The phases of the run, and what its power losses have undone. */
 function phaseMoments(run: FailedRun, losses: readonly Loss[]): Moment[] {
-  const phases = run.records.flatMap(({ kind, text }, place): Moment[] => {
+  return run.records.flatMap(({ kind, text }, place): Moment[] => {
     if (kind !== RECORD.operator) return [];
     const cause = lastRestartCause(run, place, losses);
     return [{ place, host: -1, kind: 'check', text, weight: 5, ...(cause && { cause, weight: 10 }) }];
   });
-  return [...phases, ...lossMoments(run, losses)];
 }
 
 function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {

@@ -6,7 +6,7 @@ import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { LAST_RESTART } from './notes.ts';
 import { outageBegin } from './outage.ts';
-import { namedHosts, type Restart, suspectUntilUs } from './restart.ts';
+import { lastStop, namedHosts, type Restart, suspectUntilUs } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
 
 const PRINTS = 'prints ';
@@ -26,7 +26,7 @@ interface Episode {
   untilUs: number;
 }
 
-function printed(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
+export function printed(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
   return lines.flatMap((line) =>
     line.host < run.plan.cluster.replicaCount && /^prints \S/.test(line.text)
       ? { ...line, text: line.text.slice(PRINTS.length) }
@@ -34,7 +34,7 @@ function printed(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
   );
 }
 
-function firstDisturbance({ records }: FailedRun): number {
+export function firstDisturbance({ records }: FailedRun): number {
   return records.findIndex(
     ({ kind, text }) => kind === RECORD.fault || (kind === RECORD.operator && text.startsWith(LAST_RESTART)),
   );
@@ -111,11 +111,19 @@ function lastLineMoments(run: FailedRun, lines: readonly ProgramLine[], shown: r
   const isNear = (moment: Moment): boolean =>
     moment.host === host && run.records[place]!.atUs - run.records[moment.place]!.atUs <= EPISODE_US;
   const said = shown.filter(isNear).flatMap((moment) => [moment.text, ...(moment.details ?? [])]);
-  if (said.some((each) => each.endsWith(text))) return [];
-  return [{ place, host, kind: 'event', text: `prints its last line: ${text}`, weight: 12 }];
+  if (said.some((each) => each.includes(text))) return [];
+  return [{ place, host, kind: 'event', text: `prints its last line: ${text}`, weight: 12, followsFault: true }];
 }
 
-export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], restart: Restart | undefined): Moment[] {
+/** `others` are the other steps, which may date the failure and quote some lines already. */
+export function newLineMoments(
+  run: FailedRun,
+  lines: readonly ProgramLine[],
+  restart: Restart | undefined,
+  others: readonly Moment[],
+): Moment[] {
+  const sinceUs = others.find(({ symptom }) => symptom)?.symptom?.sinceUs ?? 0;
+  const quoted = others.flatMap(({ text, details = [] }) => [text, ...details]).join('\n');
   const untilUs = suspectUntilUs(run);
   const named = namedHosts(run);
   const recovery = restart === undefined ? [] : recoveryMoment(run, restart);
@@ -127,6 +135,12 @@ export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], re
     const { place, host, text } = line;
     const { atUs } = run.records[place]!;
     if (atUs > untilUs) break;
+    const isOld =
+      atUs < sinceUs &&
+      (!named.includes(host) ||
+        levelOf(text) === 'other' ||
+        (run.finding.property === 'INV-RECOVERS' && lastStop(run, host, sinceUs) > place));
+    if (isOld || quoted.includes(withoutTime(text))) continue;
     if (told.has(kindOfLine(text)) && (host === restart?.host || levelOf(text) !== 'error')) continue;
     if (crashes.some((crash) => host === crash.host && Math.abs(run.records[crash.place]!.atUs - atUs) < MS)) continue;
     const open = episodes.findLast((each) => each.host === host && atUs <= each.untilUs);
@@ -145,5 +159,5 @@ export function newLineMoments(run: FailedRun, lines: readonly ProgramLine[], re
   });
   moments.sort((one, other) => other.weight - one.weight || other.place - one.place);
   const shown = [...recovery, ...moments.slice(0, EPISODES_MAX)];
-  return [...shown, ...lastLineMoments(run, lines, shown)];
+  return [...shown, ...lastLineMoments(run, lines, [...shown, ...others])];
 }

@@ -2,7 +2,7 @@
 
 import { type Attempt, type Course, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
-import { type FailedRun, leaveNote, type Moment } from '../../engine/narrator.ts';
+import { type FailedRun, leaveNote, type Moment, NOTE } from '../../engine/narrator.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { LOSS } from '../../report/explain/on-ext4.ts';
 import { secondsText } from '../../report/explanation.ts';
@@ -17,7 +17,7 @@ import type { NodeState } from '../definition/cluster.ts';
 const OPERATION = 'contradiction at ';
 const COURSE = 'course at ';
 export const NODE_NOTE = 'node: ';
-export const LAST_RESTART = 'at the end all services ';
+export const LAST_RESTART = NOTE.lastRestart;
 
 const READS = /^(get|read|list|committed|dump|watch|poll)$/;
 
@@ -71,6 +71,15 @@ export function noteState({ trace, nowUs }: World, host: number, state: NodeStat
   if (text !== stateText(before)) trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, term, commit });
 }
 
+/** The time of the second last election before `atUs`. What a leader finds in the logs was left by the one before it. */
+export function electionBeforeUs(run: FailedRun, atUs: number): number {
+  return (
+    notesOf(run, `${NODE_NOTE}leads`)
+      .filter((note) => note.atUs <= atUs)
+      .at(-2)?.atUs ?? 0
+  );
+}
+
 /** The operations that contradict each other, in the order of their calls. */
 export function contradictionOf(run: FailedRun): OperationEvent[] {
   const tag = tagIn(run);
@@ -115,7 +124,7 @@ export function notedMoments(run: FailedRun): Moment[] {
   const last = Math.max(...operations.map(({ place }) => place));
   const proof = operations.map((moment) => ({ ...moment, isDecisive: moment.place === last }));
   const ofNodes = notesOf(run, NODE_NOTE).map(
-    ({ atUs: _, ...note }): Moment => ({ ...note, kind: 'event', weight: 7 }),
+    ({ atUs: _, ...note }): Moment => ({ ...note, kind: 'event', weight: 7, topic: `${note.host} ${note.text}` }),
   );
   return [...courseMoments(run), ...proof, ...ofNodes];
 }

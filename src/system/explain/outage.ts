@@ -1,6 +1,7 @@
 /** The beginning of an outage, as the clients of a workload saw it. */
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { countText } from '../../report/explain/words.ts';
+import { secondsText } from '../../report/explanation.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { ProgramLine } from './story.ts';
 
@@ -22,9 +23,21 @@ export function outageBegin({ finding, records }: FailedRun): number | undefined
   return hasTried ? place : undefined;
 }
 
+/** Without this, a system that never worked reads like one that has not recovered from its last fault. */
+function neverServed({ finding }: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const outcomes = lines.flatMap((line) => (line.event?.type === 'outcome' ? { ...line, ...line.event } : []));
+  const writes = outcomes.filter(({ op }) => WRITES.test(op));
+  const hasServed = outcomes.some(({ isProgress }) => isProgress) || writes.some(({ isOk }) => isOk);
+  if (!OF_AVAILABILITY.test(finding.property) || hasServed || writes.length === 0) return [];
+  const { place, host, text } = writes[0]!;
+  const opening = 'No write was ever acknowledged.';
+  const first = `the first write fails, like all after it: ${text}`;
+  return [{ place, host, kind: 'event', text: first, weight: 20, opening, symptom: { sinceUs: 0 } }];
+}
+
 export function outageMoments(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
   const begin = outageBegin(run);
-  if (begin === undefined) return [];
+  if (begin === undefined) return neverServed(run, lines);
   const outcomes = lines.flatMap((line) => (line.event?.type === 'outcome' ? { ...line, ...line.event } : []));
   const last = outcomes.find(({ place }) => place === begin)!;
   const failed = outcomes.filter(({ place, isOk }) => place > begin && !isOk);
@@ -33,8 +46,9 @@ export function outageMoments(run: FailedRun, lines: readonly ProgramLine[]): Mo
       ? []
       : [`${countText(failed.length, 'later operation')} failed, such as: ${failed.at(-1)!.text}`];
   const text = `the last acknowledged write: ${last.text}`;
+  const opening = `The last write was acknowledged at ${secondsText(run.records[begin]!.atUs)}.`;
   const moments: Moment[] = [
-    { place: begin, host: last.host, kind: 'event', text, details, weight: 20, isOnset: true },
+    { place: begin, host: last.host, kind: 'event', text, details, weight: 20, isOnset: true, opening },
   ];
   // Trims and actions change the files in ways that may show only at the next restart.
   for (const wanted of ['trim', 'action']) {

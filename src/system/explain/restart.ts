@@ -65,16 +65,25 @@ export function suspectRestart(run: FailedRun, lines: readonly ProgramLine[]): R
     (one, other) => scoreOf(other) - scoreOf(one),
   );
   const stop = ranked.find(({ host, place }) => isBack(host, place));
-  if (stop === undefined) return undefined;
-  const { host, place, atUs, cause } = stop;
-  const end = all.find((next) => next.host === host && next.place > place)?.place ?? Infinity;
+  return stop && restartAt(run, lines, stop.place);
+}
+
+/** `place` is that of a stop. */
+export function restartAt({ records }: FailedRun, lines: readonly ProgramLine[], place: number): Restart {
+  const { host, atUs, event } = records[place]!;
+  const end = records.findIndex((next, at) => at > place && next.host === host && next.event?.type === 'stop');
   const own = lines.filter((line) => line.host === host);
   return {
     host,
     place,
     atUs,
-    losesPower: cause === 'power-loss',
+    losesPower: event?.type === 'stop' && event.cause === 'power-loss',
     before: own.filter((line) => line.place < place),
-    after: own.filter((line) => line.place > place && line.place < end),
+    after: own.filter((line) => line.place > place && (end < 0 || line.place < end)),
   };
+}
+
+/** The place of the last stop of a host until a time, or -1. */
+export function lastStop({ records }: FailedRun, host: number, untilUs: number): number {
+  return records.findLastIndex((each) => each.host === host && each.atUs <= untilUs && each.event?.type === 'stop');
 }

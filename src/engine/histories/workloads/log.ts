@@ -45,7 +45,7 @@ export function checkLog(history: readonly Attempt[]): Anomaly | null {
       if (there?.value === value) continue;
       const sighting = { offset, value, by };
       const found = unwritten(value, appends.get(value), by) ?? conflict(sighting, there, same);
-      if (found !== null) return found;
+      if (found !== null) return { ...found, text: (there && displacement(answers, there, by, same)) ?? found.text };
       byOffset.set(offset, sighting);
       byValue.set(value, sighting);
     }
@@ -135,6 +135,29 @@ function conflict({ offset, value, by }: Sighting, there?: Sighting, same?: Sigh
     return anomaly('diverged', `offset ${offset} holds both ${there.value} and ${value}`, there.by, by);
   if (same === undefined) return null;
   return anomaly('duplicated', `${value} was sent once, and is at offsets ${same.offset} and ${offset}`, same.by, by);
+}
+
+/**
+ * A node that has applied an entry twice has all later ones at higher offsets, which looks like the loss of `there`.
+ * Only the words change, because users have stored the name of the anomaly in their accepted failures.
+ */
+function displacement(answers: readonly Attempt[], there: Sighting, by: Attempt, same?: Sighting): string | undefined {
+  const { node } = by;
+  // After a loss, the offset goes to a newer entry.
+  if (same === undefined || same.offset > there.offset) return undefined;
+  const values = new Map<number, string>();
+  for (const read of only(answers, 'read', 'poll').filter((each) => each.node === node))
+    for (const { offset, value } of entriesOf(read)) if (!values.has(offset)) values.set(offset, value);
+  const offsets = Map.groupBy(
+    [...values.keys()].sort((one, other) => one - other),
+    (offset) => values.get(offset)!,
+  );
+  const moved = offsets.get(there.value)?.[0] ?? -1;
+  const [value, [first, second] = []] = [...offsets].find(([, all]) => all.length > 1 && all[1]! <= there.offset) ?? [];
+  if (moved <= there.offset) return undefined;
+  if (value === undefined)
+    return `${there.value} has moved from offset ${there.offset} to ${moved} on ${node}, as if duplicates had come before it`;
+  return `${value} is a duplicate: ${node} has it at offsets ${first} and ${second}, and has ${there.value} at ${moved} instead of ${there.offset}`;
 }
 
 function disorder(read: Read): Anomaly | null {

@@ -1,0 +1,107 @@
+// Checks the explanations of the benchmark's failures: is all that a headline blames needed, and do the steps begin before
+// the first symptom?
+//
+//   node scripts/measure/regressions.mjs --incidents "" --plans FOLDER
+//   node scripts/measure/causes.mjs FOLDER/*.json [--texts FOLDER]
+//
+// The name of each plan begins with its bug. --texts keeps the explanations. It exits with 1 if any check fails.
+// The blame is read from the headline's words and the symptom from the trace, so that neither is taken on trust.
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { definitionOf } from '../../test/fixtures/linux/regressions/definition.mjs';
+import { cpuSeconds } from './cpu-seconds.mjs';
+import { built } from './reported-bugs/built.mjs';
+
+const { register } = await built('engine/systems/known');
+const { systemOf } = await built('explore/seeds');
+const { DISK_ERRORS, defineSystem, USUAL_FAULTS } = await built('library/node');
+const { explainChecked } = await built('report/explain/needless');
+const { explanationLines } = await built('report/explanation');
+const { runPlan } = await built('scenarios/run');
+
+const STORE = join(import.meta.dirname, '../../test/fixtures/linux/regressions');
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { texts: { type: 'string' } } });
+const bugs = readFileSync(join(STORE, 'BUGS.md'), 'utf8').match(/(?<=^\| `)[\w-]+/gm);
+
+async function use(bug, more) {
+  const faults = [...USUAL_FAULTS, ...DISK_ERRORS];
+  const system = await systemOf(defineSystem({ ...definitionOf({ bug, faults, root: STORE }), ...more }));
+  register(system);
+  return system;
+}
+
+/** The first fatal line that is no disk error, the wrong answer, or the last advance of a node that stays behind. */
+function symptomUs(records, { site, args, atUs }) {
+  const fatal = records.find(({ text }) => /prints FATAL(?!.*(No space|Input\/output))/.test(text));
+  const answers = records.flatMap(({ event, a }) => (event?.type === 'operation' && a === 0 ? event.returnUs : []));
+  const states = records.filter(({ event, host }) => event?.type === 'state' && `n${host + 1}` === args.on);
+  const stall = states.find(({ event }) => site === 'nodes converge' && event.commit === states.at(-1).event.commit);
+  return Math.min(fatal?.atUs ?? atUs, stall?.atUs ?? atUs, answers.length > 0 ? Math.max(...answers) : atUs);
+}
+
+/** For each thing that the headline blames, the plan without it. */
+function controlsOf({ headline, tested }, plan) {
+  const blame = /After (.*)/.exec(headline)?.[1] ?? '';
+  const kinds = blame.match(/\w+\.[\w-]+(?= fault)/g) ?? [];
+  if (blame.includes('a burst')) kinds.push('load.burst');
+  if (blame.includes('an idle')) kinds.push('load.idle');
+  const controls = kinds.flatMap((kind) => {
+    const named = plan.faults.filter((fault) => fault.kind === kind && tested.needed.includes(fault.label));
+    if (named.length === 0) throw new Error(`no run has tested the ${kind} in: ${headline}`);
+    return named.map((fault) => [kind, { ...plan, faults: plan.faults.filter((each) => each !== fault) }]);
+  });
+  for (const file of blame.match(/data\/[\w.]*\w/g) ?? []) {
+    const spared = { spares: file.replace(/\d+/, '*'), sparesFromUs: tested.loss?.fromUs ?? 0 };
+    controls.push([file, { ...plan, settings: { ...plan.settings, ...spared } }]);
+  }
+  if (blame.includes('a split read')) controls.push(['a split read', { ...plan, rarities: false }]);
+  return controls;
+}
+
+async function check(bug, file) {
+  const system = await use(bug);
+  const recorded = await runPlan(JSON.parse(readFileSync(file, 'utf8')), { recording: true });
+  const explanation = await explainChecked(system, recorded, runPlan);
+  if (explanation === null) return { blamed: [], problems: ['the plan does not fail'] };
+  if (values.texts) writeFileSync(join(values.texts, `${bug}.txt`), `${explanationLines(explanation).join('\n')}\n`);
+  const { headline, steps, tested } = explanation;
+  const [finding] = recorded.result.findings;
+  const fails = async (plan) =>
+    (await runPlan(plan, { recording: false })).result.findings.some(({ site }) => site === finding.site);
+  const problems = [];
+  const firstUs = symptomUs(recorded.records, finding);
+  const firstFault = steps.find(({ kind }) => kind === 'fault') ?? steps[0];
+  if (firstFault.atUs > firstUs) problems.push(`the steps or their faults begin after the symptom at ${firstUs} µs`);
+  const plan = { ...recorded.result.plan, faults: tested.faults };
+  const controls = controlsOf(explanation, plan);
+  // The restart at the end of a run could stand in for a crash that is left out, so it comes only if the failed run had it.
+  if (!recorded.records.some(({ text }) => text.startsWith('at the end all services')))
+    await use(bug, { finalRestart: false });
+  if (controls.length > 0 && !(await fails(plan)))
+    problems.push('it does not fail without the faults that are called needless');
+  for (const [what, control] of controls) if (await fails(control)) problems.push(`it also fails without ${what}`);
+  const blamed = controls.map(([what]) => what);
+  if (headline.includes('at the end of the run')) {
+    blamed.push('the last restart');
+    await use(bug, { finalRestart: false });
+    if (await fails(plan)) problems.push('it also fails without the last restart');
+  }
+  return { blamed, problems };
+}
+
+execFileSync('sh', ['firedrill.build.sh'], { cwd: STORE });
+if (values.texts) mkdirSync(values.texts, { recursive: true });
+let right = 0;
+for (const file of positionals) {
+  const bug = bugs.find((name) => basename(file).startsWith(name));
+  if (bug === undefined) throw new Error(`the name of ${file} does not begin with a bug of BUGS.md`);
+  const { blamed, problems } = await check(bug, file);
+  if (problems.length === 0) right++;
+  console.log(`${bug}: ${problems.join('; ') || 'right'}. The headline blames ${blamed.join(', ') || 'nothing'}.`);
+}
+console.log(
+  `${right} of ${positionals.length} explanations are right. This took ${Math.round(cpuSeconds())} CPU seconds.`,
+);
+process.exit(right > 0 && right === positionals.length ? 0 : 1);

@@ -1,0 +1,177 @@
+/** Finds out which faults the failure of a workload needs. Its plans have too many faults to try each one. */
+import { type FailedRun, lastRestartIn } from '../../engine/narrator.ts';
+import type { System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding } from '../../plan/result.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
+import { RECORD, type TraceRecord } from '../../sim/trace.ts';
+import { type Run, type Shown, shortestPrefix, shownBy, withOnly } from './changed-runs.ts';
+import { type FaultCheck, failedRun, momentsOf, type Recorded } from './explain.ts';
+import { type FaultMoment, faultList, faultMoments } from './fault-moments.ts';
+import { isLike } from './needed-files.ts';
+import { checkLosses } from './needed-losses.ts';
+import { neededSplit } from './needed-splits.ts';
+import { countText } from './words.ts';
+
+/** Any fault changes the timing of all that follows. So a failure that needs none may still vanish with them, in this one seed. */
+const OTHER_SEEDS = 2;
+/** Among more faults than these, leaving out an early one makes another run altogether, which says little about that fault. */
+const FEW = 4;
+const NOTES_MAX = 2;
+
+const isLoad = ({ traits }: FaultMoment): boolean => traits.ordinary === 'load';
+const labelsOf = (faults: readonly FaultMoment[]): Set<string> => new Set(faults.map(({ fault }) => fault.label));
+
+/** The runs without some faults. Whenever one fails in the same way, the next ones begin from it. */
+class Omissions {
+  plan: RunPlan;
+  kept: readonly FaultMoment[];
+  needed: FaultMoment[] = [];
+  smaller: FaultCheck['smaller'];
+  passing: TraceRecord[][] | undefined;
+  /** Each is about the run without its fault. */
+  readonly notes = new Map<FaultMoment, string>();
+  private readonly known = new Map<string, Shown>();
+  private readonly failed: FailedRun;
+  private readonly run: Run;
+  private readonly symptomPlace: number;
+
+  constructor(failed: FailedRun, all: readonly FaultMoment[], run: Run, symptomPlace: number) {
+    this.symptomPlace = symptomPlace;
+    this.failed = failed;
+    this.plan = failed.plan;
+    this.kept = all;
+    this.run = run;
+  }
+
+  get suspects(): FaultMoment[] {
+    return this.kept.filter((each) => !isLoad(each));
+  }
+
+  /** Drops faults from the end, first those after the symptom. */
+  async findLast(): Promise<void> {
+    const { suspects, kept: all, symptomPlace: place } = this;
+    const guess = suspects.filter((each) => each.place <= place).length;
+    const { count, isLastNeeded } = await shortestPrefix(suspects.length, guess, (first) => {
+      const untilPlace = Math.max(place, suspects[first]!.place);
+      const isKept = (each: FaultMoment): boolean => each.place < (isLoad(each) ? untilPlace : suspects[first]!.place);
+      return this.tryWith(all.filter(isKept));
+    });
+    if (isLastNeeded) this.needed.push(suspects[count - 1]!);
+  }
+
+  async tryUnaided(): Promise<void> {
+    const { decisions: _listed, ...undecided } = this.plan;
+    const ordinary = this.kept.filter(({ traits }) => traits.ordinary);
+    if (ordinary.length === this.kept.length) return;
+    let shown = await this.tryWith(ordinary);
+    if (this.failed.finding.property !== 'INV-WORKLOAD' || undecided.alerts !== null) return;
+    const firstSeed = undecided.seed > OTHER_SEEDS ? 1 : 1 + OTHER_SEEDS;
+    for (let seed = firstSeed; seed < firstSeed + OTHER_SEEDS && shown === 'gone'; seed++)
+      shown = await this.tryWith(ordinary, { ...undecided, seed });
+  }
+
+  async tryEach(): Promise<void> {
+    const loads = this.kept.filter((each) => isLoad(each) && each.weight > 0);
+    for (const fault of [...this.suspects.toReversed(), ...(loads.length === 1 ? loads : [])]) {
+      if (this.needed.includes(fault)) continue;
+      if ((await this.tryWith(this.kept.filter((each) => each !== fault))) === 'gone') this.needed.push(fault);
+    }
+  }
+
+  private async tryWith(faults: readonly FaultMoment[], base = this.plan): Promise<Shown> {
+    const key = JSON.stringify([base.seed, ...labelsOf(faults)]);
+    if (!this.known.has(key)) this.known.set(key, await this.shownWith(faults, withOnly(this.failed, base, faults)));
+    return this.known.get(key)!;
+  }
+
+  private async shownWith(faults: readonly FaultMoment[], plan: RunPlan): Promise<Shown> {
+    const { failed, run } = this;
+    const dropped = this.kept.filter((each) => !faults.includes(each));
+    const first = dropped.find((each) => !isLoad(each)) ?? dropped[0]!;
+    const recording = faults.filter((each) => !isLoad(each)).length <= FEW;
+    const outcome = await run(plan, { recording }).catch(ignoreUserError);
+    const shown = shownBy(outcome?.result, failed.finding);
+    if (outcome === undefined) return shown;
+    const { verdict, findings, faultsFired } = outcome.result;
+    if (recording) this.passing ??= [];
+    if (recording && verdict === 'passed')
+      this.passing!.push(outcome.records.filter(({ kind }) => kind === RECORD.log));
+    const without = `Without ${faultList([first], failed)}${dropped.filter((each) => !isLoad(each)).length > 1 ? ' and later faults' : ''}`;
+    const missed = faults.filter((each) => !isLoad(each) && !faultsFired.includes(each.fault.label));
+    if (shown === 'gone' && missed.length > 0) {
+      this.notes.set(
+        first,
+        `${without} the failure did not come, but ${faultList(missed, failed)} no longer took effect.`,
+      );
+      return 'unclear';
+    }
+    const finding = findings.find((each) => isLike(each, failed.finding));
+    if (finding === undefined && verdict === 'failed')
+      this.notes.set(first, `${without}, the run fails in another way: ${findings[0]?.site}.`);
+    if (finding === undefined) return shown;
+    if (this.mayBeReplaced(dropped)) {
+      const recorded = recording ? outcome : await run(plan, { recording: true }).catch(ignoreUserError);
+      if (recorded === undefined) return 'unclear';
+      if (lastRestartIn(recorded) >= 0) {
+        this.notes.set(first, `${without}, the restart at the end of the run leads to the same failure.`);
+        return 'gone';
+      }
+    }
+    if (shown !== 'same') return shown;
+    [this.plan, this.kept] = [plan, faults];
+    this.needed = this.needed.filter((each) => faults.includes(each));
+    if (recording) this.smaller = { recorded: outcome, finding };
+    return shown;
+  }
+
+  /** Whether the restart at the end of the run may only take the place of one of these faults. */
+  private mayBeReplaced(dropped: readonly FaultMoment[]): boolean {
+    const restarts = dropped.filter(({ traits }) => traits.stops || traits.restarts);
+    return restarts.some(({ place }) => place <= this.symptomPlace) && lastRestartIn(this.failed) < 0;
+  }
+}
+
+/** With `isMinimal`, shrinking has already tried the plan without each of its faults. */
+export async function checkFaults(
+  system: System,
+  recorded: Recorded,
+  finding: Finding,
+  run: Run,
+  isMinimal: boolean,
+): Promise<FaultCheck> {
+  const failed = failedRun(system, recorded, finding);
+  const moments = momentsOf(system, recorded, failed);
+  const all = faultMoments(failed, system.faults);
+  const symptomPlace = moments.find(({ symptom }) => symptom)?.place ?? failed.records.length;
+  const runs = new Omissions(failed, all, run, symptomPlace);
+  if (isMinimal) runs.needed = all.filter(({ weight }) => weight > 0);
+  else await runs.findLast();
+  // This plan still gives the failed run up to its symptom.
+  const { plan } = runs;
+  const { loss, harmless, notes } = await checkLosses(withOnly(failed, plan, runs.kept), finding, moments, run);
+  await runs.tryUnaided();
+  const untested = runs.suspects.length > FEW ? runs.suspects.length - runs.needed.length : 0;
+  if (runs.suspects.length <= FEW) await runs.tryEach();
+  const { kept, passing, smaller } = runs;
+  const isUnaided = kept.every(({ traits }) => traits.ordinary);
+  const split = await neededSplit({ ...failed, plan }, symptomPlace, isUnaided, run);
+  const rest = `${countText(untested, 'other fault')} may be needed. \`firedrill shrink\` tests them.`;
+  return {
+    needless: labelsOf(all.filter((each) => !kept.includes(each))),
+    needed: labelsOf(runs.needed),
+    isUnsure: false,
+    faults: (runs.plan.seed === plan.seed ? runs.plan : plan).faults,
+    notes: [
+      ...kept.flatMap((each) => runs.notes.get(each) ?? []).slice(-NOTES_MAX),
+      ...notes,
+      ...(untested > 0 ? [rest] : []),
+    ],
+    loss,
+    harmless,
+    split,
+    passing,
+    // A loss and a split read are known by their places in the failed run.
+    smaller: (loss ?? split) === undefined ? smaller : undefined,
+  };
+}
