@@ -193,6 +193,35 @@ it('a partition of a lone node cuts off its clients, so that it takes effect', a
   expect(result.faultsFired.join()).toContain('-net.partition');
 });
 
+it('a disk error that finds nothing to hit holds up no later round', async () => {
+  // Only a write across two pages can be short.
+  const system = await store('none', { faults: ['host.power-loss', 'disk.short-write'], faultMsMax: 500 });
+  const { result } = await runOn(system, strategyOf('copies', { system })(1), { recording: false });
+  expect(result.faultsFired.join()).not.toContain('short-write');
+  // This store never syncs, which the last check finds.
+  expect([result.verdict, new ExerciseSum().add(result).result().quietChecks]).toEqual(['failed', 3]);
+});
+
+it('a firewall blocks the connections to a node, and lets its own work in both directions', async () => {
+  const pinging = (peer: string) =>
+    program(`import { connect, createServer } from 'node:net';
+      createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(90);
+      setTimeout(() => {
+        const socket = connect(90, '${peer}').on('error', () => {});
+        socket.on('data', () => performance.now() < 1900 && console.log('echo'));
+        setTimeout(() => socket.write('.'), 1000);
+      }, 100);`);
+  const system = await store('none', {
+    services: { a: entry, b: pinging('c'), c: pinging('b') },
+    nodes: ['a'],
+    finalRestart: false,
+  });
+  const place = { trigger: { kind: 'at', atUs: 5e5 }, target: { kind: 'hosts', hosts: [1] }, durationUs: 15e5 };
+  const plan = { ...system.draw(1), faults: [{ ...place, label: 'wall', kind: 'net.firewall', params: {} }] };
+  const { evidence } = (await runOn(system, plan, { recording: false })).subject;
+  expect([evidence.logs(1), evidence.logs(2)]).toEqual([['echo'], []]);
+});
+
 it('a system without a workload has strategies too, and its default is swarm', async () => {
   const system = await systemOf(defineSystem({ services: { a: entry }, http: 'portable', durationMs: 500 }));
   const plansOf = (name: string) => seeds(20).map(strategyOf(name, { system }));

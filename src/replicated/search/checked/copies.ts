@@ -33,7 +33,7 @@ function roundWith(needs: readonly string[], trouble: Trouble): CheckedRound {
 /** A snapshot would soon cover what the error has done to the log, so the power fails after a few writes. */
 const withError = (kind: string): CheckedRound =>
   roundWith([kind], (script, { moves }, trigger, target) => {
-    const error = moves.of(kind, {})(script, { trigger, target, lastsUs: PAUSE_US_MAX });
+    const error = script.add(kind, trigger, target, {}, Math.min(PAUSE_US_MAX, moves.longestUs));
     script.end([error], following(error));
     // This also comes if the error has found nothing to hit.
     const { after: _hasHit, ...ended } = endOf(error);

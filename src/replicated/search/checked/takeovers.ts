@@ -54,7 +54,7 @@ const REPEATED_ELECTION = roundWith([POWER_LOSS], (script, repertoire, start) =>
 const TWO_CANDIDATES = roundWith([KILL, PAUSE], (script, repertoire, start) => {
   const { longestUs } = repertoire.moves;
   const old = restart(script, repertoire, KILL, silence(script, repertoire, start), LEADER);
-  const asleep = script.add(PAUSE, next(getsAnswer, old), REACHER, { jump: 0 }, longestUs);
+  const asleep = script.add(PAUSE, next(getsAnswer, old), REACHER, { jump: 1 }, longestUs);
   const apart = script.cut(following(asleep, 20 * MS), REACHER, longestUs);
   const won = hideWinner(script, repertoire, asleep, KILL);
   script.end([apart], won);
