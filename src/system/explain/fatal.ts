@@ -119,7 +119,7 @@ export function leadToExit(run: FailedRun, lines: readonly ProgramLine[], all: r
     ...(later.length > 0 ? [`${countText(later.length, 'such exit')} followed, until ${timeOf(later.at(-1)!)}`] : []),
   ];
   const line = cut(withoutTime(masked(String(args['lastWords'] ?? args['error'] ?? ''))), 160);
-  const opening = `${run.nameOf(exit.host)} first failed at ${timeOf(exit)}${line && ` with "${line}"`}.`;
+  const opening = `${run.nameOf(exit.host)} first failed at ${timeOf(exit)}${line && ` (${line})`}.`;
   // What an operator does after the exit is the subject of a scenario.
   const isDecisive = run.plan.operator === null;
   const end = {

@@ -10,7 +10,7 @@ import type { ProgramLine } from './story.ts';
 const LINES_MAX = 4;
 const LENGTH_MAX = 170;
 
-export interface Span {
+interface Span {
   readonly sinceUs: number;
   readonly untilPlace: number;
 }

@@ -68,7 +68,7 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-ALWAYS': 'the assertion "{site}" failed',
   'INV-RECOVERS node-does-not-answer': '{pending}; all faults have ended, and it is not listed under `passive`',
   'INV-NO-EXCEPTION fatal-line': '{on} printed a line that logLines calls fatal: {line}',
-  'INV-NO-EXCEPTION fatal-exit': '{on} exited with {code} at {exitedUs}, which no fault explains',
+  'INV-NO-EXCEPTION fatal-exit': '{on} exited with {code} at {exitedUs}, which no fault excuses',
   'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
 
