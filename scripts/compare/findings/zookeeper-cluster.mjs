@@ -82,9 +82,9 @@ export class Cluster {
   }
 
   /** Each write opens a session first, which is a transaction too. */
-  add(count, id = 2) {
+  add(count, id = 2, padding = '') {
     const one = (value) => client.add({ ...request(id), value }).then(() => this.acknowledged.push(value));
-    return Promise.allSettled(Array.from({ length: count }, () => one(`v${++this.sent}`)));
+    return Promise.allSettled(Array.from({ length: count }, () => one(`v${++this.sent}${padding}`)));
   }
 
   /** The client calls `sync` first, so the node has caught up with its leader. */

@@ -2,7 +2,7 @@
 // The class path needs a logger, such as slf4j-simple. The cases with voters also need commons-cli.
 //   unshare -m node scripts/compare/findings/zookeeper.mjs CLASSPATH [CASE...]
 import { execFileSync, spawnSync } from 'node:child_process';
-import { globSync, rmSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { imageDisk, runCases, smallDisk, until } from './processes.mjs';
 import { Cluster } from './zookeeper-cluster.mjs';
@@ -192,6 +192,26 @@ async function fewerVoters(folder, { leaving = [3, 1], writes = true, delayMs = 
   ];
 }
 
+/**
+ * The last record of a log lacks a sector in its middle, or in the control all from there on. No real power loss can be
+ * aimed into a write, so this changes the file by hand. The other two nodes have the record.
+ */
+async function tornRecord(cluster, isControl) {
+  const padding = 'x'.repeat(2_000);
+  await cluster.boot();
+  await cluster.add(1, 3, padding);
+  await sleep(2_000);
+  await cluster.nodes[3].stop();
+  const log = readFileSync(cluster.fileOf(3, FIRST_LOG));
+  if (!log.includes(padding)) throw new Error('node 3 has not stored the write');
+  const sector = 512 * Math.ceil(log.indexOf(padding) / 512);
+  // The file's header has 16 bytes. A record has a checksum of 8, a length of 4, its content and an end mark.
+  let end = 16;
+  while (end < sector) end += 13 + log.readInt32BE(end + 8);
+  writeFileSync(cluster.fileOf(3, FIRST_LOG), log.fill(0, sector, sector + 512).fill(0, isControl ? sector : end));
+  await cluster.start(3);
+}
+
 const caseOf = (steps, isControl) => async (folder) => {
   const cluster = new Cluster(folder, classPath);
   await steps(cluster, isControl);
@@ -219,6 +239,7 @@ await runCases(
     'one-voter-fast': (folder) => fewerVoters(folder, { delayMs: 0 }),
     'one-voter-by-removal': (folder) => fewerVoters(folder, { removes: true }),
     'two-voters': (folder) => fewerVoters(folder, { leaving: [3] }),
+    ...withControl('torn-record', tornRecord),
     'failed-write': caseOf(failedWrite),
     'slow-sync': caseOf(slowSync),
     'empty-log': caseOf(emptyLog),
