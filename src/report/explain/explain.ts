@@ -2,6 +2,7 @@ import type { FailedRun, LostFile, Moment } from '../../engine/narrator.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { plantedIn, plantedText } from '../../plan/planted.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
 import {
@@ -320,6 +321,8 @@ function repairText(moments: readonly Moment[]): string {
 
 function expectedNotes(result: RunResult): string[] {
   const { expectedFailure, variant, profile } = result.plan;
+  const bug = plantedIn(result.plan);
+  if (bug !== '') return [`In this run firedrill has planted a bug: ${plantedText(bug)}.`];
   if (expectedFailure === null || !isExpected(result)) return [];
   const what = variant === 'literal' ? 'the runbook as written (variant literal)' : `the profile ${profile}`;
   return [`This failure is expected: the scenario says that ${what} fails by ${result.property}.`];
