@@ -64,7 +64,10 @@ describe('the explanation', () => {
       const waiters = [{ stack: [{ name, source: 'raft.go:1' }], isAtLock: false }];
       return { host, atUs: 0, event: { type: 'waits', waiters } };
     });
-    const [plan, finding] = [{ cluster: { replicaCount: 3 } }, { atUs: 0, args: {} }];
+    const [plan, finding] = [
+      { cluster: { replicaCount: 3 }, faults: [] },
+      { atUs: 0, args: {} },
+    ];
     const run = { records, plan, finding, nameOf: String } as unknown as FailedRun;
     const steps = choose(run, withCode(run, []));
     expect(steps.map(({ repeats, moment }) => [...repeats, moment].map(({ host }) => host))).toEqual([[1], [0, 2]]);
