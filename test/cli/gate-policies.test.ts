@@ -154,7 +154,9 @@ describe('policies that keep it shut, each rule once', () => {
   it.each(cases)('%s: exit code %i', async (rule, wanted, policy, changes) => {
     const { code, rules, said } = await tryGate(policy, changes === undefined ? {} : { accepted });
     expect([code, rules], said).toEqual([wanted, [rule]]);
-    expect(said).toMatch(new RegExp(`gate FAILED: a test .*\n  ${rule}: `));
+    expect(said).toMatch(
+      new RegExp(`gate ${rule === 'out-of-time' ? 'INCONCLUSIVE' : 'FAILED'}: a test .*\n  ${rule}: `),
+    );
   });
 
   it('what the accepted run had and drawn plans no longer show', async () => {
