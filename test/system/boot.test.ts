@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
 import { showRunProgress } from '../../src/campaign/run-progress.ts';
-import { readTemplate } from '../../src/setup/init/languages.ts';
+import { adapterTemplate } from '../../src/setup/init/languages.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import type { SystemDefinition } from '../../src/system/definition/programs.ts';
@@ -180,7 +180,7 @@ describe('with Linux programs', () => {
       "workload: { kind: 'set', adapter: { command: ['sh', '-c', 'sleep 99', 'firedrill-adapter.adapter'] } }";
     const folder = userProject({
       ...configOf('echo error while loading shared libraries >&2; exit 127', workload),
-      'firedrill-adapter/adapter.py': readTemplate('python/adapter.py'),
+      ...Object.fromEntries(adapterTemplate('python').texts),
     });
     const { out, err } = firedrillIn(folder, 'boot');
     expect(out).toContain('LD_LIBRARY_PATH');

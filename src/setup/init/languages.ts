@@ -152,11 +152,17 @@ export function adapterTemplate(language: Language, kind: Kind = 'key-value'): A
 /** The main file of the workload's adapter, if that is still exactly as `init` wrote it into `folder`. */
 export function unwrittenAdapter({ workload }: SystemDefinition, folder: string): string | undefined {
   const named = JSON.stringify(workload?.adapter) ?? '';
-  const present = (Object.keys(TEMPLATES) as Language[])
-    .filter((language) => named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`))
-    .flatMap((language) => adapterTemplate(language, workload?.kind).texts)
-    .filter(([path]) => isFile(resolve(folder, path)));
-  return present.every(([path, text]) => textOf(resolve(folder, path)) === text) ? present[0]?.[0] : undefined;
+  const languages = (Object.keys(TEMPLATES) as Language[]).filter((language) =>
+    named.includes(`${[TEMPLATES[language].adapter].flat().at(-1)}"`),
+  );
+  // The user may have changed the kind of the workload since.
+  for (const kind of Object.keys(KEYS_OF) as Kind[]) {
+    const present = languages
+      .flatMap((language) => adapterTemplate(language, kind).texts)
+      .filter(([path]) => isFile(resolve(folder, path)));
+    if (present.every(([path, text]) => textOf(resolve(folder, path)) === text)) return present[0]?.[0];
+  }
+  return undefined;
 }
 
 /** `present` is a config that the project has already. It is kept. */
