@@ -7,7 +7,7 @@ import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '../..');
-const RELEASES = ['da30141', 'b6d08ba', 'c391ae5', '975853b', 'fad6499', '5c53849', '0a392b5'];
+const RELEASES = ['da30141', 'b6d08ba', 'c391ae5', '975853b', 'fad6499', '5c53849', '0a392b5', '0cfae57'];
 
 const INCIDENTS = 'firedrill run quorum-loss clock-skew torn-writes disk-full --seed 1';
 const OWN_TESTS = 'node --test *.test.ts';

@@ -49,7 +49,7 @@ const sources = (...without) =>
 function fuzz(engine, window) {
   const order = new CampaignOrder([{ scenario: 'fake', variant: 'swarm' }], 1, 2 ** 32 - 1);
   return new Coordinator({
-    store: { storedIndexes: () => new Set(), unrepeated: () => [], putRuns() {} },
+    store: { storedIndexes: () => new Set(), unrepeated: () => [], runs: () => [], putRuns() {} },
     search: new Search(order, planOf, sources(), { window }),
     engine,
     plans: { strategy: 'portfolio' },
