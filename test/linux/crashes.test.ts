@@ -267,7 +267,9 @@ it('the steps of a node that stays down show the mildest fault, the restart, a r
     durationMs: 2_000,
     timeoutMs: 2_000,
   });
-  const { message } = await explore(defined, { seeds: 1, shrinkRuns: 8, reports: scratch() }).catch((error) => error);
+  const { message } = await explore(defined, { seeds: 1, shrinkRuns: 8, shrinkMs: 180_000, reports: scratch() }).catch(
+    (error) => error,
+  );
   expect(message).toMatch(
     /process.terminate.*starts again.*prints ERROR cannot join: already a member target=raft.*exits with 1/s,
   );

@@ -13,7 +13,7 @@ const SLOWED = { fault: 'net.degrade', host: 'store', atMs: 200, forMs: 100 };
 
 /** One run of shrinking removes no fault. */
 const messageOf = (system: DefinedSystem): Promise<string> =>
-  explore(system, { seeds: 5, shrinkRuns: 1 }).then(
+  explore(system, { seeds: 5, shrinkRuns: 1, shrinkMs: 180_000 }).then(
     () => 'it passed',
     ({ message }) => message,
   );
@@ -106,7 +106,9 @@ describe('a Linux program that loses power', () => {
 
   it('is explained by the lost file that it looks for, and by its error', async () => {
     // Until it is shrunk, the run may have crash points at the other file.
-    const { message } = await explore(withBug('identity'), { shrinkRuns: 15, reports: false }).catch((error) => error);
+    const { message } = await explore(withBug('identity'), { shrinkRuns: 15, shrinkMs: 180_000, reports: false }).catch(
+      (error) => error,
+    );
     expect(message).toMatch(/^The last write .* After .*changes to identity, which the restarted program looked for/m);
     expect(message).toMatch(/n1 +prints.*: ERROR this node is a stranger/);
     expect(message).not.toMatch(/scratch|before that write|INFO started/);

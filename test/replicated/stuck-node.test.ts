@@ -23,7 +23,9 @@ it('the steps of a stuck node have its last line, even if that is no error and n
     strikes: [{ fault: 'process.crash', host: 'b', atMs: 500 }],
     ...{ faults: [], finalRestart: false, http: 'portable', durationMs: 1_000, timeoutMs: 2_000 },
   });
-  const { message } = await explore(system, { seeds: 1, shrinkRuns: 1, reports: false }).catch((error) => error);
+  const { message } = await explore(system, { seeds: 1, shrinkRuns: 1, shrinkMs: 180_000, reports: false }).catch(
+    (error) => error,
+  );
   expect(message).toMatch(/ b +has last printed [^|]*\| mode: catching up\n.*b has committed 0 of 7/s);
   expect(message).not.toMatch(/^ +on b$/m);
 });

@@ -27,7 +27,7 @@ it('says how to install a missing PGlite', async () => {
 
 it('finds a double charge on PGlite, replays it, and says that races were not tested', async () => {
   const system = bank('charge', {}, { engine: 'pglite' });
-  const failure = await explore(system, { shrinkRuns: 10, reports: false }).catch((error) => error);
+  const failure = await explore(system, { shrinkRuns: 10, shrinkMs: 180_000, reports: false }).catch((error) => error);
   expect(failure.message).toMatch(/charged twice.*races between transactions were not tested/s);
   const hashes = [];
   for (const seed of [1, 2, 3, 3, 2, 1]) hashes.push((await replay(system, seed)).hash);

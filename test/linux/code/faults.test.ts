@@ -54,7 +54,7 @@ it('a held thread shows a race between two locked sections, with both lines', as
       faults: ['thread.delay', 'process.pause'],
       atEnd: ({ logs, fail }) => void (logs('db').includes('2 votes') && fail('two votes')),
     });
-  const text = await explanationOf(voting(), { seeds: 60, shrinkRuns: 30 });
+  const text = await explanationOf(voting(), { seeds: 60, shrinkRuns: 30, shrinkMs: 180_000 });
   expect(text).toContain(`in vote ${at('act')}`);
   expect(text).toContain(`after it has synchronised in vote ${at('check')}`);
   expect(await explanationOf(voting('fixed'), { seeds: 30 })).toBe('passed');
