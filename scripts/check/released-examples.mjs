@@ -52,6 +52,7 @@ const CHECKS = {
 const LEFT_OUT = {
   'adapters 5c53849': 'it holds the templates of `init`, which do not run by themselves',
   'adapters 0a392b5': 'it holds the templates of `init`, which do not run by themselves',
+  'adapters 0cfae57': 'it holds the templates of `init`, which do not run by themselves',
   'counter b6d08ba': "it is a patch to firedrill's own source, and imports two private files that 975853b has moved",
   'go-store 5c53849': 'it needs hashicorp/raft 1.8.0, which is not approved for use in this project',
 };
@@ -62,7 +63,7 @@ const git = (...args) => execFileSync('git', args, { cwd: ROOT, encoding: 'utf8'
 function releasedForms() {
   const forms = new Map();
   for (const release of RELEASES) {
-    for (const name of git('ls-tree', '--name-only', `${release}:examples`)) {
+    for (const name of git('ls-tree', '-d', '--name-only', `${release}:examples`)) {
       const files = git('ls-tree', `${release}:examples/${name}`).filter((line) => !line.endsWith('\tREADME.md'));
       const key = files.join();
       if (!forms.has(key)) forms.set(key, { name, releases: [] });
