@@ -22,4 +22,32 @@ inject:
     fault: host.power-loss
     target: all-replicas
     on: {mark: "struck:all-full", after: "{1000..2000 ms}"}
+  # A disk that is nearly full can also take only a part of a write, or report the lack of room only at the sync.
+  - label: optional-short-write
+    fault: disk.short-write
+    target: all-replicas
+    on: {mark: cluster-healthy, after_fault: restart}
+    until: {mark: write-acknowledged, after_fault: optional-short-write}
+    for: 5s
+    only_with: [disk.short-write, disk.fsync-error]
+  - label: after-short-write
+    fault: host.power-loss-at-risk
+    target: all-replicas
+    on: {mark: "ended:optional-short-write"}
+    for: 8s
+    params: {withinUs: 0}
+    only_with: [disk.short-write, disk.fsync-error]
+  - label: optional-failed-sync
+    fault: disk.fsync-error
+    target: all-replicas
+    on: {mark: cluster-healthy, after_fault: after-short-write}
+    for: 5s
+    only_with: [disk.short-write, disk.fsync-error]
+  - label: after-failed-sync
+    fault: host.power-loss-at-risk
+    target: all-replicas
+    on: {mark: cluster-healthy, after_fault: after-short-write}
+    for: 8s
+    params: {withinUs: 50ms}
+    only_with: [disk.short-write, disk.fsync-error]
 must_reach: [every-fault-took-effect]

@@ -22,11 +22,18 @@ inject:
     target: all-replicas
     on: {mark: cluster-healthy, after_fault: leader, after: "{100..700 ms}"}
     params: {nth: "{1..8}"}
+  # While a follower misses the writes, each copy on the other nodes counts.
+  - label: follower-away
+    fault: net.partition
+    target: backup
+    on: {mark: cluster-healthy, after_fault: all}
+    for: 5s
+    params: {shape: isolate-one}
   # This one waits for a moment at which a majority of the disks could lose an acknowledged value.
   - label: at-risk
     fault: host.power-loss-at-risk
     target: all-replicas
-    on: {mark: cluster-healthy, after_fault: all}
+    on: {mark: "struck:follower-away"}
     for: 8s
     params: {withinUs: 3s}
 must_reach: [every-fault-took-effect]

@@ -165,6 +165,8 @@ interface OwnScenarios {
     readonly nodes: readonly number[];
     /** Where all nodes are pods: the hosts of each set, by their ordinals. Only a stateful set can stop halfway. */
     readonly sets?: readonly { readonly hosts: readonly number[]; readonly isStateful: boolean }[];
+    /** The kinds of faults that its config allows. */
+    readonly faults: readonly string[];
     /** Whether its `faults` list an action that may run at any time. */
     readonly hasActions: boolean;
     /** What its incidents cannot aim at or check, in sentences. Empty if it has `state`. */

@@ -56,7 +56,10 @@ export class ClusterPrograms {
       return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
     if ('nodes' in asked) return nodes.map(({ name }) => name);
     if ('lifeOf' in asked) return this.lifeOf(this.engine.world.machine(asked.lifeOf)!);
-    if ('stateOf' in asked) return this.takeResult(this.engine.world.machine(asked.stateOf)!, asked.life, asked.result);
+    if ('stateOf' in asked) {
+      this.takeResult(this.engine.world.machine(asked.stateOf)!, asked.life, asked.result);
+      return this.cluster.states!.haste;
+    }
     if (!('exposed' in asked)) return clients?.on(host) && clients.next(host, asked.result, asked.lane);
     const node = nodes.find(({ id }) => id === host);
     if (this.state !== 'exposed' || node === undefined) return undefined;
@@ -121,7 +124,7 @@ export class ClusterPrograms {
     this.engine.repeat(everyUs, () => {
       const kernel = this.kernels[node.id];
       if (kernel !== undefined && !node.paused) node.act(() => ask(kernel));
-      return everyUs;
+      return Math.ceil(everyUs / states.haste);
     });
   }
 }

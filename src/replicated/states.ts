@@ -38,6 +38,8 @@ export class NodeStates {
   readonly current: Map<string, NodeState>;
   /** By name: why the last attempt to read a node has failed. */
   readonly errors = new Map<string, string>();
+  /** The states are read so many times as often as usual. */
+  haste = 1;
   private readonly engine: Engine;
   private readonly evidence: Evidence;
   private readonly nodes: readonly Machine[];

@@ -21,6 +21,7 @@ export const STRATEGY_NAMES = [
   'rounds',
   'walk',
   'takeover',
+  'returns',
   'copies',
   'members',
   'replacement',

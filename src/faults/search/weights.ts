@@ -19,6 +19,7 @@ export const OF_CLUSTERS = {
   walk: { weight: 12, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
+  returns: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
   maintenance: { weight: 16, from: 6, every: 1 },

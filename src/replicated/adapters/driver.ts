@@ -26,8 +26,7 @@ async function observe(node: string): Promise<never> {
   for (;;) {
     const life = ask<number>({ lifeOf: node });
     const result = await perform({ node, input: { op: 'state' }, timeoutMs: STATE_TIMEOUT_MS });
-    ask({ stateOf: node, life, result });
-    await sleep(stateEveryMs);
+    await sleep(stateEveryMs! / ask<number>({ stateOf: node, life, result }));
   }
 }
 

@@ -12,6 +12,8 @@ export const READER = 'load.reader';
 const [SHORT_MS, LONG_MS] = [40, 250];
 /** A write that is sent before the takeover may hang until the old leader has given up. It is put off for so long. */
 const TAKEOVER_US: Us = 3 * SECOND;
+/** The old leader may step down soon after its successor has begun, so the writer must hear of that one early. */
+const HASTE = 8;
 
 /** One client reads the newest write from the target, and another writes through its successor. A single client does both. */
 export function stayAndRead(
@@ -36,6 +38,7 @@ export function stayAndRead(
   function* write(client: Client): Steps {
     const successor = others.find(({ id }) => id === states?.leader);
     const waits = successor === undefined && world.nowUs < patientUntilUs;
+    if (states !== undefined) states.haste = waits ? HASTE : 1;
     client.node = successor ?? client.draw.pick(others);
     if (!waits) yield* clients.script.write(client.draw);
     yield waits || client === reader ? SHORT_MS : LONG_MS;
@@ -51,5 +54,6 @@ export function stayAndRead(
     for (const client of new Set([reader!, writer!])) client.tasks.push(turnsOf(client));
   return fired(() => {
     isOver = true;
+    if (states !== undefined) states.haste = 1;
   });
 }

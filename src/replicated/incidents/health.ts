@@ -3,7 +3,7 @@ import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { ServiceTimes } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
-import { MARK } from './terms.ts';
+import { isOptional, MARK } from './terms.ts';
 
 /** Follows a cluster through a scenario: whether it is healthy, how long it gave no service, and how long it took to recover. */
 export class Health {
@@ -47,7 +47,7 @@ export class Health {
     const { world, nemesis, plan } = this.engine;
     this.faultUs = this.calmFromUs = world.nowUs;
     this.disturb();
-    if (nemesis.fired.length === plan.faults.length) world.mark(MARK.allFaults, -1);
+    if (plan.faults.every(({ label }) => isOptional(label) || nemesis.fired.includes(label))) world.mark(MARK.allFaults, -1);
   }
 
   onAcknowledged({ callUs }: Attempt): void {

@@ -1,6 +1,7 @@
 import type { System } from '../../engine/system.ts';
 import { firstReleaseOf, type Prepared } from '../../runbooks/layout.ts';
 import type { Incidents } from '../../runbooks/system.ts';
+import { USUAL_FAULTS } from '../../system/definition/definition.ts';
 import { maintenanceOf, nodeHostsOf } from '../../system/definition/hosts.ts';
 import { loadAtOnce } from '../../system/definition/load-at-once.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';
@@ -47,6 +48,7 @@ function replicatedOf({ definition, releases }: Prepared): Pick<NonNullable<Syst
       nodes: nodeHostsOf(definition),
       ...setsOf(definition),
       caveats: definition.state === undefined ? WITHOUT_STATE : [],
+      faults: definition.faults ?? USUAL_FAULTS,
       hasActions: maintenanceOf(definition).length > 0,
       tolerates: { ...tolerancesOf(definition), burstMax: Math.max(1, burstMaxOf(definition.workload!)) },
       release: firstReleaseOf(definition, nodes[0]!),

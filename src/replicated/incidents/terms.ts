@@ -20,11 +20,14 @@ export const CLUSTER_MARKS = [
   [MARK.healthy, 'no fault is in effect, all nodes agree, and a new write has been acknowledged'],
   [MARK.served, 'a write that began after the latest fault is acknowledged; at most once a second'],
   [MARK.servedInFault, 'such a write is acknowledged while the fault is still in effect'],
-  [MARK.allFaults, 'every fault of the scenario has taken effect'],
+  [MARK.allFaults, 'every fault of the scenario has taken effect, unless its label begins with optional-'],
   [MARK.noQuorum, 'a client has sent a write to a running node while there was no quorum'],
   [BURST_DONE, 'all writes of a load.burst have been acknowledged'],
   [MARK.slowWrite, 'a node writes to a disk that disk.slow has slowed'],
 ] as const;
+
+/** A system may never make the call that such a fault waits for, so a run can be conclusive without it. */
+export const isOptional = (label: string): boolean => label.startsWith('optional-');
 
 export const NEEDS_QUORUM = 'INV-WRITE-NEEDS-QUORUM';
 export const QUORUM_SERVES = 'INV-QUORUM-SERVES';

@@ -231,7 +231,8 @@ export class Repertoire {
     return end && begin && { host: end.host, fromUs: begin.timesUs[0]!, untilUs: end.timesUs[0]! };
   }
 
-  private get client(): Target {
+  /** The first client, which every plan has. */
+  get client(): Target {
     const { services, clients, workload } = this.ground.definition;
     return onHost(Object.keys({ ...services, ...clients }).indexOf(clientNames(workload!)[0]!));
   }

@@ -63,7 +63,9 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),
-    faults: (chosen.inject ?? scenario.inject).map((fault) => faultOf(fault, seed, scenario)),
+    faults: (chosen.inject ?? scenario.inject)
+      .filter((fault) => isAllowed(fault, scenario))
+      .map((fault) => faultOf(fault, seed, scenario)),
     operator: operatorOf(scenario, chosen),
     alerts: alertsOf(chosen.signals ?? scenario.signals),
     mustReach: chosen.must_reach ?? scenario.must_reach,
@@ -124,7 +126,12 @@ function targetOf({ target, label }: ScenarioFault, seed: number, scenario: Scen
   return { kind: 'hosts', hosts: isDrawn ? [stream(seed, `${label}/target`).pick(hosts)] : hosts };
 }
 
-function faultOf(fault: ScenarioFault, seed: number, scenario: Scenario): FaultPlan {
+function isAllowed({ only_with = [] }: ScenarioFault, { system }: Scenario): boolean {
+  const allowed = addedSystems().find(({ id }) => id === system)?.own?.replicated?.faults ?? [];
+  return only_with.every((kind) => allowed.includes(kind));
+}
+
+export function faultOf(fault: ScenarioFault, seed: number, scenario: Scenario): FaultPlan {
   const label = (field: string): string => `${fault.label}/${field}`;
   const { until } = fault;
   return {

@@ -12,7 +12,7 @@ import { type Mistake, type Path, pathOf } from '../../plan/input/diagnostics.ts
 import { callMistakes } from '../../plan/own-code.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
-import { groupsOf, toPlan } from './expand.ts';
+import { faultOf, groupsOf, toPlan } from './expand.ts';
 import { marksOf, nameMistakes, unknownHost, unknownName } from './plan-names.ts';
 import type { Scenario, ScenarioFault } from './schema.ts';
 
@@ -79,14 +79,16 @@ function groupMistakes(scenario: Scenario, variant: Variant): Mistake[] {
 
 /** Plans that have between them both ends of every range of a parameter and each of its words. */
 function extremePlans(scenario: Scenario, variant: Variant): RunPlan[] {
-  const plan = toPlan(scenario, variant, 1);
+  const inject = scenario.variants[variant]?.inject ?? scenario.inject;
+  // The faults that this config leaves out are checked too.
+  const plan = { ...toPlan(scenario, variant, 1), faults: inject.map((fault) => faultOf(fault, 1, scenario)) };
   const choicesOf = ({ params = {} }: ScenarioFault) =>
     Object.entries(params).map(([name, value]) => {
       const values =
         typeof value === 'string' ? [value] : 'words' in value ? value.words : [...new Set([value.min, value.max])];
       return { name, values };
     });
-  const choices = (scenario.variants[variant]?.inject ?? scenario.inject).map(choicesOf);
+  const choices = inject.map(choicesOf);
   return Array.from({ length: Math.max(1, ...choices.flat().map(({ values }) => values.length)) }, (_, nth) => ({
     ...plan,
     faults: plan.faults.map((fault, index) => ({

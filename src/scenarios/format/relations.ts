@@ -121,6 +121,9 @@ function judgeFaults(base: Path, faults: readonly ScenarioFault[], known: Known,
     if (!known.faults.includes(fault.fault)) {
       say([...path, 'fault'], `fault ${fault.fault} is not known`, suggestion(fault.fault, known.faults));
     }
+    for (const [at, kind] of (fault.only_with ?? []).entries())
+      if (!known.faults.includes(kind))
+        say([...path, 'only_with', at], `fault ${kind} is not known`, suggestion(kind, known.faults));
     if ((fault.at === undefined) === (fault.on === undefined)) {
       say(
         path,

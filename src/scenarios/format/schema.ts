@@ -119,6 +119,7 @@ const fault = z.strictObject({
   for: drawnDuration.optional().describe('absent: an instant, or until the phase under faults ends'),
   until: onState.optional().describe('state that ends it, counted from its first effect on'),
   params: params.optional(),
+  only_with: z.array(name).optional().describe("it is left out unless the config's faults list all of these kinds"),
 });
 
 const step = z.strictObject({

@@ -1,6 +1,6 @@
 /** A checked round is scripted, and begins in a healthy cluster. A quiet stretch follows it, in which the cluster must recover. */
 import { endOf, inLine } from '../../../faults/script.ts';
-import type { RunPlan, Trigger } from '../../../plan/plan.ts';
+import type { RunPlan, Target, Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { firstSettings } from '../../../system/definition/settings.ts';
 import type { Script } from '../../../system/planner/moves.ts';
@@ -19,6 +19,23 @@ export interface CheckedRound {
   readonly withholdsWrites?: true;
   /** Returns the moment at which it is over, which must come whatever the nodes do. */
   write(script: Script, repertoire: Repertoire, start: Trigger): Trigger;
+}
+
+export const LEADER = inLine(0);
+export const [KILL, PAUSE, POWER_LOSS] = ['process.crash', 'process.pause', 'host.power-loss'];
+
+/** A round that takes a node of three or more away. */
+export const roundWith = (needs: readonly string[], write: CheckedRound['write']): CheckedRound => ({
+  needs: ['net.partition', ...needs],
+  votersMin: 3,
+  write,
+});
+
+export const within = ({ moves }: Repertoire, lastsUs: Us): Us => Math.min(lastsUs, moves.longestUs);
+
+export function restart(script: Script, repertoire: Repertoire, kind: string, trigger: Trigger, node: Target): string {
+  if (kind !== KILL) return repertoire.hit(script, [kind], trigger, node);
+  return script.add(KILL, trigger, node, { cause: 'oom-kill' }, within(repertoire, 50 * MS));
 }
 
 /** The strategy whose plans have each possible round once, in a random order. The list is empty if none is possible. */

@@ -1,36 +1,20 @@
 /** Rounds around a change of the leader, and around the return of a node. */
 import { delayed, endOf, following, inLine, type Moment, next, REACHER } from '../../../faults/script.ts';
-import type { Target, Trigger } from '../../../plan/plan.ts';
-import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import type { Trigger } from '../../../plan/plan.ts';
+import { MS, SECOND } from '../../../sim/time.ts';
 import { MOMENTS } from '../../../system/definition/roles.ts';
-import { CRASH } from '../../../system/faults/call-kinds.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ELECTION_STEPS } from '../../between/election-steps.ts';
 import { FIREWALL } from '../../between/firewall.ts';
 import { READER } from '../../between/stale-reader.ts';
 import type { Repertoire } from '../repertoire.ts';
-import { type CheckedRound, PAUSE_US_MAX } from './round.ts';
+import { type CheckedRound, KILL, LEADER, PAUSE, PAUSE_US_MAX, POWER_LOSS, restart, roundWith, within } from './round.ts';
 
 const { getsAnswer, stands, votes, getsVote } = ELECTION_STEPS;
-const LEADER = inLine(0);
-const [KILL, PAUSE, POWER_LOSS] = ['process.crash', 'process.pause', 'host.power-loss'];
-
-const roundWith = (needs: readonly string[], write: CheckedRound['write']): CheckedRound => ({
-  needs: ['net.partition', ...needs],
-  votersMin: 3,
-  write,
-});
-
-const within = ({ moves }: Repertoire, lastsUs: Us): Us => Math.min(lastsUs, moves.longestUs);
 
 /** The steps of an election show only while the clients are idle. Returns when their last writes are over. */
 function silence(script: Script, repertoire: Repertoire, start: Trigger): Moment {
   return following(repertoire.idle(script, start, repertoire.moves.longestUs + PAUSE_US_MAX), 300 * MS);
-}
-
-function restart(script: Script, repertoire: Repertoire, kind: string, trigger: Trigger, node: Target): string {
-  if (kind !== KILL) return repertoire.hit(script, [kind], trigger, node);
-  return script.add(KILL, trigger, node, { cause: 'oom-kill' }, within(repertoire, 50 * MS));
 }
 
 /** Each voter restarts as it answers, and nobody hears from the winner. Returns the moment of the deciding vote. */
@@ -80,15 +64,6 @@ const LATE_ANSWERS = roundWith(['net.degrade'], (script, repertoire, start) => {
   return endOf(old, 2 * SECOND);
 });
 
-/** A client goes on reading from a leader that is cut off. */
-const STALE_LEADER = roundWith([], (script, repertoire, start) => {
-  const { moves } = repertoire;
-  const reader = script.setting(READER, start, LEADER, {});
-  const old = script.cut(following(reader, 300 * MS), REACHER, moves.longestUs);
-  script.end([old], next(MOMENTS.acknowledgement, old, 500 * MS, 4));
-  return endOf(old);
-});
-
 /** The successor has just restarted, and needs a follower that is behind and far away. A client reads from it at once. */
 const WEAK_SUCCESSOR = roundWith([KILL, 'net.degrade'], (script, repertoire, start) => {
   const { moves, voterCount } = repertoire;
@@ -105,14 +80,6 @@ const WEAK_SUCCESSOR = roundWith([KILL, 'net.degrade'], (script, repertoire, sta
   script.setting(READER, delayed(won, 5 * MS), REACHER, {});
   script.end([old], delayed(won, SECOND));
   return endOf(old);
-});
-
-/** The old leader has entries that nobody else has, and is killed when it has truncated a file. */
-const TRUNCATION = roundWith([KILL], (script, repertoire, start) => {
-  const old = script.cut(start, LEADER, repertoire.moves.longestUs);
-  script.end([old], repertoire.takeover(script, old));
-  if (repertoire.hasFiles) script.add(CRASH, following(old), REACHER, { call: 'ftruncate', when: 'after' });
-  return endOf(old, SECOND);
 });
 
 const BEHIND_FIREWALL = roundWith([], (script, { moves }, start) => {
@@ -136,10 +103,7 @@ export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
   TWO_CANDIDATES,
   LOST_CANDIDATE,
   LATE_ANSWERS,
-  STALE_LEADER,
   WEAK_SUCCESSOR,
-  TRUNCATION,
-  TRUNCATION,
   BEHIND_FIREWALL,
   { ...IDLE_CATCH_UP, withholdsWrites: true },
 ];
