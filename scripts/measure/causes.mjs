@@ -2,32 +2,33 @@
 // the first symptom?
 //
 //   node scripts/measure/regressions.mjs --incidents "" --plans FOLDER
-//   node scripts/measure/causes.mjs FOLDER/*.json [--texts FOLDER]
+//   node scripts/measure/causes.mjs FOLDER/*.json [--store raft|vsr] [--texts FOLDER]
 //
 // The name of each plan begins with its bug. --texts keeps the explanations. It exits with 1 if any check fails.
 // The blame is read from the headline's words and the symptom from the trace, so that neither is taken on trust.
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { definitionOf } from '../../test/fixtures/linux/regressions/definition.mjs';
 import { cpuSeconds } from './cpu-seconds.mjs';
+import { openStore } from './regression-stores.mjs';
 import { built } from './reported-bugs/built.mjs';
 
 const { register } = await built('engine/systems/known');
 const { systemOf } = await built('explore/seeds');
-const { DISK_ERRORS, defineSystem, USUAL_FAULTS } = await built('library/node');
+const { defineSystem } = await built('library/node');
 const { explainChecked } = await built('report/explain/needless');
 const { explanationLines } = await built('report/explanation');
 const { runPlan } = await built('scenarios/run');
 
-const STORE = join(import.meta.dirname, '../../test/fixtures/linux/regressions');
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { texts: { type: 'string' } } });
-const bugs = readFileSync(join(STORE, 'BUGS.md'), 'utf8').match(/(?<=^\| `)[\w-]+/gm);
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { store: { type: 'string', default: 'raft' }, texts: { type: 'string' } },
+});
+const { harms, definitionOf } = await openStore(values.store);
+const bugs = [...harms.keys()];
 
 async function use(bug, more) {
-  const faults = [...USUAL_FAULTS, ...DISK_ERRORS];
-  const system = await systemOf(defineSystem({ ...definitionOf({ bug, faults, root: STORE }), ...more }));
+  const system = await systemOf(defineSystem({ ...definitionOf({ bug }), ...more }));
   register(system);
   return system;
 }
@@ -91,7 +92,6 @@ async function check(bug, file) {
   return { blamed, problems };
 }
 
-execFileSync('sh', ['firedrill.build.sh'], { cwd: STORE });
 if (values.texts) mkdirSync(values.texts, { recursive: true });
 let right = 0;
 for (const file of positionals) {

@@ -1,17 +1,16 @@
-// The benchmark of the search: how many regressions of a small Raft store do the four incidents and a short search stop?
+// The benchmark of the search: how many regressions of a small store do the four incidents and a short search stop?
 //
-//   node scripts/measure/regressions.mjs [BUG...] [--seed 1] [--runs 40] [--incidents LIST] [--without SOURCES]
+//   node scripts/measure/regressions.mjs [BUG...] [--store raft|vsr] [--seed 1] [--runs 40] [--incidents LIST] [--without SOURCES]
 //                                        [--workload log|key-value] [--voters 3] [--strategy NAME] [--plans FOLDER] [--verbose]
 //
-// test/fixtures/linux/regressions/BUGS.md lists the bugs. The default is all of them, and `none` is the correct store.
+// BUGS.md in the store's folder lists the bugs. The default is all of them, and `none` is the correct store.
 // It prints the run of the first failure for each, and exits with 1 if the correct store fails.
 // --without leaves out sources of derived runs, and --plans keeps the plans of failed runs. It needs cc and a build.
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { definitionOf } from '../../test/fixtures/linux/regressions/definition.mjs';
 import { cpuSeconds } from './cpu-seconds.mjs';
+import { openStore } from './regression-stores.mjs';
 import { built } from './reported-bugs/built.mjs';
 
 const { CampaignOrder } = await built('campaign/order');
@@ -21,17 +20,17 @@ const { strategyOf } = await built('campaign/strategy');
 const { strategyOfSeed } = await built('engine/systems/generators');
 const { register } = await built('engine/systems/known');
 const { systemOf } = await built('explore/seeds');
-const { DISK_ERRORS, defineSystem, USUAL_FAULTS } = await built('library/node');
+const { defineSystem } = await built('library/node');
 const { runPlan } = await built('scenarios/run');
 const { ownScenarios } = await built('scenarios/selection/own-scenarios');
 const { readShelf } = await built('scenarios/selection/shelf');
 
-const STORE = join(import.meta.dirname, '../../test/fixtures/linux/regressions');
 const CORRECT = 'none';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
+    store: { type: 'string', default: 'raft' },
     seed: { type: 'string', default: '1' },
     runs: { type: 'string', default: '40' },
     incidents: { type: 'string', default: 'quorum-loss,clock-skew,torn-writes,disk-full' },
@@ -47,8 +46,7 @@ const [firstSeed, runsMax, voters] = ['seed', 'runs', 'voters'].map((name) => {
   if (!/^\d+$/.test(options[name])) throw new Error(`--${name} must be a whole number`);
   return Number(options[name]);
 });
-const rows = readFileSync(join(STORE, 'BUGS.md'), 'utf8').matchAll(/^\| `([\w-]+)` .* (\w+) \|$/gm);
-const harms = new Map(Array.from(rows, ([, bug, harm]) => [bug, harm]));
+const { harms, definitionOf } = await openStore(options.store);
 const bugs = positionals.length > 0 ? positionals : [...harms.keys()];
 for (const bug of bugs) if (bug !== CORRECT && !harms.has(bug)) throw new Error(`BUGS.md does not list ${bug}`);
 
@@ -90,11 +88,9 @@ async function firstFailure(system, bug) {
   }
 }
 
-execFileSync('sh', ['firedrill.build.sh'], { cwd: STORE });
 const measured = [];
 for (const bug of bugs) {
-  const faults = [...USUAL_FAULTS, ...DISK_ERRORS];
-  const choices = { bug: bug === CORRECT ? '' : bug, workload: options.workload, voters, faults, root: STORE };
+  const choices = { bug: bug === CORRECT ? '' : bug, workload: options.workload, voters };
   const system = await systemOf(defineSystem(definitionOf(choices)));
   register(system);
   const incidents = await failedIncidents(bug);
