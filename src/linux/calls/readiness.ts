@@ -48,13 +48,17 @@ function poll(caller: Caller, at: number, nfds: number, timeoutNs: number, maskA
     maskAt,
     () => {
       let count = 0;
+      let hasChanged = false;
       for (const [index, { fd, events }] of fds.entries()) {
         const wanted = events | POLL.ERR | POLL.HUP | POLL.NVAL;
         const revents = fd < 0 ? 0 : (descriptors.find(fd)?.poll() ?? POLL.NVAL) & wanted;
-        POLLFD.write(bytes, POLLFD.size * index, { fd, events, revents });
+        const offset = POLLFD.size * index + POLLFD.offsetOf.revents;
+        hasChanged ||= bytes.readUInt16LE(offset) !== revents;
+        bytes.writeUInt16LE(revents, offset);
         if (revents !== 0) count++;
       }
-      memory.write(at, bytes);
+      // Most looks find nothing new, and a write costs a real system call.
+      if (hasChanged || count > 0) memory.write(at, bytes);
       return count;
     },
   );

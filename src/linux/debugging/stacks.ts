@@ -1,4 +1,5 @@
 /** Reads the stacks of stopped threads and of goroutines. Nothing here changes a program. */
+import { PAGE_BYTES } from '../abi.ts';
 import { long, pointer, readLong, struct } from '../struct.ts';
 import { binaryAt } from '../symbols/binaries.ts';
 import type { Binary } from '../symbols/binary.ts';
@@ -44,15 +45,28 @@ function wordAt({ tracee }: Thread, address: number): number {
   return bytes.length === 8 ? readLong(bytes, 0) : 0;
 }
 
+/** Reads whole pages, because a read costs a real system call and the frames of a stack lie close together. */
+function wordReader(thread: Thread): (address: number) => number {
+  let [from, page]: [number, Buffer] = [0, Buffer.alloc(0)];
+  return (address) => {
+    if (address < from || address >= from + page.length) {
+      from = address - (address % PAGE_BYTES);
+      page = thread.tracee.memory.peek(from, PAGE_BYTES);
+    }
+    return address >= from && address + 8 <= from + page.length ? readLong(page, address - from) : wordAt(thread, address);
+  };
+}
+
 function unwind(thread: Thread, pc: number, registers: { rsp: number; rbp: number }): StackFrame[] {
   const frames: StackFrame[] = [];
+  const read = wordReader(thread);
   for (let frame = frameAt(thread, pc); frame !== undefined && frames.push(frame) < DEPTH_MAX; ) {
     const rule = frame.binary.ruleAt(frame.address);
     if (rule === undefined) break;
     registers.rsp = registers[rule.register] + rule.offset;
-    if (rule.savedRbp !== 0) registers.rbp = wordAt(thread, registers.rsp + rule.savedRbp);
+    if (rule.savedRbp !== 0) registers.rbp = read(registers.rsp + rule.savedRbp);
     // A return address may belong to the next line already. The byte before it is part of the call.
-    frame = frameAt(thread, wordAt(thread, registers.rsp - 8) - 1);
+    frame = frameAt(thread, read(registers.rsp - 8) - 1);
   }
   return frames;
 }

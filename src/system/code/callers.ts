@@ -41,7 +41,19 @@ export function plainName(symbol: string): string {
   return path.replace(/(?:\b_)?\$(\w+?)\$/g, (_, code) => RUST_ESCAPES[code] ?? '').replaceAll('..', '::') || name;
 }
 
+/** A node in the tree of the stacks that have been seen. Each frame is two steps: its binary, and its address. */
+interface Seen {
+  readonly next: Map<object | number, Seen>;
+  callers?: Callers;
+}
+
+function stepOf({ next }: Seen, key: object | number): Seen {
+  if (!next.has(key)) next.set(key, { next: new Map() });
+  return next.get(key)!;
+}
+
 export class CallerNames {
+  private readonly stacks: Seen = { next: new Map() };
   private readonly bySymbol = new Map<string, string>();
   private isBroken = false;
   private readsInlined: boolean;
@@ -50,6 +62,7 @@ export class CallerNames {
     this.readsInlined = readsInlined;
   }
 
+  /** Equal stacks give the same object. */
   of(thread: Thread): Callers {
     if (this.isBroken) return UNKNOWN_CALLERS;
     try {
@@ -64,6 +77,14 @@ export class CallerNames {
 
   private read(thread: Thread): Callers {
     const frames = stackOf(thread);
+    let seen = this.stacks;
+    for (const { code, binary, address } of frames)
+      seen = stepOf(stepOf(seen, ownBinaryIn(thread, code) ?? binary), address);
+    seen.callers ??= this.callersIn(thread, frames);
+    return seen.callers;
+  }
+
+  private callersIn(thread: Thread, frames: readonly StackFrame[]): Callers {
     const own = frames.filter(({ code }) => ownBinaryIn(thread, code) !== undefined);
     // A set makes all depths of a recursion alike.
     const names = [...new Set(own.map((frame) => this.nameOf(frame)))].filter((name) => name !== '');

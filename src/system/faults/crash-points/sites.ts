@@ -72,6 +72,8 @@ export class Sites {
   private readonly hostNames: ReadonlySet<string>;
   private readonly callers: CallerNames;
   private readonly known = new Map<string, Site>();
+  private readonly kinds = new Map<string, string>();
+  private readonly stackKeys = new WeakMap<Callers, string>();
   /** The latest call of each thread, or of each Node program. */
   private readonly latest = new WeakMap<object, string>();
 
@@ -82,10 +84,13 @@ export class Sites {
 
   of({ name, path, owner }: CallInProgress, thread: Thread | undefined): Site | undefined {
     const callers = thread === undefined ? UNKNOWN_CALLERS : this.callers.of(thread);
-    const call = `${name} of ${kindOfFile(masked(path), this.hostNames)}`;
+    const shown = masked(path);
+    if (!this.kinds.has(shown)) this.kinds.set(shown, kindOfFile(shown, this.hostNames));
+    if (!this.stackKeys.has(callers)) this.stackKeys.set(callers, withInlined(callers.names, callers).join('\n'));
+    const call = `${name} of ${this.kinds.get(shown)}`;
     const before = callers.areKnown ? undefined : this.latest.get(thread ?? owner);
     this.latest.set(thread ?? owner, call);
-    const key = [call, before, ...withInlined(callers.names, callers)].join('\n');
+    const key = `${call}\n${before ?? ''}\n${this.stackKeys.get(callers)}`;
     if (!this.known.has(key) && this.known.size < SITES_MAX) this.known.set(key, siteOf(call, before, callers));
     return this.known.get(key);
   }
