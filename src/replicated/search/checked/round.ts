@@ -11,6 +11,9 @@ import type { Repertoire } from '../repertoire.ts';
 /** No round waits longer than this between two of its faults. */
 export const PAUSE_US_MAX: Us = 3 * SECOND;
 
+/** Adds a quiet stretch within a round, and returns the moment at which the round can go on. */
+export type Check = (from: Trigger) => Trigger;
+
 export interface CheckedRound {
   /** It is left out unless the definition allows these kinds of faults, and has so many voters. */
   readonly needs: readonly string[];
@@ -18,7 +21,7 @@ export interface CheckedRound {
   /** Lagging nodes must catch up after it without a new write. */
   readonly withholdsWrites?: true;
   /** Returns the moment at which it is over, which must come whatever the nodes do. */
-  write(script: Script, repertoire: Repertoire, start: Trigger): Trigger;
+  write(script: Script, repertoire: Repertoire, start: Trigger, check: Check): Trigger;
 }
 
 export const LEADER = inLine(0);
@@ -53,9 +56,10 @@ export function checkedStrategy(
   );
   const write = (script: Script): void => {
     const quiet = (trigger: Trigger, writes: string): string => script.setting(QUIET, trigger, inLine(0), { writes });
+    const after = (stretch: string): Trigger => endOf(stretch, script.draw.int(10, 400) * MS);
     let stretch = quiet(moves.after(0), 'sent');
     for (const round of script.draw.shuffle(rounds)) {
-      const over = round.write(script, repertoire, endOf(stretch, script.draw.int(10, 400) * MS));
+      const over = round.write(script, repertoire, after(stretch), (from) => after(quiet(from, 'sent')));
       stretch = quiet(over, round.withholdsWrites ? 'withheld' : 'sent');
     }
   };
@@ -69,7 +73,7 @@ export function checkedStrategy(
   const strategy = moves.strategy(name, 0, write, settings);
   const withTime = (plan: RunPlan): RunPlan => ({
     ...plan,
-    faultPhaseUs: plan.faultPhaseUs + rounds.length * moves.longestUs,
+    faultPhaseUs: plan.faultPhaseUs + plan.faults.filter(({ kind }) => kind === QUIET).length * moves.longestUs,
   });
   return rounds.length === 0 ? [] : [{ ...strategy, plan: (blank, turn) => withTime(strategy.plan(blank, turn)) }];
 }
