@@ -54,13 +54,21 @@ export async function conclude(
   const summary = summarise(store, id, store.storedTo(id), isAccepted, (row) => exercised.add(logged.add(row)));
   const isWhole = ending.state === 'finished' && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
   const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
+  const { session } = ending;
+  const beganMs = performance.now();
+  const signatures = await reportedSignatures(store, id, triageOf(record, context), summary, again, session.wallMs);
+  const spentMs = session.spentMs && {
+    ...session.spentMs,
+    further: session.spentMs.further + Math.round(performance.now() - beganMs),
+  };
   return fuzzReport({
     ...ending,
+    session: { ...session, ...(spentMs && { spentMs }) },
     record,
     db: options.db,
     summary,
     features: store.featureCount(id),
-    signatures: await reportedSignatures(store, id, triageOf(record, context), summary, again, ending.session.wallMs),
+    signatures,
     lost: oddRuns(store, id, summary.lost, bundles),
     nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
     exercised: withLoggedErrors(exercised.result(), logged, options.reports, engine.versions),

@@ -47,6 +47,17 @@ export interface SessionFigures {
   readonly wallMs: number;
   readonly events: number;
   readonly virtualUs: number;
+  /** Missing in the shards of earlier releases. */
+  readonly spentMs?: SpentTime;
+}
+
+/** Real time, added up over the workers. A run that the end of the campaign has cut off is not counted. */
+export interface SpentTime {
+  /** Until the search has begun, which includes the run without faults. */
+  readonly start: number;
+  readonly search: number;
+  /** Runs that repeat, record or explain an earlier run, or look behind its accepted failure. */
+  readonly further: number;
 }
 
 const CURVE_POINTS = 24;

@@ -54,6 +54,7 @@ export async function runSession(
   try {
     const races = await runRaces(campaign, session);
     if (races !== undefined) store.setRaces(record.id, reportLines(races));
+    const start = Math.round(performance.now() - (engine.beganMs ?? performance.now()));
     const end = await run(campaign, workers, session);
     const interrupted = signal.aborted || end.isAbandoned === true;
     const failedFast = !interrupted && !end.complete && hasFailedFast(session);
@@ -62,7 +63,7 @@ export async function runSession(
       failedFast,
       engine: workers.name,
       jobs,
-      session: meter.session(performance.now()),
+      session: { ...meter.session(performance.now()), spentMs: { start, ...end.spentMs } },
       owed: end.owed,
       excusedBundles: bundles.excused,
       ...(races && { races }),
@@ -154,7 +155,11 @@ async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceS
 /** Throughput points in the database; progress is shown more often. */
 const POINT_MS = 2_000;
 
-async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
+async function run(
+  campaign: OpenCampaign,
+  engine: CampaignEngine,
+  session: Session,
+): Promise<CampaignEnd & Pick<Coordinator, 'spentMs'>> {
   const { record } = campaign;
   const { options, out, store, signal, bundles, meter, endsMs, accepted } = session;
   const { strategy, unrestricted, profile } = record.spec;
@@ -195,7 +200,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
     const end = await coordinator.run();
     remember();
     meter.point(performance.now());
-    return end;
+    return { ...end, spentMs: coordinator.spentMs };
   } finally {
     for (const timer of timers) clearInterval(timer);
     progress.end();

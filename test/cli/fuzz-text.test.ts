@@ -140,6 +140,15 @@ describe('the report of a campaign', () => {
     expect(fuzzText(fuzzReport({ ...parts, state: 'interrupted' }), painter(false))).toContain('PARTIAL, interrupted');
   });
 
+  it("says where the time of a user's system has gone", () => {
+    const session = { ...parts.session, spentMs: { start: 1_000, search: 16_000, further: 3_000 } };
+    const report = fuzzReport({ ...parts, session });
+    expect(fuzzText(report, painter(false))).not.toContain('\ntime: ');
+    expect(fuzzText({ ...report, campaign: { ...report.campaign, system: 'own' } }, painter(false))).toContain(
+      '\ntime: 80 % searching, 15 % repeating, recording and explaining, 5 % before the search\n',
+    );
+  });
+
   it('bounds nothing where something failed, and counts only runs with a verdict', () => {
     expect(fuzzReport(with_({ failed: 1, unexpected: 1 })).bound).toBeNull();
     expect(fuzzReport(with_({ runs: 0, passedSeeds: 0 })).bound).toBeNull();

@@ -57,6 +57,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...commitLines(report),
     ...(report.exitCode === EXIT.unexpected ? [] : sizeLines(report, paint)),
     sessionLine(report),
+    ...(isModel ? [] : timeLines(report)),
     ...(rare ? markLines(report, columns) : rareCount(report)),
     '',
   ].join('\n');
@@ -210,6 +211,15 @@ function sessionLine({ session, campaign }: FuzzReport): string {
     `${countText(eventsPerSecond)} events/s`,
     `${durationText(virtualUsPerSecond)} of simulated time a second`,
   ].join(', ');
+}
+
+function timeLines({ session: { spentMs } }: FuzzReport): string[] {
+  if (spentMs === undefined || spentMs.search === 0) return [];
+  const { start, search, further } = spentMs;
+  const share = (ms: number): string => `${Math.round((100 * ms) / (start + search + further))} %`;
+  return [
+    `time: ${share(search)} searching, ${share(further)} repeating, recording and explaining, ${share(start)} before the search`,
+  ];
 }
 
 function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, columns: number): string[] {
