@@ -22,7 +22,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ]);
   });
 
-  it('interrupts elections and reads from an old leader, which the correct store survives', () => {
+  it('interrupts elections, and reads from an old leader in clock-skew, which the correct store survives', () => {
     const options = '--workload key-value --strategy takeover --runs 1 --incidents clock-skew';
     expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
       expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
@@ -31,7 +31,20 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ]);
   });
 
+  it('lets a power loss follow the disk errors of disk-full', () => {
+    expect(benchmark('short-write-ignored sync-error-ignored --runs 0 --incidents disk-full')[2]).toContain(
+      '2 by the incidents alone',
+    );
+  });
+
+  it('splits an even number of voters into halves', REPETITION, () => {
+    expect(benchmark('half-is-a-quorum --store vsr --strategy members --runs 3 --incidents=')[1]).toContain(
+      '1 were stopped',
+    );
+  });
+
   it.each([
+    ['returns', 'vote-by-length sessions-not-in-snapshot lease-on-wall-clock'],
     ['copies', 'recovered-log-not-synced sync-error-ignored short-write-ignored'],
     ['takeover', 'vote-not-saved newer-term-ignored read-before-first-commit'],
   ])('the strategy %s stops %s', REPETITION, (strategy, bugs) => {

@@ -108,7 +108,7 @@ it('the strategy members removes and adds in turn, and the addition of a member 
   const { result } = await runOn(system, plan, { recording: false });
   const { faults, quietChecks } = new ExerciseSum().add(result).result();
   const countOf = (name: string) => faults.find(({ kind }) => kind === `action.${name}`)!.tookEffect;
-  expect([result.verdict, quietChecks, countOf('remove')]).toEqual(['passed', 5, 4]);
-  expect(countOf('add')).toBeGreaterThanOrEqual(4);
+  expect([result.verdict, quietChecks, countOf('remove')]).toEqual(['passed', 12, 3]);
+  expect(countOf('add')).toBeGreaterThanOrEqual(3);
   expect(countOf('add')).toBeLessThan(new Map(result.reached).get('fault:action.add')!);
 });

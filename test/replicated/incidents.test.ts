@@ -7,7 +7,7 @@ import { INCIDENTS } from '../../src/cluster/registry/incidents.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { attestationText, readAttestation } from '../../src/gate/attestation.ts';
-import { defineSystem } from '../../src/library/node.ts';
+import { DISK_ERRORS, defineSystem } from '../../src/library/node.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { withoutFaults } from '../../src/plan/without.ts';
 import { proceduresOf } from '../../src/report/class-sums.ts';
@@ -103,6 +103,22 @@ describe('the standard incidents', { timeout }, () => {
     const faults = [{ ...first!, kind: 'disk.write-error', params: {}, durationUs: 0 }, second!];
     const { faultsFired } = await resultOf({ ...plan, faults, faultPhaseUs: 30e6 });
     expect(faultsFired).toEqual(['follower', 'leader']);
+  });
+
+  it('disk-full has disk errors only where the config allows them, and passes if one finds nothing to hit', async () => {
+    const usual = systemOf('log');
+    expect(source.plan('disk-full', 'safe', 1).faults).toHaveLength(3);
+    onTestFinished(() => register(usual));
+    const faults = [...definition.faults, ...DISK_ERRORS];
+    register((await prepared(defineSystem({ ...definition, name: 'erring', faults })))!);
+    const erring = ownScenarios(readShelf({ named: ['disk-full'], only: true, system: 'erring' }, () => {}));
+    const plan = erring.plan('disk-full', 'safe', 1);
+    const inVain = plan.faults.map((each) => (each.kind === 'disk.short-write' ? { ...each, durationUs: 1 } : each));
+    const { verdict, faultsFired } = await resultOf({ ...plan, faults: inVain });
+    expect([verdict, faultsFired.slice(3)]).toEqual([
+      'passed',
+      ['after-short-write', 'optional-failed-sync', 'after-failed-sync'],
+    ]);
   });
 
   it('a cluster is healthy again after a kill inside a call, so the next fault comes', async () => {

@@ -53,7 +53,9 @@ function wordReader(thread: Thread): (address: number) => number {
       from = address - (address % PAGE_BYTES);
       page = thread.tracee.memory.peek(from, PAGE_BYTES);
     }
-    return address >= from && address + 8 <= from + page.length ? readLong(page, address - from) : wordAt(thread, address);
+    return address >= from && address + 8 <= from + page.length
+      ? readLong(page, address - from)
+      : wordAt(thread, address);
   };
 }
 

@@ -47,7 +47,8 @@ export class Health {
     const { world, nemesis, plan } = this.engine;
     this.faultUs = this.calmFromUs = world.nowUs;
     this.disturb();
-    if (plan.faults.every(({ label }) => isOptional(label) || nemesis.fired.includes(label))) world.mark(MARK.allFaults, -1);
+    if (plan.faults.every(({ label }) => isOptional(label) || nemesis.fired.includes(label)))
+      world.mark(MARK.allFaults, -1);
   }
 
   onAcknowledged({ callUs }: Attempt): void {

@@ -218,7 +218,8 @@ export class ClusterSubject extends ScenarioSubject {
     const { plan, nemesis } = engine;
     const limitUs = (): Us => (nemesis.firstFiredUs < 0 ? this.bootUs + this.restUsMax : plan.mttrUs || this.restUsMax);
     const isStuck = (): boolean => world.nowUs - Math.max(health.calmFromUs, this.pods.excusedUntilUs) > limitUs();
-    const isOver = (): boolean => health.isHealthy && nemesis.due.every((label) => isOptional(label) || nemesis.fired.includes(label));
+    const isOver = (): boolean =>
+      health.isHealthy && nemesis.due.every((label) => isOptional(label) || nemesis.fired.includes(label));
     const latestUs =
       nemesis.originUs + Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
     if (!engine.advanceUntil(() => isOver() || isStuck(), LOOK_US, latestUs + plan.faultPhaseUs) && engine.running) {

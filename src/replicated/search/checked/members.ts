@@ -22,7 +22,13 @@ const anyFault: Trouble = (script, repertoire, _start, action, name) => {
   const kinds = [...repertoire.restarts, ...repertoire.absences];
   const during = next(draw.pick(Object.values(actionMarks(name))), action, script.soon() >> 3);
   const target = draw.pick([REACHER, inLine(0), inLine(1)]);
-  repertoire.hit(script, kinds.length > 0 ? kinds : repertoire.moves.kinds, during, target, draw.int(200 * MS, STEP_US));
+  repertoire.hit(
+    script,
+    kinds.length > 0 ? kinds : repertoire.moves.kinds,
+    during,
+    target,
+    draw.int(200 * MS, STEP_US),
+  );
 };
 
 /** The leader takes the change and further writes, and is cut off before or just as it hears that they are committed. */
@@ -73,7 +79,13 @@ function tidy(script: Script, repertoire: Repertoire, start: Trigger): void {
  * What a node has wrong about the members may show only when it leads, or when the voters are split into equal halves.
  * Returns the moment at which this is over.
  */
-function useMembers(script: Script, repertoire: Repertoire, changed: Trigger, check: Check, leaders: number): Trigger {
+function strainMembers(
+  script: Script,
+  repertoire: Repertoire,
+  changed: Trigger,
+  check: Check,
+  leaders: number,
+): Trigger {
   if (!repertoire.absences.includes('net.partition')) return changed;
   let over: Trigger = endOf(script.add('net.partition', check(changed), HALF, {}, within(repertoire, STEP_US)));
   for (let turn = 0; turn < leaders; turn++) {
@@ -97,7 +109,13 @@ const rejoining = (leaders: number): CheckedRound => ({
     repertoire.act(script, ADD, following(removal, outsideUs + LEAD_US + STEP_US), REACHER);
     if (repertoire.admissions.includes(PROMOTE))
       repertoire.act(script, PROMOTE, following(removal, outsideUs + LEAD_US + STEP_US + 500 * MS), REACHER);
-    return useMembers(script, repertoire, delayed(start, outsideUs + 2 * LEAD_US + STEP_US + SECOND), check, leaders);
+    return strainMembers(
+      script,
+      repertoire,
+      delayed(start, outsideUs + 2 * LEAD_US + STEP_US + SECOND),
+      check,
+      leaders,
+    );
   },
 });
 
@@ -110,7 +128,7 @@ const joining = (host: number, names: readonly string[]): CheckedRound => ({
     for (const [at, name] of names.entries())
       change(script, repertoire, name, delayed(start, (at + 1) * STEP_US), onHost(host));
     const over = delayed(start, (names.length + 2) * STEP_US);
-    return useMembers(script, repertoire, over, check, repertoire.voterCount);
+    return strainMembers(script, repertoire, over, check, repertoire.voterCount);
   },
 });
 

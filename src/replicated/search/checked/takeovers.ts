@@ -8,7 +8,17 @@ import { ELECTION_STEPS } from '../../between/election-steps.ts';
 import { FIREWALL } from '../../between/firewall.ts';
 import { READER } from '../../between/stale-reader.ts';
 import type { Repertoire } from '../repertoire.ts';
-import { type CheckedRound, KILL, LEADER, PAUSE, PAUSE_US_MAX, POWER_LOSS, restart, roundWith, within } from './round.ts';
+import {
+  type CheckedRound,
+  KILL,
+  LEADER,
+  PAUSE,
+  PAUSE_US_MAX,
+  POWER_LOSS,
+  restart,
+  roundWith,
+  within,
+} from './round.ts';
 
 const { getsAnswer, stands, votes, getsVote } = ELECTION_STEPS;
 
