@@ -91,6 +91,12 @@ describe('a scenario file', () => {
       ['a.yaml:17:12: inject[1].fault: fault disk.slwo is not known; did you mean disk.slow?'],
     ],
     [
+      'unknown fault under only_with',
+      'fault: disk.slow',
+      'fault: disk.slow\n    only_with: [disk.slwo]',
+      ['a.yaml:18:17: inject[1].only_with[0]: fault disk.slwo is not known; did you mean disk.slow?'],
+    ],
+    [
       'unknown system',
       'system: kimberlite',
       'system: kimberlight',

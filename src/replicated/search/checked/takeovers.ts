@@ -109,6 +109,8 @@ const IDLE_CATCH_UP = roundWith([], (script, repertoire, start) => {
 });
 
 export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
+  // It shows something only if the old leader is the first to stand again, so a plan has it twice.
+  REPEATED_ELECTION,
   REPEATED_ELECTION,
   TWO_CANDIDATES,
   LOST_CANDIDATE,
