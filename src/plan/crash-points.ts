@@ -19,6 +19,7 @@ export const POINT_FAULTS = {
   'power-lost-4': 'the loss of the 4th last change alone',
   'power-lost-older': 'the loss of an older change alone',
   'power-undoes-rename': 'the loss of an earlier rename after it',
+  'power-keeps-rename': 'a power loss after it that keeps the rename without the data',
   'torn-append': 'an append without its end',
   'torn-hole': 'an append without its start',
   'torn-gap': 'an append with a gap',
@@ -53,6 +54,9 @@ export function partsOfKey(point: string): { site: string; fault: PointFault } {
 
 /** A program has synced one file, and may rely on the rename of another that it has not synced. */
 export const UNDOES_RENAME: PointFault = 'power-undoes-rename';
+
+/** These points exist only where a sync is missing around a rename, so a search hits them as soon as it sees them. */
+export const URGENT_FAULTS: readonly PointFault[] = [UNDOES_RENAME, 'power-keeps-rename'];
 
 /** The site of a point with the kind of its fault: a kill, a power loss, a torn write, a full disk or an I/O error. */
 export const pairOf = (point: string): string => point.split('-', 1)[0]!;

@@ -133,6 +133,36 @@ describe('the crash points of a Node program', { timeout }, () => {
     ]);
   });
 
+  it.each([
+    ['xfs', false, [1, 'has ""']],
+    ['xfs', true, [0, 'has "new"']],
+    ['ext4', false, [1, `has ${JSON.stringify('\0\0\0')}`]],
+  ])('keep a rename without its data on %s, where a sync before it is %s', async (fileSystem, flush, expected) => {
+    const source = `import fs from 'node:fs';
+      if (!fs.existsSync('data')) {
+        fs.writeFileSync('data', 'old', { flush: true });
+        fs.fsyncSync(fs.openSync('.'));
+        await new Promise((done) => setTimeout(done, 200));
+        fs.writeFileSync('next', 'new', { flush: ${flush} });
+        fs.renameSync('next', 'data');
+      }
+      console.log('has', JSON.stringify(fs.readFileSync('data', 'utf8')));
+      setInterval(() => {}, 1000);`;
+    const system = await saver({ services: { s: program(source) }, fileSystem });
+    const crashTable = {
+      label: 'points',
+      from: '',
+      open: {},
+      tries: {},
+      usualTries: 0,
+      takesUnseen: false,
+      revisits: 0,
+    };
+    const { plan } = await resultOf(system, { ...planWith(system, { hits: 1 }), crashTable });
+    const { subject } = await runOn(system, serialisedPlan(plan), { recording: false });
+    expect([plan.faults.filter(isAtSite).length, subject.evidence.logs(0)[0]]).toEqual(expected);
+  });
+
   it('undo a rename that a later sync of another file has left unsynced', async () => {
     const source = `import fs from 'node:fs';
       if (fs.existsSync('done')) console.log(fs.readFileSync('done', 'utf8'), fs.existsSync('data'));

@@ -3,6 +3,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 
 const STATES: Readonly<Record<string, string>> = {
   'all-lost': 'every unsynced change is lost',
+  'data-lost': 'unsynced data is lost while the names of the files are kept',
   'one-lost': 'one unsynced change is lost',
   torn: 'the write is torn',
   'end-lost': 'the write loses its end',

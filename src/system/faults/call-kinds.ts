@@ -62,7 +62,11 @@ const ENDINGS: readonly FaultKind[] = [
     params: [
       ...placeParams('after', 'inside'),
       PAUSE,
-      choice('state', ['random', 'all-lost', 'one-lost', 'torn', 'end-lost', 'start-lost', 'middle-lost'], 'random'),
+      choice(
+        'state',
+        ['random', 'all-lost', 'data-lost', 'one-lost', 'torn', 'end-lost', 'start-lost', 'middle-lost'],
+        'random',
+      ),
       number('change', 1, 1e9, 1),
     ],
     mistake: endingMistake,

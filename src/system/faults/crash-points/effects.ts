@@ -25,6 +25,7 @@ export interface Hit {
 
 const STATES: Readonly<Record<string, ChosenState>> = {
   'all-lost': { kind: 'all-lost' },
+  'data-lost': { kind: 'all-lost', keepsBelow: Infinity },
   torn: { kind: 'torn' },
   'start-lost': { kind: 'torn', lacks: 'start' },
   'middle-lost': { kind: 'torn', lacks: 'middle' },

@@ -3,7 +3,12 @@
 import type { CallInProgress, CallMoment } from '../../../kernel/call-watcher.ts';
 import { POINT_FAULTS, type PointFault, UNDOES_RENAME } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
-import { countUnsynced, placeOfRename, possibleTear } from '../../../sim/disk/journal/chosen-state.ts';
+import {
+  countUnsynced,
+  placeOfRename,
+  possibleTear,
+  renamesUnsyncedData,
+} from '../../../sim/disk/journal/chosen-state.ts';
 import type { Stream } from '../../../sim/random.ts';
 import { CRASH, DISK_ERROR, DISK_FULL, POWER_LOSS } from '../call-kinds.ts';
 
@@ -73,6 +78,12 @@ const ROWS: Readonly<Record<PointFault, Row>> = {
     kind: POWER_LOSS,
     params: { when: 'after', state: 'one-lost' },
     isPossible: (call, allowed) => allowed.has('host.power-loss') && call.name === 'fsync' && renameBefore(call) > 0,
+  },
+  'power-keeps-rename': {
+    kind: POWER_LOSS,
+    params: { when: 'after', state: 'data-lost' },
+    isPossible: ({ name, journal }, allowed) =>
+      allowed.has('host.power-loss') && name === 'rename' && renamesUnsyncedData(journal),
   },
   'torn-append': tear('append', 'end-lost'),
   'torn-hole': tear('append', 'start-lost'),

@@ -1,7 +1,7 @@
 /** Chooses the crash points of one `host.crash-points` fault while its plan runs. */
 
 import type { CallInProgress } from '../../../kernel/call-watcher.ts';
-import { keyDuring, type PointFault, pairOf, UNDOES_RENAME } from '../../../plan/crash-points.ts';
+import { keyDuring, type PointFault, pairOf, URGENT_FAULTS } from '../../../plan/crash-points.ts';
 import type { CrashTablePlan } from '../../../plan/plan.ts';
 import type { Stream } from '../../../sim/random.ts';
 import { UNFINISHED_SYNC } from '../call-kinds.ts';
@@ -102,7 +102,7 @@ export class Sweep {
     if (this.isForSyncs) return undefined;
     return (
       offers.find(({ point }) => point === this.table?.from && this.hits === 0) ??
-      offers.find((offer) => offer.fault === UNDOES_RENAME && this.takesOpen(offer)) ??
+      offers.find((offer) => URGENT_FAULTS.includes(offer.fault) && this.takesOpen(offer)) ??
       offers.find((offer) => this.takesOpen(offer))
     );
   }
@@ -136,7 +136,7 @@ export class Sweep {
     if (table === undefined || this.tried.has(point)) return false;
     const oneIn = table.open[point];
     if (oneIn === undefined && table.tries[point] !== undefined) return false;
-    if (fault === UNDOES_RENAME) return true;
+    if (URGENT_FAULTS.includes(fault)) return true;
     if (oneIn !== undefined) return draw.chance(1, oneIn);
     return table.takesUnseen && !this.triedPairs.has(pairOf(point));
   }
