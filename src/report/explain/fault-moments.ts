@@ -25,6 +25,9 @@ export interface FaultMoment extends Moment {
 /** A fault that lasts no longer than this is over before anything but one event can meet it. */
 const BRIEF_US = MS;
 
+/** Hosts that return further apart than this may do something in between. */
+const STAGGER_US = 200 * MS;
+
 const ABOUT_TIME = /TIME|TTL|AVAIL|ALERT|RECOVERS|LATENCY|NEEDLESS/;
 
 export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
@@ -71,8 +74,15 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   });
 }
 
-export function faultList(faults: readonly FaultMoment[], { records }: FailedRun): string {
-  return faults.map(({ fault, place }) => `${fault.kind} at ${secondsText(records[place]?.atUs ?? 0)}`).join(', ');
+/** A fault's hosts are named where its kind and its time do not tell it from another. */
+export function faultList(faults: readonly FaultMoment[], { records, nameOf }: FailedRun): string {
+  const beginnings = records.filter(({ kind, a }) => kind === RECORD.fault && a % 2 === 0);
+  const wordsFor = ({ fault, place, hosts }: FaultMoment): string => {
+    const time = secondsText(records[place]?.atUs ?? 0);
+    const alike = beginnings.filter(({ atUs, text }) => text.includes(`(${fault.kind})`) && secondsText(atUs) === time);
+    return `${fault.kind}${alike.length > 1 && hosts.length > 0 ? ` on ${listText(hosts.map(nameOf))}` : ''} at ${time}`;
+  };
+  return faults.map(wordsFor).join(', ');
 }
 
 const hostsIn = (text: string): number[] => (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
@@ -114,10 +124,12 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       cause: 'a deletion',
       weight: 1,
     };
+  // The steps have the check that a quiet stretch makes.
+  if (kind === 'load.quiet') return { ...moment, host: -1, hosts: [], weight: 0, cause: 'a quiet stretch' };
   if (moment.traits.ordinary && ('writes' in params || 'forUs' in params)) {
     const cause =
       'writes' in params
-        ? `a burst of ${params['writes']} writes`
+        ? `a burst of ${countText(Number(params['writes']), 'write')}`
         : `an idle stretch of ${durationText(Number(params['forUs']))}`;
     return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause };
   }
@@ -163,8 +175,9 @@ function wordsOf({ kind, params }: FaultPlan, known: FaultKind | null, names: st
 function paramsText({ params }: FaultPlan, kind: FaultKind | null): string {
   const isUsual = (name: string): boolean =>
     name !== 'zone' && kind?.params.find((spec) => spec.name === name)?.default === params[name];
+  const hidden = ['script', 'bootUs', 'outageUs', 'site', 'time', ...(kind?.stops ? ['withinUs'] : [])];
   const parts = Object.entries(params)
-    .filter(([name]) => !['script', 'bootUs', 'outageUs', 'site', 'time'].includes(name) && !isUsual(name))
+    .filter(([name]) => !hidden.includes(name) && !isUsual(name))
     .map(([name, value]) => {
       if (typeof value !== 'number') return `${name} ${value}`;
       if (name.endsWith('Per65536')) return `${name.slice(0, -8)} ${Math.round(value / 655.36)}%`;
@@ -185,6 +198,9 @@ function downText(atUs: number, backUs: readonly number[]): string {
   const lastUs = Math.max(...back);
   if (back.length === 0) return '; still down at the failure';
   if (back.length < backUs.length) return `; only ${back.length} running again, at ${secondsText(lastUs)}`;
+  const firstUs = Math.min(...back);
+  if (lastUs - firstUs > STAGGER_US)
+    return `; running again from ${secondsText(firstUs)} on, the last at ${secondsText(lastUs)}`;
   return lastUs - atUs > BRIEF_US ? `; running again at ${secondsText(lastUs)}` : '; it restarts at once';
 }
 

@@ -110,10 +110,13 @@ class Omissions {
     if (finding === undefined && verdict === 'failed')
       this.notes.set(first, `${without}, the run fails in another way: ${findings[0]?.site}.`);
     if (finding === undefined) return shown;
-    if (this.mayBeReplaced(dropped)) {
+    const earlier = dropped.filter(({ place }) => place <= this.symptomPlace);
+    if (earlier.length > 0 && lastRestartIn(failed) < 0) {
       const recorded = recording ? outcome : await run(plan, { recording: true }).catch(ignoreUserError);
       if (recorded === undefined) return 'unclear';
       if (lastRestartIn(recorded) >= 0) {
+        // The restart at the end may take the place of one that was left out. Any other fault may only have set the timing.
+        if (!earlier.some(({ traits }) => traits.stops || traits.restarts)) return 'unclear';
         this.notes.set(first, `${without}, the restart at the end of the run leads to the same failure.`);
         return 'gone';
       }
@@ -123,12 +126,6 @@ class Omissions {
     this.needed = this.needed.filter((each) => faults.includes(each));
     if (recording) this.smaller = { recorded: outcome, finding };
     return shown;
-  }
-
-  /** Whether the restart at the end of the run may only take the place of one of these faults. */
-  private mayBeReplaced(dropped: readonly FaultMoment[]): boolean {
-    const restarts = dropped.filter(({ traits }) => traits.stops || traits.restarts);
-    return restarts.some(({ place }) => place <= this.symptomPlace) && lastRestartIn(this.failed) < 0;
   }
 }
 

@@ -13,8 +13,8 @@ export const isFault = (moment: Moment): moment is FaultMoment => moment.kind ==
 export function withKeyFaults(moments: readonly Moment[], needed: ReadonlySet<string> | undefined): Moment[] {
   const faults = moments
     .filter(isFault)
-    // A delete that matters is among the operations that are shown.
-    .filter(({ fault }) => fault.kind !== 'load.remove')
+    // A delete that matters is among the operations that are shown, and a quiet stretch only checks.
+    .filter(({ fault }) => fault.kind !== 'load.remove' && fault.kind !== 'load.quiet')
     .filter(({ traits, during }) => traits.ordinary || during);
   const last = new Set<Moment>(new Map(faults.map((each) => [`${each.fault.kind} ${each.during}`, each])).values());
   return moments.map((moment) => {

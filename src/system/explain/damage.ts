@@ -12,6 +12,7 @@ import type { ProgramLine } from './story.ts';
 
 export const CALLS_SHOWN = 5;
 const DAMAGES_SHOWN = 2;
+const FILES_SHOWN = 3;
 const CHANGES: ReadonlySet<string | undefined> = new Set([
   'create',
   'write',
@@ -111,6 +112,36 @@ export function shortWrites(run: FailedRun, lines: readonly ProgramLine[]): Mome
     ];
   });
   return moments.slice(-DAMAGES_SHOWN);
+}
+
+/** After a failed sync the page cache can have data that never reaches the disk, so the harm shows much later. */
+export function failedSyncs(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const goesOn = (line: ProgramLine): boolean => changesFile(line) || /^(exit|restart)$/.test(line.event?.type ?? '');
+  const calls = lines.filter(goesOn);
+  const moments = calls.flatMap((line, at): Moment[] => {
+    if (line.event?.type !== 'failure' || !line.event.call.endsWith('sync')) return [];
+    const later = calls.slice(at + 1).filter(({ host }) => host === line.host);
+    const endsFile = ({ event }: ProgramLine): boolean =>
+      event?.type === 'rename' ? event.to === pathOf(line) : event?.type === 'remove' && event.path === pathOf(line);
+    if (later.some(endsFile)) return [];
+    const details = later.slice(0, 3).map((call) => callText(run, call));
+    return [
+      { ...stepOf(line, '; the lines below show what the node does next', details), weight: 14, followsFault: true },
+    ];
+  });
+  return moments.slice(-DAMAGES_SHOWN);
+}
+
+/** A file that was left behind long ago shows only when the node next reads its files. `life` is the start that fails. */
+export function lastFilesRead(run: FailedRun, before: readonly ProgramLine[], life: readonly ProgramLine[]): Moment[] {
+  const lookups = life.filter(({ event }) => event?.type === 'lookup');
+  const paths = [...new Set(lookups.map(pathOf))].slice(-FILES_SHOWN);
+  const writes = paths.flatMap(
+    (path) => before.findLast((line) => line.event?.type === 'write' && pathOf(line) === path) ?? [],
+  );
+  const shown = before.filter(changesFile).slice(-CALLS_SHOWN);
+  if (writes.every((write) => shown.includes(write))) return [];
+  return [callsStep(run, lookups.at(-1)!, 'opens its files, whose last writes were these', writes)];
 }
 
 /** Files outside volumes that a program had synced, or that held values of the workload. Each node has one step at most. */

@@ -6,7 +6,16 @@ import { masked } from '../../plan/secrets/masking.ts';
 import { countText, cut } from '../../report/explain/words.ts';
 import { secondsText } from '../../report/explanation.ts';
 import { SECOND } from '../../sim/time.ts';
-import { aroundLosses, CALLS_SHOWN, changesFile, lastCalls, lastingLosses, shortWrites } from './damage.ts';
+import {
+  aroundLosses,
+  CALLS_SHOWN,
+  changesFile,
+  failedSyncs,
+  lastCalls,
+  lastFilesRead,
+  lastingLosses,
+  shortWrites,
+} from './damage.ts';
 import { isErrorLine } from './excerpt.ts';
 import { pathOf } from './file-moments.ts';
 import { lastLines, lastPeer } from './last-lines.ts';
@@ -88,7 +97,13 @@ function leadTo(
     return {
       losses,
       symptom: { sinceUs: workedUs, isLocal: true },
-      moments: [...aroundLosses(run, own, lasting), ...shortWrites(run, own), ...lastCalls(run, before)],
+      moments: [
+        ...aroundLosses(run, own, lasting),
+        ...shortWrites(run, own),
+        ...failedSyncs(run, own),
+        ...lastCalls(run, before),
+        ...lastFilesRead(run, before, life),
+      ],
     };
   }
   const losses = lasting.filter(({ atUs }) => atUs >= workedUs);

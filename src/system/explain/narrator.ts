@@ -5,7 +5,7 @@ import { RECORD } from '../../sim/trace.ts';
 import { usesTemplates } from '../faults/program-faults.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { withCode } from './code-moments.ts';
-import { discardedFiles, shortWrites } from './damage.ts';
+import { discardedFiles, failedSyncs, shortWrites } from './damage.ts';
 import { earlierFatal, leadToExit } from './fatal.ts';
 import { discardedMoments, undoneMoments } from './file-moments.ts';
 import { leadToLag } from './lag.ts';
@@ -118,6 +118,7 @@ function moments(
     ...earlierFatal(run, ofExit?.moments ?? []),
     ...discardedFiles(run, lines),
     ...(ofExit === undefined ? shortWrites(run, lines) : []),
+    ...(run.finding.property === 'INV-WORKLOAD' ? failedSyncs(run, lines) : []),
   ];
   if (ofExit !== undefined) return [...common, ...notedMoments(run)];
   const early = earlyAnswers(run, lines);

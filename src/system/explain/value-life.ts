@@ -89,8 +89,10 @@ function lastCopy(run: FailedRun, lines: readonly ProgramLine[], { value, copies
   return [momentAt(run, untilUs, host, text, isOwn ? [callText(run, call)] : [])];
 }
 
-/** The steps end with the wrong answer, and the last copy may outlast it. */
+/** The steps end with the wrong answer, and the last copy may outlast it. A key's old value rightly goes in a compaction. */
 function laterEnd(run: FailedRun, lines: readonly ProgramLine[], life: Life): string[] {
+  if (run.finding.site.startsWith('not linearizable') && life.copies.every(({ endedBy }) => endedBy !== 'truncation'))
+    return [];
   return lastCopy(run, lines, life, run.finding.atUs).flatMap(({ host, text, details = [] }) => [
     `later, on ${run.nameOf(host)}, ${text}`,
     ...details,
