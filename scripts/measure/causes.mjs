@@ -38,7 +38,9 @@ function symptomUs(records, { site, args, atUs }) {
   const fatal = records.find(({ text }) => /prints FATAL(?!.*(No space|Input\/output))/.test(text));
   const answers = records.flatMap(({ event, a }) => (event?.type === 'operation' && a === 0 ? event.returnUs : []));
   const states = records.filter(({ event, host }) => event?.type === 'state' && `n${host + 1}` === args.on);
-  const stall = states.find(({ event }) => site === 'nodes converge' && event.commit === states.at(-1).event.commit);
+  // A node that restarts may report a number again that it had long ago.
+  const changed = states.findLastIndex(({ event }) => event.commit !== states.at(-1).event.commit);
+  const stall = site === 'nodes converge' ? states[changed + 1] : undefined;
   return Math.min(fatal?.atUs ?? atUs, stall?.atUs ?? atUs, answers.length > 0 ? Math.max(...answers) : atUs);
 }
 

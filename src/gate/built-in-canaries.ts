@@ -5,7 +5,7 @@ import { onRelease } from '../campaign/gate/upgrade-plans.ts';
 import { signatureOf } from '../campaign/signature.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
-import { type BuiltInCanary, ONLY_RESTART, PLANTED_FIRED, withPlanted } from '../plan/planted.ts';
+import { type BuiltInCanary, ONLY_RESTART, PLANTED_FIRED, READ_FROM_MEMORY, withPlanted } from '../plan/planted.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
 import { withoutFaults } from '../plan/without.ts';
 import { countText } from '../report/explain/words.ts';
@@ -60,6 +60,7 @@ export async function huntBuiltIn(system: System, id: BuiltInCanary, hunt: Hunt)
     const failure = failures.find(({ finding }) => finding.property === CHECK_OF_DATA || !needsData);
     if (isLost(result)) record.hasLostRun = true;
     else if (!result.reached.some(([mark]) => mark === PLANTED_FIRED)) builtIn.unfired++;
+    else if (result.reached.some(([mark]) => mark === READ_FROM_MEMORY)) builtIn.remembers = true;
     else if (failure !== undefined) {
       record.found = { result, failure: failure.exact, property: failure.finding.property };
       return;
@@ -84,6 +85,8 @@ export function survivalText(hunts: readonly HuntRecord[]): string {
   if (runs === 0 && control !== undefined)
     return `a restart of all nodes ends in ${control} even without it; fix that, or ${NO_PROMISE}`;
   if (runs === 0) return `${system} has passed no plan to plant it in; fix the other failures first`;
+  if (hunts.some(({ builtIn }) => builtIn!.remembers))
+    return 'a read returned a value that the canary had taken from all disks; let the adapter return what the node answers, and nothing from its own memory';
   if (noticed !== undefined)
     return `it showed as ${noticed}, but no check of the data has failed; demand old-disks, and let the adapter's reads return what a node has, also if that is less than before`;
   if (id === 'no-sync' && sum(({ builtIn }) => builtIn!.unfired) === runs)

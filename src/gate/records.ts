@@ -21,8 +21,8 @@ export interface HuntRecord {
   inconclusive: number;
   isBroken?: true;
   hasLostRun?: true;
-  /** Of a built-in canary: the runs in which it did not take effect, a failure that was no check of the data, and that of its control. */
-  readonly builtIn?: { unfired: number; noticed?: string; control?: string };
+  /** Of a built-in canary: the runs in which it did not take effect, a failure that was no check of the data, that of its control, and whether a read has come from the adapter's memory. */
+  readonly builtIn?: { unfired: number; noticed?: string; control?: string; remembers?: true };
   found?: { readonly result: RunResult; readonly failure: string; readonly property: string };
 }
 

@@ -21,6 +21,8 @@ export const ONE_SYNC = 'sync at ';
 
 /** The marks of such runs: the bug has taken effect, and a sync was called at a site. */
 export const PLANTED_FIRED = workMark('total', 'planted bug');
+/** After `old-disks`, a read has returned a value that no disk has any more. */
+export const READ_FROM_MEMORY = workMark('total', 'read from memory');
 export const SYNC_SITE = workMark('total', ONE_SYNC);
 
 export const plantedIn = ({ settings }: Pick<RunPlan, 'settings'>): string => String(settings?.[PLANTED] ?? '');

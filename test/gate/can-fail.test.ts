@@ -1,11 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { projectOf } from '../linux/code/kit.ts';
 import { compiled } from '../linux/kit.ts';
 import { kvStore } from '../linux/kv-store.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { userProject } from '../support/user-project.ts';
 
 const root = compiled({
   adapter: ['kv-adapter.c'],
@@ -87,6 +89,39 @@ it('an adapter that asks one node does not pass', () => {
     writesNeedQuorum: false,
   });
   expect([code, said]).toEqual([2, expect.stringContaining('send each request to the `node` that it names')]);
+});
+
+describe('a log whose writes return offsets, and which has dumps', () => {
+  /** The store of the benchmark, with these changes to its adapter and its definition. */
+  function gateWith(changes: Record<string, [RegExp, string]>) {
+    const folder = userProject();
+    cpSync(join(import.meta.dirname, '../fixtures/linux/regressions'), folder, { recursive: true });
+    execFileSync('sh', ['firedrill.build.sh'], { cwd: folder });
+    for (const [file, [pattern, text]] of Object.entries(changes))
+      writeFileSync(join(folder, file), readFileSync(join(folder, file), 'utf8').replace(pattern, text));
+    const policy =
+      'version: 1\nname: x\ndrawn: {runs: 1}\nread_back: all\ncanaries: {built_in: [old-disks], seeds_max: 1}';
+    writeFileSync(join(folder, 'firedrill.gate.yaml'), policy);
+    return firedrillIn(folder, 'gate', '--commit', 'a', '--jobs', '1');
+  }
+
+  it('does not pass if the adapter remembers its reads, although an offset comes twice', () => {
+    const remembering = `const known = new Map();
+      export const append = (request) => write(request, 'append', request.value).then((at) => (known.set(at, request.value), at));
+      export const read = (request) => askNode(request, 'status').then(() =>
+        [...known].map(([offset, value]) => ({ offset, value })).filter(({ offset }) => offset >= request.from));`;
+    const { code, out } = gateWith({
+      'adapter.mjs': [/export const append.*\n.*/, remembering],
+      'definition.mjs': [/dump: true/, 'clients: 1'],
+    });
+    expect([code, out]).toEqual([1, expect.stringMatching(/old-disks was not found: a read returned a value/)]);
+  });
+
+  it('does not pass if all reads and dumps come from one node', () => {
+    const asked = "await attempt(command === 'status' ? node : 'n1', command)";
+    const { code, out } = gateWith({ 'adapter.mjs': [/await attempt\(node, command\)/, asked] });
+    expect([code, out]).toEqual([2, expect.stringContaining('send each request to the `node` that it names')]);
+  });
 });
 
 it('a power loss takes data in /dev/shm, and a kill does not', () => {

@@ -69,6 +69,22 @@ describe('a store in C', () => {
     expect((await fixed.run(derived[0])).result).toMatchObject({ verdict: 'passed', faultsFired: ['at-risk-0'] });
   });
 
+  it('gets one run for each crash point of a missing sync that no run has hit', async () => {
+    const { result } = await passedRun('correct');
+    const source = new RiskRuns(1e6);
+    const learn = (...marks: string[]) =>
+      source.learn({ ...result, reached: marks.map((mark) => [`work:${mark}`, 1]), plan: () => result.plan });
+    const points = ['a power-keeps-rename', 'b power-undoes-rename', 'c kill'].map((point) => `point ${point}`);
+    learn(...points);
+    learn(...points, 'tried b power-undoes-rename');
+    const plan = source.derive()!;
+    expect([plan.crashTable?.from, readPlan(plan).kind, source.derive()]).toEqual([
+      'a power-keeps-rename',
+      'plan',
+      null,
+    ]);
+  });
+
   it('that empties its file for a moment loses the values, and a recorded run says what removed them', async () => {
     const { result, run, derived } = await passedRun('emptied');
     expect(risksIn(result.reached)).toContainEqual({ moment: 'removal', file: 'lines' });

@@ -10,7 +10,7 @@ interface Reason {
 }
 
 const ASK_EACH_NODE =
-  'send each request to the `node` that it names; if your client cannot, add `dump` to the adapter, or not-asked to read_back.except';
+  'send each request to the `node` that it names; if your client cannot, add a `dump` that does, or not-asked to read_back.except';
 
 export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: GateEvidence): Reason[] {
   if (wanted === undefined) return [];

@@ -46,9 +46,14 @@ export function stateDuty(cluster: Nodes, states: NodeStates): Duty {
 export function dumpDuty({ cluster, reader }: Scene): Duty {
   const { clients } = reader;
   const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));
+  /** The nodes whose latest dump has come from elsewhere. */
+  const bypassed = new Set<Machine>();
   function* dump(node: Machine): Steps<Attempt> {
     clients.first.node = node;
-    return yield { op: 'dump' };
+    const attempt = yield { op: 'dump' };
+    if (reader.hasAnswered(node, attempt.callUs)) bypassed.delete(node);
+    else bypassed.add(node);
+    return attempt;
   }
   return {
     item: 'dump',
@@ -62,7 +67,7 @@ export function dumpDuty({ cluster, reader }: Scene): Duty {
         return forEach(open, () => ({ ...unread, lacking: dumps }));
       markFinal(dumps);
       const outcome = dumps.length > 0 && isBlind(dumps[0]!, clients.checked) ? 'blind-dump' : 'proved';
-      return forEach(open, () => outcome);
+      return forEach(open, (node) => (bypassed.has(node) ? 'not-asked' : outcome));
     },
   };
 }

@@ -93,6 +93,11 @@ export class Reader {
     return { failed, error, lacking: isComplete ? undefined : served, part };
   }
 
+  /** Whether the node has sent the client any data since then. */
+  hasAnswered(node: Machine, sinceUs: Us): boolean {
+    return this.wire.contactOf(node).answeredUs >= sinceUs;
+  }
+
   private get timeoutUs(): Us {
     return (this.run.definition.workload!.timeoutMs ?? 2_000) * MS;
   }

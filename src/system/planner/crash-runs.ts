@@ -2,7 +2,7 @@
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import { type Run, rarestFirst, type Target, type Targets } from '../../faults/search/targets.ts';
 import { AFTER_LAST_SEED, type Share } from '../../faults/search/weights.ts';
-import { pairOf, partsOfKey, pointsOf, URGENT_FAULTS } from '../../plan/crash-points.ts';
+import { pairOf, partsOfKey, pointsOf } from '../../plan/crash-points.ts';
 import type { CrashTablePlan, FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import { UNFINISHED_SYNC } from '../faults/call-kinds.ts';
@@ -87,7 +87,6 @@ export class CrashRuns implements Deriver {
       all.filter((each) => !each.isTriedNow && each.misses < MISSES_MAX && each.run && !taken.has(each)),
     );
     const purpose =
-      this.atUrgent(open, draw) ??
       this.inActivity(open, draw) ??
       this.atSyncs(draw) ??
       this.repetition(open, all, draw) ??
@@ -99,13 +98,6 @@ export class CrashRuns implements Deriver {
     const sweep = { ...this.plans.sweepOfTable(plan, label, draw), ...purpose.sweep };
     const params = { ...sweep.params, hits: this.hitsMax };
     return { ...plan, faults: [...plan.faults, { ...sweep, params }], crashTable: tableFor(purpose, targets, label) };
-  }
-
-  /** Repeats the run in which a sync around a rename was seen to be missing. */
-  private atUrgent(open: readonly Target[], draw: Stream): Purpose | undefined {
-    const urgent = open.filter(({ key, tries }) => tries === 0 && URGENT_FAULTS.includes(partsOfKey(key).fault));
-    const [first] = rarestFirst(urgent);
-    return first && { ...this.repeating(first.run!, urgent, draw), first };
   }
 
   /** A hit ends the work that it interrupts, so each point of a snapshot transfer needs a transfer of its own. */

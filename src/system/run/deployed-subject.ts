@@ -50,7 +50,7 @@ export class DeployedSubject extends ProgramsSubject {
     super.start();
     this.pods.start();
     if (plantedIn(this.engine.plan) !== 'old-disks') return;
-    this.oldDisks = new OldDisks(this.engine, this.installations);
+    this.oldDisks = new OldDisks(this.engine, this.installations, (savedUs) => this.cluster?.onOldDisks(savedUs));
     this.oldDisks.saveWhen(this.servers, () => !this.isBooting && (this.cluster?.clients?.writes.length ?? 0) > 0);
   }
 

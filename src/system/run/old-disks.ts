@@ -5,7 +5,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { PLANTED_FIRED } from '../../plan/planted.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { MS } from '../../sim/time.ts';
+import { MS, type Us } from '../../sim/time.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
 import { type DiskImage, restoreDisk, saveDisk } from '../boot/disk-image.ts';
 
@@ -13,8 +13,12 @@ export class OldDisks {
   private readonly engine: Engine;
   private readonly installations: readonly Installation[];
   private readonly images = new Map<number, DiskImage>();
+  private readonly onLoss: (savedUs: Us) => void;
+  private savedUs: Us = 0;
 
-  constructor(engine: Engine, installations: readonly Installation[]) {
+  /** `onLoss` is called when the first disk is put back. */
+  constructor(engine: Engine, installations: readonly Installation[], onLoss: OldDisks['onLoss']) {
+    this.onLoss = onLoss;
     this.engine = engine;
     this.installations = installations;
   }
@@ -22,6 +26,7 @@ export class OldDisks {
   /** All disks are copied at one moment, so that they fit together. */
   saveWhen(hosts: readonly number[], hasWritten: () => boolean): void {
     const { world } = this.engine;
+    this.savedUs = world.nowUs;
     if (!hasWritten()) this.engine.appoint(world.nowUs + MS, () => this.saveWhen(hosts, hasWritten));
     else
       for (const host of hosts)
@@ -33,6 +38,8 @@ export class OldDisks {
     if (image === undefined) return;
     this.images.delete(id);
     restoreDisk(disk, this.installations[id]!.inodes, image);
-    this.engine.world.marks.set(PLANTED_FIRED, 1);
+    const { marks } = this.engine.world;
+    if (!marks.has(PLANTED_FIRED)) this.onLoss(this.savedUs);
+    marks.set(PLANTED_FIRED, 1);
   }
 }
