@@ -1,9 +1,13 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
-import { REPETITION } from '../support/sweep.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { firedrillIn } from '../support/firedrill.ts';
+import { REPETITION, sweep } from '../support/sweep.ts';
+import { userProject } from '../support/user-project.ts';
 import { needs } from './kit.ts';
 
+const STORE = join(import.meta.dirname, '../fixtures/linux/regressions');
 const SCRIPT = join(import.meta.dirname, '../../scripts/measure/regressions.mjs');
 
 function benchmark(words: string): string[] {
@@ -35,6 +39,21 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     expect(benchmark('short-write-ignored sync-error-ignored --runs 0 --incidents disk-full')[2]).toContain(
       '2 by the incidents alone',
     );
+  });
+
+  it.each([
+    ['sync-error-ignored', /fsync of \S+ fails: EIO; the lines below show what the node does next/],
+    ...sweep([], [['truncation-leaves-segments', /opens its files, whose last writes were these\n.*\.wal/]]),
+  ])('explains %s by what had happened to the files', (bug, step) => {
+    const cwd = userProject();
+    cpSync(STORE, cwd, { recursive: true });
+    execFileSync('sh', ['firedrill.build.sh'], { cwd });
+    vi.stubEnv('BUG', bug);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const fails = (seed: string) =>
+      firedrillIn(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1').code === 1;
+    expect(['2', '1', '3', '4'].some(fails)).toBe(true);
+    expect(firedrillIn(cwd, 'replay').out).toMatch(step);
   });
 
   it('splits an even number of voters into halves', REPETITION, () => {
