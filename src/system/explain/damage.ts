@@ -114,12 +114,27 @@ export function shortWrites(run: FailedRun, lines: readonly ProgramLine[]): Mome
   return moments.slice(-DAMAGES_SHOWN);
 }
 
-/** After a failed sync the page cache can have data that never reaches the disk, so the harm shows much later. */
-export function failedSyncs(run: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+/** Whether the writes that this sync was to make durable have one of these values. */
+function wasToStore(sync: ProgramLine, lines: readonly ProgramLine[], values: readonly string[]): boolean {
+  const own = lines.filter(
+    (line) => line.host === sync.host && line.place < sync.place && pathOf(line) === pathOf(sync),
+  );
+  const unsynced = own.slice(own.findLastIndex(({ event }) => event?.type === 'sync-end') + 1);
+  const written = unsynced.flatMap(({ event }) => (event?.type === 'write' ? event.values : []));
+  // The byte after a value may happen to be a digit.
+  return written.some((each) => values.some((value) => each.startsWith(value)));
+}
+
+/**
+ * After a failed sync the page cache can have data that never reaches the disk, so the harm shows much later. With `values`,
+ * only the syncs count that were to store one of them.
+ */
+export function failedSyncs(run: FailedRun, lines: readonly ProgramLine[], values?: readonly string[]): Moment[] {
   const goesOn = (line: ProgramLine): boolean => changesFile(line) || /^(exit|restart)$/.test(line.event?.type ?? '');
   const calls = lines.filter(goesOn);
   const moments = calls.flatMap((line, at): Moment[] => {
     if (line.event?.type !== 'failure' || !line.event.call.endsWith('sync')) return [];
+    if (values !== undefined && !wasToStore(line, lines, values)) return [];
     const later = calls.slice(at + 1).filter(({ host }) => host === line.host);
     const endsFile = ({ event }: ProgramLine): boolean =>
       event?.type === 'rename' ? event.to === pathOf(line) : event?.type === 'remove' && event.path === pathOf(line);

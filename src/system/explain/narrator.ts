@@ -118,7 +118,7 @@ function moments(
     ...earlierFatal(run, ofExit?.moments ?? []),
     ...discardedFiles(run, lines),
     ...(ofExit === undefined ? shortWrites(run, lines) : []),
-    ...(run.finding.property === 'INV-WORKLOAD' ? failedSyncs(run, lines) : []),
+    ...(run.finding.property === 'INV-WORKLOAD' ? failedSyncs(run, lines, lostValues(run)) : []),
   ];
   if (ofExit !== undefined) return [...common, ...notedMoments(run)];
   const early = earlyAnswers(run, lines);
@@ -134,6 +134,12 @@ function moments(
   const printed = newLineMoments(run, lines, restart, common);
   return [...ofFiles, ...common, ...ofCluster, ...printed, ...notedMoments(run)];
 }
+
+/** The values of the writes that a later answer contradicts. */
+const lostValues = (run: FailedRun): string[] =>
+  contradictionOf(run)
+    .slice(0, -1)
+    .flatMap(({ isWrite, value }) => (isWrite && value) || []);
 
 /** `all` has the lines about waiting, too. */
 function serviceMoments(
