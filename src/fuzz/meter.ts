@@ -52,7 +52,7 @@ export interface SessionFigures {
 }
 
 /** Real time, added up over the workers. A run that the end of the campaign has cut off is not counted. */
-export interface SpentTime {
+interface SpentTime {
   /** Until the search has begun, which includes the run without faults. */
   readonly start: number;
   readonly search: number;

@@ -60,8 +60,10 @@ export async function huntBuiltIn(system: System, id: BuiltInCanary, hunt: Hunt)
     const failure = failures.find(({ finding }) => finding.property === CHECK_OF_DATA || !needsData);
     if (isLost(result)) record.hasLostRun = true;
     else if (!result.reached.some(([mark]) => mark === PLANTED_FIRED)) builtIn.unfired++;
-    else if (result.reached.some(([mark]) => mark === READ_FROM_MEMORY)) builtIn.remembers = true;
-    else if (failure !== undefined) {
+    else if (result.reached.some(([mark]) => mark === READ_FROM_MEMORY)) {
+      builtIn.remembers = true;
+      return;
+    } else if (failure !== undefined) {
       record.found = { result, failure: failure.exact, property: failure.finding.property };
       return;
     } else if (failures.length > 0) builtIn.noticed ??= failures[0]!.exact;

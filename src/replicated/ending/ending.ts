@@ -1,4 +1,5 @@
 import { isOk, only } from '../../engine/histories/workloads/attempt.ts';
+import { plantedIn } from '../../plan/planted.ts';
 import { marksOfReadBack } from '../../plan/read-back.ts';
 import { LAST_RESTARTS } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -77,6 +78,7 @@ export class Ending {
     const onlyGrows = kind === 'log' || kind === 'set';
     const reads = kind === 'lock' ? [] : [new DataDuty(scene, { isPreliminary: true })];
     const early = this.collect(onlyGrows ? [] : [...reads, ...this.dumpDuties(scene)]);
+    if (onlyGrows && plantedIn(this.run.engine.plan) === 'old-disks') this.readUnchecked(scene);
     this.write();
     const isBrief = (node: Machine): boolean => early.outcomeOf('data', node) === 'proved';
     this.collectAll(scene, new DataDuty(scene, { isBrief }), scene.sinceUs, true);
@@ -85,6 +87,14 @@ export class Ending {
   /** Demands that the states of all members agree. */
   converge(): void {
     this.collect(this.stateDuties());
+  }
+
+  /** On old disks the answer to a write can fail the run before any read has shown where the adapter gets its data. */
+  private readUnchecked({ reader }: Scene): void {
+    const { demands, members } = this.cluster;
+    demands.write('no-progress');
+    for (const node of members.serving)
+      if (this.run.engine.running) reader.perform(reader.on(node, reader.clients.script.readAll!(false)));
   }
 
   private collectAll(scene: Scene, data: Duty, trustedFromUs: Us, isLast: boolean): void {
