@@ -16,6 +16,7 @@ import { loadAtOnce } from '../system/definition/load-at-once.ts';
 import { podDigestsOf, podNoticesOf } from '../system/definition/pod-notices.ts';
 import type { AnyProgram, SystemDefinition } from '../system/definition/programs.ts';
 import { programsOf } from '../system/definition/programs-form.ts';
+import { diskErrorSettings } from '../system/planner/call-steps.ts';
 import { podSettings } from '../system/planner/pod-plans.ts';
 import type { Compiled } from '../system/programs/compiled.ts';
 import { diskSettings } from '../system/programs/file-system.ts';
@@ -100,7 +101,11 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ...(system.environment && { environment: { ...system.environment, ...imageDigestsOf(prepared) } }),
     own: {
       cluster: operated,
-      settings: (seed) => ({ ...diskSettings(seed, definition), ...podSettings(seed, definition) }),
+      settings: (seed) => ({
+        ...diskSettings(seed, definition),
+        ...podSettings(seed, definition),
+        ...diskErrorSettings(definition),
+      }),
       faultKinds,
       rules,
       values: valuesOf(definition),

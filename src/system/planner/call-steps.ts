@@ -8,12 +8,18 @@ const DISK_ERROR = /^disk\.(fsync-error|read-error|lying-fsync)$/;
 const withOwnLie = (fault: FaultPlan): FaultPlan =>
   fault.kind === LYING_FSYNC ? { ...fault, kind: LIE.kind, params: { count: fault.params['count'] ?? 1 } } : fault;
 
+const hasDiskErrors = ({ faults = USUAL_FAULTS, strikes = [] }: Definition<unknown>): boolean =>
+  [...faults, ...strikes.map(({ fault }) => fault)].some((kind) => DISK_ERROR.test(kind));
+
 /** Lets the errors of the disk, where a definition has some, hit synchronous calls too. */
-export function diskErrorsInCalls({ faults = USUAL_FAULTS, strikes = [] }: Definition<unknown>): Step {
-  if (![...faults, ...strikes.map(({ fault }) => fault)].some((kind) => DISK_ERROR.test(kind))) return (plan) => plan;
+export const diskErrorSettings = (definition: Definition<unknown>): Record<string, number> =>
+  hasDiskErrors(definition) ? { [ERRORS_IN_CALLS]: 1 } : {};
+
+export function diskErrorsInCalls(definition: Definition<unknown>): Step {
+  if (!hasDiskErrors(definition)) return (plan) => plan;
   return (plan) => ({
     ...plan,
     faults: plan.faults.map(withOwnLie),
-    settings: { ...plan.settings, [ERRORS_IN_CALLS]: 1 },
+    settings: { ...plan.settings, ...diskErrorSettings(definition) },
   });
 }
