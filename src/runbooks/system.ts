@@ -80,6 +80,12 @@ function faultsOf(
   return { faults, faultKinds: [...general, ...faults.map(({ kind }) => kind)] };
 }
 
+const settingsOf = (seed: number, definition: SystemDefinition): NonNullable<RunPlan['settings']> => ({
+  ...diskSettings(seed, definition),
+  ...podSettings(seed, definition),
+  ...diskErrorSettings(definition),
+});
+
 export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {
   checkOperations(definition);
   const prepared = await preparedOf(definition, made);
@@ -101,11 +107,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ...(system.environment && { environment: { ...system.environment, ...imageDigestsOf(prepared) } }),
     own: {
       cluster: operated,
-      settings: (seed) => ({
-        ...diskSettings(seed, definition),
-        ...podSettings(seed, definition),
-        ...diskErrorSettings(definition),
-      }),
+      settings: (seed) => settingsOf(seed, definition),
       faultKinds,
       rules,
       values: valuesOf(definition),
