@@ -102,14 +102,14 @@ describe('a log whose writes return offsets, and which has dumps', () => {
     const policy =
       'version: 1\nname: x\ndrawn: {runs: 1}\nread_back: all\ncanaries: {built_in: [old-disks], seeds_max: 1}';
     writeFileSync(join(folder, 'firedrill.gate.yaml'), policy);
-    return firedrillIn(folder, 'gate', '--commit', 'a', '--jobs', '1');
+    // With the seeds of this commit, a check sees the repeated offset before the last reads would begin.
+    return firedrillIn(folder, 'gate', '--commit', 'b', '--jobs', '1');
   }
 
   it('does not pass if the adapter remembers its reads, although an offset comes twice', () => {
-    const remembering = `const known = new Map();
-      export const append = (request) => write(request, 'append', request.value).then((at) => (known.set(at, request.value), at));
-      export const read = (request) => askNode(request, 'status').then(() =>
-        [...known].map(([offset, value]) => ({ offset, value })).filter(({ offset }) => offset >= request.from));`;
+    const remembering = `const known = [];
+      export const append = (request) => write(request, 'append', request.value).then((offset) => (known.push({ offset, value: request.value }), offset));
+      export const read = (request) => askNode(request, 'status').then(() => known.filter(({ offset }) => offset >= request.from));`;
     const { code, out } = gateWith({
       'adapter.mjs': [/export const append.*\n.*/, remembering],
       'definition.mjs': [/dump: true/, 'clients: 1'],
