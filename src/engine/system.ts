@@ -99,11 +99,6 @@ export interface System {
   derivers?(): Deriver[];
   /** What they have learned stays valid for as long as this digest is the same, also when the code changes. */
   readonly planningDigest?: string;
-  /**
-   * Present if a search keeps the runs that show something new, from campaign to campaign. Kept plans stay valid for as
-   * long as this digest is the same, also when the code changes.
-   */
-  readonly learning?: string;
   /** Its own settings with their defaults; a name ends in its unit. Scenarios and plans change them under `settings`. */
   readonly settings?: Settings;
   /** Marks that a campaign misses where no run reaches them. Given, a scenario may name only these and `otherMarks`. */

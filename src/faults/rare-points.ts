@@ -25,11 +25,6 @@ export function isCoveragePoint(mark: string): boolean {
   );
 }
 
-/** The other points of a user's cluster are mostly reached by clients or after the healing, where no fault can follow. */
-export function isPointOfNode(mark: string): boolean {
-  return /^(seen:|code:(?!workload-)|sometimes:(?!the action )|io:(?!workload-)\S+ gets )/.test(mark);
-}
-
 /** Tells a change of state from routine work, without knowing the system: the host has not been at that point lately. */
 export class RarePoints {
   /** By mark, then by host: when it was last reached. null for a mark that is no coverage point. */

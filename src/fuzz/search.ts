@@ -23,15 +23,14 @@ export function beginSearch(
   const derivers = DEFAULT_NAMES.includes(strategy) ? deriversOf(system) : deriversOfStrategy(system, strategy);
   const planOf = (seed: number): RunPlan => strategyOf(strategy, { system, unrestricted, profile })(seed);
   const search = new Search(order, planOf, derivers, { window: spec.window, runsMax });
-  const digest = system.learning ?? system.planningDigest;
+  const digest = system.planningDigest;
   if (digest === undefined || derivers.length === 0 || unrestricted) return { search, remember: () => search.finish() };
   const isDefault = DEFAULT_NAMES.includes(strategy);
-  // Without a workload, the marks are places in the code, which the next build may not have.
-  const others: Sort[] = isDefault && system.learning !== undefined ? ['overlap', 'mark'] : [];
-  const sorts: Sort[] = ['crash point', 'circumstance', ...others];
+  // Marks are places in the code, which the next build may not have.
+  const sorts: Sort[] = ['crash point', 'circumstance'];
   const memory = memoryIn(store.beginMemory(id, `${system.id} ${digest}`, '{}'));
   for (const sort of sorts) if (memory[sort] !== undefined) search.targets.recall(sort, memory[sort]);
-  const runs = memory.mark?.runs.length ?? 0;
+  const runs = memory['crash point']?.runs.length ?? 0;
   if (runs > 0 && isDefault)
     say(
       `the search goes on from ${countText(runs, 'run')} of earlier campaigns, but counts only its own runs and crash points`,

@@ -12,7 +12,7 @@ import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { stream } from '../../src/sim/random.ts';
 import { scratch } from '../support/scratch.ts';
 import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
-import { handOn, plansOf, searchOf } from './searches.ts';
+import { plansOf, searchOf } from './searches.ts';
 
 const addedTo = (plan: RunPlan, stem: RunPlan) => plan.faults.slice(stem.faults.length);
 
@@ -107,16 +107,4 @@ it('a campaign that branches stores the same with any workers, and when it is re
   expect(rows.filter(({ origin }) => origin === 'branch').length).toBeGreaterThan(15);
   expect(await rowsOf(30, [])).toEqual(rows);
   expect(await rowsOf(3, [75, 20])).toEqual(rows);
-});
-
-it('a later campaign branches off a rare run of an earlier one', () => {
-  const system = { ...systemOf('raftkv'), learning: 'digest' };
-  const earlier = searchOf(system, 1, 11);
-  const later = searchOf(system, 1_001, 1_024);
-  plansOf(earlier, (index) => ({ reached: [[index === 5 ? 'seen:rare' : 'seen:usual', 1]] }));
-  handOn(earlier.targets, later.targets);
-  const triggers = plansOf(later, () => ({ reached: [['seen:usual', 1]] }))
-    .filter(({ seed }) => seed === 6)
-    .map(({ faults }) => faults.map(({ trigger }) => trigger));
-  expect(triggers.flat()).toContainEqual(expect.objectContaining({ mark: 'seen:rare' }));
 });

@@ -3,10 +3,8 @@ import { strategyOf } from '../../src/campaign/strategy.ts';
 import type { System } from '../../src/engine/system.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
-import { markOf } from '../../src/replicated/search/overlaps.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { alone, handOn } from '../campaign/searches.ts';
 import { sketched } from './members-store.ts';
 import { richSystem } from './rich-stores.ts';
 import { LEASE_MS } from './stores.ts';
@@ -70,22 +68,6 @@ it('rounds promote only a learner, and add it first if it is a spare', async () 
     for (const { input, node } of actions) seen.add(`${input.name} ${node}`);
   }
   expect([...seen]).toEqual(['add n4', 'promote n4']);
-});
-
-it('the search goes for the overlaps that have come about least, also in the next campaign', async () => {
-  const system = await systemOf(sketched({ more: { faults: ['process.pause', 'clock.step', 'action.tidy'] } }));
-  const newSource = () => alone(system.derivers!().find(({ kind }) => kind === 'overlap')!);
-  const stepsOf = (source) =>
-    [1, 2, 3].flatMap((seed) => source.derive('overlap', seed).faults).filter(({ kind }) => kind === 'clock.step')
-      .length;
-  const reached = ['action.tidy', 'load.burst', 'catch-up', 'election'].flatMap((activity) =>
-    ['leader', 'follower', 'lagging'].map((role) => [markOf({ activity, kind: 'clock.step', role }), 1]),
-  );
-  const [first, next] = [newSource(), newSource()];
-  for (let runs = 0; runs < 20; runs++) first.learn({ reached });
-  handOn(first.targets, next.targets);
-  expect(stepsOf(newSource())).toBeGreaterThan(2);
-  expect(stepsOf(next)).toBe(0);
 });
 
 it('a plan can slow its watchers down, and keep a lease', async () => {

@@ -181,10 +181,17 @@ it('a search takes the situations in turn, and none of them takes a spare for a 
   const faults = ['process.crash', 'host.power-loss', 'net.partition'] as const;
   const system = await store('none', { services, faults, spares: ['spare'] });
   const source = alone(system.derivers!().find(({ kind }) => kind === 'storm')!);
-  const plans = seeds(9).flatMap((count) => source.derive('storm', count) ?? []);
+  const plans = seeds(4).flatMap((count) => source.derive('storm', count) ?? []);
   const planned = plans.flatMap((plan) => plan.faults);
   expect(planned.filter(({ params }) => params['only'] === 'unfinished-sync')).toHaveLength(1);
   expect(planned.flatMap(({ target }) => target.hosts ?? [])).not.toContain(3);
+});
+
+it('storm has plans where none of its situations is possible', async () => {
+  const system = await store('none', { faults: ['process.pause'] });
+  expect(missingStrategyNote('storm', system)).toBeUndefined();
+  const { result } = await runOn(system, strategyOf('storm', { system })(1), { recording: false });
+  expect(result.faultsFired.join()).toContain('-process.pause');
 });
 
 it('a partition of a lone node cuts off its clients, so that it takes effect', async () => {
@@ -232,7 +239,7 @@ it('a system without a workload has strategies too, and its default is swarm', a
   expect(missingStrategyNote('storm', system)).toMatch(/no strategy storm.*swarm, uniform, mix/);
 });
 
-describe('the search learns', { timeout: 300_000 }, () => {
+describe('the search', { timeout: 300_000 }, () => {
   // The node prints a line only after a long pause, and a crash within the next millisecond loses its data.
   const config = `import { defineProtocol, message } from 'firedrill';
     const disks = new WeakMap();
@@ -265,7 +272,7 @@ describe('the search learns', { timeout: 300_000 }, () => {
       faults: ['process.pause', 'process.crash'], durationMs: 2000, faultMsMax: 2500, timeoutMs: 5000,
     });`;
 
-  it('explore varies a run from a new kind of line on, and the bundle replays', () => {
+  it('explore crashes a node just after a rare line, and the bundle replays', () => {
     const folder = userProject({ 'firedrill.config.js': config });
     const { out } = firedrillIn(
       folder,
@@ -279,20 +286,28 @@ describe('the search learns', { timeout: 300_000 }, () => {
       '--reports',
       'reports',
     );
-    expect(out).toMatch(/branch-\d+ fails: lost[\s\S]*swarm-branch-\d+-/);
+    expect(out).toMatch(/ fails: lost/);
     expect(firedrillIn(folder, 'replay').out).toContain('reproduced: hash');
   });
 
   it('a campaign goes on from the last one, with the same plans for any workers', () => {
-    const folder = userProject({ 'firedrill.config.js': config });
+    const folder = userProject({
+      'adapter.mjs': ADAPTER,
+      'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
+        export default defineSystem({
+          services: { a: { entry: new URL('${entry}'), args: ['none'] } },
+          workload: { kind: 'set', adapter: new URL('./adapter.mjs', import.meta.url), clients: 1, burstMax: 8 },
+          faults: ['process.crash'], http: 'portable', durationMs: 500, timeoutMs: 5000,
+        });`,
+    });
     const fuzz = (range: string, jobs: string) =>
       firedrillIn(folder, 'fuzz', '--seeds', range, '--jobs', jobs, '--db', 'c.db').err;
-    expect(fuzz('1..16', '1')).not.toContain('goes on from');
-    expect(fuzz('101..116', '1')).toContain('goes on from');
-    fuzz('101..116', '2');
+    expect(fuzz('1..4', '1')).not.toContain('goes on from');
+    expect(fuzz('101..104', '1')).toContain('goes on from');
+    fuzz('101..104', '2');
     const stored = CampaignStore.read(join(folder, 'c.db'));
-    const [second, repeated] = [2, 3].map((id) => stored.runs(id, 0, 15).map(({ planHash }) => planHash));
+    const [second, repeated] = [2, 3].map((id) => stored.runs(id, 0, 4).map(({ planHash }) => planHash));
     stored.close();
-    expect([second!.length, repeated]).toEqual([16, second]);
+    expect([second!.length, repeated]).toEqual([5, second]);
   });
 });

@@ -1,8 +1,8 @@
 import type { Deriver, Lesson } from '../../engine/deriver.ts';
 import type { System } from '../../engine/system.ts';
-import { FAULT_EPISODE, isCoveragePoint, isPointOfNode } from '../../faults/rare-points.ts';
+import { FAULT_EPISODE, isCoveragePoint } from '../../faults/rare-points.ts';
 import type { Targets } from '../../faults/search/targets.ts';
-import { OF_CLUSTERS, OF_OTHERS, type Share } from '../../faults/search/weights.ts';
+import { OF_OTHERS } from '../../faults/search/weights.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 
@@ -18,14 +18,13 @@ const ATTEMPTS = 8;
 /** A branch repeats an earlier plan up to a point, or a pair of points, that few runs have met, and adds faults there. */
 export class Branching implements Deriver {
   readonly kind = 'branch';
-  readonly share: Share;
+  readonly share = OF_OTHERS.branch;
   private readonly system: System;
   /** The depths of the branches that have not been learned from yet, by name. */
   private readonly depths = new Map<string, number>();
 
   constructor(system: System) {
     this.system = system;
-    this.share = (system.learning === undefined ? OF_OTHERS : OF_CLUSTERS).branch;
   }
 
   derive(name: string, streamOf: (label: string) => Stream, targets: Targets): RunPlan | null {
@@ -50,9 +49,8 @@ export class Branching implements Deriver {
   learn({ verdict, property, reached, plan, cost, derived = '' }: Lesson, targets: Targets): void {
     const depth = this.depths.get(derived) ?? 0;
     this.depths.delete(derived);
-    const isPoint = this.system.learning === undefined ? isCoveragePoint : isPointOfNode;
     // The end of an episode is no step of the system, and no fault starts after the last one.
-    const passed = new Map(reached.filter(([mark]) => mark !== FAULT_EPISODE && isPoint(mark)));
+    const passed = new Map(reached.filter(([mark]) => mark !== FAULT_EPISODE && isCoveragePoint(mark)));
     // A history is judged late, and one known bug may fail every run that gets to a rare place.
     const isWhole = verdict === 'passed' || property === 'INV-WORKLOAD';
     const run = isWhole && depth < DEPTH_MAX ? { plan, cost, depth, passed } : undefined;

@@ -8,9 +8,9 @@ import { workMark } from '../../plan/work-marks.ts';
 import { stream } from '../../sim/random.ts';
 import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 
-export const OVERLAP = workMark('overlap', '');
+const OVERLAP = workMark('overlap', '');
 
-/** A circumstance is a crash point together with what came before it, such as a kill. */
+/** A circumstance is a crash point together with what came before it, such as a kill. Only the databases of earlier releases have overlaps. */
 export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks'] as const;
 export type Sort = (typeof SORTS)[number];
 

@@ -23,8 +23,6 @@ export const OF_CLUSTERS = {
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
   maintenance: { weight: 16, from: 6, every: 1 },
-  overlap: { weight: 6, from: 8, every: 1 },
-  branch: { weight: 6, from: 12, every: 1 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
 

@@ -4,9 +4,9 @@ import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { ACTION, ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
-import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
+import { actionMarks } from '../../system/definition/roles.ts';
 import { CRASH, UNFINISHED_SYNC } from '../../system/faults/call-kinds.ts';
-import { onHost, type Script } from '../../system/planner/moves.ts';
+import type { Script } from '../../system/planner/moves.ts';
 import { AFTERMATH_US } from '../circumstances.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
 import { BURST, CATCH_UP, ELECTION } from './overlaps.ts';
@@ -126,21 +126,6 @@ export const BURSTING: Activity = {
     if (repertoire.burstMax > 0)
       repertoire.burst(script, start, Math.min(repertoire.burstMax, script.draw.int(20, 100)));
     return { node, during: delayed(start, script.soon() >> 3) };
-  },
-};
-
-/** The nodes acknowledge a write while their disks or threads lag behind their answers. */
-export const ANSWERING: Activity = {
-  name: 'answer',
-  isPossible: () => true,
-  write(script, repertoire, { start }) {
-    const { draw } = script;
-    const { nodes } = repertoire.moves;
-    const kinds = draw.shuffle(repertoire.moves.allowed('disk.slow', 'disk.stall', 'thread.delay')).slice(0, 1);
-    const slow = kinds.flatMap(() => nodes.map((host) => repertoire.hit(script, kinds, start, onHost(host), SECOND)));
-    const during = next(MOMENTS.acknowledgement, slow[0] ?? repertoire.idle(script, start, 1), 0, draw.int(1, 2));
-    script.end(slow, delayed(during, 1));
-    return { during };
   },
 };
 

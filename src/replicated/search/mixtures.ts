@@ -4,11 +4,10 @@ import { SECOND } from '../../sim/time.ts';
 import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { REMOVE } from '../../system/definition/hosts.ts';
 import { firstSettings } from '../../system/definition/settings.ts';
-import { hitsOf } from '../../system/faults/fault-kinds.ts';
 import { ACTION_TIMEOUT, CALM, type Strategy } from '../../system/planner/strategy.ts';
-import { ANSWERING, action, BURSTING, CATCHING_UP, ELECTING, RESTARTING, SYNCING } from './activities.ts';
-import { isLasting, type Repertoire } from './repertoire.ts';
-import { type Chooser, type Mixture, writeRounds } from './rounds.ts';
+import { action, BURSTING, CATCHING_UP, ELECTING, RESTARTING, SYNCING } from './activities.ts';
+import type { Repertoire } from './repertoire.ts';
+import { type Mixture, writeRounds } from './rounds.ts';
 
 const NONE = [''];
 /** The writes of all bursts of a run, unless a single one needs more. */
@@ -18,7 +17,7 @@ const WRITES_MAX = 1_000;
 export type RowsName = 'maintenance' | 'rounds' | 'ordeal' | 'storm' | 'series';
 
 /** A strategy for each row of this name. */
-export function strategiesOf(name: RowsName, repertoire: Repertoire, choose?: Chooser): Strategy[] {
+export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[] {
   const { definition } = repertoire.ground;
   return mixturesOf(repertoire)[name].map((mixture) => {
     const isHeavy = mixture.loads?.includes('heavy');
@@ -31,7 +30,7 @@ export function strategiesOf(name: RowsName, repertoire: Repertoire, choose?: Ch
       // On ext4 a rename stays unsynced for longer than on XFS, so a run passes more crash points.
       ...(name === 'series' && !('fileSystem' in definition) && { fileSystem: 'ext4' }),
     };
-    return repertoire.moves.strategy(name, 0, (script) => writeRounds(script, repertoire, mixture, choose), settings);
+    return repertoire.moves.strategy(name, 0, (script) => writeRounds(script, repertoire, mixture), settings);
   });
 }
 
@@ -41,9 +40,6 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
   const actions = [...repertoire.actions, ...repertoire.admissions].map(action);
   const errors = moves.allowed('disk.full', ...DISK_ERRORS);
   const delays = moves.allowed('net.degrade');
-  // A run whose only fault waits in vain for its occasion proves nothing.
-  const lasting = moves.kinds.filter((kind) => isLasting(kind) && hitsOf(kind) === 'always');
-  const families = [...Map.groupBy(lasting, (kind) => kind.split('.')[0]).values()];
   const catchUps = (most: number): number => Math.min(most, Math.ceil(WRITES_MAX / Math.max(1, burstMax)));
   const row = (rounds: number, all: Mixture['activities'], faults: Mixture['faults'], more?: Partial<Mixture>) => {
     const activities = all.filter((each) => each.isPossible(repertoire));
@@ -54,33 +50,30 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
   const upkeep = actions.length > 0 ? actions : [BURSTING];
   const anything = [...actions, action(REMOVE), BURSTING, CATCHING_UP, CATCHING_UP, ELECTING, RESTARTING];
   const far = row(catchUps(4), [CATCHING_UP], [NONE, crashPoint], { loads: ['heavy'], mayKeepMemory: true });
-  const near = row(4, [CATCHING_UP], [NONE], { loads: ['quiet'], nodes: [inLine(0)] });
+  const situations = [
+    ...far,
+    ...row(1, [SYNCING], [NONE]),
+    ...row(4, [CATCHING_UP], [NONE], { loads: ['quiet'], nodes: [inLine(0)] }),
+    ...row(10, [ELECTING, ...actions], [delays], { roles: ['leader'], loads: ['quiet', 'usual', 'usual'] }),
+    ...far,
+  ];
+  const rounds = row(8, anything, [moves.kinds, moves.kinds, absences, delays, crashPoint], {
+    roles: ['own node', 'leader', 'follower'],
+    loads: ['quiet', 'usual', 'usual'],
+    mayKeepMemory: true,
+  });
   return {
     maintenance: row(actions.length > 0 ? 16 : 6, upkeep, [NONE, NONE, NONE, NONE, ...interruptions], {
       roles: ['own node', 'own node', 'own node', 'everybody'],
       loads: ['quiet', 'quiet', 'usual'],
     }),
-    rounds: row(8, anything, [moves.kinds, moves.kinds, absences, delays, crashPoint], {
-      roles: ['own node', 'leader', 'follower'],
-      loads: ['quiet', 'usual', 'usual'],
-      mayKeepMemory: true,
-    }),
+    rounds,
     ordeal: row(6, [RESTARTING, RESTARTING, ELECTING, BURSTING], [...interruptions, moves.kinds], {
       roles: ['own node', 'own node', 'follower'],
       loads: ['quiet', 'usual', 'usual'],
     }),
-    storm: [
-      ...far,
-      ...row(4, [ANSWERING], [endings, moves.allowed('host.power-loss')], { roles: ['everybody'] }),
-      ...row(1, [SYNCING], [NONE]),
-      ...near,
-      ...row(10, [ELECTING, ...actions], [delays], { roles: ['leader'], loads: ['quiet', 'usual', 'usual'] }),
-      ...far,
-      ...row(2, [BURSTING], families, { roles: ['leader'], isLongest: true }),
-      ...row(5, [ELECTING], [absences]),
-      ...near,
-      ...far,
-    ],
+    // Where no situation is possible, as on one node without files, the strategy still needs plans.
+    storm: situations.length > 0 ? situations : rounds,
     series: [
       ...row(catchUps(10), [CATCHING_UP], [NONE], { loads: ['heavy'] }),
       ...row(24, actions, [NONE], { loads: ['quiet', 'quiet', 'usual'] }),

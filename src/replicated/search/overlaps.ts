@@ -26,7 +26,7 @@ export interface Overlap {
   readonly role: 'leader' | 'follower' | 'lagging';
 }
 
-export const markOf = ({ activity, kind, role }: Overlap): string => workMark('overlap', `${activity} ${kind} ${role}`);
+const markOf = ({ activity, kind, role }: Overlap): string => workMark('overlap', `${activity} ${kind} ${role}`);
 
 interface Lasting extends Omit<Overlap, 'activity'> {
   readonly hosts: readonly number[];

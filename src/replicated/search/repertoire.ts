@@ -3,13 +3,11 @@
 import { operationsOf } from '../../engine/histories/workloads/check.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { RARE_MARK } from '../../faults/rare-points.ts';
-import { following, inLine, type Moment, next, REACHER } from '../../faults/script.ts';
+import { following, inLine, type Moment, next } from '../../faults/script.ts';
 import { anyDurationUs } from '../../faults/search/mix.ts';
-import type { Move } from '../../faults/search/moves.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { Target, Trigger } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { DISK_ERRORS } from '../../system/definition/definition.ts';
 import { ACTION, ADD, clientNames, maintenanceOf, PROMOTE } from '../../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
 import { programFault } from '../../system/faults/fault-kinds.ts';
@@ -143,16 +141,6 @@ export class Repertoire {
     const hasNoPeer = kind === 'net.partition' && Object.keys(this.ground.definition.services).length === 1;
     return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : PARAMS[kind])(script, place);
   }
-
-  /** Keeps a node from finishing what it is doing, mostly by ending it at once or a few file calls later. */
-  readonly interrupt: Move<Script> = (script, { trigger, target, lastsUs }) => {
-    const { draw } = script;
-    const { moves, endings } = this;
-    if (this.crashPoint.length > 0 && draw.chance(1, 3))
-      return this.crashSoon(script, trigger, target.kind === 'hosts' ? target : REACHER, draw.pick([4, 16]));
-    const groups = [endings, endings, endings, moves.allowed('disk.full', ...DISK_ERRORS), moves.kinds];
-    return this.hit(script, draw.pick(groups.filter(({ length }) => length > 0)), trigger, target, lastsUs);
-  };
 
   /** Hits a node at one of its next crash points, before it has passed about `within` different ones. */
   crashSoon(script: Script, trigger: Trigger, target: Target, within: number): string {

@@ -9,7 +9,7 @@ import { onHost, type Script } from '../../system/planner/moves.ts';
 import { type Activity, action, type Place, RESTARTING } from './activities.ts';
 import { type Course, isLasting, keepsMemory, type Repertoire } from './repertoire.ts';
 
-export interface Round {
+interface Round {
   readonly activity: Activity;
   /** A kind of fault, `SWEEP` for a crash point, or '' for none. */
   readonly fault: string;
@@ -26,22 +26,17 @@ export interface Mixture {
   readonly roles?: readonly Round['role'][];
   readonly loads?: readonly Place['load'][];
   readonly nodes?: readonly Target[];
-  /** Each fault lasts for as long as it may. */
-  readonly isLongest?: boolean;
   /** Half of its plans restart nothing, so that state builds up in memory. */
   readonly mayKeepMemory?: boolean;
 }
 
-/** Takes one of the rounds that `anyRound` generates. */
-export type Chooser = (anyRound: () => Round) => Round;
-
 /** Most systems notice within this time that a node is away. A long `faultMsMax` says that it may take twice as long. */
 const ROUND_US: Us = 3 * SECOND;
 
-export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mixture, choose?: Chooser): void {
+export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mixture): void {
   const { draw } = script;
   const { moves, spares } = repertoire;
-  const { roles = ['own node'], loads = ['usual'], nodes, isLongest } = mixture;
+  const { roles = ['own node'], loads = ['usual'], nodes } = mixture;
   const isMild = mixture.mayKeepMemory && repertoire.absences.some(keepsMemory) && draw.chance(1, 2);
   const allowed = (kinds: readonly string[]): string[] => kinds.filter((kind) => !isMild || keepsMemory(kind));
   const groups = mixture.faults.map(allowed).filter(({ length }) => length > 0);
@@ -51,7 +46,7 @@ export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mix
     fault: draw.pick(draw.pick(groups)),
     role: draw.pick(roles),
   });
-  const rounds = Array.from({ length: mixture.rounds }, () => choose?.(anyRound) ?? anyRound());
+  const rounds = Array.from({ length: mixture.rounds }, anyRound);
   // Most rounds concern one node, because what one leaves behind often does harm only in a later one.
   const joins = spares.length > 0 && activities.some(({ name }) => name === ACTION + ADD) && draw.chance(1, 3);
   const favourite = onHost(draw.pick(joins ? spares : moves.nodes));
@@ -64,13 +59,13 @@ export function writeRounds(script: Script, repertoire: Repertoire, mixture: Mix
       moves.longestUs,
       draw.int(SECOND, moves.longestUs > 4 * ROUND_US ? 2 * ROUND_US : ROUND_US),
     );
-    const lastsUs = isLongest ? moves.longestUs : isPacedByWrites ? draw.int(10 * MS, SECOND) : usualUs;
+    const lastsUs = isPacedByWrites ? draw.int(10 * MS, SECOND) : usualUs;
     const node = draw.pick(nodes ?? [favourite, favourite, favourite, repertoire.anyVoter(script)]);
     const where = { start, node, lastsUs, absences: allowed(repertoire.absences), load: draw.pick(loads) };
     const { over } = writeRound(script, repertoire, round, where);
     const nth = (place + 2) * repertoire.writesPerRound;
     // A round may begin before the last one has ended, so that absences overlap.
-    const nextUs = draw.int(isLongest ? lastsUs : lastsUs >> 1, lastsUs + SECOND);
+    const nextUs = draw.int(lastsUs >> 1, lastsUs + SECOND);
     if (isPacedByWrites) start = { kind: 'on', mark: MOMENTS.acknowledgement, nth, host: -1, delayUs: 0 };
     else start = over === undefined ? delayed(start, nextUs) : delayed(over, 2 * SECOND);
   }

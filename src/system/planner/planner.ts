@@ -67,7 +67,7 @@ const NO_CLUSTER: ClusterSearch = { aim: ({ plan }) => plan, complete: (plan) =>
 
 const SWARM = 'swarm';
 
-type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'learning' | 'derivers' | 'planningDigest'>;
+type Planner = Pick<System, 'draw' | 'generators' | 'branch' | 'hasten' | 'derivers' | 'planningDigest'>;
 
 export function plannerOf(planning: Planning): Planner {
   const { definition, blank, sharedBoot, episodes = 1, swarmSteps = [], steps = [] } = planning;
@@ -108,17 +108,16 @@ export function plannerOf(planning: Planning): Planner {
     ...(crashPlans.areWanted ? [new CrashRuns(crashPlans, activities, false)] : []),
     ...ofCluster(derivedPlan, draw),
   ];
-  const hasFaults = definition.faults?.length !== 0;
   const hasten = (plan: RunPlan): RunPlan =>
     hastened(plan, (sharedBootOf(plan) ? sharedBoot!.stage : planning).baseline);
   return {
     draw,
-    branch,
     hasten,
     generators,
     derivers,
     ...(crashPlans.areWanted && { planningDigest: digestOf(definition) }),
-    ...(definition.workload && hasFaults && { learning: digestOf(definition) }),
+    // Branches cost a cluster dear runs, and find nothing there that its own sources miss.
+    ...(definition.workload === undefined && { branch }),
   };
 }
 
@@ -142,7 +141,7 @@ function turnOf(strategies: readonly Strategy[], seed: number): { name: string; 
   return { name, turn: round * share + order.slice(0, place).filter((each) => each.name === name).length };
 }
 
-type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'branch' | 'series' | 'derivers'>>;
+type StageSearch = Required<Pick<ClusterSearch, 'strategies' | 'series' | 'derivers'> & Pick<System, 'branch'>>;
 
 function searchOf(stage: Stage): StageSearch {
   const { definition, baseline, traffic, replication, withServerFaults = (plan) => plan } = stage;
@@ -168,6 +167,6 @@ function searchOf(stage: Stage): StageSearch {
     strategies: strategies.map(completed),
     series: series.map(completed),
     derivers: (planOf, draw) => derivers?.((strategy, seed) => planOf(completed(strategy), seed), draw) ?? [],
-    branch: ofCluster.branch ?? ((plan, point, draw) => aimed.branch(plan, point, draw)),
+    branch: (plan, point, draw) => aimed.branch(plan, point, draw),
   };
 }

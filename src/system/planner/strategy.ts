@@ -32,11 +32,10 @@ export interface ClusterSearch {
   aim(generated: Generated): RunPlan;
   /** Completes a plan of the strategy with this name. */
   complete(plan: RunPlan, strategy: string): RunPlan;
-  /** Only a system with a workload has these four. A series repeats activities, so that a run can hit their crash points. */
+  /** Only a system with a workload has these three. A series repeats activities, so that a run can hit their crash points. */
   readonly series?: readonly Strategy[];
   derivers?(planOf: PlanOf, planOfSeed: System['draw']): Deriver[];
   readonly strategies?: readonly Strategy[];
-  readonly branch?: NonNullable<System['branch']>;
 }
 
 /**
