@@ -120,14 +120,19 @@ export class Connection implements StreamEnd {
     this.retry = this.wire.agenda.after(0, () => this.fail(code));
   }
 
+  /** How many bytes its buffer can take. Those that nobody will read need no room. */
+  get room(): number {
+    return this.hasEnded || this.state === 'gone' || !this.owner.isAlive ? Infinity : BUFFER_BYTES - this.bufferedBytes;
+  }
+
   write(bytes: Uint8Array, site = ''): number {
     if (this.error !== '') {
       this.isFull = true;
       this.wire.readable.add(this);
       return 0;
     }
-    if (this.hasEnded || this.state === 'gone' || !this.owner.isAlive) return bytes.length;
-    const room = BUFFER_BYTES - this.bufferedBytes;
+    const { room } = this;
+    if (room === Infinity) return bytes.length;
     const count = this.owner.writesWhole ? bytes.length : Math.min(bytes.length, room);
     this.isFull = bytes.length > room;
     if (count === 0) return 0;

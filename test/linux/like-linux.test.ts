@@ -17,6 +17,7 @@ it.each([
   'cases signals',
   'cases events',
   'cases asynchronous_io',
+  'cases long_writes',
   'static threads',
   `sequences files 1 ${SEEDS}`,
   ...(statfsSync(tmpdir()).type === EXT4_MAGIC ? [`sequences blocks 1 ${SEEDS}`] : []),

@@ -10,7 +10,7 @@ import { lengthOf, type Range } from '../tracing/memory.ts';
 import { type Outcome, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { destination, socketOf } from './sockets.ts';
-import { whenReady, writeAll } from './transfer.ts';
+import { offered, whenReady, writeAll } from './transfer.ts';
 
 // biome-ignore format: a table
 export const MSG = {
@@ -28,7 +28,7 @@ const UIO_MAXIOV = 1_024;
 function sendto(
   caller: Caller,
   fd: number,
-  { bytes, files }: Message,
+  { ranges, files }: { readonly ranges: readonly Range[] } & Pick<Message, 'files'>,
   flags: number,
   [toAt, toLength]: Range,
 ): Outcome {
@@ -36,6 +36,7 @@ function sendto(
   if (flags & (MSG.OOB | MSG.FASTOPEN)) unsupported(flags & MSG.OOB ? 'MSG_OOB' : 'MSG_FASTOPEN', 'EOPNOTSUPP');
   const peer = toAt === 0 || toLength === 0 ? undefined : destination(caller, socket, toAt, toLength);
   const how = { waits: socket.isBlocking && !(flags & MSG.DONTWAIT), signals: !(flags & MSG.NOSIGNAL) };
+  const bytes = offered(caller, socket, ranges, how.waits);
   return writeAll(
     caller,
     socket,
@@ -48,10 +49,10 @@ function sendto(
 function sendmsg(caller: Caller, fd: number, at: number, flags: number): Outcome {
   const { memory } = caller;
   const header = memory.get(MSGHDR, at);
-  const bytes = memory.gather(memory.ranges(header.msg_iov, header.msg_iovlen));
+  const ranges = memory.ranges(header.msg_iov, header.msg_iovlen);
   const control = memory.read(header.msg_control, header.msg_controllen);
   const files = passedDescriptors(control).map((each) => caller.descriptors.get(each));
-  return sendto(caller, fd, { bytes, files }, flags, [header.msg_name, header.msg_namelen]);
+  return sendto(caller, fd, { ranges, files }, flags, [header.msg_name, header.msg_namelen]);
 }
 
 /** `describe` writes down where the message came from, and what came with it. */
@@ -132,7 +133,7 @@ export const MESSAGE_CALLS: Calls = {
   sendto: [
     'fbnxai',
     (caller, fd, at, length, flags, toAt, toLength) =>
-      sendto(caller, fd, { bytes: caller.memory.read(at, length) }, flags, [toAt, toLength]),
+      sendto(caller, fd, { ranges: [[at, length]] }, flags, [toAt, toLength]),
   ],
   recvfrom: [
     'fonxpp',

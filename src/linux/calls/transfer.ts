@@ -59,6 +59,14 @@ export function writeAll(
     : { ...outcome, onTimeout: () => done || WOULD_BLOCK, onSignal: () => done || undefined };
 }
 
+/**
+ * The bytes of a write. A server may offer its whole backlog to a full socket again and again, so only what fits is read.
+ * One more byte tells the socket that it is full.
+ */
+export function offered({ memory }: Caller, file: OpenFile, ranges: readonly Range[], waits: boolean): Buffer {
+  return memory.gather(ranges, waits ? Infinity : file.room() + 1);
+}
+
 export const seekable = (file: OpenFile): SeekableFile => (file instanceof SeekableFile ? file : fail('ESPIPE'));
 const checkedOffset = (offset: number): number => (offset < 0 ? fail('EINVAL') : offset);
 
@@ -115,7 +123,7 @@ export function writeWithFlags(
   const file = caller.descriptors.get(fd);
   if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with ${flagNames('RWF_', flags)}`, 'EOPNOTSUPP');
   if (file.isWritable) checkBuffers(file, ranges);
-  const bytes = ranges.length === 1 ? caller.memory.read(...ranges[0]!) : caller.memory.gather(ranges);
+  const bytes = offered(caller, file, ranges, file.isBlocking);
   if (flags === 0 || !(file instanceof DiskFile)) return write(caller, fd, bytes, offset);
   const from = file.offsetOfWrite(offset === -1 ? file.position : offset);
   return then(write(caller, fd, bytes, offset), (count) =>
