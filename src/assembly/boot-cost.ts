@@ -5,6 +5,7 @@ import { countText } from '../report/explain/words.ts';
 import { CALL_ROW } from '../sim/call-results.ts';
 import { MS, SECOND } from '../sim/time.ts';
 import { clientNames } from '../system/definition/hosts.ts';
+import { companionsOf, type Pod } from '../system/definition/pods.ts';
 import type { SystemDefinition } from '../system/definition/programs.ts';
 import { cpuSecondsOfRuns } from '../system/programs/cpu-time.ts';
 import type { ProgramsSubject } from '../system/run/programs-subject.ts';
@@ -19,6 +20,9 @@ const SHARE_MIN = 0.05;
 const [ARCHIVE_SHARE, CALLS_PER_LINE] = [0.4, 2];
 /** No setting of the user's program gives these threads of a JVM less to do. */
 const OF_RUNTIME = /^(C\d CompilerThre|VM |Sweeper)/;
+const PROBES = ['startupProbe', 'readinessProbe', 'livenessProbe'] as const;
+/** Most clusters need a few seconds to start anyway. */
+const DELAY_SECONDS_MIN = 5;
 
 interface Phase {
   readonly cpuSeconds: number;
@@ -27,7 +31,7 @@ interface Phase {
 }
 
 interface Change {
-  readonly kind: 'duration' | 'last-restart' | 'threads' | 'clients' | 'output' | 'class-archive';
+  readonly kind: 'duration' | 'last-restart' | 'threads' | 'clients' | 'output' | 'class-archive' | 'probes';
   readonly text: string;
 }
 
@@ -67,6 +71,16 @@ function between(from: Moment, to: Moment): Phase {
 function commonest(names: readonly string[]): [name: string, count: number] {
   const counts = [...Map.groupBy(names, (name) => name)].map(([name, all]): [string, number] => [name, all.length]);
   return counts.sort(([, one], [, other]) => other - one)[0] ?? ['', 0];
+}
+
+/** The initial delays of the probes of all containers. */
+function delaysOf(pod: Pod): { readonly probe: string; readonly seconds: number }[] {
+  return [pod, ...companionsOf(pod)].flatMap((container) =>
+    PROBES.map((kind) => ({
+      probe: `the ${kind} of ${container.name}`,
+      seconds: container[kind]?.initialDelaySeconds ?? 0,
+    })),
+  );
 }
 
 /** What firedrill has added to the commands of JVMs, as sentences. */
@@ -109,6 +123,7 @@ export class CostMeter {
     const ofWork = work === null ? 0 : (workSeconds * work.cpuSeconds) / work.simulatedSeconds;
     const all = [
       ...this.ofStart(start, ofStarts),
+      ...this.ofProbes(start, ofStarts),
       ...(work === null ? [] : this.ofWork(up, end, ofWork, durationMs)),
       ...this.ofOutput(end, ofStarts + ofWork),
     ];
@@ -158,6 +173,22 @@ export class CostMeter {
       'Set finalRestart: false while you write the config. That saves a start, but hides writes that were never synced.';
     // It weakens the test, so it comes after changes of a like size.
     yield { kind: 'last-restart', text, seconds: cpuSeconds / 4 };
+  }
+
+  /** Idle programs cost time too. A delay that is longer than the start was not waited for. */
+  private *ofProbes({ simulatedSeconds }: Phase, ofStarts: number): Generator<Weighed> {
+    const pods = Object.values(this.definition.services).flatMap(
+      (each) => (typeof each === 'object' && 'pod' in each && each.pod) || [],
+    );
+    const delays = pods
+      .flatMap(delaysOf)
+      .filter(({ seconds }) => seconds >= DELAY_SECONDS_MIN && seconds <= simulatedSeconds);
+    const longest = Math.max(...delays.map(({ seconds }) => seconds));
+    const probes = delays.flatMap(({ probe, seconds }) => (seconds === longest ? probe : []));
+    if (probes.length === 0) return;
+    const counted = `It is ${longest} in ${[...new Set(probes)].join(', ')}, and the start took ${Math.round(simulatedSeconds)} simulated seconds.`;
+    const text = `Lower initialDelaySeconds in the manifests that you test. ${counted}`;
+    yield { kind: 'probes', text, seconds: ofStarts * Math.min(1, (probes.length * longest) / simulatedSeconds) };
   }
 
   private *ofWork(from: Moment, to: Moment, seconds: number, durationMs: number): Generator<Weighed> {

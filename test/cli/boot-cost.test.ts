@@ -1,7 +1,9 @@
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { register } from '../../src/cluster/registry/registry.ts';
-import { compiled } from '../linux/kit.ts';
+import { busyboxImage, workFolder, writeLayout } from '../containers/kit.ts';
+import { shell, statefulSet, textOf } from '../containers/manifests.ts';
+import { compiled, needs } from '../linux/kit.ts';
 import { kvStore } from '../linux/kv-store.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
@@ -32,4 +34,18 @@ it('boot suggests no change that is already made, and prints no cost for a syste
   expect(out).not.toMatch(/finalRestart|durationMs/);
   const down = await boot({ services: { n1: { command: ['false'] } }, timeoutMs: 1_000 }, '--json');
   expect(JSON.parse(down.out)).toMatchObject({ up: false, cost: null });
+});
+
+it.runIf(needs('busybox'))('boot names the delay of a probe that the start has waited for', async () => {
+  const image = join(workFolder(), 'busybox');
+  writeLayout(image, busyboxImage());
+  const probe = (initialDelaySeconds: number) => ({ tcpSocket: { port: 8080 }, initialDelaySeconds });
+  const store = shell('store', 'exec httpd -f -p 8080', { readinessProbe: probe(30), livenessProbe: probe(600) });
+  const folder = userProject({
+    'log.yaml': textOf([statefulSet({ containers: [store] }, { replicas: 2 })]),
+    'firedrill.config.js': `import { defineSystem, kubernetes } from 'firedrill/node';
+      export default defineSystem(kubernetes(new URL('./log.yaml', import.meta.url), { images: { store: '${image}' } }));`,
+  });
+  const { out } = await firedrill('boot', '--quiet', '--config', join(folder, 'firedrill.config.js'));
+  expect(out).toMatch(/Lower initialDelaySeconds.* It is 30 in the readinessProbe of store, and the start took 6\d /);
 });
