@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Accepted } from '../../src/campaign/accepted.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import { Search } from '../../src/campaign/search/search.ts';
@@ -70,6 +70,21 @@ it('seeds run while the search waits for a result, once each, and that changes n
   for (const { run, engine } of [narrow, wide]) await run(engine, { search: searchOf(system, 1, 12, [crashes()]) });
   expect(comparable(wide.rows())).toEqual(comparable(narrow.rows()));
   expect([wide.engine.mostAtOnce >= 12, wide.engine.jobs.length]).toEqual([true, narrow.engine.jobs.length]);
+});
+
+it('the search goes on while a failure is run again, and that changes no row', async () => {
+  const result = (plan: RunPlan) => (plan.seed === 1 ? failedResult(['INV-RECOVERS'], { plan }) : {});
+  const [usual, held] = [newCampaign(12), newCampaign(12)];
+  await usual.run(new PretendedEngine({ rangeRuns: 1, result }), { search: searchOf(system, 1, 12, [crashes()]) });
+  const [engine, search] = [new PretendedEngine({ rangeRuns: 1, result }), searchOf(system, 1, 12, [crashes()])];
+  const run = engine.run.bind(engine);
+  engine.run = async (job) => {
+    if (job.priority === 'retest' && job.firstIndex === 0) await vi.waitUntil(() => search.isDone, 60_000);
+    return run(job);
+  };
+  await held.run(engine, { search });
+  expect(held.rows()[0]).toMatchObject({ verdict: 'failed' });
+  expect(comparable(held.rows())).toEqual(comparable(usual.rows()));
 });
 
 it('a search hands out its window without any result, but leaves half of its runs to be derived', () => {

@@ -7,8 +7,8 @@ export interface Runner {
   width(): number;
   /** The most runs in a batch. The default is 1. */
   batch?(): number;
-  /** Makes the runs, and reports their results to the search. */
-  run(slots: readonly Slot[]): Promise<unknown>;
+  /** Makes the runs, and reports their results to the search. It calls `goOn` after a report that comes long before its end. */
+  run(slots: readonly Slot[], goOn: () => void): Promise<unknown>;
   /** Whether no further batch may begin. */
   isOver(): boolean;
   /** Makes the first run of a seed before its turn, and keeps the result for `run`. The slot has no index yet. */
@@ -39,7 +39,7 @@ export function runSearch(search: Search, runner: Runner): Promise<void> {
         const slots = nextBatch(search, runner);
         const ahead = slots.length === 0 && runner.hasIdleWorker?.() ? search.seedAhead() : undefined;
         if (slots.length === 0 && ahead === undefined) break;
-        launch(() => (ahead === undefined ? runner.run(slots) : runner.runAhead!(ahead))).catch(fail);
+        launch(() => (ahead === undefined ? runner.run(slots, fill) : runner.runAhead!(ahead))).catch(fail);
       }
       if (running === 0) resolve();
     };
