@@ -52,6 +52,3 @@ export async function boot(folder, flags) {
   });
   return servers;
 }
-
-/** The options with which strace kills a process just before it makes this system call on this file. */
-export const killBefore = (name, file) => ['-f', '-P', file, `--trace=${name}`, `--inject=${name}:signal=KILL`];

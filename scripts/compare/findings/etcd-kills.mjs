@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boot, count, fileOf, killBefore, NODES, put, putOnce, startNode } from './etcd-cluster.mjs';
-import { imageDisk, runCases, start, until } from './processes.mjs';
+import { boot, count, fileOf, NODES, put, putOnce, startNode } from './etcd-cluster.mjs';
+import { imageDisk, killBefore, runCases, start, until } from './processes.mjs';
 
 const LOG = 'wal/0000000000000000-0000000000000000.wal';
 const succeeds = (promise) => promise.then(() => true).catch(() => false);

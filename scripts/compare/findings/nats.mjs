@@ -2,60 +2,10 @@
 //   unshare -m node scripts/compare/findings/nats.mjs EXECUTABLE [CASE...]
 import { execFileSync } from 'node:child_process';
 import { globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ask, createStream, monitor, NODES, publish, request, STREAM, startNode, storedOn } from './nats-cluster.mjs';
 import { proxyRoutes } from './nats-routes.mjs';
-import { imageDisk, runCases, smallDisk, start, until } from './processes.mjs';
-
-const [executable = 'nats-server', ...names] = process.argv.slice(2);
-const NODES = [1, 2, 3];
-// Releases before 2.10 refuse this setting.
-const SYNCS = execFileSync(executable, ['--version']).includes('v2.9.') ? '' : ', sync_interval: always';
-const STREAM = { name: 'log', subjects: ['log'], storage: 'file', num_replicas: 3 };
-
-async function request(subject, content = {}, node = 1, id = '') {
-  const socket = connect({ host: '127.0.0.1', port: 24220 + node, signal: AbortSignal.timeout(3_000) });
-  const [inbox, body] = [`inbox.${crypto.randomUUID()}`, JSON.stringify(content)];
-  const head = id && `NATS/1.0\r\nNats-Msg-Id: ${id}\r\n\r\n`;
-  const command = id ? `HPUB ${subject} ${inbox} ${head.length}` : `PUB ${subject} ${inbox}`;
-  socket.write(`CONNECT {"verbose":false,"headers":${id !== ''}}\r\nSUB ${inbox} 1\r\n`);
-  socket.write(`${command} ${head.length + body.length}\r\n${head}${body}\r\n`);
-  let text = '';
-  for await (const part of socket) {
-    text += part;
-    const answer = JSON.parse(/^MSG .*\r\n(.*)\r\n/m.exec(text)?.[1] ?? 'null');
-    if (answer?.error) throw new Error(answer.error.description);
-    if (answer !== null) return answer;
-  }
-  throw new Error('the connection has ended');
-}
-
-const ask = (subject, content, node) => until(`an answer to ${subject}`, () => request(subject, content, node));
-const monitor = (node, path) => fetch(`http://127.0.0.1:2822${node}/${path}`);
-const storedOn = async (node) => (await (await monitor(node, 'jsz')).json()).messages;
-
-async function publish(count, node) {
-  for (let sent = 0; sent < count; sent++) await ask('log', 'acknowledged', node);
-}
-
-function startNode(folder, node, limit = '', routePort = 26220) {
-  const routes = NODES.map((each) => `"nats://127.0.0.1:${routePort + each}"`);
-  const settings = `
-    server_name: n${node}
-    listen: "127.0.0.1:2422${node}"
-    http: "127.0.0.1:2822${node}"
-    jetstream { store_dir: "${folder}/n${node}"${SYNCS}${limit} }
-    cluster { name: real, listen: "127.0.0.1:2622${node}", advertise: "127.0.0.1:${routePort + node}", routes: [${routes}] }`;
-  writeFileSync(`${folder}/n${node}.conf`, settings);
-  return start([executable, '--config', `${folder}/n${node}.conf`]);
-}
-
-async function createStream() {
-  const { cluster } = await ask('$JS.API.STREAM.CREATE.log', STREAM);
-  await publish(10);
-  const leader = Number(cluster.leader.slice(1));
-  return { leader, followers: NODES.filter((node) => node !== leader) };
-}
+import { imageDisk, runCases, smallDisk, until } from './processes.mjs';
 
 /** In 2.15.3, a purge replaces synced blocks with one that is not synced, so each replica ends up behind its own snapshot. */
 async function powerLossAfterPurge(folder, { fileSystem = 'ext4', syncs = false }) {
@@ -208,7 +158,7 @@ async function lateRoute(folder, { id }) {
     const second = await leaderAmong(followers);
     const third = followers.find((node) => node !== second);
     await sleep(1_000);
-    await request('log', 'sent once', second, id);
+    await request('log', 'sent once', second, { id });
     routes.isolate(second);
     await sleep(1_000);
     while ((await leaderAmong([first, third])) !== first)
@@ -282,5 +232,5 @@ await runCases(
     deadlock: (folder) => fullFollower(folder, { fills: true }),
     'deadlock-control': (folder) => fullFollower(folder, { fills: false }),
   },
-  names,
+  process.argv.slice(3),
 );

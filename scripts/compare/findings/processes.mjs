@@ -40,6 +40,9 @@ export async function until(what, attempt, everyMs = 200) {
   throw new Error(`gave up waiting for ${what}`, { cause });
 }
 
+/** The options with which strace kills a process just before it makes this system call on this file. */
+export const killBefore = (name, file) => ['-f', '-P', file, `--trace=${name}`, `--inject=${name}:signal=KILL`];
+
 /** Mounts a tmpfs of 4 MiB. That needs root, or `unshare -rm` before the script. */
 export function smallDisk(folder) {
   const filler = join(folder, 'filler');
