@@ -116,7 +116,7 @@ export function plannerOf(planning: Planning): Planner {
     generators,
     derivers,
     ...(crashPlans.areWanted && { planningDigest: digestOf(definition) }),
-    // Branches cost a cluster dear runs, and find nothing there that its own sources miss.
+    // The runs of a cluster are dear, and no benchmark needs its branches.
     ...(definition.workload === undefined && { branch }),
   };
 }
