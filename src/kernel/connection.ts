@@ -7,15 +7,16 @@ import type { Address, Closable, Site, StreamEnd, StreamEvents } from './calls.t
 import { Inbox } from './inbox.ts';
 import type { Owner } from './owner.ts';
 import { type Flow, NO_BYTES, type Packet, packetOf } from './packet.ts';
+import {
+  DATA_RETRIES,
+  NO_PROBING,
+  type Probing,
+  RETRY_US_MAX,
+  RETRY_US_MIN,
+  SYN_RETRIES,
+  SYNACK_RETRIES,
+} from './tcp-timeouts.ts';
 
-/** Linux's defaults: the bounds of the retransmission timeout, tcp_syn_retries, tcp_synack_retries, tcp_retries2. */
-const RETRY_US_MIN = 200 * MS;
-const RETRY_US_MAX = 120 * SECOND;
-const SYN_RETRIES = 6;
-const SYNACK_RETRIES = 5;
-const DATA_RETRIES = 15;
-/** Once keep-alive is on, libuv sends ten probes, a second apart. */
-const NO_PROBING: Probing = { idleUs: 0, intervalUs: SECOND, count: 10, userTimeoutUs: 0 };
 /** Round figures of our own: what arrives in one piece, and the buffers of both ends together. */
 const SEGMENT_BYTES = 16_384;
 const WINDOW_SEGMENTS = 64;
@@ -25,14 +26,6 @@ const EDGES_KEPT = 64;
 const LATE_US_MAX = 10 * MS;
 const APART_US_MAX = 500;
 const OVERTAKEN_US = 5 * MS;
-
-/** When a silent peer counts as dead: TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT and TCP_USER_TIMEOUT. 0 turns the first and the last off. */
-export interface Probing {
-  readonly idleUs: Us;
-  readonly intervalUs: Us;
-  readonly count: number;
-  readonly userTimeoutUs: Us;
-}
 
 /** What connections need of their host. */
 export interface Wire {

@@ -1,7 +1,8 @@
 /** What a server may ask of a connection beyond what a Node program can. Its ends are the kernel's own objects. */
 
 import type { StreamEnd } from '../kernel/calls.ts';
-import type { Connection, Probing } from '../kernel/connection.ts';
+import type { Connection } from '../kernel/connection.ts';
+import type { Probing } from '../kernel/tcp-timeouts.ts';
 
 /** A write for each row of a large result would cost more than it finds. */
 const WRITES_MAX = 64;

@@ -1,5 +1,5 @@
 import type { Address } from '../../kernel/calls.ts';
-import type { Probing } from '../../kernel/connection.ts';
+import type { Probing } from '../../kernel/tcp-timeouts.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import type { Link } from '../daemon.ts';
 import { NO_BYTES } from './wire.ts';
