@@ -47,7 +47,18 @@ async function buildOf(binary: string) {
 
 it('a measured failure outlasts an edit, and is gone after its fix', { timeout: 300_000 }, async () => {
   const faulty = await buildOf('faulty');
-  const failed = await faulty.firstRun(({ verdict, plan }) => verdict === 'failed' && !plan.faults.some(isAtSite));
+  // Twelve runs can rule out only a failure that comes often, so the plan cuts the power right after an answer.
+  const first = await faulty.firstRun(() => true);
+  const cut: FaultPlan = {
+    label: 'cut',
+    kind: 'host.power-loss',
+    trigger: { kind: 'on', mark: 'write-acknowledged', nth: 3, host: -1, delayUs: 0 },
+    target: { kind: 'hosts', hosts: [0] },
+    durationUs: 0,
+    params: {},
+  };
+  const plans = Array.from({ length: 8 }, (_, at) => ({ ...first.plan, seed: at + 1, faults: [cut] }));
+  const failed = (await faulty.execute(plans)).find(({ verdict }) => verdict === 'failed')!;
   const { measurement: measured } = await measure(failed, sought, { ...faulty, runs: 4 });
   const stored = { plan: failed.plan, sought, measured };
   expect((await retest(stored, await buildOf('edited'))).answer).toBe('fails');
