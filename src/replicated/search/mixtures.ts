@@ -54,7 +54,6 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
     ...far,
     ...row(1, [SYNCING], [NONE]),
     ...row(4, [CATCHING_UP], [NONE], { loads: ['quiet'], nodes: [inLine(0)] }),
-    ...row(10, [ELECTING, ...actions], [delays], { roles: ['leader'], loads: ['quiet', 'usual', 'usual'] }),
     ...far,
   ];
   const rounds = row(8, anything, [moves.kinds, moves.kinds, absences, delays, crashPoint], {
