@@ -11,6 +11,7 @@ import { durationText } from '../report/duration.ts';
 import { countText } from '../report/explain/words.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from '../results/engine.ts';
+import { ExplainRequests } from '../results/explain-requests.ts';
 import type { Builds } from './builds.ts';
 import { huntCanaries } from './canaries.ts';
 import { retestCorpus } from './corpus.ts';
@@ -55,6 +56,10 @@ export class GateCampaign {
       ...setting,
       engine: workers,
       waivers: work.waivers,
+      // The merge of several shards explains each failure once.
+      ...(shard.count === 1 && {
+        explaining: { requests: new ExplainRequests(setting.own.versions), plans: this.total },
+      }),
       onRun: ({ wallMs }) => this.say(estimate?.add(wallMs, this.done + 1)),
     });
     // Workers behind a queue come and go.
@@ -104,6 +109,7 @@ export class GateCampaign {
       huntCanaries({ work, stream, records, passes, searches }),
     ]);
     await Promise.all([others, retestCorpus(work, stream, records, others)]);
+    await stream.confirmed();
     const further = searches.reduce((sum, each) => sum + each.further, 0);
     if (further > 0)
       this.say(`${countText(further, 'further seed')} ran, because accepted failures had cut others short`);

@@ -56,7 +56,8 @@ interface Sums {
 }
 
 function sumsOf({ work, context, today, accepted }: Judging, shards: readonly GateRecords[]): Sums {
-  const ledger = new GateLedger(context, work, longestMs(shards));
+  const explained = Object.fromEntries(shards.flatMap((shard) => Object.entries(shard.explained)));
+  const ledger = new GateLedger(context, work, longestMs(shards), explained);
   const { packed, repeated } = distinctRuns(shards);
   const compared: RunResult[] = [];
   const uses = new UnsupportedUses();

@@ -30,6 +30,7 @@ import { withLoggedErrors } from '../results/logged-errors.ts';
 import { runOfResult } from '../results/run.ts';
 import type { Attestation } from './attestation.ts';
 import type { GateInputs } from './inputs.ts';
+import type { GateRecords } from './records.ts';
 import { drawnSystems, type GatedRun } from './runs.ts';
 
 /** Bundles that a gate writes: of failures that nobody had declared, and of runs that no command line draws. */
@@ -69,12 +70,19 @@ export class GateLedger {
   private readonly suppressed: { faults: number; runs: number };
   private readonly sums: { runs: number; drawn: number };
   private readonly bundled: Set<string>;
+  private readonly explained: GateRecords['explained'];
   private readonly searchedMs: number;
   private checksEndMs: number | undefined;
   private counted: ReportTotals | null;
 
-  constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs, searchedMs: number) {
+  constructor(
+    context: ReportContext,
+    { policy, acceptedFailures }: GateInputs,
+    searchedMs: number,
+    explained: GateRecords['explained'],
+  ) {
     this.searchedMs = searchedMs;
+    this.explained = explained;
     this.waivers = [...policy.waivers, ...acceptedFailures.waivers];
     this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
     this.accepted = acceptedFailures.waivers;
@@ -165,7 +173,12 @@ export class GateLedger {
     try {
       if (NO_HASH.includes(run.reason)) return { bundle: null, again: this.keepPlan(result.plan) };
       const bundle = bundlePath(this.context.reports, replayed);
-      writeBundle(bundle, bundleOf(replayed, this.context.engine.versions));
+      const { account, recording } = this.explained[replayed.traceHash] ?? {};
+      const content = {
+        ...bundleOf(replayed, this.context.engine.versions),
+        ...(account !== undefined && { account }),
+      };
+      writeBundle(bundle, content, recording === undefined ? undefined : Buffer.from(recording, 'base64'));
       // The gate's own verdict of a run is not in its plan: such a bundle replays, but there is no failure to shrink.
       return {
         bundle: replayed.verdict === result.verdict ? bundle : null,
@@ -246,10 +259,11 @@ export class GateLedger {
     return this.sums.drawn === 0 ? -1 : this.features.size;
   }
 
-  /** Makes a failed run again, to show it in full. */
+  /** Shows a failed run in full. It is made again unless its second run has explained it. */
   async detailOf(run: ReportRun): Promise<ReportDetail | null> {
     const plan = this.plans.get(run.id);
     if (plan === undefined || run.verdict !== 'failed') return null;
+    if (run.traceHash in this.explained) return { ...this.explained[run.traceHash]!.detail, run };
     this.checksEndMs ??= checksEndMs(this.searchedMs);
     const explained = await explainBundled(plan, run, this.context.engine, this.checksEndMs);
     return explained && { ...explained.detail, run };

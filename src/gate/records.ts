@@ -6,6 +6,7 @@ import type { GateReason } from '../campaign/gate/rules.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { Shard } from '../plan/shard.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
+import type { SentExplanation } from '../results/explaining-run.ts';
 import type { Attestation, Build } from './attestation.ts';
 import type { GatedRun } from './runs.ts';
 
@@ -44,6 +45,8 @@ export interface GateRecords {
   readonly places: [place: number, hash: string][];
   /** The settled runs by that hash. They are packed, because a gate may have a million. */
   readonly settled: Record<string, string>;
+  /** What the second runs of new failures have recorded and explained, by their trace hashes. */
+  readonly explained: Record<string, SentExplanation>;
   /** The scenarios on the last release, in the order of their plans. */
   twins: readonly RunResult[];
   readonly retests: RetestRecord[];
@@ -61,7 +64,7 @@ export const FIRST_PLACE = { races: -(2 ** 40), furtherSeeds: 2 ** 40, probes: 2
 
 export function emptyRecords(shard: Shard, startedAt: string, dirty: boolean): GateRecords {
   const lists = { places: [], twins: [], retests: [], hunts: [], mutants: [], races: [], code: [], builds: [] };
-  return { shard, startedAt, dirty, wallMs: 0, isOutOfTime: false, settled: {}, seeds: 0, ...lists };
+  return { shard, startedAt, dirty, wallMs: 0, isOutOfTime: false, settled: {}, explained: {}, seeds: 0, ...lists };
 }
 
 export const packRuns = (runs: readonly GatedRun[]): string =>

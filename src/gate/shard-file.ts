@@ -62,7 +62,9 @@ export function identityOf(work: GateWork, builds: Builds, { firedrill, node }: 
 /** Returns the path. The results of runs have been masked where they were made. */
 export function writeShard(folder: string, identity: GateIdentity, records: GateRecords): string {
   const path = shardPath(folder, records.shard);
-  const content: ShardFile = { format: FORMAT, identity, records: { ...records, races: maskedData(records.races) } };
+  // The merge must make a failed run itself, to learn which files its bundle needs.
+  const kept = { ...records, explained: {}, races: maskedData(records.races) };
+  const content: ShardFile = { format: FORMAT, identity, records: kept };
   try {
     makeFolder(folder);
     writeUnmasked(path, gzipSync(JSON.stringify({ ...content, sha256: sha256(JSON.stringify(content)) })));

@@ -7,9 +7,11 @@ import { SecondRuns, serialisedPlan } from '../campaign/second-run.ts';
 import { type FirstRun, settle } from '../campaign/settle.ts';
 import { SPARED } from '../campaign/spared-runs.ts';
 import type { Waiver } from '../campaign/waivers.ts';
+import type { ExplainRequest } from '../campaign/worker-protocol.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { RunResult } from '../plan/result.ts';
+import { isLost, type RunResult } from '../plan/result.ts';
+import type { ExplainRequests } from '../results/explain-requests.ts';
 import type { Builds } from './builds.ts';
 import { FIRST_PLACE, type GateRecords, packRuns, unpackRuns } from './records.ts';
 import { type GatedRun, gatedRun } from './runs.ts';
@@ -19,6 +21,8 @@ export interface StreamSetting {
   readonly records: GateRecords;
   readonly builds: Builds;
   readonly waivers: readonly Waiver[];
+  /** With this, the second run of a new failure also records and explains it. `plans` is how many the gate expects. */
+  readonly explaining?: { readonly requests: ExplainRequests; readonly plans: number };
   /** Hears of an unexpected failure at once, before its second run. */
   onFailure(result: RunResult): void;
   onRun(run: PoolRun): void;
@@ -29,6 +33,7 @@ interface RunOptions extends Pick<GateRequest, 'endsAtMs'> {
   readonly isUrgent?: boolean;
   /** A canary may be the candidate's own binary, and what only it has reached was not tested. */
   readonly isCanary?: boolean;
+  readonly explain?: ExplainRequest;
 }
 
 /** The first run of a settled plan. */
@@ -43,6 +48,8 @@ export class RunStream {
   private readonly settling = new Map<string, Promise<boolean>>();
   private readonly ahead = new Map<string, Promise<PoolRun>>();
   private readonly waiting: (() => void)[] = [];
+  /** The plans with a new failure. Nobody waits for their second runs before the end. */
+  private readonly confirming: Promise<unknown>[] = [];
   private underWay = 0;
   private count = 0;
 
@@ -59,17 +66,22 @@ export class RunStream {
   }
 
   /** One run that does not count by itself, such as that of a retest or a canary. */
-  async run(plan: RunPlan, { isUrgent = false, isCanary = false, endsAtMs }: RunOptions = {}): Promise<PoolRun> {
+  async run(
+    plan: RunPlan,
+    { isUrgent = false, isCanary = false, endsAtMs, explain }: RunOptions = {},
+  ): Promise<PoolRun> {
     const { engine, builds, records, onRun } = this.setting;
     if (isUrgent || this.underWay < engine.rangesMax) this.underWay++;
     else await new Promise<void>((begin) => this.waiting.push(begin));
-    const filesOf = isCanary ? undefined : builds.candidateOf(plan.system)?.release;
+    // The checks of an explanation run other plans than the gate has.
+    const filesOf = isCanary || explain ? undefined : builds.candidateOf(plan.system)?.release;
     const runs = await engine.run({
       campaign: this.name,
       firstIndex: this.count++,
       count: 1,
       source: { kind: 'plans', plans: [plan] },
       priority: isUrgent ? 'retest' : 'rest',
+      ...(explain && { explain }),
       gate: { filesOf, reachedFor: filesOf === undefined ? undefined : this.name, endsAtMs },
     });
     this.release();
@@ -91,7 +103,7 @@ export class RunStream {
     const { records } = this.setting;
     const hash = hashOf(plan);
     records.places.push([place, hash]);
-    if (!this.settling.has(hash)) this.settling.set(hash, this.settleNew(plan, place, hash));
+    if (!this.settling.has(hash)) this.settling.set(hash, this.settleOrFail(plan, place, hash));
     const isAccepted = await this.settling.get(hash)!;
     return { result: unpackRuns(records.settled[hash]!)[0]!.result, isAccepted };
   }
@@ -103,22 +115,41 @@ export class RunStream {
     this.setting.records.settled[hash] = packRuns([gated]);
   }
 
-  private async settleNew(plan: RunPlan, place: number, hash: string): Promise<boolean> {
+  /** Waits for the second runs that are still under way. */
+  async confirmed(): Promise<void> {
+    await Promise.all(this.confirming);
+  }
+
+  /** Returns as soon as the first run has failed unexpectedly, because explaining that can take several times as long. */
+  private settleOrFail(plan: RunPlan, place: number, hash: string): Promise<boolean> {
+    const failed = Promise.withResolvers<boolean>();
+    const settling: Promise<boolean> = this.settleNew(plan, place, hash, () => {
+      this.confirming.push(settling);
+      failed.resolve(false);
+    });
+    return Promise.race([settling, failed.promise]);
+  }
+
+  private async settleNew(plan: RunPlan, place: number, hash: string, goOn: () => void): Promise<boolean> {
     const { waivers, records, onFailure } = this.setting;
+    let isBehindAccepted = false;
     const settled = await settle(plan, {
       waivers,
       // Equal plans at different places must give equal records, so the name does not come from the place.
       sparedName: `${SPARED}-${plan.derived?.split('-').at(-1) ?? plan.seed}`,
       run: (each, isOwed) => (isOwed ? this.run(each, { isUrgent: true }) : (this.ahead.get(hash) ?? this.run(each))),
-      confirm: async (first) => {
+      confirm: async (first, owesRun) => {
         const { result, isAccepted } = first;
-        if (result.verdict === 'failed' && !isAccepted && !isExpected(result)) {
+        const isOpen = result.verdict === 'failed' && !isAccepted && !isExpected(result);
+        isBehindAccepted ||= owesRun;
+        if (isOpen) {
           onFailure(result);
           // The failure stays if the time runs out before its second run has ended.
           records.settled[hash] = packRuns([gatedRun({ ...first, second: null })]);
+          if (!isBehindAccepted) goOn();
         }
-        if (this.seconds.reasonFor(place, result) === undefined) return null;
-        return this.run(serialisedPlan(result.plan), { isUrgent: true });
+        const reason = this.seconds.reasonFor(place, result);
+        return reason === undefined ? null : this.again(first, isOpen && reason === 'first');
       },
     });
     this.ahead.delete(hash);
@@ -128,6 +159,19 @@ export class RunStream {
       .map((each) => ({ ...each, run: { ...each.run, ...(isFurtherOfShard && { isFurtherOfShard }) } }));
     records.settled[hash] = packRuns(runs);
     return settled[0].isAccepted;
+  }
+
+  private async again({ run, result }: FirstRun, isNew: boolean): Promise<PoolRun> {
+    const { records, explaining } = this.setting;
+    const plan = serialisedPlan(result.plan);
+    const searchMs = (run.wallMs * (explaining?.plans ?? 0)) / Math.max(1, this.workers);
+    const explain = isNew ? explaining?.requests.of({ ...run, result }, searchMs) : undefined;
+    const second = explain && (await this.run(plan, { isUrgent: true, explain }));
+    // A recorded run needs more memory, and its loss must not cost the failure.
+    if (second === undefined || isLost(second.result)) return this.run(plan, { isUrgent: true });
+    if (second.explained !== undefined)
+      records.explained[result.traceHash] = explaining!.requests.answered(second.explained);
+    return second;
   }
 
   private release(): void {
