@@ -45,7 +45,7 @@ const FORM = programsForm({
 function withWorkload(given: SystemDefinition): SystemDefinition {
   if (given?.workload === undefined) return given;
   checkForm('defineSystem', FORM, { ...withGeneralFaults(given), outside: undefined });
-  return { ...withWorkloadHosts(given, programOfAdapter(given)), episodes: 1, shareBoots: false };
+  return { ...withWorkloadHosts(given, programOfAdapter(given)), shareBoots: false };
 }
 
 /** The parts of a definition with the hosts of its workload, or with `hasUsers` those of a journey's users. */

@@ -1,7 +1,8 @@
 /** The kinds of faults that only a system with a workload has. */
 import { choice, type FaultKind, HOUR_US, number } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
-import { refused } from '../faults/strike.ts';
+import { fired, refused } from '../faults/strike.ts';
+import { NEXT_EPISODE } from '../plan/cluster-episodes.ts';
 import { FIREWALL } from './between/firewall.ts';
 import { QUIET } from './between/quiet-stretches.ts';
 import { READER, stayAndRead } from './between/stale-reader.ts';
@@ -48,5 +49,12 @@ export const WORKLOAD_KINDS: readonly FaultKind[] = [
         ? refused('there are no clients')
         : stayAndRead(strike, clients, members.asked, states);
     },
+  }),
+  ownKind({
+    kind: NEXT_EPISODE,
+    words: 'the next episode of faults begins',
+    ordinary: 'load',
+    lasts: 'instant',
+    strike: () => fired(),
   }),
 ];

@@ -1,3 +1,4 @@
+import { episodesIn } from '../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
 import { moveToEarlierOperations } from './earlier.ts';
@@ -117,6 +118,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
   if (options.enough !== undefined && options.enough.length < plan.faults.length)
     await search.improve({ ...plan, faults: options.enough });
   await pass('what never happened', () => dropUnfired(search));
+  if (episodesIn(search.best.plan).length > 1) await pass('episodes', () => tighten(search));
   await keepLastHits(search);
   await pass('order of hosts', () => calmScheduling(search));
   await pass('rates', async () => {

@@ -52,7 +52,7 @@ export class QuietStretches {
       const { due } = this;
       if (due === undefined || !engine.running) return;
       const beganUs = engine.world.nowUs;
-      this.check(due);
+      this.check(due.fault.label, due.choice('writes') === 'withheld');
       engine.mend(due.fault.label);
       this.hasEndedPlan = engine.plan.faults.at(-1)!.label === due.fault.label;
       untilUs += engine.world.nowUs - beganUs;
@@ -60,10 +60,10 @@ export class QuietStretches {
   };
 
   /** These are the demands that follow the last fault. Any fault that comes in between calls them off. */
-  private check(strike: Strike): void {
+  check(label: string, withholdsWrites = false): void {
     const { engine, demandRecovery } = this.run;
     const { nemesis, world } = engine;
-    engine.endFaultsBefore(strike.fault.label);
+    engine.endFaultsBefore(label);
     const count = nemesis.fired.length;
     const isHit = (): boolean => nemesis.fired.length > count;
     const others = [...nemesis.inForce].filter(({ fault }) => fault.kind !== QUIET);
@@ -73,7 +73,7 @@ export class QuietStretches {
     engine.subject.forgiveCrashes?.();
     // Writes would only cost time while nodes are starting. The demand for a write lets the clients go on.
     this.cluster.clients!.isWorking = false;
-    const lag = strike.choice('writes') === 'withheld' ? this.lagWithoutWrites(isHit) : undefined;
+    const lag = withholdsWrites ? this.lagWithoutWrites(isHit) : undefined;
     demandRecovery(isHit);
     this.cluster.clients!.isWorking = true;
     if (!engine.running || isHit()) return;

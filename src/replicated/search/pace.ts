@@ -1,4 +1,5 @@
 /** What the planner needs of the working phase of a run. */
+import type { FaultPlan } from '../../plan/plan.ts';
 import type { Us } from '../../sim/time.ts';
 import { maintenanceOf } from '../../system/definition/hosts.ts';
 import { actionMarks, MOMENTS } from '../../system/definition/roles.ts';
@@ -29,16 +30,24 @@ export function tryActions<Node>({ engine, definition, waitFor }: ClusterRun, cl
   cluster.clients!.isWorking = true;
 }
 
-/** Lets the workload go on until the faults of a plan with the setting `calmUs` are over. It began at `beganUs`. */
-export function outlastFaults({ engine, waitFor }: ClusterRun, beganUs: Us, lastWriteUs: () => Us): void {
+interface Work {
+  readonly faults: readonly FaultPlan[];
+  readonly beganUs: Us;
+  /** The acknowledged writes before these faults began to count them. */
+  readonly writesBefore: number;
+}
+
+/** Lets the workload go on until these faults are over, if the plan has the setting `calmUs`. */
+export function outlastFaults({ engine, waitFor }: ClusterRun, work: Work, lastWriteUs: () => Us): void {
+  const { faults, beganUs, writesBefore } = work;
   const { plan, world, nemesis } = engine;
   const calmUs = Number(plan.settings?.[CALM] ?? 0);
   if (calmUs === 0) return;
-  const ofWrites = plan.faults.flatMap(({ trigger }) =>
+  const ofWrites = faults.flatMap(({ trigger }) =>
     trigger.kind === 'on' && trigger.mark === MOMENTS.acknowledgement ? trigger : [],
   );
   const dueUs = beganUs + Math.max(0, ...ofWrites.map(({ delayUs }) => delayUs));
-  const dueWrites = Math.max(0, ...ofWrites.map(({ nth, after }) => (after === undefined ? nth : 0)));
+  const dueWrites = writesBefore + Math.max(0, ...ofWrites.map(({ nth, after }) => (after === undefined ? nth : 0)));
   const isWriting = (): boolean =>
     (world.marks.get(MOMENTS.acknowledgement) ?? 0) < dueWrites && world.nowUs - lastWriteUs() < 4 * calmUs;
   // The next fault may wait for the system to come back, which shows in a write.

@@ -2,6 +2,7 @@ import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
 import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
+import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
@@ -125,7 +126,8 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       weight: 1,
     };
   // The steps have the check that a quiet stretch makes.
-  if (kind === 'load.quiet') return { ...moment, host: -1, hosts: [], weight: 0, cause: 'a quiet stretch' };
+  if (kind === 'load.quiet' || kind === NEXT_EPISODE)
+    return { ...moment, host: -1, hosts: [], weight: 0, cause: 'a quiet stretch' };
   if (moment.traits.ordinary && ('writes' in params || 'forUs' in params)) {
     const cause =
       'writes' in params

@@ -156,6 +156,8 @@ function* mistakesOf(definition: Definition<unknown>, isOfPrograms: boolean): Ge
   for (const name of workloadHostsOf(definition))
     if (Object.hasOwn({ ...services, ...clients, ...definition.auditors }, name))
       yield `the host name ${name} belongs to the workload`;
-  for (const key of ['journeys', 'episodes', 'shareBoots'])
+  for (const key of ['journeys', 'shareBoots'])
     if (Reflect.get(definition, key)) yield `${key} cannot be combined with a \`workload\``;
+  if (Reflect.get(definition, 'episodes') > 1 && strikes.length > 0)
+    yield 'a `workload` with `strikes` has only one episode; remove `episodes`';
 }

@@ -9,10 +9,10 @@ function containersIn(hosts: object | undefined): Map<string, ImageOptions> {
 }
 
 /** Whether faults must wait until containers are up. An image may bring a health check that the definition does not show. */
-export function awaitsContainers({ services, journeys, episodes, shareBoots }: SystemDefinition): boolean {
+export function awaitsContainers({ services, journeys, episodes, shareBoots, workload }: SystemDefinition): boolean {
   const containers = [...containersIn(services).values()];
   if (containers.some((each) => each.dependsOn || each.healthCheck?.length || 'pod' in each)) return true;
-  return containers.length > 0 && !(journeys || episodes || shareBoots);
+  return containers.length > 0 && !(journeys || (episodes && !workload) || shareBoots);
 }
 
 function inCycle(containers: ReadonlyMap<string, ImageOptions>): string[] {

@@ -46,7 +46,7 @@ function* mistakesOf(definition: SystemDefinition): Generator<string> {
     (setup ?? definition.afterStart ?? definition.ready)
       ? 'setup, afterStart or ready'
       : 'jobs, dependsOn or healthCheck';
-  for (const key of ['journeys', 'episodes', 'shareBoots'])
+  for (const key of ['journeys', ...(definition.workload ? [] : ['episodes']), 'shareBoots'])
     if (Reflect.get(definition, key)) yield `${key} cannot be combined with ${cause}`;
 }
 

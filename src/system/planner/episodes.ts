@@ -3,6 +3,7 @@
  * episode would have. The services keep running from one to the next, so that their boot is paid once.
  */
 import { awaitedLabel } from '../../faults/triggers.ts';
+import { episodesIn } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { DOMAIN, mix1 } from '../../sim/mix.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -76,4 +77,16 @@ export function withFewerEpisodes(plan: RunPlan): RunPlan[] {
     }
   }
   return plans;
+}
+
+/** Each episode of a cluster's plan alone, the last one first. The faults that were added for the whole run stay. */
+export function withOneEpisode(plan: RunPlan): RunPlan[] {
+  const episodes = episodesIn(plan);
+  if (episodes.length === 1) return [];
+  const ofRun = plan.faults.slice(plan.faults.length - episodes.at(-1)!.faults.length).filter((each) => !follows(each));
+  return episodes
+    .map(({ faults }) => faults.filter((fault) => !ofRun.includes(fault)))
+    .filter((faults) => faults.length + ofRun.length > 0)
+    .map((faults) => ({ ...plan, faults: [...faults, ...ofRun] }))
+    .reverse();
 }

@@ -148,7 +148,7 @@ function searchOf(stage: Stage): StageSearch {
   const aimed = new Aimed(definition, baseline, traffic);
   const moves = new Moves(stage);
   const ofCluster = replication?.search(stage, moves) ?? NO_CLUSTER;
-  const { aim, complete, derivers, series = [] } = ofCluster;
+  const { aim, complete, derivers, series = [], inEpisodes = (single: Step) => single } = ofCluster;
   const swarm: Step = (blank) => aim(aimed.draw(blank));
   const uniform: Step = (blank) =>
     aim({ plan: drawPlan(blank, definition, { ...baseline, marks: [] }), unaimed: new Set() });
@@ -163,10 +163,14 @@ function searchOf(stage: Stage): StageSearch {
     plan: (blank, turn) =>
       withServerFaults(withStrikes(complete(strategy.plan(blank, turn), strategy.name), definition)),
   });
+  const repeated = (strategy: Strategy): Strategy => {
+    const { plan } = completed(strategy);
+    return { ...strategy, plan: (blank, turn) => inEpisodes((each) => plan(each, turn))(blank) };
+  };
   return {
-    strategies: strategies.map(completed),
+    strategies: strategies.map(repeated),
     series: series.map(completed),
-    derivers: (planOf, draw) => derivers?.((strategy, seed) => planOf(completed(strategy), seed), draw) ?? [],
+    derivers: (planOf, draw) => derivers?.((strategy, seed) => planOf(repeated(strategy), seed), draw) ?? [],
     branch: (plan, point, draw) => aimed.branch(plan, point, draw),
   };
 }

@@ -18,7 +18,7 @@ import { CALL_SETTINGS } from '../faults/call-kinds.ts';
 import { PROGRAM_FAULTS, STARTS, TWO_CORES } from '../faults/program-faults.ts';
 import { endingsAtAnswers } from '../planner/aimed-endings.ts';
 import { diskErrorsInCalls } from '../planner/call-steps.ts';
-import { HEAD_START_US, withFewerEpisodes } from '../planner/episodes.ts';
+import { HEAD_START_US, withFewerEpisodes, withOneEpisode } from '../planner/episodes.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { usualPodSettings, withPodSettings } from '../planner/pod-plans.ts';
 import { serverFaultGenerator } from '../planner/server-faults.ts';
@@ -167,7 +167,7 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         [PLANTED]: '',
         episodes: 1,
       },
-      shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
+      shrinking: { ...system.shrinking, tighter: definition.workload ? withOneEpisode : withFewerEpisodes },
     },
     definition,
     servers,

@@ -23,6 +23,8 @@ export async function episodesFor(
   hosts: readonly (readonly Compiled[])[],
 ): Promise<number> {
   const { episodes, services, clients = {}, auditors = {}, strikes = [], faults, atEnd, checks } = definition;
+  // The episodes of a workload are among the faults of its plans.
+  if (definition.workload !== undefined) return 1;
   if (episodes !== undefined) return episodes;
   const programs = hosts.slice(0, Object.keys(services).length).flat();
   const isJudgedAtEnd = atEnd !== undefined || Boolean(checks) || Object.keys(auditors).length > 0;
