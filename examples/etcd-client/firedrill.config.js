@@ -60,7 +60,5 @@ export default defineSystem({
     },
   },
   ready: 'first-write',
-  // etcd makes its ids only after it has opened its data.
-  templates: true,
   durationMs: 5_000,
 });

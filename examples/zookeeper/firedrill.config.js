@@ -66,8 +66,6 @@ export default defineSystem({
   ready: { line: /Peer state changed: \w+ - broadcast/ },
   // With a named file system, the write that fills a disk stores its first bytes.
   fileSystem: 'ext4',
-  // ZooKeeper makes its ids only after it has opened its data.
-  templates: true,
   durationMs: 5_000,
   faultMsMax: 5_000,
   timeoutMs: 10_000,

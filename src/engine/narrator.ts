@@ -15,8 +15,6 @@ export interface Narrator {
   readonly violations?: Readonly<Record<string, string>>;
   /** The safeguards that are off in this run and may matter to the property, each with its consequence. */
   weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
-  /** What a reader should rule out before blaming the system. */
-  caveats?(plan: RunPlan): readonly string[];
   /** The operations of clients that contradict each other, in the order of their numbers in the steps. */
   contradiction?(run: FailedRun): readonly OperationEvent[];
   /** Its servers keep copies of one log and elect a leader, so views call them replicas and show their terms. */

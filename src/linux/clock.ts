@@ -29,16 +29,11 @@ export class FineClock {
   nowNs = 0;
   /** What the wall clock shows when the monotonic one shows 0. */
   wallOffsetUs = 0;
-  /** The monotonic time at each boot, and the offset of the wall clock at the first one if it is not skewed. */
-  readonly bootNs: number;
-  readonly firstWallOffsetUs: number;
   private hostNs = 0;
   private readonly host: Surroundings;
 
   constructor(host: Surroundings) {
     this.host = host;
-    this.bootNs = UPTIME_US * 1_000 + host.machine.id * STAGGER_NS;
-    this.firstWallOffsetUs = host.around.startUnixMs * 1_000 - UPTIME_US;
     this.update();
     this.nowNs += host.machine.id * STAGGER_NS;
   }

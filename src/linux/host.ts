@@ -11,7 +11,6 @@ import { roundUp } from './struct.ts';
 import type { Surroundings } from './surroundings.ts';
 import { Futexes } from './tasks/futexes.ts';
 import type { CodeMapping, Process, Thread } from './tasks/tasks.ts';
-import type { FixedStart } from './templates/fixed-start.ts';
 import type { Addon } from './tracing/addon.ts';
 import { WaitQueue } from './waiting.ts';
 
@@ -67,10 +66,6 @@ export class LinuxHost implements TcpTable, UnixTable {
   runningStack: () => CodeStack = () => [];
   /** A thread is about to get a signal that usually means a crash. With `exitCode`, its process is about to end badly. */
   onTrouble: ((thread: Thread, signal: number, exitCode?: number) => void) | undefined;
-  /** From the exec of a process until its first thread runs. */
-  readonly dueStarts = new WeakMap<Process, FixedStart>();
-  /** The fixed start that is running. */
-  fixedStart: FixedStart | undefined = undefined;
   private readonly incarnation: number;
   private pids: number;
   private ids = 0;
@@ -99,25 +94,20 @@ export class LinuxHost implements TcpTable, UnixTable {
   choose(what: keyof typeof CHOICES, count: number, forWhom = 0): number {
     const { world, machine } = this.surroundings;
     const key = CHOICES[what] | (forWhom << 8);
-    const seed = this.fixedStart === undefined ? world.seed : 0;
-    return scale(mix3(seed, DOMAIN.linuxThreads, machine.id, key, this.clock.nowNs | 0), 0, count - 1);
+    return scale(mix3(world.seed, DOMAIN.linuxThreads, machine.id, key, this.clock.nowNs | 0), 0, count - 1);
   }
 
-  randomBytes(length: number, fixed = this.fixedStart): Buffer {
+  randomBytes(length: number): Buffer {
     const { world, machine } = this.surroundings;
     const bytes = Buffer.allocUnsafe(roundUp(length, 4));
-    const [seed, incarnation] = fixed === undefined ? [world.seed, this.incarnation] : [0, 0];
-    for (let at = 0; at < length; at += 4) {
-      const draw = fixed === undefined ? this.draws++ : fixed.draws++;
-      bytes.writeInt32LE(mix3(seed, DOMAIN.linuxRandom, machine.id, incarnation, draw) | 0, at);
-    }
+    for (let at = 0; at < length; at += 4)
+      bytes.writeInt32LE(mix3(world.seed, DOMAIN.linuxRandom, machine.id, this.incarnation, this.draws++) | 0, at);
     return bytes.subarray(0, length);
   }
 
   /** Gives back the real memory that no process can use any more. */
   tidy(): void {
     if (this.threads.size > 0) return;
-    this.addon.leaveCore();
     this.mapped.dropAll();
     for (const { memory } of this.segments.values()) memory.close();
     this.segments.clear();

@@ -15,8 +15,6 @@ import type { RunContext, Unit } from './unit.ts';
 export interface Conditions {
   /** Whether unsynced changes reach the disk by themselves after about 30 s. */
   readonly writesBack: boolean;
-  /** Whether Linux programs begin with a fixed start, which can come from a template. */
-  readonly hasFixedStarts: boolean;
   readonly calls: CallWatcher;
   /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
   lookupFailsUs(host: number, named: number): Us;

@@ -44,7 +44,7 @@ describe('--against', () => {
   it('runs the same plans in both projects', () => {
     const other = project('');
     const { code, out, err } = firedrillIn(
-      project('templates: true'),
+      project('writeBack: true'),
       'bench',
       '--against',
       other,

@@ -358,12 +358,6 @@ static Value look_after(Env env, void *info) {
   return NULL;
 }
 
-// The processes that Node starts would inherit its one core. Templates outlive a run, so the last tracee may never end.
-static Value leave_core(Env env, void *info) {
-  unpin(call_of(env, info).tracer);
-  return NULL;
-}
-
 Value napi_register_module_v1(Env env, Value exports) {
   static const struct {
     const char *name;
@@ -372,7 +366,7 @@ Value napi_register_module_v1(Env env, Value exports) {
       {"spawn", spawn},       {"duplicate", duplicate},    {"end", end},
       {"resume", resume},     {"perform", perform},        {"copy", copy},
       {"vectors", vectors},   {"identify", identify},      {"lookAfter", look_after},
-      {"nextData", next_data}, {"memoryFile", memory_file}, {"leaveCore", leave_core},
+      {"nextData", next_data}, {"memoryFile", memory_file},
   };
   struct tracer *tracer = calloc(1, sizeof *tracer);
   Value value;

@@ -85,7 +85,8 @@ export class UdpSocket extends DatagramSocket {
     if (Number.parseInt(to.address, 10) >= 224 || to.address.endsWith('.255'))
       unsupported('multicast or broadcast', 'ENETUNREACH');
     if (this.port === null) this.bind(this.local);
-    if (isSame(to, NAME_SERVER)) answerQuery(this.owner, Buffer.from(bytes), (answer) => this.arrives(to, answer));
+    if (isSame(to, NAME_SERVER))
+      answerQuery(this.owner.surroundings, Buffer.from(bytes), (answer) => this.arrives(to, answer));
     else this.port!.send(to, bytes);
     return bytes.length;
   }

@@ -3,7 +3,6 @@ import type { NameRecord } from '../../kernel/names.ts';
 import { addressOn, hostAmong } from '../../kernel/packet.ts';
 import type { Surroundings } from '../surroundings.ts';
 import { ipBytes } from './addresses.ts';
-import type { SocketOwner } from './socket.ts';
 
 export const NAME_SERVER = { address: '127.0.0.53', port: 53 } as const;
 
@@ -37,8 +36,7 @@ function dataOf({ world, around }: Surroundings, type: number, record: NameRecor
 }
 
 /** Answers a query of RFC 1035 a little later. A malformed one gets no answer. */
-export function answerQuery(asker: SocketOwner, query: Buffer, reply: (bytes: Buffer) => void): void {
-  const host = asker.surroundings;
+export function answerQuery(host: Surroundings, query: Buffer, reply: (bytes: Buffer) => void): void {
   const labels: string[] = [];
   let at = HEADER_BYTES;
   for (; query[at]; at += 1 + query[at]!) labels.push(query.toString('latin1', at + 1, at + 1 + query[at]!));
@@ -53,6 +51,5 @@ export function answerQuery(asker: SocketOwner, query: Buffer, reply: (bytes: Bu
   );
   const header = Buffer.of(query[0]!, query[1]!, 0x85, 0x80 | code, 0, 1, 0, records.length, 0, 0, 0, 0);
   const answer = Buffer.concat([header, query.subarray(HEADER_BYTES, at + 5), ...records]);
-  if (asker.isInFixedStart && failsUs < 0) reply(answer);
-  else host.agenda.after(LOOKUP_US + Math.max(0, failsUs), () => reply(answer));
+  host.agenda.after(LOOKUP_US + Math.max(0, failsUs), () => reply(answer));
 }

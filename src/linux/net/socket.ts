@@ -16,8 +16,6 @@ export interface SocketOwner extends Owner {
   readonly surroundings: Surroundings;
   readonly launch: Launch;
   readonly steps: Steps | undefined;
-  /** A fixed start would end if it had to wait for the name server. */
-  readonly isInFixedStart: boolean;
 }
 
 export interface Message {

@@ -1,6 +1,6 @@
 import type { Thread } from '../tasks/tasks.ts';
 import { Memory } from '../tracing/memory.ts';
-import type { ThreadControl } from '../tracing/real-thread.ts';
+import type { RealThread } from '../tracing/real-thread.ts';
 
 /**
  * The memory of a program, as one of its requests sees it. Paths, addresses and lists of buffers are copied at the submission,
@@ -17,7 +17,7 @@ export class RequestMemory extends Memory {
   }
 
   /** A request can outlive the thread that has submitted it. */
-  protected override get control(): ThreadControl {
+  protected override get control(): RealThread {
     const [living = this.thread] = this.thread.hasEnded ? this.thread.process.threads : [this.thread];
     return living.tracee.control;
   }

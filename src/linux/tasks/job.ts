@@ -20,7 +20,6 @@ interface Shared {
   readonly runningStack: () => CodeStack;
   readonly isInBackground: boolean;
   readonly watches: Watches;
-  readonly fixedStart: object | undefined;
 }
 
 /** One start of a program, with all the processes that descend from it. As in a container, they end with the first. */
@@ -45,11 +44,9 @@ export class Job implements SocketOwner {
   firstPid = 0;
   /** The process that its container takes for pid 1, or 0. */
   initPid = 0;
-  private readonly shared: Shared;
 
   constructor(shared: Shared, launch: Launch, tree: Tree, cores: number) {
     const { surroundings, mapped, unlocked, watches } = shared;
-    this.shared = shared;
     this.surroundings = surroundings;
     this.launch = launch;
     this.tree = tree;
@@ -63,10 +60,6 @@ export class Job implements SocketOwner {
         )
       : undefined;
     this.storage = new Storage(surroundings, this, mapped, unlocked, watches);
-  }
-
-  get isInFixedStart(): boolean {
-    return this.shared.fixedStart !== undefined;
   }
 
   get hostname(): string {

@@ -20,8 +20,7 @@ export function addProcess(host: LinuxHost, job: Job, parent: Process | null, pi
 }
 
 export function addThread(host: LinuxHost, process: Process, tracee: Tracee): Thread {
-  const nextTid = (): number => (host.fixedStart?.process === process ? host.fixedStart.tids++ : host.nextPid());
-  const thread = new Thread(process.threads.size === 0 ? process.pid : nextTid(), process, tracee, host.enqueue);
+  const thread = new Thread(process.threads.size === 0 ? process.pid : host.nextPid(), process, tracee, host.enqueue);
   process.threads.add(thread);
   host.threads.set(thread.tid, thread);
   if (host.threads.size > THREADS_MAX) throw new LimitReached(`has more than ${THREADS_MAX} threads and processes`);

@@ -9,30 +9,8 @@ export const [REGISTERS_BYTES, SIGNAL_OFFSET, STATE_BYTES] = [216, 224, 352];
 const VECTOR_BYTES_MAX = 16_384;
 
 /** All that firedrill does to a stopped thread. src/linux/native/tracer.c describes the results. */
-export interface ThreadControl {
+export class RealThread {
   /** Its `struct tracee`. The thread gets these registers when it is resumed. */
-  readonly state: Buffer;
-  resume(isOneStep: boolean): number;
-  /** Has it make a real system call. The words are its number and its arguments. */
-  perform(words: readonly number[]): number;
-  /** Returns a real descriptor. */
-  open(path: string, flags: number): number;
-  read(address: number, bytes: Uint8Array, length: number): number;
-  write(address: number, bytes: Uint8Array): number;
-  /** Writes even where the thread itself may not. */
-  patch(address: number, bytes: Uint8Array): void;
-  /** Closes the file that `patch` has opened. */
-  endPatches(): void;
-  /** The floating-point and vector registers, in the format of XSAVE. */
-  vectors(): Buffer;
-  setVectors(bytes: Buffer): number;
-  /** A file of its real folder in /proc. */
-  procFile(name: string): string;
-  duplicate(sharesMemory: boolean): ThreadControl;
-  end(): void;
-}
-
-export class RealThread implements ThreadControl {
   readonly state: Buffer;
   private readonly addon: Addon;
   private pid: number;
@@ -49,12 +27,14 @@ export class RealThread implements ThreadControl {
     return this.addon.resume(this.state, isOneStep ? 1 : 0);
   }
 
+  /** Has it make a real system call. The words are its number and its arguments. */
   perform(words: readonly number[]): number {
     const all = new Float64Array(7);
     all.set(words);
     return this.addon.perform(this.state, all);
   }
 
+  /** Returns a real descriptor. */
   open(path: string, flags: number): number {
     this.addon.shared.write(`${path}\0`, ARGUMENTS_OFFSET);
     return this.perform([CALL_NUMBERS.get('open')!, SHARED_AT + ARGUMENTS_OFFSET, flags]);
@@ -68,16 +48,19 @@ export class RealThread implements ThreadControl {
     return this.addon.copy(this.pid, address, bytes, bytes.length, 1);
   }
 
+  /** Writes even where the thread itself may not. */
   patch(address: number, bytes: Uint8Array): void {
     this.memoryFd ??= openSync(`/proc/${this.pid}/mem`, 'r+');
     writeSync(this.memoryFd, bytes, 0, bytes.length, address);
   }
 
+  /** Closes the file that `patch` has opened. */
   endPatches(): void {
     if (this.memoryFd !== undefined) closeSync(this.memoryFd);
     this.memoryFd = undefined;
   }
 
+  /** The floating-point and vector registers, in the format of XSAVE. */
   vectors(): Buffer {
     const bytes = Buffer.allocUnsafe(VECTOR_BYTES_MAX);
     return bytes.subarray(0, Math.max(0, this.addon.vectors(this.pid, bytes, 0)));
@@ -87,6 +70,7 @@ export class RealThread implements ThreadControl {
     return this.addon.vectors(this.pid, bytes, 1);
   }
 
+  /** A file of its real folder in /proc. */
   procFile(name: string): string {
     return readFileSync(`/proc/${this.pid}/${name}`, 'utf8');
   }

@@ -166,7 +166,6 @@ export function explain(
       ...(odds === undefined ? [] : [odds.summary]),
       ...expectedNotes(recorded.result),
       ...weaknessNotes(system, run),
-      ...(system.narrator?.caveats?.(run.plan) ?? []),
       ...((check?.needed?.size ?? 0) > 1 ? [NEEDED_NOTE] : []),
       ...settingNotes(run),
       ...faultNotes(moments, chosen, run),

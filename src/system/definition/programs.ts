@@ -173,6 +173,7 @@ export interface SystemDefinition
   /**
    * How often the clients do their work in one run, each time under new faults, while the services keep running. The
    * default is 6 if the boot is costly and not shared, and the clients can run several times (docs/reference/service-faults.md), and otherwise 1.
+   * With a `workload` it is the number of episodes of faults in most runs (docs/reference/speed.md).
    */
   readonly episodes?: number;
   /**
@@ -180,10 +181,7 @@ export interface SystemDefinition
    * if the services load 400 files or more (docs/reference/speed.md).
    */
   readonly shareBoots?: boolean;
-  /**
-   * Whether three of four seeds fork Linux programs from templates, which is cheaper. Each start on a host then begins with the
-   * same time, pid and random bytes, so a program must not make an id of those (docs/reference/speed.md). The default is false.
-   */
+  /** @deprecated It has no effect. */
   readonly templates?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
   readonly writeBack?: boolean;

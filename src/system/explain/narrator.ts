@@ -2,7 +2,6 @@ import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
-import { usesTemplates } from '../faults/program-faults.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { withCode } from './code-moments.ts';
 import { discardedFiles, failedSyncs, shortWrites } from './damage.ts';
@@ -39,13 +38,9 @@ export function narratorWith(
     moments: (run) => withCode(run, moments(run, replication, source, fixedAddresses)),
     violations: VIOLATIONS,
     contradiction: contradictionOf,
-    caveats: (plan) => (usesTemplates(plan) ? [OF_TEMPLATES] : []),
     ...(source && { source }),
   };
 }
-
-const OF_TEMPLATES =
-  'The programs started from templates, so each start on a host began with the same time, pid and random bytes. If a program makes an id of those, remove `templates` from the definition.';
 
 const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-AT-END': 'the check at the end failed with "{site}"',

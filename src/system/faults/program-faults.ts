@@ -3,7 +3,6 @@ import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired, later } from '../../faults/strike.ts';
 import type { CallInProgress } from '../../kernel/call-watcher.ts';
-import type { RunPlan } from '../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Conditions } from '../../supervisor/facilities.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
@@ -18,17 +17,12 @@ import { ThreadDelays } from './thread-delays.ts';
 /** The setting for the host whose Go programs get two cores. On one, Go runs no other goroutine while a thread is held. */
 export const TWO_CORES = 'twoCoresOnHost';
 
-/** The setting that says whether Linux programs have `real` starts, or start from `templates`. */
-export const STARTS = 'starts';
-export const usesTemplates = ({ settings }: RunPlan): boolean => settings?.[STARTS] === 'templates';
-
 /** glibc waits so long for a name server. */
 const RESOLVER_US = 5 * SECOND;
 
 /** The faults that only hosts with programs can suffer, in one run. */
 export class ProgramFaults implements Conditions, ProgramHosts {
   readonly writesBack: boolean;
-  readonly hasFixedStarts: boolean;
   readonly calls: CallFaults;
   readonly points: CrashPoints;
   readonly code: CodeWatcher;
@@ -44,7 +38,6 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
-    this.hasFixedStarts = usesTemplates(engine.plan);
     this.code = new CodeWatcher(engine);
     this.delays = new ThreadDelays(engine);
     const kernelOf = (host: number) => this.installations[host]!.kernel!;

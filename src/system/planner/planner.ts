@@ -19,7 +19,6 @@ import { drawPlan, hastened, withStrikes } from './draw.ts';
 import { withEpisodes } from './episodes.ts';
 import { Moves } from './moves.ts';
 import { podStrategies } from './pod-plans.ts';
-import { withStarts } from './starts.ts';
 import type { ClusterSearch, Ground, Step, Strategy } from './strategy.ts';
 
 export interface ClusterPlanner {
@@ -60,7 +59,6 @@ const PLANNED = [
   'fileSystem',
   'orderedMetadata',
   'writeBack',
-  'templates',
 ];
 
 const NO_CLUSTER: ClusterSearch = { aim: ({ plan }) => plan, complete: (plan) => plan };
@@ -74,8 +72,7 @@ export function plannerOf(planning: Planning): Planner {
   const { strategies, branch, derivers: ofCluster, series } = searchOf(planning);
   const afterBoot = sharedBoot && searchOf(sharedBoot.stage).strategies;
   const crashPlans = new CrashPlans(planning);
-  const finished: Step = (plan) =>
-    withStarts(crashPlans.counting(steps.reduce((each, step) => step(each), plan)), definition);
+  const finished: Step = (plan) => crashPlans.counting(steps.reduce((each, step) => step(each), plan));
   const planOf = (name: string, seed: number, turn: number): RunPlan => {
     const boot = sharedBoot?.settingsOf(seed);
     const strategy = (boot === undefined ? strategies : afterBoot!).find((each) => each.name === name)!;

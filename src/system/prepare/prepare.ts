@@ -15,7 +15,7 @@ import { programsForm, programsOf } from '../definition/programs-form.ts';
 import { scopeOf } from '../definition/scope.ts';
 import { withSources } from '../explain/sources.ts';
 import { CALL_SETTINGS } from '../faults/call-kinds.ts';
-import { PROGRAM_FAULTS, STARTS, TWO_CORES } from '../faults/program-faults.ts';
+import { PROGRAM_FAULTS, TWO_CORES } from '../faults/program-faults.ts';
 import { endingsAtAnswers } from '../planner/aimed-endings.ts';
 import { diskErrorsInCalls } from '../planner/call-steps.ts';
 import { HEAD_START_US, withFewerEpisodes, withOneEpisode } from '../planner/episodes.ts';
@@ -162,7 +162,8 @@ export async function systemOf(parts: Parts, runnable: Runnable, learned: Learne
         ...CALL_SETTINGS,
         ...usualPodSettings(definition),
         [TWO_CORES]: -1,
-        [STARTS]: 'real',
+        // It has no effect, but plans of 0.3.0 may have it.
+        starts: 'real',
         [SPARES_CRASH]: 0,
         [PLANTED]: '',
         episodes: 1,

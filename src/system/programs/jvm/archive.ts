@@ -1,6 +1,6 @@
 /** Gives a JVM an archive of the classes that it may load, so that it need not unpack, parse and verify them at each start. */
 import { hash } from 'node:crypto';
-import { fchmodSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Viewer } from '../../../linux/files/made-up.ts';
 import { MemoryFile } from '../../../linux/files/mapped-files.ts';
@@ -45,8 +45,6 @@ const archives = new Derived<Uint8Array | string, { memory: MemoryFile; digest: 
     // Another process may remove the file of the cache at any time.
     const memory = new MemoryFile(tracer(), 0);
     writeFileSync(memory.fd, bytes);
-    // A template may map only memory that never changes.
-    fchmodSync(memory.fd, 0o444);
     return { memory, digest: hash('sha1', bytes).slice(0, 8), size: bytes.length };
   },
   (held) => void (typeof held === 'string' || held.memory.close()),

@@ -43,7 +43,6 @@ function quietConditions(): Conditions {
   const retired = { passesLongWrite: nothing, passesSync: nothing };
   return {
     writesBack: false,
-    hasFixedStarts: false,
     calls: { meetsDiskErrors: false, passes: nothing, visit: nothing, retired },
     lookupFailsUs: () => -1,
     threadDelayUs: () => 0,
