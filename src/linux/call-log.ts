@@ -22,9 +22,14 @@ const DATA_BYTES_MAX = 1_024;
 /** A key that the config does not declare is no known secret, and a piece from its middle looks like any other data. */
 const KEY_FILE = /(\.(key|pem|p8|p12|pfx|jks|keystore)|\/id_(rsa|ecdsa|ed25519))$/;
 const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' };
+/** Some numbers have two names, and the first is the usual one. */
+const ERROR_NAMES = new Map(
+  Object.entries(ERRNO)
+    .map(([name, errno]): [number, string] => [errno, name])
+    .reverse(),
+);
 
-const errorName = (errno: number): string =>
-  Object.entries(ERRNO).find(([, each]) => each === errno)?.[0] ?? `${errno}`;
+const errorName = (errno: number): string => ERROR_NAMES.get(errno) ?? `${errno}`;
 const hex = (value: number): string => `0x${value.toString(16)}`;
 
 /** Letters in UTF-8 stay as they are, so that a secret which has some is still recognised and masked. */

@@ -41,6 +41,7 @@ export class Program implements Syscalls, Owner {
   readonly folder: string;
   readonly argv: readonly string[];
   readonly isRecording: boolean;
+  readonly followsPromises: boolean;
   readonly locate: Image['locate'];
   readonly processes: Syscalls['processes'];
   readonly opened = new Set<Closable>();
@@ -76,6 +77,7 @@ export class Program implements Syscalls, Owner {
     this.argv = unit.birth?.argv ?? [unit.image.path, ...host.around.withSettings(unit.args)];
     this.processes = host.children.callsOf(this, unit);
     this.isRecording = world.trace.recording;
+    this.followsPromises = this.isRecording && host.around.isAdapter?.(machine.id) !== true;
     this.locate = unit.image.locate;
     this.key = mix3(world.seed, DOMAIN.program, machine.id, index, unit.lives);
     this.files = new ProcessFiles(this, host.files, new Overlay(unit.image.project, host.files.files));

@@ -55,6 +55,8 @@ export interface RunContext {
   isServer(host: number): boolean;
   /** Whether the run wants to hear of the coverage points in the code of a host's programs. */
   hearsCode(host: number): boolean;
+  /** Whether a host runs the adapter of a workload, whose operations all end by their timeouts. */
+  isAdapter?(host: number): boolean;
   /** The host to which a name leads now, if it is an alias or a platform balances it over several. */
   route?(name: string): number | undefined;
   print(host: number, line: string): void;

@@ -59,7 +59,7 @@ let stopHooks: (() => void) | undefined;
 /** Hooks on promises are the real process's, so they are on only for a turn of the program. */
 export function watchWaits(isOn: boolean): void {
   stopHooks?.();
-  stopHooks = isOn && life.host.isRecording ? outside.require('v8').promiseHooks.createHook(HOOKS) : undefined;
+  stopHooks = isOn && life.host.followsPromises ? outside.require('v8').promiseHooks.createHook(HOOKS) : undefined;
 }
 
 interface Wait {
@@ -99,22 +99,17 @@ function awaitsCall(entry: Pending, call: Wait): boolean {
 }
 
 /** A library may leave promises pending inside a call that has returned its result. The program does not wait for those. */
-function hasFinished(wait: Wait): boolean {
-  if (
-    wait.rank !== 0 ||
-    !resumed()
-      .get(wait.beganUs)
-      ?.some((entry) => awaitsCall(entry, wait))
-  )
-    return false;
-  return ![...pending().values()].some((entry) => awaitsCall(entry, wait));
+function hasFinished(wait: Wait, waiting: ReadonlyMap<number | undefined, readonly Pending[]>): boolean {
+  const isIn = (entries: readonly Pending[] = []): boolean => entries.some((entry) => awaitsCall(entry, wait));
+  return wait.rank === 0 && isIn(resumed().get(wait.beganUs)) && !isIn(waiting.get(wait.beganUs));
 }
 
 /** One wait for each line of the program, with the number of times that it is waited for there. The likeliest comes first. */
 function waitsByLine(): (Wait & { readonly count: number })[] {
+  const waiting = Map.groupBy(pending().values(), ({ awaited }) => awaited?.beganUs);
   const all = [...pending().values()]
     .flatMap(waitOf)
-    .filter((wait) => !hasFinished(wait))
+    .filter((wait) => !hasFinished(wait, waiting))
     .sort((one, other) => one.rank - other.rank);
   const awaited = all.filter(({ rank }) => rank < 2);
   const lines = [...Map.groupBy(awaited.length > 0 ? awaited : all, ({ line }) => line).values()].map((same) => {
