@@ -37,9 +37,17 @@ function fileOf({ path, formerPath }: ProgramEvent & { readonly path: string }):
   return formerPath === undefined ? path : `the file that used to be ${formerPath}`;
 }
 
+const LETTER_V = 0x76;
+const isDigit = (byte = 0): boolean => byte >= 0x30 && byte <= 0x39;
+
+/** Only what follows a `v` becomes a text, because a store may write or remove many megabytes at once. */
 function valuesIn(bytes: Uint8Array | null): string[] {
-  const text = Buffer.from(bytes ?? []).toString('latin1');
-  return text.match(/v\d{3,7}/g) ?? [];
+  if (bytes === null) return [];
+  const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const values: string[] = [];
+  for (let at = all.indexOf(LETTER_V); at >= 0; at = all.indexOf(LETTER_V, at + 1))
+    if (isDigit(all[at + 1])) values.push(...(/^v\d{3,7}/.exec(all.toString('latin1', at, at + 8)) ?? []));
+  return values;
 }
 
 /** What a call will do to the name or the size of a file, if it succeeds. */

@@ -85,11 +85,12 @@ export const goroutineOf = (thread: Thread): number => wordAt(thread, thread.tra
 /** The stacks of the goroutines that wait. A stripped binary does not say where their list is, so the heap is searched. */
 export function goroutineStacks(thread: Thread): StackFrame[][] {
   const stacks: StackFrame[][] = [];
+  const bytes = Buffer.alloc(CHUNK_BYTES + G.size - 8);
   for (const { from, to, rights, path } of thread.tracee.mappings()) {
     if (rights !== 'rw-p' || path.startsWith('/') || from >= SHARED_AT) continue;
     for (let start = from; start < to; start += CHUNK_BYTES) {
-      const bytes = thread.tracee.memory.peek(start, Math.min(CHUNK_BYTES + G.size - 8, to - start));
-      for (let at = 0; at + G.size <= bytes.length; at += 8) {
+      const length = thread.tracee.control.read(start, bytes, Math.min(bytes.length, to - start));
+      for (let at = 0; at + G.size <= length; at += 8) {
         if (readLong(bytes, at + G.offsetOf.g) !== start + at) continue;
         const { lo, hi, sp, pc } = G.read(bytes, at);
         if (lo < sp && sp < hi) stacks.push(unwind(thread, pc - 1, { rsp: sp, rbp: 0 }));
