@@ -91,6 +91,12 @@ describe('the episodes of a cluster', () => {
     expect(left.get('episodes')).toBe(needed.length === 1 ? 1 : 5);
   });
 
+  it('are not added to checked rounds', async () => {
+    const system = await systemOf(definitionOf({ faults: ['process.crash', 'host.power-loss'] }));
+    const counts = ['copies', 'rounds'].map((name) => episodesIn(strategyOf(name, { system })(1)).length);
+    expect(counts).toEqual([1, 3]);
+  });
+
   it('are refused beside strikes, whose times would fall into any of them', async () => {
     const strikes = [{ fault: 'process.crash', host: 'a', atMs: 500 }] as const;
     await expect(systemOf(definitionOf({ strikes }))).rejects.toThrow('has only one episode');

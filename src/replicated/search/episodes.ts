@@ -7,7 +7,6 @@ import { DOMAIN, mix1 } from '../../sim/mix.ts';
 import { MOMENTS } from '../../system/definition/roles.ts';
 import type { Baseline } from '../../system/planner/draw.ts';
 import type { Ground, Step } from '../../system/planner/strategy.ts';
-import { QUIET } from '../between/quiet-stretches.ts';
 import { isLasting } from '../healed-quorum.ts';
 
 /** Fewer system calls take so little time that fresh runs are the better use of it. */
@@ -31,9 +30,7 @@ export function inEpisodes(single: Step, ground: Ground): Step {
   const count = episodesFor(ground);
   return (blank) => {
     const first = single(blank);
-    // A plan with quiet stretches already has many rounds, each with its checks.
-    const isLong = first.faults.some(({ kind }) => kind === QUIET);
-    if (count === 1 || isLong || blank.seed % SHORT_ONE_IN === 0) return first;
+    if (count === 1 || blank.seed % SHORT_ONE_IN === 0) return first;
     const later = Array.from({ length: count - 1 }, (_, at) =>
       single({ ...blank, seed: mix1(blank.seed, DOMAIN.program, at + 2) >>> 0 }),
     );

@@ -161,8 +161,9 @@ function searchOf(stage: Stage): StageSearch {
       withServerFaults(withStrikes(complete(strategy.plan(blank, turn), strategy.name), definition)),
   });
   const repeated = (strategy: Strategy): Strategy => {
-    const { plan } = completed(strategy);
-    return { ...strategy, plan: (blank, turn) => inEpisodes((each) => plan(each, turn))(blank) };
+    const single = completed(strategy);
+    if (strategy.isLong) return single;
+    return { ...strategy, plan: (blank, turn) => inEpisodes((each) => single.plan(each, turn))(blank) };
   };
   return {
     strategies: strategies.map(repeated),

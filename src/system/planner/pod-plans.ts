@@ -76,5 +76,5 @@ export function podStrategies({ definition, baseline }: Ground, moves: Moves): S
     const written = moves.strategy(name, 0, write).plan(blank, turn);
     return { ...written, faultPhaseUs: written.faultPhaseUs + written.faults.length * eachUs };
   };
-  return [{ name, share: SEEDS_OF[name], plan }];
+  return [{ name, share: SEEDS_OF[name], isLong: true, plan }];
 }

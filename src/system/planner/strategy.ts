@@ -19,6 +19,8 @@ export type Step = (plan: RunPlan) => RunPlan;
 export interface Strategy {
   readonly name: string;
   readonly share: number;
+  /** Its plans wait for several recoveries anyway, so they get no further episodes. */
+  readonly isLong?: true;
   /** `turn` rises by one with each plan of this strategy in a search. */
   plan(blank: RunPlan, turn: number): RunPlan;
 }

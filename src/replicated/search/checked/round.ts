@@ -75,5 +75,7 @@ export function checkedStrategy(
     ...plan,
     faultPhaseUs: plan.faultPhaseUs + plan.faults.filter(({ kind }) => kind === QUIET).length * moves.longestUs,
   });
-  return rounds.length === 0 ? [] : [{ ...strategy, plan: (blank, turn) => withTime(strategy.plan(blank, turn)) }];
+  return rounds.length === 0
+    ? []
+    : [{ ...strategy, isLong: true, plan: (blank, turn) => withTime(strategy.plan(blank, turn)) }];
 }
