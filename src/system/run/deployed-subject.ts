@@ -54,6 +54,10 @@ export class DeployedSubject extends ProgramsSubject {
     this.oldDisks.saveWhen(this.servers, () => !this.isBooting && (this.cluster?.clients?.writes.length ?? 0) > 0);
   }
 
+  isAdapter(host: number): boolean {
+    return this.cluster?.clients?.on(host) !== undefined;
+  }
+
   override onStop(machine: Machine, cause: StopCause): void {
     super.onStop(machine, cause);
     if (cause === 'power-loss' && this.lastRestart !== 'kill') this.withoutPower.add(machine.id);
