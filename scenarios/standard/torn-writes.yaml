@@ -27,13 +27,21 @@ inject:
     fault: net.partition
     target: backup
     on: {mark: cluster-healthy, after_fault: all}
-    for: 5s
+    for: 6s
     params: {shape: isolate-one}
+  # If the other follower answers before it syncs, a fast disk hides that: the sync ends before a client hears of the write.
+  - label: optional-slow-follower
+    fault: disk.slow
+    target: backup 1
+    on: {mark: "struck:follower-away", after: 3s}
+    for: 2s
+    params: {factorPermille: 30000}
+    only_with: [disk.slow]
   # This one waits for a moment at which a majority of the disks could lose an acknowledged value.
   - label: at-risk
     fault: host.power-loss-at-risk
     target: all-replicas
     on: {mark: "struck:follower-away"}
     for: 8s
-    params: {withinUs: 3s}
+    params: {withinUs: 4500ms}
 must_reach: [every-fault-took-effect]

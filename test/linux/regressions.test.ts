@@ -26,6 +26,12 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ]);
   });
 
+  it.each([1, 2])('torn-writes stops a follower that answers before it syncs, with the seed %i', (seed) => {
+    expect(benchmark(`ack-before-sync --runs 0 --incidents torn-writes --seed ${seed}`)[0]).toContain(
+      'torn-writes failed',
+    );
+  });
+
   it('interrupts elections, and reads from an old leader in clock-skew, which the correct store survives', () => {
     const options = '--workload key-value --strategy takeover --runs 1 --incidents clock-skew';
     expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
