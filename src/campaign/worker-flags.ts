@@ -10,8 +10,6 @@ export function workerFlags(): string[] {
   flags.push('--external-memory-accounted-in-global-limit');
   // Nobody waits for a pause here, and little survives a run. So collections are few and each is done in one piece.
   flags.push('--min-semi-space-size=64', '--no-incremental-marking', '--no-compact', '--no-flush-bytecode');
-  // Within a long run, the garbage could otherwise grow to three times the live memory.
-  flags.push('--heap-growing-percent=40');
   // The optimising compilers took a quarter of `npm start`, mostly for code whose next run has other types.
   flags.push('--invocation-count-for-maglev=1000', '--invocation-count-for-turbofan=20000');
   return flags;
