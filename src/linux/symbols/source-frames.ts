@@ -5,6 +5,8 @@ import type { Frame } from './code-map.ts';
 import type { Elf } from './elf.ts';
 
 export const LIBRARY_NAME = /^(_|std::|(de)?register_tm_clones|frame_dummy)/;
+const FRAME_PARTS = /(.*)\n(.*):(\d+|\?).*\n/;
+const FRAME = new RegExp(FRAME_PARTS, 'g');
 
 /** A row of the line table, whose file has no folder. */
 interface Row {
@@ -20,6 +22,12 @@ export function demangled(names: readonly string[]): Map<string, string> {
   return new Map(unique.map((name, index) => [name, lines[index]!.replace(/^<([\w:]+)(<.*?>)? as .*>(?=::)/, '$1')]));
 }
 
+/** The name is still mangled. */
+function frameIn(text: string): { name: string; file: string; line: number } {
+  const [, name, file, line] = FRAME_PARTS.exec(text)!;
+  return { name: name!, file: normalize(file!), line: Number(line) };
+}
+
 function ask(elf: Elf, rows: readonly Row[]): Frame[][] {
   // In C++, the first answer for an inlined static function or lambda has the name of its caller.
   const input = rows.flatMap(({ address, file }) => Array(/\.(rs|c)$/.test(file) ? 1 : 2).fill(address.toString(16)));
@@ -28,14 +36,13 @@ function ask(elf: Elf, rows: readonly Row[]): Frame[][] {
     .split(/^0x[\da-f]+\n/m)
     .slice(1)
     .filter((_, index) => input[index] !== input[index + 1]);
-  const found = blocks.map((block) => [...block.matchAll(/(.*)\n(.*):(\d+|\?).*\n/g)]);
-  const names = demangled(found.flatMap((frames) => frames.map(([, name]) => name!)));
-  const frameOf = ([, name, file, line]: RegExpExecArray): Frame => ({
-    name: names.get(name!)!,
-    file: normalize(file!),
-    line: Number(line),
-  });
-  return found.map((frames) => frames.map(frameOf));
+  // An optimised program has a million frames. They take a gigabyte unless the equal ones are one object.
+  const known = new Map<string, ReturnType<typeof frameIn>>();
+  const frameOf = (text: string): Frame => known.get(text) ?? known.set(text, frameIn(text)).get(text)!;
+  const found = blocks.map((block) => block.match(FRAME)?.map(frameOf) ?? []);
+  const names = demangled([...known.values()].map(({ name }) => name));
+  for (const frame of known.values()) frame.name = names.get(frame.name)!;
+  return found;
 }
 
 /** addr2line 2.40 takes the first file of a DWARF 5 table, which is often a header, for the file that was compiled. */
