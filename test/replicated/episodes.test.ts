@@ -103,10 +103,14 @@ describe('the episodes of a cluster', () => {
   });
 
   it.each([
-    [{}, [1, 1]],
-    [{ episodes: 4 }, [4, 1]],
-  ])('with %j are %j for the seeds 5 and 6', (definition, counts) => {
-    const planOf = inEpisodes((blank) => blank, { definition, baseline: {} } as never);
+    [{ starts: 160_000, work: 13_000 }, {}, [6, 1]],
+    [{ starts: 42_000, work: 22_000 }, {}, [1, 1]],
+    [{ starts: 42_000, work: 22_000 }, { episodes: 4 }, [4, 1]],
+    [{ starts: 2_000, work: 100 }, {}, [1, 1]],
+    [{ starts: 160_000, work: 13_000 }, { episodes: 1 }, [1, 1]],
+    [{ starts: 160_000, work: 13_000 }, { strikes: [{}] }, [1, 1]],
+  ])('with the calls %j and %j are %j for the seeds 5 and 6', (calls, definition, counts) => {
+    const planOf = inEpisodes((blank) => blank, { definition, baseline: { calls } } as never);
     expect([5, 6].map((seed) => episodesIn(planOf({ seed, faults: [] } as never)).length)).toEqual(counts);
   });
 });

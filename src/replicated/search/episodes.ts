@@ -1,4 +1,4 @@
-/** With `episodes` in the definition of a cluster, a run has the faults of several seeds, one episode after the other. */
+/** Where the start of a cluster is costly, a run has the faults of several seeds, one episode after the other. */
 import { EVERYBODY, next, SETTING_LABEL } from '../../faults/script.ts';
 import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
@@ -9,12 +9,25 @@ import type { Baseline } from '../../system/planner/draw.ts';
 import type { Ground, Step } from '../../system/planner/strategy.ts';
 import { isLasting } from '../healed-quorum.ts';
 
+/** Fewer system calls take so little time that fresh runs are the better use of it. */
+const START_CALLS_MIN = 30_000;
+const EPISODES = 6;
+/** With faults, the work makes about so many times the calls that it makes in the run without faults. */
+const FAULT_FACTOR = 3;
 /** A fresh cluster has bugs of its own, and a short run shows a failure sooner. */
 const SHORT_ONE_IN = 6;
 
+function episodesFor({ definition, baseline }: Ground): number {
+  const { starts = 0, work = 0 } = baseline.calls ?? {};
+  if ('episodes' in definition && typeof definition.episodes === 'number') return definition.episodes;
+  // Strikes have fixed times, which would fall into any episode.
+  if (definition.strikes?.length) return 1;
+  return starts >= START_CALLS_MIN && starts > FAULT_FACTOR * work ? EPISODES : 1;
+}
+
 /** `single` makes the plan of one episode. All episodes have the settings of the first. */
 export function inEpisodes(single: Step, ground: Ground): Step {
-  const count: number = Reflect.get(ground.definition, 'episodes') ?? 1;
+  const count = episodesFor(ground);
   return (blank) => {
     const first = single(blank);
     if (count === 1 || blank.seed % SHORT_ONE_IN === 0) return first;

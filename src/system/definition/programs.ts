@@ -173,7 +173,7 @@ export interface SystemDefinition
   /**
    * How often the clients do their work in one run, each time under new faults, while the services keep running. The
    * default is 6 if the boot is costly and not shared, and the clients can run several times (docs/reference/service-faults.md), and otherwise 1.
-   * With a `workload` it is the number of episodes of faults in most runs, and the default is 1 (docs/reference/speed.md).
+   * With a `workload` it is the number of episodes of faults in most runs (docs/reference/speed.md).
    */
   readonly episodes?: number;
   /**

@@ -29,6 +29,8 @@ export interface Baseline {
   readonly hasLeader?: boolean;
   /** When a program of a service last changed a file. It is negative if none did. */
   readonly lastFileCallUs?: Us;
+  /** The system calls of a cluster in its first start and its last restart together, and in its work under the workload. */
+  readonly calls?: { readonly starts: number; readonly work: number } | undefined;
   /** The services with a Go program whose cores the definition leaves open. */
   readonly goHosts?: readonly number[];
   /** For the faults of Node programs, the hosts on which each found something to hit. Absent for other systems. */

@@ -34,7 +34,7 @@ export interface ClusterSearch {
   aim(generated: Generated): RunPlan;
   /** Completes a plan of the strategy with this name. */
   complete(plan: RunPlan, strategy: string): RunPlan;
-  /** Joins the plans of several seeds, if the definition asks for that. */
+  /** Joins the plans of several seeds, where that pays. */
   inEpisodes?(single: Step): Step;
   /** Only a system with a workload has these three. A series repeats activities, so that a run can hit their crash points. */
   readonly series?: readonly Strategy[];
