@@ -21,7 +21,7 @@ import type { Traffic } from '../planner/aimed.ts';
 import type { Baseline } from '../planner/draw.ts';
 import { type Planning, plannerOf } from '../planner/planner.ts';
 import { PLANNER_SETTINGS } from '../planner/strategy.ts';
-import { collectGarbageIfDue } from '../programs/garbage.ts';
+import { collectGarbageIfDue, collectGarbageWithin } from '../programs/garbage.ts';
 import { historyOf } from '../run/history.ts';
 import type { Replication } from '../run/replication.ts';
 import type { UserSubject } from '../run/subject.ts';
@@ -102,7 +102,9 @@ function blankSystem({ id, definition, build, replication }: Runnable, baseline:
         );
       }
       if (baseline !== null) collectGarbageIfDue();
-      return build(engine, options, baseline).replicatedBy(replication);
+      const subject = build(engine, options, baseline);
+      collectGarbageWithin(subject.world);
+      return subject.replicatedBy(replication);
     },
   };
 }

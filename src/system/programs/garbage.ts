@@ -1,22 +1,28 @@
 /**
  * V8 lets a gigabyte of dead runs pile up before it collects its old generation. So the processes that firedrill
- * starts collect between runs.
+ * starts collect between runs, and within runs that move much data.
  */
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import type { World } from '../../sim/world.ts';
 
 /** The old generation may grow by half, and at least by this much. */
 let growthMin = 96 * 2 ** 20;
+/** Within a run most of the memory is alive, so a collection there has to wait for more. */
+const GROWTH_IN_RUN = 192 * 2 ** 20;
+const EVENTS_BETWEEN_LOOKS = 64;
 
 let collect: (() => void) | undefined;
 let liveBytes: number | undefined;
 
+/** The virtual disks and the data in sockets lie outside the heap, and are freed with its old generation. */
 function oldBytes(): number {
   const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith('new_'));
-  return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0);
+  return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, getHeapStatistics().external_memory);
 }
 
-function collectGarbage(): void {
+/** Returns the bytes that are left. */
+export function collectGarbage(): number {
   if (collect === undefined) {
     // While the flag is set, each new context gets a global `gc`, which programs must not see.
     const wasExposed = runInNewContext('typeof gc') === 'function';
@@ -25,7 +31,7 @@ function collectGarbage(): void {
     if (!wasExposed) setFlagsFromString('--no-expose-gc');
   }
   collect();
-  liveBytes = oldBytes();
+  return oldBytes();
 }
 
 /** For runs that hold much memory outside the heap, and that cost far more than a collection. */
@@ -37,5 +43,18 @@ export function collectGarbageEarly(): void {
 export function collectGarbageIfDue(): void {
   if (!process.execArgv.includes('--single-threaded-gc')) return;
   liveBytes ??= oldBytes();
-  if (oldBytes() > liveBytes + Math.max(growthMin, liveBytes / 2)) collectGarbage();
+  if (oldBytes() > liveBytes + Math.max(growthMin, liveBytes / 2)) liveBytes = collectGarbage();
+}
+
+/** To be called after `collectGarbageIfDue`, for the run that follows it. */
+export function collectGarbageWithin(world: World): void {
+  if (liveBytes === undefined || growthMin > 0) return;
+  const { afterEvent } = world;
+  let dueBytes = liveBytes + GROWTH_IN_RUN;
+  world.afterEvent = (host) => {
+    afterEvent?.(host);
+    if (world.events % EVENTS_BETWEEN_LOOKS !== 0 || oldBytes() < dueBytes) return;
+    const left = collectGarbage();
+    dueBytes = left + Math.max(GROWTH_IN_RUN, left / 4);
+  };
 }

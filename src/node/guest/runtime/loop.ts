@@ -35,7 +35,7 @@ class Loop {
 
 export let loop: Loop;
 
-export function beginLoop(): void {
+export function resetLoop(): void {
   loop = new Loop();
   immediateInfo.fill(0);
   timeoutInfo.fill(0);
