@@ -12,19 +12,24 @@ import type { SentExplanation } from './explaining-run.ts';
 export class ExplainRequests {
   private readonly versions: Versions;
   private readonly asked = new Set<string>();
-  private spentMs = 0;
+  private checksMs = 0;
+  private recordingsMs = 0;
 
   constructor(versions: Versions) {
     this.versions = versions;
   }
 
-  /** The checks of all explanations get a share of `searchMs`, which is how long the whole search is expected to take. */
+  /**
+   * All explanations get a share of `searchMs`, which is how long the whole search is expected to take. Every failure is
+   * recorded, and its checks get what is left.
+   */
   of({ result, wallMs }: PoolRun, searchMs: number): ExplainRequest | undefined {
     const name = narrowSignatureOf(result);
     // A model's run takes milliseconds, so it is explained at the end.
     if (isBuiltIn(result.plan.system) || (!this.asked.has(name) && this.asked.size >= DETAILS_MAX)) return undefined;
     this.asked.add(name);
-    const checksMs = checksEndMs(searchMs) - performance.now() - this.spentMs;
+    const endMs = Math.max(checksEndMs(searchMs) - this.recordingsMs, checksEndMs(0));
+    const checksMs = endMs - performance.now() - this.checksMs;
     const { digest, environment, heads, firstRun } = systemOf(result.plan.system);
     const shown = {
       ...(digest && { digest }),
@@ -37,7 +42,9 @@ export class ExplainRequests {
   }
 
   answered(sent: unknown): SentExplanation {
-    this.spentMs += (sent as SentExplanation).checksMs;
-    return sent as SentExplanation;
+    const explanation = sent as SentExplanation;
+    this.checksMs += explanation.checksMs;
+    this.recordingsMs += explanation.recordingMs;
+    return explanation;
   }
 }

@@ -15,7 +15,8 @@ import { type Explained, explainAgain } from './explained.ts';
 /** It travels as JSON, so the recording is in base64. */
 export interface SentExplanation extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
   readonly recording?: string | undefined;
-  /** The real time that the checks of the explanation took. */
+  /** The real time that the recorded run took, and that the checks of the explanation took. */
+  readonly recordingMs: number;
   readonly checksMs: number;
 }
 
@@ -29,7 +30,8 @@ export async function explainingRun(
   if (file !== undefined) setActiveConfig({ file, isFound: true });
   let second: RunOutcome | undefined;
   let endedMs = 0;
-  const untilMs = performance.now() + Math.min(allowedMs, endsAtMs - Date.now());
+  const startedMs = performance.now();
+  const untilMs = startedMs + Math.min(allowedMs, endsAtMs - Date.now());
   const run: RunPlanFunction = async (each, options) => {
     reportFurtherRun(each);
     const outcome = await runPlan(each, options);
@@ -42,8 +44,6 @@ export async function explainingRun(
   if (explained === null) return second!;
   const recording = explained.recording && Buffer.from(explained.recording).toString('base64');
   const { detail, bundle } = explained;
-  return {
-    ...second!,
-    explained: { detail, account: bundle.account, recording, checksMs: performance.now() - endedMs },
-  };
+  const times = { recordingMs: endedMs - startedMs, checksMs: performance.now() - endedMs };
+  return { ...second!, explained: { detail, account: bundle.account, recording, ...times } };
 }
