@@ -1,10 +1,10 @@
 import { availableParallelism, freemem, totalmem } from 'node:os';
 import { addedSystems } from '../engine/systems/known.ts';
-import { RENEWED_SHARE, RESIDENT_BYTES_MAX_DEFAULT } from './memory-watch.ts';
+import { RESIDENT_BYTES_MAX_DEFAULT } from './memory-watch.ts';
 import { announceWait } from './run-progress.ts';
 
 const GIB = 2 ** 30;
-const WORKER_BYTES = RESIDENT_BYTES_MAX_DEFAULT * RENEWED_SHARE;
+const WORKER_BYTES = RESIDENT_BYTES_MAX_DEFAULT / 2;
 /** The Linux programs of a run are processes beside its worker. */
 const PROGRAMS_BYTES = GIB / 2;
 

@@ -7,8 +7,8 @@ import { readFileSync } from 'node:fs';
  */
 export const RESIDENT_BYTES_MAX_DEFAULT = 2_147_483_648;
 
-/** A worker that has passed this share of its limit is renewed after its run, so that the next run has room. */
-export const RENEWED_SHARE = 0.5;
+/** A worker that has passed this share of its limit is renewed after its run, so that the next run rarely takes it past half. */
+export const RENEWED_SHARE = 0.375;
 
 const PERIOD_MS = 100;
 /** Where the answer takes a process of its own. */

@@ -9,7 +9,7 @@ import type { World } from '../../sim/world.ts';
 /** The old generation may grow by half, and at least by this much. */
 let growthMin = 96 * 2 ** 20;
 /** Within a run most of the memory is alive, so a collection there has to wait for more. */
-const GROWTH_IN_RUN = 192 * 2 ** 20;
+const GROWTH_IN_RUN = 128 * 2 ** 20;
 const EVENTS_BETWEEN_LOOKS = 64;
 
 let collect: (() => void) | undefined;
