@@ -7,6 +7,7 @@ import { compiled } from '../linux/kit.ts';
 import { kvStore } from '../linux/kv-store.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
 const root = compiled({
@@ -80,7 +81,7 @@ it('an adapter that answers reads from its own memory misses the canaries', () =
   expect(said).toContain('2 runs: 2 passed');
 });
 
-it('an adapter that asks one node does not pass', () => {
+it('an adapter that asks one node does not pass', REPETITION, () => {
   const store = withAdapter(`export const get = ({ key, signal }) => ask('n1', key, signal);
     export const put = async ({ key, value, signal }) => void (await ask('n1', key + ' ' + value, signal));`);
   const { code, said } = gateOf({
@@ -106,7 +107,7 @@ describe('a log whose writes return offsets, and which has dumps', () => {
     return firedrillIn(folder, 'gate', '--commit', 'b', '--jobs', '1');
   }
 
-  it('does not pass if the adapter remembers its reads, although an offset comes twice', () => {
+  it('does not pass if the adapter remembers its reads, although an offset comes twice', REPETITION, () => {
     const remembering = `const known = [];
       export const append = (request) => write(request, 'append', request.value).then((offset) => (known.push({ offset, value: request.value }), offset));
       export const read = (request) => askNode(request, 'status').then(() => known.filter(({ offset }) => offset >= request.from));`;

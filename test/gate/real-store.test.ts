@@ -5,7 +5,7 @@ import { projectOf } from '../linux/code/kit.ts';
 import { compiled } from '../linux/kit.ts';
 import { kvStore } from '../linux/kv-store.ts';
 import { firedrillIn } from '../support/firedrill.ts';
-import { sweep } from '../support/sweep.ts';
+import { everyNth, sweep } from '../support/sweep.ts';
 
 const root = compiled({
   adapter: ['kv-adapter.c'],
@@ -34,7 +34,7 @@ describe('behind an accepted crash', () => {
   };
   const lines = ['fuzz --seeds 1..3', 'explore --seeds 1..3 --shrink-for 1s', 'gate --commit a'];
 
-  it.each(lines)('%s finds lost data', (line) => {
+  it.each(everyNth(2, lines))('%s finds lost data', (line) => {
     expect(ending('empties', line)).toMatchObject({ code: 1, said: expect.stringMatching(/spared-\d+/) });
   });
 

@@ -26,7 +26,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     ]);
   });
 
-  it.each([1, 2])('torn-writes stops a follower that answers before it syncs, with the seed %i', (seed) => {
+  it.each(sweep([1], [1, 2]))('torn-writes stops a follower that answers before it syncs, with the seed %i', (seed) => {
     expect(benchmark(`ack-before-sync --runs 0 --incidents torn-writes --seed ${seed}`)[0]).toContain(
       'torn-writes failed',
     );
