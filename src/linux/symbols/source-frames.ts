@@ -36,7 +36,7 @@ function ask(elf: Elf, rows: readonly Row[]): Frame[][] {
     .split(/^0x[\da-f]+\n/m)
     .slice(1)
     .filter((_, index) => input[index] !== input[index + 1]);
-  // An optimised program has a million frames. They take a gigabyte unless the equal ones are one object.
+  // An optimised program repeats the same frames in very many rows, so equal ones are one object.
   const known = new Map<string, ReturnType<typeof frameIn>>();
   const frameOf = (text: string): Frame => known.get(text) ?? known.set(text, frameIn(text)).get(text)!;
   const found = blocks.map((block) => block.match(FRAME)?.map(frameOf) ?? []);

@@ -50,7 +50,8 @@ export function collectGarbageIfDue(): void {
 export function collectGarbageWithin(world: World): void {
   if (liveBytes === undefined || growthMin > 0) return;
   const { afterEvent } = world;
-  let dueBytes = liveBytes + GROWTH_IN_RUN;
+  // A large process must not be due at the start of every run.
+  let dueBytes = liveBytes + Math.max(GROWTH_IN_RUN, liveBytes);
   world.afterEvent = (host) => {
     afterEvent?.(host);
     if (world.events % EVENTS_BETWEEN_LOOKS !== 0 || oldBytes() < dueBytes) return;
