@@ -7,13 +7,14 @@ import { runInNewContext } from 'node:vm';
 import type { World } from '../../sim/world.ts';
 
 /** The old generation may grow by half, and at least by this much. */
-let growthMin = 96 * 2 ** 20;
+const GROWTH_MIN = 96 * 2 ** 20;
 /** Within a run most of the memory is alive, so a collection there has to wait for more. */
 const GROWTH_IN_RUN = 128 * 2 ** 20;
 const EVENTS_BETWEEN_LOOKS = 64;
 
 let collect: (() => void) | undefined;
 let liveBytes: number | undefined;
+let collectsInRuns = false;
 
 /** The virtual disks and the data in sockets lie outside the heap, and are freed with its old generation. */
 function oldBytes(): number {
@@ -35,20 +36,20 @@ export function collectGarbage(): number {
 }
 
 /** For runs that hold much memory outside the heap, and that cost far more than a collection. */
-export function collectGarbageEarly(): void {
-  growthMin = 0;
+export function collectInRunsToo(): void {
+  collectsInRuns = true;
 }
 
 /** A user's own process, such as a test runner's, is left alone. */
 export function collectGarbageIfDue(): void {
   if (!process.execArgv.includes('--single-threaded-gc')) return;
   liveBytes ??= oldBytes();
-  if (oldBytes() > liveBytes + Math.max(growthMin, liveBytes / 2)) liveBytes = collectGarbage();
+  if (oldBytes() > liveBytes + Math.max(GROWTH_MIN, liveBytes / 2)) liveBytes = collectGarbage();
 }
 
 /** To be called after `collectGarbageIfDue`, for the run that follows it. */
 export function collectGarbageWithin(world: World): void {
-  if (liveBytes === undefined || growthMin > 0) return;
+  if (liveBytes === undefined || !collectsInRuns) return;
   const { afterEvent } = world;
   // A large process must not be due at the start of every run.
   let dueBytes = liveBytes + Math.max(GROWTH_IN_RUN, liveBytes);
