@@ -84,9 +84,11 @@ describe('the standard incidents', { timeout }, () => {
     onTestFinished(() => register(usual));
     register((await prepared(defineSystem({ ...definition, name: 'seldom', workload, durationMs: 10_000 })))!);
     const seldom = ownScenarios(readShelf({ named: ['torn-writes'], only: true, system: 'seldom' }, () => {}));
-    const { verdict, virtualUs } = await resultOf(seldom.plan('torn-writes', 'safe', 1));
+    const { verdict, course } = await resultOf(seldom.plan('torn-writes', 'safe', 1));
     expect(verdict).toBe('passed');
-    expect(virtualUs).toBeLessThan(90e6);
+    const losses = course!.faults.filter(({ kind }) => kind === 'host.power-loss-in-write');
+    expect(losses).toHaveLength(3);
+    expect(losses[2]!.atUs).toBeLessThan(70e6);
   });
 
   it('an inconclusive incident names the fault that did not take effect', async () => {
