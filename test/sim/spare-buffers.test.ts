@@ -36,3 +36,12 @@ test('no two reads share memory, however often one was released', () => {
   first.release?.();
   expect(new Set([read('zone'), read('zone'), read('zone')].map(({ bytes }) => bytes)).size).toBe(3);
 });
+
+test('only the newest 16 MiB are kept, and a buffer that was taken makes room', () => {
+  const spare = new SpareBuffers();
+  const sizes = [1, 2, 3, 4, 5, 6].map((index) => (4 << 20) - index);
+  for (const size of sizes.slice(0, 5)) spare.give(new Uint8Array(size));
+  expect(spare.take(sizes[4])).toHaveLength(sizes[4]);
+  spare.give(new Uint8Array(sizes[5]));
+  expect(sizes.map((size) => spare.take(size) !== null)).toEqual([false, true, true, true, false, true]);
+});

@@ -1,5 +1,7 @@
 /** More than the servers of a cluster read at once. */
 const SPARE_MAX = 32;
+/** A file that grows is read at a new size each time, and nobody takes those buffers again. */
+const SPARE_BYTES_MAX = 16 << 20;
 
 /**
  * Memory of large reads that processes have given back, for the next read of that size on any disk of the world. Every start
@@ -7,14 +9,20 @@ const SPARE_MAX = 32;
  */
 export class SpareBuffers {
   private readonly spare: Uint8Array[] = [];
+  private spareBytes = 0;
 
   /** With arbitrary content; null where there is none of that size. */
   take(sizeBytes: number): Uint8Array | null {
     const at = this.spare.findLastIndex(({ length }) => length === sizeBytes);
-    return at < 0 ? null : (this.spare.splice(at, 1)[0] as Uint8Array);
+    if (at < 0) return null;
+    this.spareBytes -= sizeBytes;
+    return this.spare.splice(at, 1)[0] as Uint8Array;
   }
 
   give(bytes: Uint8Array): void {
-    if (this.spare.push(bytes) > SPARE_MAX) this.spare.shift();
+    this.spare.push(bytes);
+    this.spareBytes += bytes.length;
+    while (this.spare.length > SPARE_MAX || this.spareBytes > SPARE_BYTES_MAX)
+      this.spareBytes -= this.spare.shift()!.length;
   }
 }
