@@ -106,7 +106,9 @@ export class Pairs {
     if (combination.command === 'gate' && combination.policy !== 'seeds') return 'WRONG PASS';
     // The first bug changes the runs, so a few seeds can miss the second by chance. An entry that hides it does so in any number.
     const { outcome } = await this.askAboutBoth({ ...combination, policy: 'more seeds' }, accepted);
-    return outcome === 'failed' ? 'passed, and failed with more seeds' : 'WRONG PASS';
+    if (outcome === undefined) return 'WRONG PASS';
+    // With any other outcome the first bug could not be accepted for more seeds, so the pair was not run again.
+    return outcome === 'failed' ? 'passed, and failed with more seeds' : `passed, and with more seeds: ${outcome}`;
   }
 
   /** Each command begins with the entries that the one before it needed. */
