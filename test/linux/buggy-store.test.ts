@@ -6,7 +6,8 @@ import { REPETITION, sweep } from '../support/sweep.ts';
 import { needs } from './kit.ts';
 
 const SCRIPT = join(import.meta.dirname, '../../scripts/measure/buggy-store.mjs');
-const TIME = { timeout: sweep(600_000, 7_200_000) };
+/** A whole sweep of the pairs takes about 40 CPU minutes, and shares the cores with other tests. */
+const TIME = { timeout: sweep(600_000, 14_400_000) };
 
 /** The outcome of each seed, and for a pair that of each command. */
 function outcomes(test: string, seeds: string): string[] {
