@@ -105,10 +105,21 @@ export class Pairs {
     if (reasons.length > 0) return 'tested too little';
     if (combination.command === 'gate' && combination.policy !== 'seeds') return 'WRONG PASS';
     // The first bug changes the runs, so a few seeds can miss the second by chance. An entry that hides it does so in any number.
-    const { outcome } = await this.askAboutBoth({ ...combination, policy: 'more seeds' }, accepted);
+    const longer = { ...combination, policy: 'more seeds' };
+    const { outcome } = await this.askAboutBoth(longer, accepted);
     if (outcome === undefined) return 'WRONG PASS';
-    // With any other outcome the first bug could not be accepted for more seeds, so the pair was not run again.
-    return outcome === 'failed' ? 'passed, and failed with more seeds' : `passed, and with more seeds: ${outcome}`;
+    const isShown = outcome === 'failed' || (await this.addsFailure(longer, accepted));
+    return isShown ? 'passed, and failed with more seeds' : 'WRONG PASS';
+  }
+
+  /** If the first bug cannot be accepted in all runs, the second must show as a failure that the first alone does not have. */
+  async addsFailure(combination, accepted) {
+    const { first, second } = combination;
+    const listed = (bugs) =>
+      this.ask(this.project(combination, bugs, { [ACCEPTED]: accepted }), { ...combination, listsAll: true });
+    const alone = await listed([first]);
+    const both = await listed([first, second]);
+    return both.signatures.some((signature) => !alone.signatures.includes(signature));
   }
 
   /** Each command begins with the entries that the one before it needed. */
