@@ -29,6 +29,7 @@ async function serve() {
   const { CampaignOrder } = await load('campaign/order');
   const { deriversOf } = await load('campaign/search/derivers');
   const { Search } = await load('campaign/search/search');
+  const { SETTING_LABEL } = await load('faults/script');
   const { runPlan } = await load('scenarios/run');
   const search = new Search(new CampaignOrder([{}], Number(options.seed), Infinity), system.draw, deriversOf(system));
   process.on('disconnect', () => process.exit());
@@ -38,7 +39,9 @@ async function serve() {
     const { result } = await runPlan(search.planOf(slot), { recording: false });
     search.report(slot, result);
     const { faultsFired, verdict, traceHash } = result;
-    process.send({ seconds: cpuSeconds() - before, faults: faultsFired.length, verdict, traceHash });
+    // A plan also lists its settings and the beginnings of its episodes as faults.
+    const faults = faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+    process.send({ seconds: cpuSeconds() - before, faults, verdict, traceHash });
   });
   process.send('ready');
 }
