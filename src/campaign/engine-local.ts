@@ -37,6 +37,10 @@ export class LocalEngine implements CampaignEngine {
     this.pool.withdraw();
   }
 
+  unfinishedMs(priority: RangeJob['priority']): number {
+    return this.pool.unfinishedMs(priority === 'retest');
+  }
+
   async close(): Promise<void> {
     this.pool.close();
   }

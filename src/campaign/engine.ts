@@ -51,6 +51,8 @@ export interface CampaignEngine {
   withdraw?(): void;
   /** Whether nobody is there who could finish the ranges that wait. Absent: the engine has workers of its own. */
   readonly isDeserted?: boolean;
+  /** The real time that the runs under way with this priority have taken so far. A queue does not know it. */
+  unfinishedMs?(priority: RangeJob['priority']): number;
   /** Ends what still runs; ranges that have no results then never get any. */
   close(): Promise<void>;
 }

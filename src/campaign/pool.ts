@@ -52,6 +52,8 @@ export class Pool {
   private readonly workers: readonly Worker[];
   private readonly idle: Worker[];
   private readonly waiting: Task[] = [];
+  /** When each task under way got its worker, by `performance.now()`. */
+  private readonly begunMs = new Map<Task, number>();
   private isClosed = false;
   private release: (() => void) | undefined;
 
@@ -100,6 +102,13 @@ export class Pool {
     }
   }
 
+  /** The real time that the urgent runs under way, or the others, have taken so far. */
+  unfinishedMs(isUrgent: boolean): number {
+    let sumMs = 0;
+    for (const [task, begunMs] of this.begunMs) if (task.isUrgent === isUrgent) sumMs += performance.now() - begunMs;
+    return Math.round(sumMs);
+  }
+
   /** Ends the workers, also those that still compute. Runs that have no result then never get one. */
   close(): void {
     this.isClosed = true;
@@ -112,13 +121,16 @@ export class Pool {
     while (this.idle.length > 0 && this.waiting.length > 0) void this.attempt(this.waiting.shift()!, this.idle.pop()!);
   }
 
-  private async attempt({ request, plan, settle, fail }: Task, worker: Worker): Promise<void> {
+  private async attempt(task: Task, worker: Worker): Promise<void> {
+    const { request, plan, settle, fail } = task;
     const { watchdogMs } = this.options;
+    this.begunMs.set(task, performance.now());
     let tried = await worker.run(request, plan, watchdogMs);
     if (tried.kind === 'lost' && !this.isClosed) {
       announceWait(lossText(plan, tried.text, 'it runs again in a new process'));
       tried = await worker.run(request, plan, watchdogMs * RETRY_FACTOR);
     }
+    this.begunMs.delete(task);
     if (this.isClosed) return;
     this.idle.push(worker);
     if (tried.kind === 'done') settle(tried.run);

@@ -51,7 +51,7 @@ export interface SessionFigures {
   readonly spentMs?: SpentTime;
 }
 
-/** Real time, added up over the workers. A run that the end of the campaign has cut off is not counted. */
+/** Real time, added up over the workers. A run that the end of the campaign has cut off counts too, except on a queue. */
 interface SpentTime {
   /** Until the search has begun, which includes the run without faults. */
   readonly start: number;

@@ -79,6 +79,7 @@ export interface Campaign {
   readonly store: CampaignStore;
   readonly id: number;
   readonly rows: () => RunRow[];
+  readonly coordinator: (engine: CampaignEngine, changes?: Partial<CampaignTask>) => Coordinator;
   readonly run: (engine: CampaignEngine, changes?: Partial<CampaignTask>) => ReturnType<Coordinator['run']>;
 }
 
@@ -87,23 +88,25 @@ export function campaignIn(path: string, spec: CampaignSpec = SPEC): Campaign {
   const store = CampaignStore.open(path);
   const id = store.create(spec);
   const order = new CampaignOrder([{ scenario: 'swarm', variant: 'swarm' }], spec.seedFrom, spec.seedTo);
+  const coordinator: Campaign['coordinator'] = (engine, changes = {}) =>
+    new Coordinator({
+      store,
+      id,
+      name: 'campaign-test',
+      search: new Search(order, strategyOf('swarm'), []),
+      engine,
+      plans: { strategy: 'swarm', unrestricted: false },
+      isOver: () => false,
+      signal: new AbortController().signal,
+      onRun: () => {},
+      ...changes,
+    });
   return {
     store,
     id,
     rows: () => store.runs(id, 0, Number.MAX_SAFE_INTEGER),
-    run: (engine, changes = {}) =>
-      new Coordinator({
-        store,
-        id,
-        name: 'campaign-test',
-        search: new Search(order, strategyOf('swarm'), []),
-        engine,
-        plans: { strategy: 'swarm', unrestricted: false },
-        isOver: () => false,
-        signal: new AbortController().signal,
-        onRun: () => {},
-        ...changes,
-      }).run(),
+    coordinator,
+    run: (engine, changes) => coordinator(engine, changes).run(),
   };
 }
 

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { LocalEngine } from '../../src/campaign/engine-local.ts';
 import { plansOf } from '../../src/campaign/expand.ts';
 import { workerEntry } from '../../src/campaign/pool.ts';
@@ -188,6 +189,22 @@ describe('the local engine', () => {
     expect(crashed![0]!.result).toMatchObject({ verdict: 'inconclusive', reason: 'crashed' });
     expect(fine!.map(({ result }) => result.verdict)).toEqual(Array(20).fill('passed'));
     expect(fine!.map(({ result }) => result.plan.seed)).toEqual(Array.from({ length: 20 }, (_, i) => i + 1));
+  });
+
+  it('lets a campaign count the runs that its end cuts off, but not those that still wait', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const engine = fake();
+    await engine.run(job('fake-fine', 1));
+    void engine.run({ ...job('fake-hang', 1), priority: 'retest' });
+    await setImmediate();
+    vi.advanceTimersByTime(2_000);
+    void engine.run(job('fake-hang', 3));
+    await setImmediate();
+    vi.advanceTimersByTime(5_000);
+    const coordinator = campaignIn(database()).coordinator(engine, { signal: AbortSignal.abort() });
+    await coordinator.run();
+    expect(coordinator.spentMs).toEqual({ search: 5_000, further: 7_000 });
   });
 
   it('hands on that a plan cannot be run, and gives nothing after it was closed', async () => {
