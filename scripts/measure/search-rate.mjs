@@ -38,7 +38,8 @@ async function serve() {
     const slot = search.next();
     const { result } = await runPlan(search.planOf(slot), { recording: false });
     search.report(slot, result);
-    const { faultsFired, verdict, traceHash } = result;
+    const { faultsFired, findings, traceHash } = result;
+    const verdict = result.verdict === 'failed' ? `failed (${findings[0]?.site})` : result.verdict;
     // A plan also lists its settings and the beginnings of its episodes as faults.
     const faults = faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
     process.send({ seconds: cpuSeconds() - before, faults, verdict, traceHash });
