@@ -1,8 +1,13 @@
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { bench } from '../../src/cli/bench/bench.ts';
 import { childrenSeconds } from '../../src/cli/bench/campaign.ts';
+import { SETTING_LABEL } from '../../src/faults/script.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
+import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { listen } from './kit.ts';
 
@@ -59,5 +64,22 @@ describe('--against', () => {
       { name: other, runs: 2, faults: 2 },
     ]);
     expect(here.ratio).toBeCloseTo(there.cpuSeconds / here.cpuSeconds);
+  });
+
+  it('does not count a setting as a fault', REPETITION, () => {
+    const folder = project('');
+    const draw = `import definition from './firedrill.config.js';
+      import { systemOf } from './node_modules/firedrill/src/explore/seeds.ts';
+      console.log(JSON.stringify((await systemOf(definition)).draw(2)));
+      process.exit();`;
+    const printed = execFileSync(process.execPath, ['-e', draw], { cwd: folder, encoding: 'utf8' });
+    const plan = JSON.parse(printed.slice(printed.indexOf('{')));
+    const setting = { ...plan.faults[0], label: `${SETTING_LABEL}crash` };
+    writeFileSync(join(folder, 'fault.json'), JSON.stringify(plan));
+    writeFileSync(join(folder, 'setting.json'), JSON.stringify({ ...plan, faults: [setting] }));
+    const plans = ['--plans', 'fault.json', '--plans', 'setting.json'];
+    const { code, out, err } = firedrillIn(folder, 'bench', '--against', folder, ...plans, '--json');
+    expect(code, err).toBe(0);
+    expect(JSON.parse(out).paired[0]).toMatchObject({ runs: 2, faults: 1 });
   });
 });

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url';
 import type * as Config from '../../campaign/config.ts';
 import type { System } from '../../engine/system.ts';
 import type * as Known from '../../engine/systems/known.ts';
+import { SETTING_LABEL } from '../../faults/script.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type * as Run from '../../scenarios/run.ts';
@@ -43,7 +44,8 @@ async function answer(request: Request): Promise<RunPlan[] | Cost> {
   const known = Object.entries(request.plan.settings ?? {}).filter(([name]) => name in (system.settings ?? {}));
   const time = watch();
   const { result } = await runPlan({ ...request.plan, settings: Object.fromEntries(known) }, { recording: false });
-  return { cpuSeconds: time().cpuSeconds, faults: result.faultsFired.length, verdict: result.verdict };
+  const faults = result.faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+  return { cpuSeconds: time().cpuSeconds, faults, verdict: result.verdict };
 }
 
 function problemOf(error: unknown): Reply<never> {
