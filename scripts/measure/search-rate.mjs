@@ -4,8 +4,10 @@
 //
 // Unlike `bench --against`, each project makes its own plans, so this also shows what episodes gain.
 // The projects take turns until each has used its CPU minutes. The run without faults is not counted, and failures are not repeated.
+// The plan of a failed run is kept in the project's folder `reports`, for `firedrill run --plan`.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -39,6 +41,10 @@ async function serve() {
     const { result } = await runPlan(search.planOf(slot), { recording: false });
     search.report(slot, result);
     const { faultsFired, findings, traceHash } = result;
+    if (result.verdict === 'failed') {
+      mkdirSync('reports', { recursive: true });
+      writeFileSync(`reports/plan-${traceHash}.json`, JSON.stringify(result.plan));
+    }
     const verdict = result.verdict === 'failed' ? `failed (${findings[0]?.site})` : result.verdict;
     // A plan also lists its settings and the beginnings of its episodes as faults.
     const faults = faultsFired.filter((label) => !label.startsWith(SETTING_LABEL)).length;
