@@ -10,6 +10,7 @@ const GROUP = 5;
 /** A bug can show in several ways, so a user accepts and runs the gate again. */
 const ROUNDS_MAX = 3;
 const SHRINK_RUNS = 6;
+const SINGLE_SEEDS = 40;
 const ACCEPTED = 'firedrill.accepted.yaml';
 
 const POLICIES = {
@@ -119,7 +120,21 @@ export class Pairs {
       this.ask(this.project(combination, bugs, { [ACCEPTED]: accepted }), { ...combination, listsAll: true });
     const alone = await listed([first]);
     const both = await listed([first, second]);
-    return both.signatures.some((signature) => !alone.signatures.includes(signature));
+    if (both.signatures.some((signature) => !alone.signatures.includes(signature))) return true;
+    return combination.command === 'explore' && this.failsCleanSeed(combination, accepted);
+  }
+
+  /** Two bugs can have one signature. The second must then fail a seed in which the first alone has no failure, not even an accepted one. */
+  async failsCleanSeed(combination, accepted) {
+    const { first, second } = combination;
+    const alone = this.project(combination, [first]);
+    const both = this.project(combination, [first, second], { [ACCEPTED]: accepted });
+    for (let nthSeed = 1; nthSeed <= SINGLE_SEEDS; nthSeed++) {
+      const single = { ...combination, nthSeed };
+      const isClean = (await this.ask(alone, single)).reasons.length === 0;
+      if (isClean && (await this.ask(both, single)).bundles.length > 0) return true;
+    }
+    return false;
   }
 
   /** Each command begins with the entries that the one before it needed. */

@@ -1,12 +1,17 @@
 // The commands that give a verdict on a pair of bugs. All projects of a group get the same seeds.
 // `read` gives the bundle and the signature of each failure that is not accepted, and all reasons why the command has not passed.
-// With `listsAll`, a command goes on after a failure.
+// With `listsAll`, a command goes on after a failure. With `nthSeed`, explore runs only that seed of the group.
 
 /** The rules by which a gate says that it has tested too little. Any other that is not a failure stops the script. */
 const TOO_LITTLE = /^(too-many-|coverage-too-low|not-read-back|no-fault|no-work|verdict-not-allowed|required-run)/;
 
 const firstSeedOf = ({ group }) => 100 * group;
 const factorOf = ({ policy }) => (policy === 'more seeds' ? 4 : 1);
+
+function exploredSeeds(each) {
+  const [from, to] = [each.nthSeed ?? 1, each.nthSeed ?? 2 * factorOf(each)];
+  return `${firstSeedOf(each) + from}..${firstSeedOf(each) + to}`;
+}
 
 export const VERDICTS = {
   gate: {
@@ -37,7 +42,7 @@ export const VERDICTS = {
   },
   explore: {
     line: (each) =>
-      `explore --seeds ${firstSeedOf(each) + 1}..${firstSeedOf(each) + 2 * factorOf(each)} --shrink-for 0s --reports reports${each.listsAll ? ' --all' : ''}`,
+      `explore --seeds ${exploredSeeds(each)} --shrink-for 0s --reports reports${each.listsAll ? ' --all' : ''}`,
     read: ({ systems: [{ verdict, failure, failures = [] }] }) => ({
       bundles: failures.map(({ bundle }) => bundle),
       signatures: failures.map(({ signature }) => signature),
