@@ -50,6 +50,7 @@ it('--all lists each failure once, and an accepted failure hides no other of the
   for (const command of sweep([GATE], [EXPLORE, FUZZ, GATE])) {
     const { code, out, err } = firedrillIn(cwd, ...command);
     expect([code, out + err]).toEqual([0, expect.stringContaining('a: "b" # c')]);
+    if (command !== GATE) expect(out).toContain('passed, so an accepted failure may hide others');
   }
   expect(readFileSync(join(cwd, 'reports/gate/junit.xml'), 'utf8')).not.toContain('<failure');
 });

@@ -114,9 +114,11 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
     const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
     const derived =
       explored.derived === 0 ? [] : [`the search also made ${countText(explored.derived, 'derived run')}`];
+    const doubt =
+      explored.passed === 0 && explored.accepted > 0 ? ['no seed passed, so an accepted failure may hide others'] : [];
     const hasSeeds = explored.races === undefined || explored.events > 0;
     const lines = hasSeeds
-      ? [`${explored.passed} seeds passed${idle}${known}`, ...derived, ...explored.exercised.lines]
+      ? [`${explored.passed} seeds passed${idle}${known}`, ...doubt, ...derived, ...explored.exercised.lines]
       : [`passed${explored.accepted === 0 ? '' : `, with ${explored.accepted} accepted`}; no seed was run`];
     return { system, verdict: 'passed', message: lines.join('\n  '), ...explored };
   } catch (error) {
