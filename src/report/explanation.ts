@@ -11,11 +11,32 @@ export interface Explanation {
   readonly steps: readonly Step[];
   /** What else a reader has to know: that the failure is expected, safeguards that are off, faults that are not shown. */
   readonly notes: readonly string[];
+  /** Of a user's cluster. Older files do not have it. */
+  readonly brief?: Brief;
   readonly tested?: Tested;
   /** What `firedrill why` found, where it was run. */
   readonly odds?: Odds;
   /** Of a finding of the search for races. It stands before the steps. */
   readonly comparison?: Comparison;
+}
+
+/** The explanation in a form that fits one screen. */
+export interface Brief {
+  /** What failed, in one sentence. */
+  readonly symptom: string;
+  /** At most three sentences about this run, the most important one first. */
+  readonly facts: readonly string[];
+  /** At most {@link STEPS_MAX}, in the order of time. The last one is the symptom. */
+  readonly steps: readonly BriefStep[];
+  /** How many faults before the symptom are in no step, and were not ruled out by a further run. */
+  readonly otherFaults: number;
+}
+
+export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text' | 'source'> {
+  /** A few words on what is remarkable about it. */
+  readonly mark?: string;
+  /** The user's functions with their files and lines, the innermost first. */
+  readonly stack?: readonly string[];
 }
 
 /** What changed runs have shown about a failure. */
