@@ -30,6 +30,8 @@ export interface Brief {
   readonly steps: readonly BriefStep[];
   /** How many faults before the symptom are in no step, and were not ruled out by a further run. */
   readonly otherFaults: number;
+  /** A sentence for each of the faults that remain or were last in force, where its kind describes itself. */
+  readonly faults?: readonly string[];
 }
 
 export interface BriefStep extends Pick<Step, 'atUs' | 'actor' | 'kind' | 'text' | 'source'> {

@@ -1,0 +1,66 @@
+/** A failure as the terminal, Markdown and the page show it. It is made when it is shown, and is never stored. */
+import { INCIDENTS } from '../cluster/registry/incidents.ts';
+import { type Brief, type Explanation, STEPS_MAX, type Step } from './explanation.ts';
+
+export interface FailureDocument extends Brief {
+  /** The beginning of the run's hash, which commands take in place of a path. */
+  readonly id: string;
+  /** The run in words, such as "kv with random faults, seed 1". */
+  readonly run: string;
+  /** The long form, with all steps, their details and the notes. It is absent if the failure was not explained. */
+  readonly explanation?: Explanation;
+}
+
+interface NamedRun {
+  readonly scenario: string;
+  readonly variant: string;
+  readonly seed: number;
+  readonly derived?: string | undefined;
+  readonly isBaseline?: boolean | undefined;
+}
+
+/** A failure that was not explained has only the sentence of its check. */
+export function failureOf(
+  run: NamedRun & { readonly traceHash: string },
+  explanation: Explanation | string,
+): FailureDocument {
+  const names = { id: run.traceHash.slice(0, 8), run: runWords(run) };
+  if (typeof explanation === 'string') return { ...names, symptom: explanation, facts: [], steps: [], otherFaults: 0 };
+  return { ...names, ...(explanation.brief ?? briefOf(explanation)), explanation };
+}
+
+/** A scenario by the name that people type. */
+export function scenarioWords({ scenario, variant }: Pick<NamedRun, 'scenario' | 'variant'>): string {
+  const system = scenario.replace(/-?swarm$/, '');
+  if (variant === 'swarm') return system === '' ? 'random faults' : `${system} with random faults`;
+  const [name = scenario] = [...INCIDENTS].find(([, id]) => id === scenario) ?? [];
+  return `scenario ${name}${variant === 'literal' ? ' with the runbook as written' : ''}`;
+}
+
+/** A run that the search has derived from others has no seed that gives it again. */
+export function runWords(run: NamedRun): string {
+  if (run.isBaseline) return 'the run without faults';
+  return scenarioWords(run) + (run.derived === undefined ? `, seed ${run.seed}` : '');
+}
+
+/** Models, web services and older files have only the long form. */
+function briefOf({ headline, steps, comparison }: Explanation): Brief {
+  const kept = fewSteps(steps);
+  return {
+    symptom: headline,
+    facts: (comparison?.differences ?? []).slice(0, 3).map(({ against, lines }) => `${against}: ${lines.join('; ')}`),
+    steps: kept,
+    otherFaults: steps.filter((step) => step.kind === 'fault' && !kept.includes(step)).length,
+  };
+}
+
+/** The headline repeats the violation, so that step goes first. Those in the middle go before the origin and the symptom. */
+function fewSteps(steps: readonly Step[]): Step[] {
+  const worth = ({ kind, source, details }: Step, index: number): number => {
+    if (kind === 'violation' || kind === 'check') return kind === 'violation' ? -2 : -1;
+    const isTelling = kind !== 'event' || source !== undefined || details.length > 0;
+    return (isTelling ? steps.length : 0) + Math.abs(index - steps.length / 2);
+  };
+  const best = steps.map((step, index) => ({ step, worth: worth(step, index) })).sort((a, b) => b.worth - a.worth);
+  return steps.filter((step) => best.slice(0, STEPS_MAX).some((each) => each.step === step));
+}
