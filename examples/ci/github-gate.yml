@@ -1,5 +1,5 @@
 # Gives one verdict on your system before a deploy. A workflow that deploys can call this one, and verify its attestation.json.
-# ACCEPTED names the attestation of the last accepted run, if you keep one.
+# BASELINE names the attestation of an earlier gate to compare with, if you keep one.
 name: firedrill gate
 on:
   push:
@@ -10,7 +10,7 @@ permissions:
   contents: read
 env:
   POLICY: firedrill.gate.yaml
-  ACCEPTED: ''
+  BASELINE: ''
 jobs:
   gate:
     runs-on: ubuntu-24.04
@@ -22,7 +22,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - name: gate
-        run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --out reports/gate ${ACCEPTED:+--accepted "$ACCEPTED"}
+        run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --reports reports/gate ${BASELINE:+--baseline "$BASELINE"}
       - name: failures that were kept
         run: test ! -d corpus || npx firedrill corpus run --config firedrill.config.ts
       - name: summary

@@ -49,7 +49,7 @@ firedrill-gate:
   variables:
     POLICY: firedrill.gate.yaml
   script:
-    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --out reports/gate
+    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --reports reports/gate
     - test ! -d corpus || npx firedrill corpus run --config firedrill.config.ts
   artifacts:
     when: always

@@ -1,5 +1,5 @@
 version: 1
 name: the counter
-rehearsals: {systems: [counter], seeds: 2}
-drawn: {seeds: 10}
+scenarios: {systems: [counter], seeds: 2}
+random: {seeds: 10}
 canaries: {mutants: [counter-skips-fsync]}

@@ -1,8 +1,8 @@
 # These numbers keep the example short. Use hundreds of seeds for a real release.
 version: 1
 name: before a release
-drawn:
+random:
   seeds: 3
-rehearsals:
-  scenarios: [quorum-loss, clock-skew, torn-writes, disk-full]
+scenarios:
+  names: [quorum-loss, clock-skew, torn-writes, disk-full]
   seeds: 1

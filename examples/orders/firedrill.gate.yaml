@@ -1,3 +1,3 @@
 version: 1
 name: the runbook of orders
-rehearsals: {systems: [orders]}
+scenarios: {systems: [orders]}

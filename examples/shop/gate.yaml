@@ -1,6 +1,6 @@
 version: 1
 name: the shop
-drawn:
+random:
   seeds: 50
   strategies: [portfolio]
 allow: [vacuous]

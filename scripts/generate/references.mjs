@@ -23,9 +23,9 @@ const sentence = (text) => `${plain(text).replace(/^[a-z]+(?= )/, (word) => word
 
 const definitions = (rows) => rows.map(([term, meaning]) => `- ${term}: ${meaning}`).join('\n');
 
-const optionRow = ({ name, flag, text, choices }) => [
+const optionRow = ({ name, flag, text, choices, former }) => [
   code(`--${name}${flag ? '' : ` ${choices?.join('|') ?? 'VALUE'}`}`),
-  plain(text),
+  plain(text) + (former === undefined ? '' : `. Its former name ${code(`--${former}`)} still works.`),
 ];
 
 /** Options that many commands have with the same meaning are described once. */

@@ -114,6 +114,13 @@ const RUN: CommandRow = {
   name: 'run',
   usage: 'run [scenario..]',
   summary: 'run scenarios, such as quorum-loss, and check their results',
+  brief: {
+    summary: 'run a scenario, from the fault to the recovery',
+    typical: 'quorum-loss --seed 1',
+    options: ['system', 'seed', 'seeds', 'jobs', 'json'],
+    notes:
+      'Begin with the scenarios quorum-loss, clock-skew, torn-writes and disk-full. They run on your cluster, or on the built-in log if you have no config.',
+  },
   positionals: [['scenario', 'ids as firedrill list shows them, or paths of files; all of them when none is named']],
   scenarios: { namedBy: 'scenario', only: true },
   options: [
@@ -143,7 +150,7 @@ const RUN: CommandRow = {
   ],
   examples: [
     ['$0 run', 'every scenario and variant, also those of the built-in models'],
-    ['$0 run quorum-loss', 'one incident, from the fault to the recovery'],
+    ['$0 run quorum-loss', 'one scenario, from the fault to the recovery'],
     ['$0 run --system my-log', 'all scenarios of the system with that name in your config'],
     ['$0 run crash-points', 'crash your services at each of their file calls'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
@@ -199,8 +206,14 @@ function profilesOption(values: Record<string, unknown>): Pick<RunCommandOptions
 const REPLAY: CommandRow = {
   name: 'replay',
   usage: 'replay [bundle]',
-  summary: 'run a bundle again, check that it reproduces, and explain why it failed',
-  positionals: [['bundle', 'a file from reports/runs (default: the newest)']],
+  summary: 'run a failure again, check that it reproduces, and explain it',
+  brief: {
+    summary: 'repeat the newest failure, and explain it',
+    typical: '--logs --node n2',
+    options: ['logs', 'from', 'until', 'node', 'exec'],
+    notes: 'After you have changed your programs, replay checks whether the failure is fixed.',
+  },
+  positionals: [['bundle', "a failure's hash, or its file (default: the newest)"]],
   options: [
     flag('logs', "show the nodes' output in one order of time, with the faults between the lines"),
     value('exec', 'run this shell command on --node inside the run, at --until or at the end'),
@@ -226,11 +239,11 @@ const REPLAY: CommandRow = {
     JSON_FLAG,
   ],
   examples: [
-    ['$0 replay reports/runs/scn3-network-literal-1-0123abcd.json', 'the steps that led to the failure'],
+    ['$0 replay aa6d6e0d', 'the steps that led to the failure'],
     ['$0 replay --logs --from 10s', 'what the nodes printed from then on'],
     ["$0 replay --until 12s --node n2 --exec 'ls -l data'", 'the files of one node at that moment'],
-    ['$0 replay reports/runs/b.json --kind operator', 'the commands that the operator typed, with their output'],
-    ['$0 replay reports/runs/b.json --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
+    ['$0 replay aa6d6e0d --kind operator', 'the commands that the operator typed, with their output'],
+    ['$0 replay aa6d6e0d --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
   notes: [
     'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/guides/reading-a-trace.md',

@@ -1,3 +1,4 @@
+import { UserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import type { Command, CommandRow } from './command-table.ts';
 import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';
@@ -14,7 +15,18 @@ export class UsageMistake extends Error {}
 
 /** Makes a command of the values that a parser has found. Throws a `UsageMistake` or a `UserError` for bad ones. */
 export function commandOf(row: CommandRow, values: Record<string, unknown>): CommandLine {
-  return { kind: 'command', command: row.read(single(values)), places: placesOf(row, values) };
+  return { kind: 'command', command: row.read(underPresentNames(row, single(values))), places: placesOf(row, values) };
+}
+
+function underPresentNames({ options }: CommandRow, given: Record<string, unknown>): Record<string, unknown> {
+  const values = { ...given };
+  for (const { name, former } of options) {
+    if (former === undefined || given[former] === undefined) continue;
+    if (given[name] !== undefined)
+      throw new UserError(`--${former} is the former name of --${name}, and both are given`, `keep only --${name}`);
+    values[name] = given[former];
+  }
+  return values;
 }
 
 function placesOf({ scenarios, options }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {

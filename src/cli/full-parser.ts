@@ -1,17 +1,15 @@
 import yargs, { type Argv } from 'yargs';
 import { nearest } from '../plan/nearest.ts';
 import { isUserError } from '../plan/user-error.ts';
-import { COMMAND_GROUPS, COMMANDS, type CommandRow } from './command-table.ts';
+import { COMMANDS, type CommandRow } from './command-table.ts';
 import { type CommandLine, commandOf, UsageMistake } from './command-values.ts';
+import { overview, shownParts, withHelpFlag } from './help.ts';
 
 const WIDTH = 100;
-const EPILOGUE = [
-  'Exit codes: 0 everything ended as expected, 1 something did not, 2 only inconclusive runs, 3 nondeterminism,',
-  '64 bad input, 70 firedrill itself failed. If several apply, the first of 70, 64, 3, 1, 2 is used.',
-].join(' ');
 
 /** Reads any argument list, and writes the text of the help and of errors. */
-export async function parseInFull(argv: readonly string[], version: string): Promise<CommandLine> {
+export async function parseInFull(typed: readonly string[], version: string): Promise<CommandLine> {
+  const argv = withHelpFlag(typed);
   if (argv.length === 0) return nothingTyped(version);
   const valued = flagWithValue(argv);
   if (valued !== undefined) {
@@ -21,7 +19,7 @@ export async function parseInFull(argv: readonly string[], version: string): Pro
   let command: CommandLine | undefined;
   const parser = yargs()
     .scriptName('firedrill')
-    .usage('$0 <command>: tests a replicated log under faults, in a deterministic simulation')
+    .usageConfiguration({ 'hide-types': true })
     .parserConfiguration({
       'boolean-negation': false,
       'camel-case-expansion': false,
@@ -39,12 +37,10 @@ export async function parseInFull(argv: readonly string[], version: string): Pro
     .help('help')
     .alias('help', 'h')
     .version(version)
-    .example('$0 init', 'write a config and an adapter for your cluster')
-    .example('$0 run quorum-loss', 'run one scenario, from the fault to the recovery')
-    .example('$0 fuzz --for 10m', 'search with random faults')
-    .example('$0 replay', 'repeat and explain the newest failure')
-    .epilogue(EPILOGUE);
-  for (const row of COMMANDS) addCommand(parser, row, (read) => (command = read));
+    .hide('help')
+    .hide('version');
+  const showsAll = argv.includes('--all');
+  for (const row of COMMANDS) addCommand(parser, row, showsAll, (read) => (command = read));
   const outcome = await new Promise<CommandLine>((settle) => {
     const usage = (message: string): void => settle({ kind: 'usage', message });
     parser.fail((message, error) => {
@@ -52,7 +48,8 @@ export async function parseInFull(argv: readonly string[], version: string): Pro
     });
     const heard = (error: Error | undefined | null, _argv: unknown, output: string): void => {
       if (error) usage(mistakeText(error, argv));
-      else if (output !== '') settle({ kind: 'text', text: `${withGroups(output)}\n` });
+      else if (/^Commands:$/m.test(output)) settle({ kind: 'text', text: `${overview(showsAll)}\n` });
+      else if (output !== '') settle({ kind: 'text', text: `${output}\n` });
       else if (command !== undefined) settle(command);
       else usage(mistakeText(new UsageMistake('no command was given'), argv));
     };
@@ -64,16 +61,6 @@ export async function parseInFull(argv: readonly string[], version: string): Pro
     }
   });
   return outcome;
-}
-
-/** yargs can group options but not commands, so its one list of commands is replaced. */
-function withGroups(help: string): string {
-  const width = Math.max(...COMMANDS.map(({ name }) => name.length));
-  const groups = COMMAND_GROUPS.map(([job, rows]) => {
-    const lines = rows.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}\n`);
-    return `${job}:\n${lines.join('')}\n`;
-  });
-  return help.replace(/^Commands:\n(.+\n)+\n/m, () => groups.join(''));
 }
 
 /** yargs takes `--json=1` for `--json=false` and says nothing: a check that was asked for would be left out. */
@@ -98,23 +85,28 @@ async function nothingTyped(version: string): Promise<CommandLine> {
   return { kind: 'usage', message: `no command was given\n  remedy: name one of these\n\n${text}` };
 }
 
-function addCommand(parser: Argv, row: CommandRow, onRead: (line: CommandLine) => void): void {
+function addCommand(parser: Argv, row: CommandRow, showsAll: boolean, onRead: (line: CommandLine) => void): void {
   parser.command(
     row.usage,
     row.summary,
     (builder) => {
+      const shown = shownParts(row, showsAll);
       for (const [name, text] of row.positionals) builder.positional(name, { type: 'string', describe: text });
       for (const option of row.options) {
         builder.option(option.name, {
-          describe: option.text,
+          describe: option.choices === undefined ? option.text : `${option.text} [${option.choices.join(', ')}]`,
+          hidden: !shown.options.includes(option),
           type: option.flag ? 'boolean' : 'string',
           requiresArg: !option.flag,
           ...(option.short === undefined ? {} : { alias: option.short }),
           ...(option.choices === undefined ? {} : { choices: option.choices }),
         });
+        if (option.former !== undefined)
+          builder.option(option.former, { type: 'string', requiresArg: true, hidden: true });
       }
-      for (const [line, text] of row.examples) builder.example(line, text);
-      return builder.epilogue(row.notes);
+      // In two columns, yargs would break the commands.
+      for (const [line, text] of shown.examples) builder.example(`# ${text}`, '').example(line, '');
+      return builder.epilogue(shown.notes);
     },
     (values) => onRead(commandOf(row, values)),
   );
@@ -124,11 +116,11 @@ function mistakeText(error: Error, argv: readonly string[]): string {
   if (isUserError(error)) return error.message;
   const name = argv.find((word) => !word.startsWith('-'));
   const row = COMMANDS.find((each) => each.name === name);
-  const help = `firedrill ${row === undefined ? '' : `${row.name} `}--help`;
+  const help = `firedrill ${row === undefined ? '' : `${row.name} `}--help${row === undefined || row.brief ? ' --all' : ''}`;
   const meant = suggestion(error.message, row, name);
   const unknownCommand = row === undefined && name !== undefined;
   const message = unknownCommand ? `there is no command ${name}` : error.message.trim().replaceAll(/\s*\n\s*/g, ' ');
-  return `${message}\n  remedy: ${meant === undefined ? '' : `did you mean ${meant}? `}${help} lists the options`;
+  return `${message}\n  remedy: ${meant === undefined ? '' : `did you mean ${meant}? `}${help} lists the ${row === undefined ? 'commands' : 'options'}`;
 }
 
 /** What an unknown command or option was probably meant to be. */

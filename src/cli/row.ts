@@ -7,6 +7,18 @@ export interface OptionRow {
   /** One letter that stands for it. */
   readonly short?: string;
   readonly choices?: readonly string[];
+  /** Of an option with a value: its name in earlier releases, which still works. */
+  readonly former?: string;
+}
+
+/** The help of a command of the main job, without `--all`. */
+interface Brief {
+  readonly summary: string;
+  /** The arguments beside it in the list of commands. */
+  readonly typical: string;
+  /** The names of its usual options. */
+  readonly options: readonly string[];
+  readonly notes: string;
 }
 
 /** A command as yargs shows it and as we read it; `C` is what it reads. */
@@ -14,6 +26,7 @@ export interface Row<C extends { readonly name: string }> {
   readonly name: C['name'];
   readonly usage: string;
   readonly summary: string;
+  readonly brief?: Brief;
   readonly positionals: readonly (readonly [name: string, text: string])[];
   readonly options: readonly OptionRow[];
   readonly examples: readonly (readonly [line: string, text: string])[];

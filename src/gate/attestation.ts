@@ -134,7 +134,7 @@ export function readAccepted(path: string): Attestation {
   return read;
 }
 
-const ACCEPTED = 'name the attestation.json of a gate that passed, or leave out --accepted';
+const ACCEPTED = 'name the attestation.json of a gate that passed, or leave out --baseline';
 
 /** Reads an attestation. Throws a `UserError` for another document, or one whose hash does not match. */
 export function readAttestation(path: string): Attestation {
@@ -156,7 +156,7 @@ export function readAttestation(path: string): Attestation {
   if (hash !== sha256(JSON.stringify(rest))) {
     throw new UserError(
       `${path}: the hash does not match, so the attestation was changed after it was written`,
-      'fetch it again from where the accepted run was kept',
+      'fetch it again from where the baseline was kept',
     );
   }
   return rest as Attestation;

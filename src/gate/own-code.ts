@@ -31,7 +31,7 @@ export function ownCode(
       isRequired: tried.has(id) || (config?.isFound === false && code.length === 0 && idle.length === 0),
       text: tried.has(id)
         ? `every run of ${id} was inconclusive, so the gate says nothing about it`
-        : `the policy never runs ${id} of ${config?.file}, so the gate says nothing about it; write "system: ${id}" under drawn`,
+        : `the policy never runs ${id} of ${config?.file}, so the gate says nothing about it; write "system: ${id}" under random`,
     }));
   return {
     code,

@@ -103,7 +103,7 @@ export function writeGateReports(
       if (!LARGE.includes(name)) write();
       else if (!writeIfRoom('large report', [{ path, bytes: Buffer.byteLength(text) + verdictBytes, write }])) continue;
     } catch (error) {
-      const remedy = 'free or unlock the folder, or name another one with --out FOLDER';
+      const remedy = 'free or unlock the folder, or name another one with --reports FOLDER';
       return { written, problem: new UserError(`cannot write ${path}: ${systemReason(error)}`, remedy) };
     }
     written.push(path);

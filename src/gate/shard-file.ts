@@ -103,7 +103,7 @@ export function writeShard(folder: string, identity: GateIdentity, given: GateRe
   } catch (error) {
     throw new UserError(
       `cannot write ${path}: ${systemReason(error)}`,
-      'free or unlock the folder, or name another one with --out FOLDER',
+      'free or unlock the folder, or name another one with --reports FOLDER',
     );
   }
 }

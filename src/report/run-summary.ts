@@ -26,8 +26,10 @@ export function runSummary(runs: readonly JudgedRun[], paint: Painter, columns: 
   // Runs without their faults or their repair say nothing about a runbook.
   if (all.procedures + all.variants === 0)
     return `${[totalsText(runs, paint), ...unexpectedLines(runs, paint)].join('\n')}\n`;
-  const systems = sumsBySystem(runs);
-  const serious = mostSerious(runs).flatMap((run, index) => [
+  // The system that ran first leads the table and the findings. With all scenarios, that is the replicated log.
+  const lead = runs[0]?.result.plan.system;
+  const systems = sumsBySystem(runs).sort((one, other) => Number(other.system === lead) - Number(one.system === lead));
+  const serious = mostSerious(runs, lead).flatMap((run, index) => [
     ...wrapped(findingSentences(run), '   ').map((line, at) => (at === 0 ? `${index + 1}.${line.slice(2)}` : line)),
     `   ${run.again}`,
   ]);
@@ -38,7 +40,7 @@ export function runSummary(runs: readonly JudgedRun[], paint: Painter, columns: 
     '',
     ...wrapped([proceduresText(all), doubtsText(all)].join(' ').trim()),
     ...(totalsOf(runs).unexpected === 0 ? [] : [totalsText(runs, paint), ...unexpectedLines(runs, paint)]),
-    ...(serious.length === 0 ? [] : ['', ...serious]),
+    ...(serious.length === 0 ? [] : ['', 'Among the errors that these scenarios show in the runbooks:', ...serious]),
   ];
   return `${lines.join('\n')}\n`;
 }
@@ -47,7 +49,7 @@ function ranText(runs: readonly JudgedRun[], systems: readonly SystemSums[]): st
   const scenarios = new Set(runs.flatMap(({ result: { plan } }) => (plan.variant === 'swarm' ? [] : [plan.scenario])));
   const areModels = systems.every(({ system }) => findSystem(system)?.about !== undefined);
   const where = `${areModels ? 'models of ' : ''}${counted(systems.length, 'system')}`;
-  return `firedrill simulated ${scenarios.size} incidents and maintenance tasks on ${where}, and tried a runbook procedure on each.`;
+  return `firedrill ran ${scenarios.size} scenarios on ${where}, and tried a runbook procedure in each.`;
 }
 
 function tableLines(systems: readonly SystemSums[]): string[] {
@@ -87,13 +89,14 @@ function findingSentences({ finding, result: { plan } }: FoundRun): string {
 }
 
 /** Harm comes first, and then the gravest incident. One finding for each system keeps the screen from being about one runbook. */
-function mostSerious(runs: readonly JudgedRun[]): FoundRun[] {
+function mostSerious(runs: readonly JudgedRun[], lead: string | undefined): FoundRun[] {
   const rank = ({ finding }: FoundRun): string => `${finding.class.startsWith('harmful') ? 0 : 1} ${finding.severity}`;
   const found = foundInstructions(runs).sort(
     (one, other) => Number(rank(one) > rank(other)) - Number(rank(one) < rank(other)),
   );
   const firsts = [...Map.groupBy(found, ({ result }) => result.plan.system).values()].map(([first]) => first!);
-  return [...new Set([...firsts, ...found])].slice(0, SERIOUS_MAX);
+  const leading = firsts.filter(({ result }) => result.plan.system === lead);
+  return [...new Set([...leading, ...firsts, ...found])].slice(0, SERIOUS_MAX);
 }
 
 function unexpectedLines(runs: readonly JudgedRun[], paint: Painter): string[] {

@@ -117,23 +117,23 @@ describe('a mistake is refused and says what to do', () => {
 
 describe('help', () => {
   it.each(COMMANDS.map((row) => [row.name, row] as const))('%s has an example and every option', async (name, row) => {
-    for (const line of [`${name} --help`, `${name} -h`]) {
+    for (const line of [`${name} --help --all`, `${name} -h --all`]) {
       const help = await read(line);
       const text = help.kind === 'text' ? help.text : '';
       expect(text).toContain(row.summary);
-      expect(text).toMatch(/Examples:\n +firedrill /);
+      expect(text).toMatch(/Examples:\n +# .*\n +firedrill /);
       expect(text.replaceAll(/\s+/g, ' ')).toContain(row.examples[0]![1]);
       for (const option of row.options) expect(text).toContain(`--${option.name}`);
     }
   });
 
   it('of the whole command names the commands and the exit codes; the version is ours', async () => {
-    const help = await read('--help');
+    const help = await read('--help --all');
     const text = help.kind === 'text' ? help.text : '';
     for (const { name } of COMMANDS) expect(text).toContain(`\n  ${name} `);
     const first = text.match(/(?<=^ {2})[a-z]+/gm)!.slice(0, 8);
     expect(first.join(' ')).toBe('init boot run fuzz replay accept corpus gate');
-    expect(text).toContain('Exit codes: 0');
+    expect(text).toContain('Exit codes:  0');
     expect(await read('--version')).toEqual({ kind: 'text', text: '1.2.3\n' });
   });
 

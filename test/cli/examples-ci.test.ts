@@ -93,7 +93,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
   it('the gate of GitHub', () => {
     const summary = join(project, 'gate-summary.md');
     const sha = '0123abcd'.repeat(5);
-    const env = { POLICY: 'small.yaml', ACCEPTED: '', GITHUB_SHA: sha, GITHUB_STEP_SUMMARY: summary };
+    const env = { POLICY: 'small.yaml', BASELINE: '', GITHUB_SHA: sha, GITHUB_STEP_SUMMARY: summary };
     for (const script of scripts(yaml('github-gate.yml') as Workflow)) run(script, env);
     expect(readFileSync(summary, 'utf8')).toContain('## Gate: passed');
     expect(readAttestation(join(project, 'reports/gate/attestation.json'))).toMatchObject({
@@ -103,7 +103,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
   }, 900_000);
 
   it('both workflows end red for the bank that charges twice', { ...REPETITION, timeout: 900_000 }, () => {
-    const env = { BANK: './bank.ts', POLICY: 'fewer.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
+    const env = { BANK: './bank.ts', POLICY: 'fewer.yaml', BASELINE: '', GITHUB_SHA: 'abc' };
     const policy = readFileSync(join(project, 'firedrill.gate.yaml'), 'utf8');
     writeFileSync(join(project, env.POLICY), sweep(policy.replace('seeds: 300', 'seeds: 40'), policy));
     for (const name of ['github-nightly.yml', 'github-gate.yml']) {

@@ -161,7 +161,7 @@ describe('policies that keep it shut, each rule once', () => {
 
   it('what the accepted run had and drawn plans no longer show', async () => {
     const { said } = await tryGate(`${safe('good')}\naccepted: {}`, { accepted });
-    expect(said).toContain('coverage-lost: no runs with random faults, the accepted run had 10 features');
+    expect(said).toContain('coverage-lost: no runs with random faults, the baseline had 10 features');
   });
 
   it('a waiver of what is declared says so', async () => {

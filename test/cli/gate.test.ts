@@ -133,7 +133,7 @@ describe('firedrill gate', () => {
     const failed = await tryGate(`${HEAD}[fake-broken]\n`);
     const attestation = ({ folder }: Tried): string => join(folder, 'out', 'attestation.json');
     await expect(tryGate(`${HEAD}[fake-raft]\n`, { accepted: attestation(passed) })).rejects.toThrow(
-      /no key accepted[\s\S]*add accepted: \{\}/,
+      /no key baseline[\s\S]*add baseline: \{\}/,
     );
     const policy = `${HEAD}[fake-raft]\naccepted: {}\n`;
     await expect(tryGate(policy, { accepted: attestation(failed) })).rejects.toThrow('did not pass');

@@ -118,7 +118,7 @@ describe('what is ours', () => {
 
   it('dispatches help without loading anything else', async () => {
     const heard = listen();
-    expect(await dispatch(['--help'], heard)).toBe(0);
+    expect(await dispatch(['--help', '--all'], heard)).toBe(0);
     expect(heard.out).toContain('  check-history ');
   });
 

@@ -162,7 +162,7 @@ it('run prints one screen for many scenarios, counts twins once, and writes ever
   const { code, out, err } = await firedrill(...line);
   expect(code).toBe(0);
   expect(`${err}${out}`.split('\n').length).toBeLessThanOrEqual(30);
-  expect(out).toMatch(/^firedrill simulated 21 incidents/m);
+  expect(out).toMatch(/^firedrill ran 21 scenarios/m);
   expect(out).toMatch(/^raftkv +a key-value store on Raft +21 of 21 +1$/m);
   expect(out.replace(/\s+/g, ' ')).toContain('Not counted as runbook errors: 2 failures');
   expect(out.replace(/npx firedrill .*/g, '')).not.toMatch(/INV-|\bmend\b|literal|\bfailed\b/);

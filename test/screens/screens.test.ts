@@ -28,7 +28,6 @@ it.each(['night-passed', 'night-failed'])('%s', (name) => {
 });
 
 it.each([
-  ['help', '--help'],
   ['replay', 'replay BUNDLE --no-config'],
   ['replay-logs', 'replay BUNDLE --logs --no-config'],
   ['failure-summary', 'report BUNDLE --format markdown --no-config'],

@@ -1,5 +1,5 @@
 # Gives one verdict on your system before a deploy. A workflow that deploys can call this one, and verify its attestation.json.
-# ACCEPTED names the attestation of the last accepted run, if you keep one.
+# BASELINE names the attestation of an earlier gate to compare with, if you keep one.
 name: firedrill gate
 on:
   push:
@@ -15,7 +15,7 @@ permissions:
   contents: read
 env:
   POLICY: firedrill.gate.yaml
-  ACCEPTED: ''
+  BASELINE: ''
   # The jobs after the build run in this image.
   FIREDRILL_IMAGE: buildpack-deps:24.04
 jobs:
@@ -90,7 +90,7 @@ jobs:
       - run: |
           tar -xzf reports/binaries.tar.gz
           test ! -e reports/images.tar || docker load -i reports/images.tar
-      - run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --shard "$SHARD" --out reports/shard
+      - run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --shard "$SHARD" --reports reports/shard
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -131,7 +131,7 @@ jobs:
         with:
           pattern: firedrill-gate-shard-*
           path: reports/shards/
-      - run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --merge reports/shards --out reports/gate ${ACCEPTED:+--accepted "$ACCEPTED"}
+      - run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --merge reports/shards --reports reports/gate ${BASELINE:+--baseline "$BASELINE"}
       - name: summary
         if: always()
         run: |

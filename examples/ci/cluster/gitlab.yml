@@ -110,7 +110,7 @@ firedrill-gate-shard:
   rules:
     - if: $CI_COMMIT_TAG
   script:
-    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --out "reports/shards/$CI_NODE_INDEX"
+    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX"
 
 firedrill-gate:
   extends: .firedrill
@@ -118,7 +118,7 @@ firedrill-gate:
   rules:
     - if: $CI_COMMIT_TAG
   script:
-    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --merge reports/shards --out reports/gate
+    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --merge reports/shards --reports reports/gate
   after_script:
     - rm -rf reports/shards
     - *firedrill-fit

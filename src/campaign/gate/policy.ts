@@ -20,10 +20,14 @@ const fraction = z
     return z.NEVER;
   });
 
+/** Marks the former name of a key, which errors do not suggest. */
+const FORMER = { deprecated: true };
+
 const rehearsals = z
   .strictObject({
     systems: z.array(WORDS.toLowerCase()).min(1).optional().describe('every scenario of these systems must run'),
-    scenarios: z.array(WORDS).min(1).optional().describe('these scenarios must run'),
+    names: z.array(WORDS).min(1).optional().describe('these scenarios must run'),
+    scenarios: z.array(WORDS).min(1).optional().meta(FORMER),
     variants: z
       .array(z.enum(['safe', 'literal']))
       .min(1)
@@ -31,8 +35,8 @@ const rehearsals = z
     profiles: z.array(WORDS).min(1).optional().describe('default: the profiles that each scenario lists'),
     seeds: z.int().min(1).max(10_000).default(1).describe('seeds of each variant'),
   })
-  .refine(({ systems, scenarios }) => systems !== undefined || scenarios !== undefined, {
-    error: 'is without systems and without scenarios: name what must run',
+  .refine(({ systems, names, scenarios }) => (systems ?? names ?? scenarios) !== undefined, {
+    error: 'is without systems and without names: say which scenarios must run',
   });
 
 /** In less not even one plan may run, and a gate that ran nothing must not open. */
@@ -55,7 +59,7 @@ const drawn = z
     system: WORDS.toLowerCase()
       .optional()
       .describe(
-        'the system that gets random faults; by default the first of rehearsals.systems, else those of the config',
+        'the system that gets random faults; by default the first of scenarios.systems, else those of the config',
       ),
     strategies: z.array(z.enum(STRATEGIES)).min(1).default(['portfolio']),
     races: z
@@ -105,12 +109,22 @@ const readBack = z.union(
 /** A release must not wait for a known failure for ever, or with nobody to ask. */
 const waiver = WAIVER.extend({ owner: WORDS, expires: DAY });
 
+const baseline = z.strictObject({
+  coverage_loss_max: fraction.default(0),
+  recovery_slower_max: z
+    .string()
+    .regex(/^\d{1,4}(\.\d+)?%$/, 'is not a share such as 20%')
+    .transform((text) => Number(text.slice(0, -1)) / 100)
+    .optional(),
+  new_failures: z.enum(['refused', 'allowed']).default('refused'),
+});
+
 /** A gate's policy (docs/reference/policy.md). Durations in µs, shares as fractions. */
 export const policySchema = z.strictObject({
   version: z.literal(1),
   name: WORDS,
-  rehearsals: rehearsals.optional(),
-  drawn: drawn.optional(),
+  scenarios: rehearsals.optional(),
+  random: drawn.optional(),
   upgrade: upgrade.optional(),
   time_max: duration
     .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
@@ -178,18 +192,12 @@ export const policySchema = z.strictObject({
     .describe('the limit of real time for the retest of each stored failure; default: 15m'),
   waivers: z.array(waiver).default([]),
   waived_max: fraction.default(0.75).describe('the share of runs that may end in a waived or accepted failure'),
-  accepted: z
-    .strictObject({
-      coverage_loss_max: fraction.default(0),
-      recovery_slower_max: z
-        .string()
-        .regex(/^\d{1,4}(\.\d+)?%$/, 'is not a share such as 20%')
-        .transform((text) => Number(text.slice(0, -1)) / 100)
-        .optional(),
-      new_failures: z.enum(['refused', 'allowed']).default('refused'),
-    })
-    .optional()
-    .describe('comparison with the attestation of the last accepted run (--accepted FILE)'),
+  baseline: baseline.optional().describe('comparison with the attestation of an earlier gate (--baseline FILE)'),
+  rehearsals: rehearsals.optional().meta(FORMER),
+  drawn: drawn.optional().meta(FORMER),
+  accepted: baseline.optional().meta(FORMER),
 });
 
-export type GatePolicy = z.output<typeof policySchema>;
+export type WrittenPolicy = z.output<typeof policySchema>;
+/** A policy with each key under one name (`policy-keys.ts`). */
+export type GatePolicy = Omit<WrittenPolicy, 'scenarios' | 'random' | 'baseline'>;

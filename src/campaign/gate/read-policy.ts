@@ -1,13 +1,14 @@
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
-import type { Diagnostic, Mistake, Path } from '../../plan/input/diagnostics.ts';
+import type { Diagnostic, Mistake, Parsed, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { readForm } from '../../plan/input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { functionMistakes } from '../../plan/own-code.ts';
 import { replicatedSystem } from '../../scenarios/format/own-defaults.ts';
 import { activeConfig } from '../active-config.ts';
-import { type GatePolicy, policySchema } from './policy.ts';
+import { type GatePolicy, policySchema, type WrittenPolicy } from './policy.ts';
+import { doubledKeys, expandScenarioList, policyOf, writtenPath } from './policy-keys.ts';
 import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */
@@ -24,16 +25,29 @@ export interface PolicyNames {
 
 /** Reads a policy. Throws an `InputError` with the place of each mistake. */
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
-  return readForm(content, file, policySchema, (policy) => relationMistakes(policy, names), { version: 1, name: '-' })
-    .value;
+  const relations = (written: WrittenPolicy): Mistake[] => [
+    ...doubledKeys(written),
+    ...relationMistakes(policyOf(written), names).map((each) => ({ ...each, path: writtenPath(written, each.path) })),
+  ];
+  return policyOf(readWritten(content, file, relations).value);
+}
+
+function readWritten(
+  content: string,
+  file: string,
+  relations?: (written: WrittenPolicy) => Mistake[],
+): Parsed<WrittenPolicy> {
+  return readForm(content, file, policySchema, relations, { version: 1, name: '-' }, expandScenarioList);
 }
 
 /** What `lint` says about a policy that has no errors. */
 export function policyWarnings(content: string, file: string): Diagnostic[] {
-  const { value, located } = readForm(content, file, policySchema, () => [], { version: 1, name: '-' });
-  if (value.drawn?.time === undefined) return [];
+  const { value, located } = readWritten(content, file);
+  if (policyOf(value).drawn?.time === undefined) return [];
   const problem = 'a slower machine makes fewer runs in this time, so the same commit can fail once and then pass';
-  return [located.at(['drawn', 'time'], problem, 'write a number of runs instead, such as "runs: 100"')];
+  return [
+    located.at(writtenPath(value, ['drawn', 'time']), problem, 'write a number of runs instead, such as "runs: 100"'),
+  ];
 }
 
 function unknownFunctions({ coverage }: GatePolicy): Mistake[] {
@@ -102,11 +116,15 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     );
   }
   if (policy.rehearsals === undefined && policy.drawn === undefined && policy.upgrade === undefined) {
-    mistakes.push(mistake([], 'requires nothing to run', 'add rehearsals, drawn, or both'));
+    mistakes.push(mistake([], 'requires nothing to run', 'add the key scenarios, the key random, or both'));
   }
   if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
     mistakes.push(
-      mistake(['coverage', 'features'], 'counts features of runs with random faults, and there are none', 'add drawn'),
+      mistake(
+        ['coverage', 'features'],
+        'counts features of runs with random faults, and there are none',
+        'add the key random',
+      ),
     );
   }
   return mistakes;
@@ -142,7 +160,9 @@ function upgradeMistakes({ upgrade, drawn }: GatePolicy): Mistake[] {
   if (from === to) return [mistake(['upgrade', 'from'], 'is the candidate itself', 'name the last release')];
   if (drawn === undefined || to === release) return [];
   const problem = `runs with random faults would test ${release}, and not ${to}`;
-  return [mistake(['upgrade', 'to'], problem, 'put the candidate under services, or leave out drawn')];
+  return [
+    mistake(['upgrade', 'to'], problem, 'put the candidate under services, or leave out the runs with random faults'),
+  ];
 }
 
 /** Every required scenario runs in every profile, so each of their systems must have them all. */
@@ -174,7 +194,7 @@ function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames): Mistak
       return runs(found.variants) ? [] : wrong(`${id} has no variant ${wanted}`, `it has ${own}: correct variants`);
     }
     return names.scenarios.includes(id)
-      ? wrong(`${id} stands for runs with random faults and is not a scenario`, 'leave it out and add drawn')
+      ? wrong(`${id} stands for runs with random faults and is not a scenario`, 'leave it out and add the key random')
       : wrong(`there is no scenario ${id}`, scenarioRemedy(id, ids));
   });
   const ofSystems = systems.flatMap((system, index) => {

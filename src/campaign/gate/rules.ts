@@ -327,14 +327,14 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
       // An earlier version may have given this failure another signature.
       if (run && failuresIn(run).every((failure) => accepted.failures.some((each) => waives(each, failure)))) continue;
       reasons.push(
-        reason('new-failure', `${scenario}: ${signature} was not there in the accepted run`, run?.again ?? null),
+        reason('new-failure', `${scenario}: ${signature} was not there in the baseline`, run?.again ?? null),
       );
     }
   }
   const least = accepted.features * (1 - rule.coverage_loss_max);
   if (accepted.features >= 0 && features < least) {
     const words = features < 0 ? 'no runs with random faults' : `${features} features`;
-    reasons.push(reason('coverage-lost', `${words}, the accepted run had ${accepted.features} features`));
+    reasons.push(reason('coverage-lost', `${words}, the baseline had ${accepted.features} features`));
   }
   for (const { scenario, medianUs } of rule.recovery_slower_max === undefined ? [] : now.recoveries) {
     const before = accepted.recoveries.find((each) => each.scenario === scenario)?.medianUs ?? -1;
@@ -342,7 +342,7 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
     reasons.push(
       reason(
         'recovery-slower',
-        `${scenario}: median recovery ${seconds(medianUs)}, in the accepted run ${seconds(before)}`,
+        `${scenario}: median recovery ${seconds(medianUs)}, in the baseline ${seconds(before)}`,
       ),
     );
   }

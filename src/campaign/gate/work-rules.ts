@@ -30,11 +30,11 @@ export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEviden
 /** Says for each system with crash points if fewer than this share of them were tried. Some system must have any. */
 export function untriedCrashPoints(share: number, systems: readonly GatedSystem[]): string[] {
   if (share > 0 && systems.every(({ crashPoints }) => crashPoints === undefined))
-    return ['no run reached a crash point; the policy needs `drawn`, for a system whose services write files'];
+    return ['no run reached a crash point; the policy needs `random`, for a system whose services write files'];
   return systems.flatMap(({ id, crashPoints }) => {
     if (crashPoints === undefined || crashPoints.tried / crashPoints.reached >= share) return [];
     const count = `${crashPoints.tried} of ${crashPoints.reached} crash points tried`;
     const wanted = `the policy demands ${Number((100 * share).toFixed(3))}%`;
-    return [`${id}: ${count}, and ${wanted}; give it more runs or seeds, or add crash-points to drawn.strategies`];
+    return [`${id}: ${count}, and ${wanted}; give it more runs or seeds, or add crash-points to random.strategies`];
   });
 }

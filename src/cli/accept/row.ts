@@ -5,8 +5,14 @@ import type { AcceptOptions } from './accept.ts';
 export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOptions }> = {
   name: 'accept',
   usage: 'accept <bundle>',
-  summary: 'record a known failure, so that explore, the tests, fuzz and gate do not fail for it',
-  positionals: [['bundle', 'the bundle of a failed run']],
+  summary: 'record a known failure, so that searches and gates do not fail for it',
+  brief: {
+    summary: 'let a known failure pass until it is fixed',
+    typical: 'FAILURE --reason TEXT',
+    options: ['reason', 'owner', 'expires'],
+    notes: 'The failure is added to firedrill.accepted.yaml beside your config. Commit that file.',
+  },
+  positionals: [['bundle', "a failure's hash, or its file"]],
   options: [
     value('reason', 'why the failure is accepted (required)'),
     value('owner', 'who answers for it'),
@@ -15,7 +21,7 @@ export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOpti
     flag('force', 'write the entry even if it is not specific'),
     JSON_FLAG,
   ],
-  examples: [['$0 accept reports/runs/b.json --reason "the view counter is approximate"', 'accept one failure']],
+  examples: [['$0 accept aa6d6e0d --reason "the view counter is approximate"', 'accept one failure']],
   notes: [
     'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. An entry holds no line',
     'number and no seed, so it survives unrelated edits. To take it back, remove it from the file.',

@@ -5,7 +5,13 @@ import type { BootOptions } from './boot.ts';
 export const BOOT: Row<{ readonly name: 'boot'; readonly options: BootOptions }> = {
   name: 'boot',
   usage: 'boot',
-  summary: 'start your system once without faults, show its output, and try each kind of operation',
+  summary: 'start your system once without faults, and try each kind of operation',
+  brief: {
+    summary: 'start the cluster once, without faults',
+    typical: '--timeout 30s',
+    options: ['timeout', 'quiet'],
+    notes: 'It also tries a power loss. It exits with 1 if the cluster does not come up, or does not come back.',
+  },
   positionals: [],
   options: [
     value('system', 'this system of the config (default: the first)'),

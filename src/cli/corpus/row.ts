@@ -9,12 +9,18 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   name: 'corpus',
   usage: 'corpus <action> [bundle]',
   summary: 'keep plans that once failed, and replay them all',
+  brief: {
+    summary: 'keep a failure as a regression test',
+    typical: 'add FAILURE --note TEXT',
+    options: ['note', 'jobs'],
+    notes: 'Commit the folder corpus. The gate then tests each of its failures again.',
+  },
   positionals: [
-    ['action', 'add a bundle, list the entries, or run them all'],
-    ['bundle', 'for add: the bundle of a failure, preferably a shrunk one'],
+    ['action', 'add a failure, list the entries, or run them all'],
+    ['bundle', "for add: a failure's hash, or its file"],
   ],
   options: [
-    value('note', 'for add: one line on what went wrong (not needed for a mutant)'),
+    value('note', 'for add: one line on what went wrong'),
     value('db', 'for add: a campaign database in which this failure then counts as known'),
     value('corpus', 'folder of the entries (default: corpus)'),
     value('runs', 'for add: the variations to measure (default: up to 20); for run: the most runs of an entry'),
@@ -23,10 +29,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
     JSON_FLAG,
   ],
   examples: [
-    [
-      '$0 corpus add reports/runs/b.json --note "a retry was charged twice"',
-      'keep the plan of a bug, before you fix it',
-    ],
+    ['$0 corpus add aa6d6e0d --note "a retry was charged twice"', 'keep the plan of a bug, before you fix it'],
     ['$0 corpus run', 'exit with 1 if an entry no longer ends as expected'],
   ],
   notes: [

@@ -25,7 +25,7 @@ export const DRILL: Row<{ readonly name: 'drill'; readonly options: DrillOptions
   ],
   examples: [
     ['$0 drill raftkv-maint-rolling-upgrade', 'which steps are necessary, and which mistakes are dangerous'],
-    ['$0 drill my-incident.yaml --for 5m --json', 'drill your own scenario, and print JSON'],
+    ['$0 drill my-scenario.yaml --for 5m --json', 'drill your own scenario, and print JSON'],
   ],
   notes: [
     'A drill takes the safe variant, which must pass. It skips, hurries, repeats, delays, reorders, interrupts and',

@@ -40,6 +40,12 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
   name: 'fuzz',
   usage: 'fuzz [files..]',
   summary: 'search for failures with random faults, and store the results as a campaign',
+  brief: {
+    summary: 'search for failures with random faults',
+    typical: '--for 10m',
+    options: ['for', 'runs', 'seed', 'jobs', 'shard', 'merge', 'resume', 'reports'],
+    notes: 'Results are stored as they arrive, so Ctrl-C loses no finished run.',
+  },
   positionals: [['files', 'with --merge, the folders of all shards']],
   scenarios: { namedBy: 'scenario', only: false },
   options: [

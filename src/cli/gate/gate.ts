@@ -229,7 +229,7 @@ function acceptedOf({ accepted, policy: file }: GateOptions, { policy }: GateInp
   if (accepted === null) return null;
   if (policy.accepted !== undefined) return readAccepted(accepted);
   throw new UserError(
-    `${file} has no key accepted, so nothing would be compared with ${accepted}`,
-    'add accepted: {} to the policy (docs/reference/policy.md says what it may hold), or leave out --accepted',
+    `${file} has no key baseline, so nothing would be compared with ${accepted}`,
+    'add baseline: {} to the policy (docs/reference/policy.md says what it may hold), or leave out --baseline',
   );
 }

@@ -9,6 +9,13 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
   name: 'init',
   usage: 'init',
   summary: 'set up firedrill for the cluster or Node service in this folder',
+  brief: {
+    summary: 'write a config and an adapter for your cluster',
+    typical: '--workload log',
+    options: ['language', 'workload', 'compose', 'kubernetes', 'values', 'ci', 'yes'],
+    notes:
+      'Run it twice. The first time it writes a config and an adapter to fill in. The second time it writes a gate policy and the CI jobs. It never overwrites a file that you have edited.',
+  },
   positionals: [],
   options: [
     value('language', 'write a config of three nodes, and an adapter in this language', [

@@ -1,17 +1,15 @@
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { defaultJobs } from '../../campaign/default-jobs.ts';
 import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
-import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
+import { Pool, type PoolRun } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
-import { isBuiltIn } from '../../engine/systems/known.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
-import { runTitle } from '../../plan/run-name.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
@@ -43,6 +41,7 @@ import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { findDivergences } from './check-determinism.ts';
 import { type Described, describeRuns } from './classes.ts';
+import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
 
 export interface RunCommandOptions extends Selection {
   /** Runs this plan file and nothing else. */
@@ -70,18 +69,22 @@ const SUMMARY_PROGRESS_LINES = 3;
 
 /** Runs plans, judges them against what they declare, reports, and returns the exit code. */
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
-  const jobs = await jobsOf(options, out, engine);
-  await writeHistory(jobs, options, engine);
-  const scenarios = new Set(jobs.map(({ plan }) => plan.scenario));
+  const selected = await jobsOf(options, out, engine);
+  await writeHistory(selected, options, engine);
+  const scenarios = new Set(selected.map(({ plan }) => plan.scenario));
   const isBrief = scenarios.size > TABLE_SCENARIOS_MAX && options.table !== true && !options.json;
-  const progress = await progressOn(out, options.json, isBrief ? SUMMARY_PROGRESS_LINES : undefined);
+  const { opening = [], others = [] } = isBrief ? splitOpening(selected, [...scenarios]) : { others: selected };
+  const jobs = [...opening, ...others];
+  let progress: Progress | undefined;
   const failures = new InterruptedFailures(out, options.reports, engine.versions);
   let runs: PoolRun[];
   let described: Described[];
   let divergences: Divergence[] | null = null;
   let course: string | null;
   try {
-    runs = await runJobs(jobs, 'running', options, engine, progress, failures);
+    runs = await runOpening(opening, options, engine, out, failures);
+    progress = await progressOn(out, options.json, isBrief ? SUMMARY_PROGRESS_LINES : undefined);
+    runs = runs.concat(await runJobs(others, 'running', options, engine, progress, failures));
     if (options.checkDeterminism) {
       // Backwards and in new processes: nothing may depend on what ran before, or where.
       const again = await runJobs([...jobs].reverse(), 'running again', options, engine, progress);
@@ -91,7 +94,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     course = await courseText(runs, options, engine, columnsOf(out));
   } finally {
     failures.release();
-    progress.end();
+    progress?.end();
   }
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
@@ -205,36 +208,6 @@ async function jobsOf(options: RunCommandOptions, out: CommandOutput, engine: En
   if (options.json) out.stderr(text);
   else out.stdout(text);
   return selectJobs(options, seeds, source);
-}
-
-async function runJobs(
-  jobs: readonly Job[],
-  label: string,
-  options: RunCommandOptions,
-  engine: Engine,
-  progress: Progress,
-  failures?: InterruptedFailures,
-): Promise<PoolRun[]> {
-  let done = 0;
-  progress.show({ label, total: jobs.length, done, latest: '' });
-  return runPool(
-    jobs.map(({ plan }) => plan),
-    {
-      jobs: options.jobs ?? defaultJobs(),
-      worker: engine.worker,
-      watchdogMs: engine.watchdogMs,
-      onRun: ({ result: { plan, verdict } }) => {
-        done++;
-        const latest = `${runTitle(plan)} ${verdict}`;
-        progress.show({ label, total: jobs.length, done, latest });
-      },
-    },
-    ({ result }, index) => {
-      // A scenario on a model is over before anybody waits for it.
-      if (result.verdict === 'failed' && !isExpected(result, jobs[index]!.expectation))
-        failures?.add(result, isBuiltIn(result.plan.system));
-    },
-  );
 }
 
 /** Judges the runs and writes their bundles. A folder that takes none is told once, after the report. */

@@ -20,7 +20,7 @@ const SIGNS: readonly (readonly [FileKind, RegExp])[] = [
   ['policy', keys('rehearsals|drawn|canaries')],
   // Every policy has a name.
   ['accepted', /^(?!(.*\n)?name *:)(.*\n)?waivers *:/s],
-  ['policy', keys('waivers')],
+  ['policy', keys('waivers|scenarios|random')],
   ['configuration', keys('cluster-size|[a-z-]+-ms|fsync|queue-depth')],
   ['history', /:invoke\b/],
   ['scenario', /^(id|system):/im],

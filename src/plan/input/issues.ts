@@ -74,13 +74,16 @@ function remedyOf(issue: Issue): string {
   }
 }
 
-/** The keys that the object at a path may have. */
+/** The keys that the object at a path may have, without their former names. */
 function keysAt(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
   let here: unknown = schema;
   for (const part of [...path, null]) {
     here = unwrap(here);
     const def = defOf(here);
-    if (part === null) return Object.keys((def.shape as object | undefined) ?? {});
+    if (part === null) {
+      const fields = Object.entries((def.shape as Record<string, z.ZodType> | undefined) ?? {});
+      return fields.filter(([, field]) => !field.meta()?.deprecated).map(([key]) => key);
+    }
     if (def.type === 'array') here = def.element;
     else if (def.type === 'record') here = def.valueType;
     else here = (def.shape as Record<string, unknown> | undefined)?.[String(part)];

@@ -27,8 +27,8 @@ const BUILDS = [
   ['configure.ac', 'autoreconf --install && ./configure && make'],
 ] as const;
 
-const INCIDENTS = `rehearsals:
-  scenarios: [quorum-loss, clock-skew, torn-writes, disk-full]
+const INCIDENTS = `scenarios:
+  names: [quorum-loss, clock-skew, torn-writes, disk-full]
   seeds: 5
 # With the last release under operations.releases, this rolls the candidate out and back:
 # upgrade: {from: last, rollback: true}

@@ -1,0 +1,68 @@
+import { defaultJobs } from '../../campaign/default-jobs.ts';
+import { type PoolRun, runPool } from '../../campaign/pool.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
+import { isExpected } from '../../plan/expected.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { isMainIncident, mainIncidentsText } from '../../report/main-incidents.ts';
+import { painter } from '../../report/paint.ts';
+import type { Engine } from '../../results/engine.ts';
+import type { InterruptedFailures } from '../../results/interrupted-failures.ts';
+import type { Job } from '../../scenarios/selection/select.ts';
+import type { CommandOutput } from '../terminal/output.ts';
+import { type Progress, progressOn } from '../terminal/progress.ts';
+
+interface Workers {
+  readonly jobs: number | null;
+}
+
+export async function runJobs(
+  jobs: readonly Job[],
+  label: string,
+  options: Workers,
+  engine: Engine,
+  progress: Progress,
+  failures?: InterruptedFailures,
+): Promise<PoolRun[]> {
+  let done = 0;
+  progress.show({ label, total: jobs.length, done, latest: '' });
+  return runPool(
+    jobs.map(({ plan }) => plan),
+    { jobs: options.jobs ?? defaultJobs(), worker: engine.worker, watchdogMs: engine.watchdogMs },
+    ({ result }, index) => {
+      const { plan, verdict } = result;
+      const expected = isExpected(result, jobs[index]!.expectation);
+      // A scenario on a model is over before anybody waits for it.
+      if (verdict === 'failed' && !expected) failures?.add(result, isBuiltIn(plan.system));
+      const latest = `${runTitle(plan)} ${expected && verdict !== 'passed' ? 'done' : verdict}`;
+      progress.show({ label, total: jobs.length, done: ++done, latest });
+    },
+  );
+}
+
+/** All scenarios take minutes, so the main ones of the replicated log run first, and are printed at once. */
+export function splitOpening(jobs: readonly Job[], scenarios: readonly string[]): { opening?: Job[]; others?: Job[] } {
+  return Object.groupBy(jobs, ({ plan, expectation }) =>
+    expectation.kind === 'declared' && isMainIncident(plan, scenarios) ? 'opening' : 'others',
+  );
+}
+
+export async function runOpening(
+  jobs: readonly Job[],
+  options: Workers,
+  engine: Engine,
+  out: CommandOutput,
+  failures: InterruptedFailures,
+): Promise<PoolRun[]> {
+  if (jobs.length === 0) return [];
+  const progress = await progressOn(out, false, 1);
+  const unnamed: Progress = { ...progress, show: (state) => progress.show({ ...state, latest: '' }) };
+  const runs = await runJobs(jobs, 'running', options, engine, unnamed, failures).finally(() => progress.end());
+  out.stdout(
+    mainIncidentsText(
+      runs.map(({ result }) => result),
+      painter(out.colour),
+    ),
+    'painted',
+  );
+  return runs;
+}
