@@ -3,6 +3,7 @@ import { scenarioNamed } from '../cluster/registry/incidents.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { durationText } from './duration.ts';
+import { wrappedCell } from './fitted-table.ts';
 import type { Painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
 import { subjectOf } from './subject.ts';
@@ -15,14 +16,15 @@ export function isMainIncident({ scenario, variant, expectedFailure }: RunPlan, 
   return variant === 'safe' && expectedFailure === null && NAMES.some((name) => scenarioNamed(name, ids) === scenario);
 }
 
-export function mainIncidentsText(runs: readonly RunResult[], paint: Painter): string {
+export function mainIncidentsText(runs: readonly RunResult[], paint: Painter, columns: number): string {
   const plans = runs.map((result) => result.plan);
   const ids = plans.map(({ scenario }) => scenario);
   const rows = NAMES.flatMap((name) => {
     const own = runs.filter((result) => result.plan.scenario === scenarioNamed(name, ids));
     return own.length === 0 ? [] : [`  ${name.padEnd(NAME_WIDTH)}  ${outcomeText(own, paint)}`];
   });
-  return [`The replicated log: ${plainText(subjectOf(plans))}`, '', ...rows, '', ''].join('\n');
+  const heading = wrappedCell(`The replicated log: ${plainText(subjectOf(plans))}`, columns);
+  return [heading, '', ...rows, '', ''].join('\n');
 }
 
 function outcomeText(runs: readonly RunResult[], paint: Painter): string {

@@ -63,6 +63,20 @@ describe('run', () => {
     expect(bundles()).toEqual([]);
   });
 
+  it('opens many scenarios with those of the replicated log, and calls no expected result a failure', async () => {
+    const [loses, , passes] = fakeSource.list();
+    const ids = [...Array.from({ length: 20 }, (_, index) => `other-${index}`), 'scn3-clock', 'ts1-cause3-quorum'];
+    const source = { ...fakeSource, list: () => ids.map((id) => ({ ...passes!, id })) };
+    const many = await start({ jobs: 1 }, fakeEngine({ source }));
+    expect(many.out).toMatch(
+      /^seed 1\nThe replicated log: (.+\n)+\n {2}quorum-loss {2}passed.*\n {2}clock-skew +passed/,
+    );
+    expect(many.err).toMatch(/running 2\/2\n.*running 20\/20/s);
+    expect(many.out).toContain('ran 22 scenarios');
+    const { err } = await start({ scenarios: [loses!.id], variant: 'literal', seeds: seeds(1, 1) });
+    expect(err).toContain('fake-loses literal seed 1 done');
+  });
+
   it('prints one JSON document in which runs are ordered by scenario, variant and seed, whatever jobs is', async () => {
     const { code, document, err } = await startJson({ seeds: seeds(12, 13), jobs: 1 });
     expect(code).toBe(0);

@@ -8,7 +8,7 @@ import { painter } from '../../report/paint.ts';
 import type { Engine } from '../../results/engine.ts';
 import type { InterruptedFailures } from '../../results/interrupted-failures.ts';
 import type { Job } from '../../scenarios/selection/select.ts';
-import type { CommandOutput } from '../terminal/output.ts';
+import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 
 interface Workers {
@@ -61,6 +61,7 @@ export async function runOpening(
     mainIncidentsText(
       runs.map(({ result }) => result),
       painter(out.colour),
+      columnsOf(out),
     ),
     'painted',
   );
