@@ -2,6 +2,7 @@ import { type Address, OPEN } from '../kernel/calls.ts';
 import type { ChangingCall } from '../kernel/file-requests.ts';
 import { withoutFileValues } from '../plan/secrets/files.ts';
 import { masked } from '../plan/secrets/masking.ts';
+import { SLEEP_OPERATIONS } from '../plan/sleeps.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 import type { CodeStack, ProgramEvent, Waiter } from '../sim/events.ts';
 
@@ -18,6 +19,8 @@ const OF_RUNNING_THREAD = new Set<ProgramEvent['type']>([
   'delay',
   'failpoint',
   'hold',
+  'sleep',
+  'wake',
 ]);
 
 /** What a person can read of a message: its first line and its body for HTTP, its words for a text protocol, or ''. */
@@ -98,6 +101,10 @@ export function sentenceOf(event: ProgramEvent): string {
       const { tid, us, stack, address } = event;
       return `thread ${tid} is held for ${(us / 1_000).toFixed(1)} ms at ${stack?.[0]?.source || address}`;
     }
+    case 'sleep':
+      return `a ${event.isGoroutine ? 'goroutine' : 'thread'} falls asleep ${SLEEP_OPERATIONS[event.operation]}`;
+    case 'wake':
+      return `the ${event.isGoroutine ? 'goroutine' : 'thread'} wakes up and goes on`;
     case 'waits':
       return 'has threads that wait in its own code at the end';
     case 'delay': {
@@ -131,6 +138,10 @@ export class Steps {
 
   isHeld(tid: number, us: number, address: string, earlier: CodeStack): void {
     this.note({ type: 'hold', tid, us, address, earlier });
+  }
+
+  sleepsOrWakes(type: 'sleep' | 'wake', isGoroutine: boolean, operation: string): void {
+    this.note({ type, isGoroutine, operation });
   }
 
   waits(waiters: readonly Waiter[]): void {

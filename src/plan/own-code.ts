@@ -26,12 +26,21 @@ export interface OwnCode {
   readonly hasNoInlining?: boolean;
 }
 
+/** Where a thread can sleep. It has no line and no address, so that it means the same in another build. */
+export interface PlaceName {
+  readonly function: string;
+  /** An operation, and its number among those of the function, as in `select 2`. */
+  readonly place: string;
+}
+
 /** An executable or library of a user's service. */
 export interface UserBinary {
   readonly path: string;
   /** The same in all processes, as long as the file does not change. */
   readonly key: string;
   code(): OwnCode;
+  /** Only for machine code. `lack` says why a whole binary has no places. */
+  sleepPlaces?(): { readonly places: readonly PlaceName[]; readonly lack?: string };
   /** Only for a JVM, which has no breakpoints: the places that each of JaCoCo's files adds to those before it. */
   placesIn?(execFiles: readonly string[]): number[][];
 }

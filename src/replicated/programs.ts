@@ -14,6 +14,7 @@ import { watchDenials } from './adapters/runtime.ts';
 import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
 import type { Result } from './messages.ts';
+import { SleepingNodes } from './sleeping-nodes.ts';
 import { askForStatus } from './status-requests.ts';
 
 const PATIENCE_US = 2 * SECOND;
@@ -24,6 +25,9 @@ export class ClusterPrograms {
   private readonly cluster: Cluster;
   private readonly kernels: readonly (Kernel | undefined)[];
   private readonly state: StatusRequest | 'exposed' | 'adapter' | undefined;
+  private readonly sleeping: SleepingNodes;
+  /** By name: when each node was last asked for its state. */
+  private readonly askedUs = new Map<string, Us>();
   private services: MaelstromServices | undefined;
 
   constructor(engine: Engine, cluster: Cluster, kernels: ClusterPrograms['kernels'], definition: Definition<unknown>) {
@@ -32,6 +36,7 @@ export class ClusterPrograms {
     this.cluster = cluster;
     this.kernels = kernels;
     this.state = state;
+    this.sleeping = new SleepingNodes(engine);
     this.onDenied = cluster.clients && watchDenials(engine.world, kernels, cluster.clients, definition.workload!);
     const { clients, demands } = cluster;
     if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
@@ -55,7 +60,7 @@ export class ClusterPrograms {
     if ('service' in asked)
       return (this.services ??= new MaelstromServices(this.engine.plan.seed)).answer(host, asked.service, asked.body);
     if ('nodes' in asked) return nodes.map(({ name }) => name);
-    if ('lifeOf' in asked) return this.lifeOf(this.engine.world.machine(asked.lifeOf)!);
+    if ('lifeOf' in asked) return this.beginRequest(this.engine.world.machine(asked.lifeOf)!);
     if ('stateOf' in asked) {
       this.takeResult(this.engine.world.machine(asked.stateOf)!, asked.life, asked.result);
       return this.cluster.states!.haste;
@@ -85,7 +90,14 @@ export class ClusterPrograms {
     else if (!node.paused) this.cluster.states!.lose(node, result.error);
   }
 
+  /** Returns the life of a node that is about to be asked for its state. */
+  private beginRequest(node: Machine): number {
+    this.askedUs.set(node.name, this.engine.world.nowUs);
+    return this.lifeOf(node);
+  }
+
   private take(node: Machine, read: () => unknown): void {
+    if (this.sleeping.hasSleptSince(node.id, this.askedUs.get(node.name) ?? this.engine.world.nowUs)) return;
     this.cluster.states!.take(node, this.lifeOf(node), read);
     this.cluster.claims.check(node.id);
   }
@@ -109,7 +121,7 @@ export class ClusterPrograms {
         open.request.close();
         states.lose(node, 'it does not answer');
       }
-      const life = this.lifeOf(node);
+      const life = this.beginRequest(node);
       const sent = askForStatus(kernel, request, viaLoopback, (answer) => {
         open = undefined;
         if (life !== this.lifeOf(node) || !node.isUp) return;

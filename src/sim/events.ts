@@ -36,6 +36,7 @@ type ProgramStep =
       readonly address: string;
       readonly earlier: CodeStack;
     }
+  | { readonly type: 'sleep' | 'wake'; readonly isGoroutine: boolean; readonly operation: string }
   | { readonly type: 'waits'; readonly waiters: readonly Waiter[] }
   | {
       readonly type: 'answer' | 'send';

@@ -6,6 +6,7 @@ import { damaged, Elf, type Routine } from './elf.ts';
 import { mapGo, outsideStandardLibrary } from './go-code.ts';
 import { GoTable } from './go-table.ts';
 import { mapNative } from './native-code.ts';
+import { goSleepAddresses, nativeSleepAddresses, type SleepAddresses } from './sleep-places.ts';
 
 /** Nothing has called these on the same stack. */
 const GO_STACK_ENDS = /^runtime\.(goexit|mstart|mcall|morestack|systemstack|rt0_go|sigtramp|asmcgocall)(\.abi0)?$/;
@@ -52,6 +53,11 @@ export class Binary {
       routines,
       routines.filter(({ name }) => isChosen(name)),
     );
+  }
+
+  sleepAddresses(isOwn: (routine: Routine) => boolean): SleepAddresses {
+    const { go, routines } = this.table();
+    return this.isGo ? goSleepAddresses(this.elf, go, isOwn) : nativeSleepAddresses(this.elf, routines, isOwn);
   }
 
   routineAt(address: number): Routine | undefined {

@@ -12,7 +12,7 @@ import { damaged, type Elf, type Routine, textAt } from './elf.ts';
 const LAYOUTS: Readonly<Record<number, number>> = { 251: 2, 250: 16, 240: 18, 241: 20 };
 const REST_OF_MAGIC = Buffer.of(0xff, 0xff, 0xff, 0, 0, 1, 8);
 /** The fields of `_func` after its entry, in units of four bytes. */
-const FUNC = { nameOff: 0, pcsp: 3, pcfile: 4, pcln: 5, npcdata: 6, cuOffset: 7 };
+const FUNC = { nameOff: 0, args: 1, pcsp: 3, pcfile: 4, pcln: 5, npcdata: 6, cuOffset: 7 };
 /** Words of `moduledata`. Releases have inserted fields before `gofunc`, so it is one of several. */
 const MODULEDATA = { text: 22, gofuncFirst: 38, words: 48 };
 const [PCDATA_INL_TREE_INDEX, PF_W, INLINED_DEPTH_MAX] = [2, 2, 1_000];
@@ -106,6 +106,11 @@ export class GoTable {
   /** How far above the stack pointer the return address is, or -1. */
   frameBytes(routine: GoRoutine, address: number): number {
     return valueAt(this.steps(routine, FUNC.pcsp), address);
+  }
+
+  /** The room that a caller keeps for its arguments, including those in registers. It is negative if unknown. */
+  argumentBytes(routine: GoRoutine): number {
+    return this.field(routine, FUNC.args) | 0;
   }
 
   /** An address that each call passes once. The first instructions run again when the stack had to grow. */

@@ -149,6 +149,8 @@ export class Thread implements Listener {
   /** It has hit a breakpoint, and has not run the instruction there yet. */
   isAtBreakpoint = false;
   holdNs = 0;
+  /** Asked at the end of a hold. The thread goes on when this gives 0. */
+  nextHoldNs: (() => number) | undefined;
   /** It has spun while its process had requests of io_uring under way, and has not waited for one with a call since. */
   spinsOnRing = false;
   isQueued = false;

@@ -51,6 +51,11 @@ export class Breakpoints<Owner> {
     this.groups.push({ owner, addresses, originals });
   }
 
+  /** The owner of the breakpoints that were set last hears of a hit before the others. */
+  putNewestFirst(): void {
+    this.groups.unshift(this.groups.pop()!);
+  }
+
   remove(memory: Memory, address: number, owner: Owner): void {
     const original = this.originalAt(address);
     for (const group of this.groups) if (group.owner === owner) group.originals[indexIn(group, address)] = INT3;

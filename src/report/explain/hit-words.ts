@@ -1,5 +1,8 @@
-/** The words for a fault that has hit a crash point. */
+/** The words for a fault that has hit a crash point, or a place in the code. */
+
+import { shortName } from '../../plan/own-code.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 
 const STATES: Readonly<Record<string, string>> = {
   'all-lost': 'every unsynced change is lost',
@@ -12,7 +15,9 @@ const STATES: Readonly<Record<string, string>> = {
 };
 
 /** Undefined for any other fault. `words` are those of its kind. */
-export function hitWords({ params }: FaultPlan, words: string): string | undefined {
+export function hitWords({ kind, params }: FaultPlan, words: string): string | undefined {
+  if (kind === THREAD_SLEEP && params['function'])
+    return `one thread sleeps in ${shortName(String(params['function']))}, while the others go on`;
   const { site, when = 'before', call = 'write', state } = params;
   if (!site) return undefined;
   const what = words.replace(/,? at a (file )?call.*/, '');

@@ -12,6 +12,7 @@ import { type Mistake, type Path, pathOf } from '../../plan/input/diagnostics.ts
 import { callMistakes } from '../../plan/own-code.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
+import { NO_PLACE, sleepMistakes, THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { faultOf, groupsOf, toPlan } from './expand.ts';
 import { marksOf, nameMistakes, unknownHost, unknownName } from './plan-names.ts';
 import type { Scenario, ScenarioFault } from './schema.ts';
@@ -98,6 +99,16 @@ function extremePlans(scenario: Scenario, variant: Variant): RunPlan[] {
   }));
 }
 
+/** Only a run shows which scripts and libraries are loaded, so without one a missing place proves nothing. */
+function sleepPlaces(plan: RunPlan): PlanMistake[] {
+  const system = findSystem(plan.system);
+  return plan.faults.flatMap(({ kind, params }, index) => {
+    const wanted = { function: String(params['function'] ?? ''), place: String(params['place'] ?? '') };
+    if (kind !== THREAD_SLEEP || wanted.place === NO_PLACE || system?.firstRun === undefined) return [];
+    return sleepMistakes(wanted, system.binaries?.() ?? []).map((each) => ({ path: `faults[${index}]`, ...each }));
+  });
+}
+
 /** Names that a shrunk plan may have lost, and a scenario must have. */
 function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | undefined): PlanMistake[] {
   const parts = [scenario, scenario.variants.safe ?? {}, scenario.variants.literal ?? {}];
@@ -148,6 +159,7 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
   };
   return [
     ...ofMarks,
+    ...sleepPlaces(plan),
     ...mended,
     ...awaited,
     ...clocks,

@@ -13,9 +13,10 @@ import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
 import { readCached, writeCached } from '../../node/cache-file.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { callMistakes, type UserBinary, withoutCode } from '../../plan/own-code.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Definition } from '../definition/definition.ts';
 import { classesOf } from './jacoco.ts';
+import { type SleepPlaces, sleepPlacesOf } from './sleeps/places.ts';
 
 const INTERPRETER = /^(node|java|python|ruby|perl|php|beam\.smp|dotnet|(ba|da)?sh)[\d.]*$/;
 /** The entrypoints of images start a server through these. */
@@ -32,6 +33,7 @@ export class OwnBinary implements UserBinary {
   private readonly packages: CodeFile['packages'];
   private map: CodeMap | undefined;
   private locks: Float64Array | undefined;
+  private sleeps: SleepPlaces | undefined;
 
   constructor(binary: Binary, file: CodeFile) {
     this.binary = binary;
@@ -56,6 +58,17 @@ export class OwnBinary implements UserBinary {
   lockPlaces(): Float64Array {
     this.locks ??= this.cached('lock-places', () => this.binary.lockPlaces());
     return this.locks;
+  }
+
+  sleepPlaces(): SleepPlaces {
+    try {
+      this.sleeps ??= this.cached('sleep-places', () => sleepPlacesOf(this));
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      // The other faults need no symbols, so the program must still run.
+      this.sleeps = { places: [], lack: `cannot be read, because ${(error as Error).message}` };
+    }
+    return this.sleeps;
   }
 
   /** Sets breakpoints at ascending addresses of the file, as far as the mapping has them. */

@@ -9,11 +9,13 @@ import { Holds } from './holds.ts';
 import { watchJacoco } from './jacoco.ts';
 import { ownBinaryIn } from './own-binary.ts';
 import { OwnStacks } from './own-stacks.ts';
+import { Sleeps } from './sleeps/sleeps.ts';
 
-/** Looks into the Linux programs of one run, for coverage, failpoints, held threads and stacks. */
+/** Looks into the Linux programs of one run, for coverage, failpoints, held and sleeping threads, and stacks. */
 export class CodeWatcher {
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
+  readonly sleeps: Sleeps;
   onEnd: (() => void) | undefined;
   onTrouble: ((host: number, thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly engine: Engine;
@@ -22,9 +24,10 @@ export class CodeWatcher {
   private readonly hosts = new Map<number, LinuxHost>();
   private readonly holds: Holds[] = [];
 
-  constructor(engine: Engine) {
+  constructor(engine: Engine, allowsSleeps: boolean) {
     this.engine = engine;
     this.failpoints = new Failpoints(engine);
+    this.sleeps = new Sleeps(engine, allowsSleeps, (host) => this.processesOn(host));
   }
 
   /** To be called before a program starts on the host. */
@@ -77,6 +80,7 @@ export class CodeWatcher {
     if (!own.binary.isGo || thread.process.job.cores > 1) this.holdable.add(host);
     watchCoverage(thread, code, own);
     this.failpoints.watch(thread, code, own);
+    this.sleeps.onCode(thread, code, own);
     for (const holds of this.holds) holds.watch(thread, code, own);
   }
 }

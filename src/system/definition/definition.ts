@@ -58,6 +58,7 @@ export type Fault =
   | (typeof USUAL_FAULTS)[number]
   | (typeof DISK_ERRORS)[number]
   | (typeof STORAGE_FAULTS)[number]
+  | 'thread.sleep'
   | `action.${string}`
   | ServerFault;
 

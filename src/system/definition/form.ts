@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
+import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, STORAGE_FAULTS, USUAL_FAULTS } from './definition.ts';
 import { isRole } from './roles.ts';
@@ -34,10 +35,12 @@ const IN_CONFIGS = new Map<unknown, string>([
   ['host.crash-in-maintenance', 'process.crash or host.power-loss'],
 ]);
 
+const SLEEP_NEEDS_PAUSE = `${THREAD_SLEEP} pauses a part of a program, so it needs process.pause; add that, or remove ${THREAD_SLEEP}`;
+
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
-  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, ...STORAGE_FAULTS];
+  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, ...STORAGE_FAULTS, THREAD_SLEEP];
   const fault = z.custom<string>(
     (kind) => kinds.some((each) => each === kind) || (typeof kind === 'string' && /^action\.[\w-]+$/.test(kind)),
     {
@@ -52,7 +55,9 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected lower-case letters, digits and dashes'),
     clients: hosts,
     auditors: hosts,
-    faults: z.array(fault),
+    faults: z
+      .array(fault)
+      .refine((all) => !all.includes(THREAD_SLEEP) || all.includes('process.pause'), SLEEP_NEEDS_PAUSE),
     strikes: z.array(
       z.strictObject({
         fault,

@@ -5,10 +5,17 @@ import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
 
 const FRAMES_PER_LINE = 3;
 const WAITS_SHOWN = 3;
+const SLEEPERS_MAX = 3;
 const OTHER_FAULTS_MAX = 6;
 /** A lighter step gets only its file and line. */
 const DECISIVE_WEIGHT = 5;
-const OWN_EVENTS: ReadonlySet<TraceEvent['type'] | undefined> = new Set(['hold', 'failpoint', 'waits'] as const);
+const OWN_EVENTS: ReadonlySet<TraceEvent['type'] | undefined> = new Set([
+  'hold',
+  'failpoint',
+  'waits',
+  'sleep',
+  'wake',
+] as const);
 
 export function stackText(stack: CodeStack): string {
   const frames = stack.slice(0, FRAMES_PER_LINE).map(({ name, source }) => (source ? `${name} (${source})` : name));
@@ -53,9 +60,15 @@ function ownMoments(run: FailedRun): Moment[] {
   // Shrinking drops the holds after the last one that the failure needs. Among many other faults, the last hold is no clue.
   const hasManyFaults = plan.faults.filter(({ kind }) => kind !== 'thread.hold').length > OTHER_FAULTS_MAX;
   const lastHold = hasManyFaults ? -1 : records.findLastIndex(({ event }) => event?.type === 'hold');
+  const sleepers = records.filter(({ event }) => event?.type === 'sleep').length;
   return records.flatMap(({ event, host }, place): Moment[] => {
     const moment = { place, host, kind: 'event' } as const;
     if (event?.type === 'failpoint') return [{ ...moment, text: sentenceOf(event), weight: 10 }];
+    if (event?.type === 'sleep' || event?.type === 'wake') {
+      // Among many sleepers, none is a clue.
+      const weight = sleepers > SLEEPERS_MAX ? DECISIVE_WEIGHT : 12;
+      return [{ ...moment, text: sentenceOf(event), weight, topic: `${event.type} ${stackText(event.stack ?? [])}` }];
+    }
     if (event?.type === 'hold') {
       const details = event.earlier.length > 0 ? [`after it has synchronised in ${stackText(event.earlier)}`] : [];
       const [weight, topic] = place === lastHold ? [12, 'last hold'] : [DECISIVE_WEIGHT, event.address];

@@ -1,15 +1,17 @@
 /** The faults that only hosts with programs can suffer. Each descriptor says what its fault does and how seeds generate it. */
 
 import type { Engine } from '../../engine/engine.ts';
-import { choice, number } from '../../faults/kind.ts';
+import { choice, HOUR_US, number } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { OwnKind } from '../../faults/own-kind.ts';
 import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { placeMistake, THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { scale } from '../../sim/mix.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Installation, Kernel } from '../../supervisor/kernel.ts';
+import type { CodeWatcher } from '../code/watcher.ts';
 import type { Fault } from '../definition/definition.ts';
 import { POD_REPLACED } from '../definition/pods.ts';
 import type { ThreadDelays } from './thread-delays.ts';
@@ -23,6 +25,7 @@ export interface ProgramHosts {
   /** Hosts that looked a name up, or whose name was looked up. */
   readonly named: ReadonlySet<number>;
   readonly delays: ThreadDelays;
+  readonly code: CodeWatcher;
 }
 
 interface ProgramFault extends OwnKind<ProgramHosts> {
@@ -131,6 +134,24 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
     },
     canHit: ({ units }) => units.some(({ image }) => image.commands !== undefined),
     strike: (strike, { delays }) => delays.arm(strike),
+  },
+  {
+    kind: THREAD_SLEEP,
+    words: 'one goroutine or thread of a Linux program sleeps, while the others go on',
+    disturbs: 'progress',
+    lasts: 'lasting',
+    hits: 'on-use',
+    // `thread.delay` has the short ones.
+    lastsLongest: true,
+    params: [
+      { kind: 'text', name: 'function', default: '' },
+      { kind: 'text', name: 'place', default: '' },
+      number('nth', 1, 100_000, 1),
+      number('withinUs', 0, HOUR_US, 0),
+    ],
+    mistake: ({ place }) => placeMistake(String(place)),
+    canHit: (_, host, { code }) => code.sleeps.exposed.has(host),
+    strike: (strike, { code }) => code.sleeps.arm(strike),
   },
 ];
 

@@ -3,6 +3,7 @@ import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired, later } from '../../faults/strike.ts';
 import type { CallInProgress } from '../../kernel/call-watcher.ts';
+import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Conditions } from '../../supervisor/facilities.ts';
 import type { Installation } from '../../supervisor/kernel.ts';
@@ -39,7 +40,7 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
-    this.code = new CodeWatcher(engine);
+    this.code = new CodeWatcher(engine, definition.faults?.includes(THREAD_SLEEP) === true);
     this.delays = new ThreadDelays(engine);
     const kernelOf = (host: number) => this.installations[host]!.kernel!;
     const threadOf = (call: CallInProgress) => this.code.threadOf(call);

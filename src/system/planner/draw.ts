@@ -2,11 +2,12 @@ import { callMark } from '../../faults/call-marks.ts';
 import { partOf } from '../../faults/kind.ts';
 import { drawParams, type KindRecipe, RECIPES } from '../../faults/swarm-recipes.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
+import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { IoEvent } from '../../sim/events.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, type Strike, USUAL_FAULTS } from '../definition/definition.ts';
-import { ACTION } from '../definition/hosts.ts';
+import { ACTION, nodeHostsOf } from '../definition/hosts.ts';
 import { dueMark, isRole, ROLES } from '../definition/roles.ts';
 import { DATA_ZONE, isStorageFault } from '../definition/storage-faults.ts';
 import { hitsOf, PROGRAM_FAULT_KINDS, programFault } from '../faults/fault-kinds.ts';
@@ -152,6 +153,10 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
   return { ...blank, faults, rarities: true, faultPhaseUs: baseline.untilUs + 2 * faultMsMax * MS };
 }
 
+/** In a cluster a sleep needs an event to span, which only a round gives it. So allowing it changes no seed there. */
+export const isLeftToRounds = (kind: string, definition: Definition<unknown>): boolean =>
+  kind === THREAD_SLEEP && definition.workload !== undefined && nodeHostsOf(definition).length >= 3;
+
 /** For each kind that is to be drawn, the hosts that it may hit. */
 function victimsOf(
   definition: Faulty,
@@ -171,6 +176,7 @@ function victimsOf(
   const useful = wanted.map(([kind, hosts]) => {
     // A single host has no links.
     if (serviceCount + clientCount === 1 && partOf(kind) === 'net') return [kind, []] as const;
+    if (isLeftToRounds(kind, definition)) return [kind, []] as const;
     return [kind, programFault(kind) ? hosts.filter((host) => exposed?.[kind]?.includes(host)) : hosts] as const;
   });
   // When nothing that was asked for can hit, it is drawn all the same, so that the runs end as vacuous and not as passed.

@@ -12,7 +12,7 @@ import { ACTION, nodeHostsOf } from '../definition/hosts.ts';
 import { MOMENTS } from '../definition/roles.ts';
 import { isStorageFault } from '../definition/storage-faults.ts';
 import { programFault } from '../faults/fault-kinds.ts';
-import { paramsOf, recipesOf } from './draw.ts';
+import { isLeftToRounds, paramsOf, recipesOf } from './draw.ts';
 import { CALM, type Ground, type Strategy } from './strategy.ts';
 
 export type Script = FaultScript<string>;
@@ -44,7 +44,9 @@ export class Moves {
     this.hasLeader = baseline.hasLeader === true;
     const canHit = (kind: string): boolean =>
       !programFault(kind) || this.nodes.some((host) => baseline.exposed?.[kind]?.includes(host));
-    this.kinds = faults.filter((kind) => !kind.startsWith(ACTION) && !isStorageFault(kind) && canHit(kind));
+    this.kinds = faults.filter(
+      (kind) => !kind.startsWith(ACTION) && !isStorageFault(kind) && !isLeftToRounds(kind, definition) && canHit(kind),
+    );
     this.any = this.kinds.map((kind) => this.of(kind));
     this.areAll = !faults.some(isStorageFault) && !('clientFaults' in definition);
   }

@@ -1,0 +1,164 @@
+/** The `thread.sleep` faults of one run. Each waits for a thread at its place, or chooses one and writes it into the plan. */
+import type { Engine } from '../../../engine/engine.ts';
+import type { Outcome, Strike } from '../../../faults/strike.ts';
+import type { CodeMapping, Process, Thread } from '../../../linux/tasks/tasks.ts';
+import type { PlaceName } from '../../../plan/own-code.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import { NAP_US, NO_PLACE, placesNamed, sleepKey } from '../../../plan/sleeps.ts';
+import { workMark } from '../../../plan/work-marks.ts';
+import { mixString, scale } from '../../../sim/mix.ts';
+import { MS, type Us } from '../../../sim/time.ts';
+import { type OwnBinary, ownBinaryIn } from '../own-binary.ts';
+import { LeastTried } from './least-tried.ts';
+import type { SleepPlace } from './places.ts';
+import { type NextNap, WatchedCode } from './watched-code.ts';
+
+const LOOK_US_MAX: Us = 500 * MS;
+/** A pass costs tens of microseconds of real time, so a place in a hot loop is not chosen after so many. */
+const PASSES_MAX = 1_000;
+const RANKS = 1 << 20;
+
+/** A fault that waits for its thread. */
+interface Waiting {
+  readonly strike: Strike;
+  readonly wanted: PlaceName;
+  readonly places: Set<SleepPlace>;
+  /** Undefined if the plan names the place. */
+  readonly choice: LeastTried | undefined;
+  /** By the name of a place. All places that the plan names count together, under ''. */
+  readonly passes: Map<string, number>;
+  wakesUs: Us;
+}
+
+const hostOf = ({ process }: Thread): number => process.job.surroundings.machine.id;
+
+export class Sleeps {
+  /** The services on which the run without faults has passed a place. */
+  readonly exposed = new Set<number>();
+  private readonly engine: Engine;
+  private readonly processesOn: (host: number) => Process[];
+  private readonly waiting = new Set<Waiting>();
+  private readonly watched = new WeakMap<Process['breakpoints'], Map<CodeMapping, WatchedCode>>();
+  /** By label: the parameters that repeat what a fault has chosen. */
+  private readonly chosen = new Map<string, FaultPlan['params']>();
+  /** Only in the run without faults: how often each place was passed by the only thread of its process. */
+  private readonly lonePasses: Map<SleepPlace, number> | undefined;
+
+  constructor(engine: Engine, isAllowed: boolean, processesOn: (host: number) => Process[]) {
+    this.engine = engine;
+    this.processesOn = processesOn;
+    this.lonePasses = isAllowed && engine.plan.faults.length === 0 ? new Map() : undefined;
+  }
+
+  arm(strike: Strike): Outcome {
+    const { engine } = this;
+    const { label } = strike.fault;
+    const wanted = { function: strike.choice('function'), place: strike.choice('place') };
+    const choice = wanted.function === '' && wanted.place === '' ? this.choiceFor(strike) : undefined;
+    const waiting: Waiting = { strike, wanted, choice, places: new Set(), passes: new Map(), wakesUs: Infinity };
+    if (choice !== undefined) this.chosen.set(label, { place: NO_PLACE });
+    this.waiting.add(waiting);
+    for (const { threads, code } of strike.hosts.flatMap(this.processesOn)) {
+      const [thread] = threads;
+      for (const each of code) {
+        const own = ownBinaryIn(thread!, each);
+        if (own !== undefined) this.watchFor(waiting, thread!, each, own);
+      }
+    }
+    const withinUs = strike.number('withinUs');
+    if (withinUs > 0)
+      engine.appoint(engine.world.nowUs + withinUs, () => this.waiting.has(waiting) && engine.nemesis.mend(label));
+    const end = (): void => {
+      this.waiting.delete(waiting);
+      waiting.wakesUs = Math.min(waiting.wakesUs, engine.world.nowUs);
+    };
+    return { kind: 'armed', endsItself: true, end };
+  }
+
+  onCode(thread: Thread, code: CodeMapping, own: OwnBinary): void {
+    if (this.lonePasses !== undefined) this.watch(thread, code, own, own.sleepPlaces().places);
+    for (const waiting of this.waiting)
+      if (waiting.strike.hosts.includes(hostOf(thread))) this.watchFor(waiting, thread, code, own);
+  }
+
+  /** The plan that gives the same run without the search's table. */
+  writtenInto(given: RunPlan): RunPlan {
+    const { sleepTries, ...plan } = given;
+    if (this.chosen.size === 0 && sleepTries === undefined) return given;
+    const faults = plan.faults.map((fault) => ({
+      ...fault,
+      params: { ...fault.params, ...this.chosen.get(fault.label) },
+    }));
+    return { ...plan, faults };
+  }
+
+  private choiceFor(strike: Strike): LeastTried {
+    const { plan, world } = this.engine;
+    const rankOf = (key: string): number => {
+      const tries = (plan.sleepTries?.[key] ?? 0) + (world.marks.get(workMark('slept', key)) ?? 0);
+      return tries + scale(strike.draw(0, mixString(0, key)), 0, RANKS - 1) / RANKS;
+    };
+    return new LeastTried(world.nowUs, Math.min(LOOK_US_MAX, strike.number('withinUs') / 4 || Infinity), rankOf);
+  }
+
+  private watchFor(waiting: Waiting, thread: Thread, code: CodeMapping, own: OwnBinary): void {
+    const places = placesNamed(own.sleepPlaces().places, waiting.wanted);
+    for (const place of places) waiting.places.add(place);
+    this.watch(thread, code, own, places);
+  }
+
+  private watch(thread: Thread, code: CodeMapping, own: OwnBinary, places: readonly SleepPlace[]): void {
+    const { breakpoints } = thread.process;
+    const ofProcess = this.watched.get(breakpoints) ?? new Map<CodeMapping, WatchedCode>();
+    const watched = ofProcess.get(code) ?? new WatchedCode(own, code, (caller, place) => this.onPass(caller, place));
+    this.watched.set(breakpoints, ofProcess.set(code, watched));
+    watched.watch(thread, places);
+  }
+
+  private onPass(thread: Thread, place: SleepPlace): 'pass' | 'remove' | NextNap {
+    const { subject, world } = this.engine;
+    const host = hostOf(thread);
+    if (this.waiting.size === 0) return this.survey(thread, place);
+    const key = sleepKey(subject.surface.primaryHost() === host, place);
+    let answer: 'pass' | 'remove' | NextNap = 'remove';
+    for (const waiting of this.waiting) {
+      const { strike, places, passes, choice } = waiting;
+      if (!strike.hosts.includes(host) || !places.has(place)) continue;
+      const name = choice === undefined ? '' : `${place.function} ${place.place}`;
+      const nth = (passes.get(name) ?? 0) + 1;
+      passes.set(name, nth);
+      if (typeof answer === 'function' || (choice !== undefined && nth > PASSES_MAX)) continue;
+      answer = 'pass';
+      if (!(choice?.takes(key, world.nowUs) ?? nth >= strike.number('nth'))) continue;
+      if (choice !== undefined)
+        this.chosen.set(strike.fault.label, { function: place.function, place: place.place, nth });
+      answer = this.begin(waiting, host, key);
+    }
+    return answer;
+  }
+
+  /** The sleep of a program's only thread would be just another pause. */
+  private survey(thread: Thread, place: SleepPlace): 'pass' | 'remove' {
+    if (this.lonePasses === undefined) return 'remove';
+    if (thread.process.threads.size > 1) this.exposed.add(hostOf(thread));
+    const passes = (this.lonePasses.get(place) ?? 0) + 1;
+    this.lonePasses.set(place, passes);
+    return this.exposed.has(hostOf(thread)) || passes > PASSES_MAX ? 'remove' : 'pass';
+  }
+
+  private begin(waiting: Waiting, host: number, key: string): NextNap {
+    const { engine } = this;
+    const { world, nemesis } = engine;
+    const { fault } = waiting.strike;
+    const mark = workMark('slept', key);
+    this.waiting.delete(waiting);
+    world.marks.set(mark, (world.marks.get(mark) ?? 0) + 1);
+    nemesis.noteFired(fault, [host]);
+    if (fault.durationUs > 0) {
+      waiting.wakesUs = world.nowUs + fault.durationUs;
+      const { wakesUs } = waiting;
+      engine.appoint(wakesUs, () => waiting.wakesUs === wakesUs && engine.mend(fault.label));
+    }
+    return () => Math.max(0, Math.min(NAP_US, waiting.wakesUs - world.nowUs)) * 1_000;
+  }
+}
