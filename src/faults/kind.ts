@@ -74,6 +74,8 @@ export interface FaultKind<Name extends string = string> extends FaultTraits {
   readonly drawn: readonly Recipe[] | { readonly never: string };
   /** What is wrong between parameters that are each in range, with the remedy. Defaults are filled in. */
   mistake?(params: FaultPlan['params']): string | null;
+  /** What it does with these parameters, where `words` and a list of them would be hard to read. */
+  describe?(params: FaultPlan['params']): string;
   /** What the kernel of a struck host logs; empty for nothing. */
   kernelLine?(params: FaultPlan['params']): string;
   /** The hosts that it hits now, if those may differ from the `hosts` that its target names. */

@@ -9,6 +9,7 @@ import { READER, stayAndRead } from './between/stale-reader.ts';
 import { clusterOf } from './cluster.ts';
 import { POWER_CUT, RISKY_MOMENTS } from './copies/risks.ts';
 import { LOAD_KINDS } from './load.ts';
+import { ROUND_KIND } from './rounds/kind.ts';
 
 export const WORKLOAD_KINDS: readonly FaultKind[] = [
   ...LOAD_KINDS,
@@ -57,4 +58,5 @@ export const WORKLOAD_KINDS: readonly FaultKind[] = [
     lasts: 'instant',
     strike: () => fired(),
   }),
+  ROUND_KIND,
 ];

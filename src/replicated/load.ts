@@ -4,6 +4,7 @@ import { type FaultKind, HOUR_US, number, partOf } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
 import { fired } from '../faults/strike.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../plan/plan.ts';
+import { ROUND } from '../plan/rounds.ts';
 import { stream } from '../sim/random.ts';
 import { SECOND, type Us } from '../sim/time.ts';
 import type { Workload } from '../system/definition/cluster.ts';
@@ -93,7 +94,8 @@ export function withLoad(given: RunPlan, definition: Definition<unknown>, { from
     ...(valueBytes > 0 && { valueBytes }),
     ...habitsOf(plan, workload),
   };
-  if (plan.faults.length === 0 || plan.faults.some(({ kind }) => partOf(kind) === 'load')) return { ...plan, settings };
+  if (plan.faults.length === 0 || plan.faults.some(({ kind }) => partOf(kind) === 'load' || kind === ROUND))
+    return { ...plan, settings };
   const faults = [...plan.faults];
   // A change of load matters most when a fault meets it.
   const times = faults.flatMap(({ trigger }) => (trigger.kind === 'at' ? [trigger.atUs] : []));

@@ -3,6 +3,7 @@
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
 import { excusedKeyOf } from '../plan/excused-line.ts';
 import { readBackIn } from '../plan/read-back.ts';
+import { type RoundCount, RoundSum } from '../plan/round-sum.ts';
 import { countsAsTried, type MarkedRun } from '../plan/tried.ts';
 import {
   type Counted,
@@ -86,6 +87,8 @@ export interface Exercised {
   readonly crashPoints?: CrashPointCount;
   /** The different pairs of a cluster's activity and a fault on a role that have met, and the actions that met any. */
   readonly overlaps?: { readonly pairs: number; readonly actions: number; readonly disturbedActions: number };
+  /** Which levels of rounds have met. Absent if no run had a round. */
+  readonly rounds?: RoundCount;
   /** The acknowledged values that were followed, and how many of them were found in the synced bytes of a disk. */
   readonly values?: { readonly acknowledged: number; readonly onDisks: number };
   /** How often a cluster has served and converged between two rounds of faults. */
@@ -107,6 +110,7 @@ export class ExerciseSum {
   private readonly routes = new Set<string>();
   private readonly readBack = new ReadBackSum();
   private readonly points = new CrashPointSum();
+  private readonly rounds = new RoundSum();
   private runs = 0;
   private cutShort = 0;
   private operations = 0;
@@ -114,6 +118,7 @@ export class ExerciseSum {
   add(run: Run): this {
     const { reached, acknowledged } = run;
     this.points.add(run);
+    this.rounds.add(run);
     this.runs++;
     const isTried = countsAsTried(run);
     if (run.isAccepted && !isTried) this.cutShort++;
@@ -121,6 +126,8 @@ export class ExerciseSum {
     this.operations += acknowledged;
     for (const [mark, count] of reached) {
       if (!isWorkMark(mark) && !mark.startsWith('fault:')) continue;
+      // Nearly each round has a mark of its own.
+      if (mark.startsWith(workMark('round', ''))) continue;
       if (!isTried && OF_OVERLAPS.some((start) => mark.startsWith(start))) continue;
       const [, head, route] = /^(work:request \w+ |work:changed )(.*)/s.exec(mark) ?? [];
       if (route !== undefined && this.routes.size < ROUTES_MAX) this.routes.add(route);
@@ -142,6 +149,7 @@ export class ExerciseSum {
       }));
     const excused = this.after(workMark('excused', ''));
     const crashPoints = this.points.result();
+    const rounds = this.rounds.result();
     const pairs = this.after(workMark('overlap', '')).length;
     const overlaps = { pairs, actions: total('actions'), disturbedActions: total('disturbed actions') };
     const avoided = this.after(workMark('avoided', '')).map(([name, runs]) => {
@@ -155,6 +163,7 @@ export class ExerciseSum {
       ...this.readBack.result(),
       ...this.clusterCounts(),
       ...(crashPoints && { crashPoints }),
+      ...(rounds && { rounds }),
       ...(this.cutShort > 0 && { cutShort: this.cutShort }),
       runs: this.runs,
       isCounted: total('runs') > 0,
@@ -280,6 +289,7 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     `Faults: ${faultsText(faults, some)}`,
     ...readBackLines(exercised),
     ...valueLines(exercised),
+    ...roundLines(exercised),
     ...overlapLines(exercised),
     ...crashPointLines(exercised.crashPoints, most),
     ...cutShortLines(exercised),
@@ -315,6 +325,14 @@ function valueLines({ values }: Pick<Exercised, 'values'>): string[] {
   if (values === undefined || 2 * values.onDisks > values.acknowledged) return [];
   const seen = `only ${values.onDisks} of ${countText(values.acknowledged, 'acknowledged value')} could be seen on a disk`;
   return [`Values: ${seen}, too few to aim a power loss at. They may be compressed, encrypted or unsynced`];
+}
+
+function roundLines({ rounds }: Pick<Exercised, 'rounds'>): string[] {
+  if (rounds === undefined) return [];
+  const [pairs, triples] = [rounds.pairs, rounds.triples].map(({ tested, possible }) =>
+    Math.floor((100 * tested) / possible),
+  );
+  return [`Rounds: ${rounds.rounds}, with ${pairs} % of the possible pairs of levels and ${triples} % of the triples`];
 }
 
 function overlapLines({ overlaps }: Pick<Exercised, 'overlaps'>): string[] {

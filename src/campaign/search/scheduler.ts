@@ -8,8 +8,6 @@ const FADING = 3 / 4;
 const NEW_TARGETS_MAX = 16;
 /** A run is charged at least this share of an average seed. Otherwise runs that end at once would have no end. */
 const COST_MIN = 1 / 4;
-/** So many seeds open a search that has no result yet. A search of up to 40 runs has its first result by then. */
-const FIRST_SEEDS = 5;
 
 interface Account {
   readonly weight: number;
@@ -42,7 +40,6 @@ export class Scheduler {
   choose(derivers: readonly Deriver[]): Deriver | undefined {
     for (const deriver of derivers) this.wake(deriver);
     if (this.seeds.runs > 0) return this.leastUsed(derivers, (account) => this.usageOf(account));
-    if (this.seeds.underWay < FIRST_SEEDS) return undefined;
     // No cost is known yet, so each run counts the same.
     const ready = derivers.filter(({ needsNoResults }) => needsNoResults);
     return this.leastUsed(ready, ({ underWay, weight }) => underWay / weight);

@@ -1,7 +1,8 @@
-/** A target is something that a search wants its runs to get to: a crash point, an overlap or a coverage point. */
+/** A target is something that a search wants its runs to get to: a crash point, levels of a round that meet, or a coverage point. */
 
 import { pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { combinationsOf, roundsIn } from '../../plan/rounds.ts';
 import { isInShard, type Shard, WHOLE } from '../../plan/shard.ts';
 import { countsAsTried, type MarkedRun } from '../../plan/tried.ts';
 import { workMark } from '../../plan/work-marks.ts';
@@ -11,7 +12,7 @@ import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 const OVERLAP = workMark('overlap', '');
 
 /** A circumstance is a crash point together with what came before it, such as a kill. Only the databases of earlier releases have overlaps. */
-export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks'] as const;
+export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks', 'levels'] as const;
 export type Sort = (typeof SORTS)[number];
 
 /** Plans and databases hold the table, so no sort may grow without end. */
@@ -83,6 +84,7 @@ export class Targets {
   );
 
   private readonly shard: Shard;
+  private readonly owned = new Map<string, boolean>();
 
   constructor(shard = WHOLE) {
     this.shard = shard;
@@ -90,10 +92,20 @@ export class Targets {
 
   /** Shards divide targets by their keys. One that has none left takes the rest, which the others may never have reached. */
   ownFirst(targets: readonly Target[]): readonly Target[] {
-    const { shard } = this;
-    if (shard.count === 1) return targets;
-    const own = targets.filter(({ key }) => isInShard(stream(0, key).int(0, shard.count - 1), shard));
+    if (this.shard.count === 1) return targets;
+    const own = targets.filter(({ key }) => this.isOwn(key));
     return own.length > 0 ? own : targets;
+  }
+
+  isOwn(key: string): boolean {
+    const { shard, owned } = this;
+    if (shard.count === 1) return true;
+    if (!owned.has(key)) owned.set(key, isInShard(stream(0, key).int(0, shard.count - 1), shard));
+    return owned.get(key)!;
+  }
+
+  find(sort: Sort, key: string): Target | undefined {
+    return this.sorts.get(sort)!.byKey.get(key);
   }
 
   all(sort: Sort): readonly Target[] {
@@ -135,13 +147,14 @@ export function rarestFirst(targets: readonly Target[]): Target[] {
   return targets.toSorted((one, other) => one.tries - other.tries || one.passes - other.passes);
 }
 
-/** The crash points that a run has tried, the overlaps that it has had, and the coverage points that it has met. */
+/** The crash points that a run has tried, the overlaps and pairs of levels that it has had, and the coverage points that it has met. */
 export function targetsOf(run: MarkedRun): string[] {
   const { passed, tried } = pointsOf(run);
   const marks = [...run.reached].map(([mark]) => mark);
   return [
     ...[...tried.keys()].filter((key) => passed.has(key)),
     ...(countsAsTried(run) ? marks.filter((mark) => mark.startsWith(OVERLAP)) : []),
+    ...(countsAsTried(run) ? roundsIn(run, 'round').flatMap((keys) => combinationsOf(keys, 2)) : []),
     ...marks.filter((mark) => isCoveragePoint(mark) && mark !== FAULT_EPISODE),
   ];
 }

@@ -8,18 +8,19 @@ export interface Share {
   readonly from: number;
   /** Its turn comes after every so many seeds. The search then waits for earlier results, which may idle some workers. */
   readonly every: number;
+  /** It begins after the first seed if the search is limited by its runs or its time, and not by its seeds. */
+  readonly opens?: true;
 }
 
 export const SEED_WEIGHT = 32;
 
 /** The sources of a system with a workload. */
 export const OF_CLUSTERS = {
+  round: { weight: 112, from: 3, every: 1, opens: true },
   crash: { weight: 40, from: 3, every: 1 },
-  storm: { weight: 40, from: 4, every: 1 },
   walk: { weight: 12, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
-  returns: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
   members: { weight: 20, from: 4, every: 1 },
   maintenance: { weight: 16, from: 6, every: 1 },

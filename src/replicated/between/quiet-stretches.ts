@@ -2,6 +2,7 @@
 import { reviveHosts } from '../../engine/liveness.ts';
 import { leaveNote, NOTE } from '../../engine/narrator.ts';
 import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import { QUIET_CHECKS } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
@@ -24,14 +25,25 @@ interface Checked {
   readonly states: NodeStates | undefined;
   readonly outages: Outages | undefined;
   readonly hasDamage: boolean;
+  readonly ending: { compareDumps(isHit: () => boolean): void };
+}
+
+/** A check that the run makes as soon as it can. */
+interface Due {
+  readonly label: string;
+  readonly withholdsWrites: boolean;
+  readonly comparesDumps?: true;
+  onOver(): void;
 }
 
 export class QuietStretches {
   readonly steadiness: Steadiness;
   private readonly run: ClusterRun;
   private readonly cluster: Checked;
-  private due: Strike | undefined;
+  private due: Due | undefined;
   private hasEndedPlan = false;
+  /** Showing it again would take the whole `timeoutMs` again. */
+  private hasListedLag = false;
 
   constructor(run: ClusterRun, cluster: Checked) {
     this.run = run;
@@ -41,29 +53,43 @@ export class QuietStretches {
 
   begin(strike: Strike): Outcome {
     if (this.due !== undefined) return later('another quiet stretch is under way');
-    this.due = strike;
+    const { label } = strike.fault;
+    const withholdsWrites = strike.choice('writes') === 'withheld';
+    this.due = { label, withholdsWrites, onOver: () => this.run.engine.mend(label) };
     return fired(() => {
       this.due = undefined;
     });
   }
 
-  /** Waits as the run does, and makes the checks that become due, whose time does not count. Nothing follows the plan's last. */
+  /** A later snapshot may repair what a round has done, so the dumps are compared too. */
+  afterRound(label: string, withholdsWrites: boolean, onChecked: () => void): void {
+    const onOver = (): void => {
+      this.due = undefined;
+      onChecked();
+    };
+    if (this.due === undefined) this.due = { label, withholdsWrites, comparesDumps: true, onOver };
+    else onChecked();
+  }
+
+  /** Waits as the run does, but lets rounds finish, and makes the checks that become due, whose time does not count. Nothing follows the plan's last. */
   readonly waitFor = (isOver: () => boolean, untilUs: Us): void => {
     const { engine, waitFor } = this.run;
     while (!this.hasEndedPlan) {
       waitFor(() => this.due !== undefined || isOver(), untilUs);
+      const hasRounds = (): boolean => [...engine.nemesis.inForce].some(({ fault }) => fault.kind === ROUND);
+      waitFor(() => this.due !== undefined || !hasRounds(), Infinity);
       const { due } = this;
       if (due === undefined || !engine.running) return;
       const beganUs = engine.world.nowUs;
-      this.check(due.fault.label, due.choice('writes') === 'withheld');
-      engine.mend(due.fault.label);
-      this.hasEndedPlan = engine.plan.faults.at(-1)!.label === due.fault.label;
+      this.check(due.label, due.withholdsWrites, due.comparesDumps);
+      if (engine.running || !due.comparesDumps) due.onOver();
+      this.hasEndedPlan = engine.plan.faults.at(-1)!.label === due.label;
       untilUs += engine.world.nowUs - beganUs;
     }
   };
 
   /** These are the demands that follow the last fault. Any fault that comes in between calls them off. */
-  check(label: string, withholdsWrites = false): void {
+  check(label: string, withholdsWrites = false, comparesDumps = false): void {
     const { engine, demandRecovery } = this.run;
     const { nemesis, world } = engine;
     engine.endFaultsBefore(label);
@@ -76,8 +102,9 @@ export class QuietStretches {
     engine.subject.forgiveCrashes?.();
     // Writes would only cost time while nodes are starting. The demand for a write lets the clients go on.
     this.cluster.clients!.isWorking = false;
-    const lag = withholdsWrites ? this.lagWithoutWrites(isHit) : undefined;
+    const lag = withholdsWrites && !this.hasListedLag ? this.lagWithoutWrites(isHit) : undefined;
     demandRecovery(isHit);
+    if (comparesDumps && engine.running) this.cluster.ending.compareDumps(isHit);
     this.cluster.clients!.isWorking = true;
     if (!engine.running || isHit()) return;
     // A node that a write does not help either has failed by now, in the usual way.
@@ -89,6 +116,7 @@ export class QuietStretches {
 
   private reportLag(lag: Record<string, number | string>): void {
     const { engine, definition } = this.run;
+    this.hasListedLag = true;
     if (definition.promises?.idleCatchUp)
       this.cluster.demands.stall('catch-up-needs-a-write', { ...lag, ...switchHint('remove promises.idleCatchUp') });
     else notice(engine, 'a follower that caught up only after a new write', 'idleCatchUp');

@@ -3,7 +3,8 @@ import { isOk } from '../../engine/histories/workloads/attempt.ts';
 import { fired, type Outcome, type Strike } from '../../faults/strike.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import type { Client, WorkloadClients } from '../clients.ts';
+import type { Client } from '../client.ts';
+import type { WorkloadClients } from '../clients.ts';
 import type { NodeStates } from '../states.ts';
 import { readOf, type Steps } from '../workloads/script.ts';
 

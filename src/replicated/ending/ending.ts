@@ -32,6 +32,12 @@ interface Ended extends Nodes {
   readonly hasDamage: boolean;
 }
 
+const untilHit = (duty: Duty, isHit: () => boolean): Duty => ({
+  ...duty,
+  isMet: () => isHit() || duty.isMet?.() === true,
+  attempt: (open, isLast) => (isHit() ? new Map(open.map((node) => [node, 'proved'])) : duty.attempt(open, isLast)),
+});
+
 /** The end of a cluster's run: what its members owe after the faults, and again after the last restart. */
 export class Ending {
   private readonly run: ClusterRun;
@@ -50,12 +56,19 @@ export class Ending {
     demands.write('no-progress', isHit);
     // An action that is under way may change the members.
     demands.wait(() => isHit() || !clients?.isActing);
-    const untilHit = (duty: Duty): Duty => ({
-      ...duty,
-      isMet: () => isHit() || duty.isMet?.() === true,
-      attempt: (open, isLast) => (isHit() ? new Map(open.map((node) => [node, 'proved'])) : duty.attempt(open, isLast)),
-    });
-    this.collect([...this.stateDuties(), ...this.voterDuties()].map(untilHit));
+    this.collect([...this.stateDuties(), ...this.voterDuties()].map((duty) => untilHit(duty, isHit)));
+  }
+
+  /** Checks the history so far, and demands equal dumps, while further faults are still to come. */
+  compareDumps(isHit: () => boolean): void {
+    const { clients, demands, members } = this.cluster;
+    demands.rest();
+    // A change of members may still take effect, and leave a node with older data.
+    if (members.unsettled.length > 0) return;
+    const from = clients!.history.length;
+    this.collect(this.dumpDuties(this.beginScene()!).map((duty) => untilHit(duty, isHit)));
+    // Later dumps must not be compared with these.
+    if (this.run.engine.running) for (const attempt of clients!.history.slice(from)) attempt.isFinal = false;
   }
 
   afterFaults(): void {

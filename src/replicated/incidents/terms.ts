@@ -14,6 +14,7 @@ export const MARK = {
   allFaults: 'every-fault-took-effect',
   noQuorum: 'write-tried-without-quorum',
   slowWrite: 'write-on-slow-disk',
+  wholeRound: 'round-took-effect',
 } as const;
 
 export const CLUSTER_MARKS = [
@@ -24,6 +25,7 @@ export const CLUSTER_MARKS = [
   [MARK.noQuorum, 'a client has sent a write to a running node while there was no quorum'],
   [BURST_DONE, 'all writes of a load.burst have been acknowledged'],
   [MARK.slowWrite, 'a node writes to a disk that disk.slow has slowed'],
+  [MARK.wholeRound, 'a cluster.round has ended, and each of its levels has taken effect'],
 ] as const;
 
 /** A system may never make the call that such a fault waits for, so a run can be conclusive without it. */

@@ -5,6 +5,7 @@ import { KNOWN_SHARE, OF_CLUSTERS } from '../../faults/search/weights.ts';
 import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { WATCHES_KEY } from '../../plan/avoided.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { type Dimension, levelKey, ROUND } from '../../plan/rounds.ts';
 import type { Stream } from '../../sim/random.ts';
 import { SECOND } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../../system/definition/definition.ts';
@@ -15,6 +16,18 @@ import { FIREWALL } from '../between/firewall.ts';
 import { POWER_CUT } from '../copies/risks.ts';
 import { type Avoided, KnownFailures } from './known-failures.ts';
 import type { Repertoire } from './repertoire.ts';
+
+/** The plain level takes the place of each one that is left out. A round itself leaves out the kinds of faults. */
+function withoutLevels(plan: RunPlan, all: readonly Avoided[]): RunPlan {
+  const isKept = ([name, level]: [string, unknown]): boolean =>
+    !all.some(({ key }) => key === levelKey(name as Dimension, String(level)));
+  const faults = plan.faults.map((fault) =>
+    fault.kind === ROUND
+      ? { ...fault, params: Object.fromEntries(Object.entries(fault.params).filter(isKept)) }
+      : fault,
+  );
+  return { ...plan, faults };
+}
 
 /** A seed keeps its plan. So this source runs the plans of further seeds, which like all derived runs may be amended. */
 export class GoingAround implements Deriver {
@@ -68,7 +81,7 @@ export class GoingAround implements Deriver {
       ...causes.filter(({ failure }) => !inWatches.includes(failure)),
       ...inWatches.map((failure) => ({ key: WATCHES_KEY, words: 'the watches', failure })),
     ];
-    return this.withoutValues(this.withoutKinds(plan, all, draw), draw);
+    return this.withoutValues(this.withoutKinds(withoutLevels(plan, all), all, draw), draw);
   }
 
   /** Another value takes the place of each one that is left out. A setting that has no other keeps its value. */
@@ -95,7 +108,7 @@ export class GoingAround implements Deriver {
     const script = new FaultScript<string>(draw);
     script.faults.push(...avoids.reduce((faults, { key }) => this.without(faults, key, left, draw), plan.faults));
     const isSure = ({ kind, trigger, label }: FaultPlan): boolean =>
-      left.includes(kind) && awaitedLabel(trigger) === '' && !label.startsWith(LASTING_LABEL);
+      (left.includes(kind) || kind === ROUND) && awaitedLabel(trigger) === '' && !label.startsWith(LASTING_LABEL);
     if (left.length === 0 || script.faults.some(isSure)) return { ...plan, faults: script.faults, avoids };
     this.repertoire.hit(script, left, this.repertoire.early(script), this.repertoire.anyVoter(script));
     const added = { ...script.faults.pop()!, label: `in-place-${draw.int(0, 0x7fff_ffff).toString(36)}` };

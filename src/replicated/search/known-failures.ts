@@ -3,6 +3,7 @@ import type { Lesson } from '../../engine/deriver.ts';
 import { ANY_SITE, keysOfPoint, LAST_RESTART_KEY } from '../../plan/avoided.ts';
 import { POINT_FAULTS, type PointFault, pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { keysOf, PLAIN, roundsIn } from '../../plan/rounds.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { FAILED_IN_WATCH, LAST_RESTARTS } from '../../plan/work-marks.ts';
 import { CHOSEN, type Choice } from '../../system/definition/settings.ts';
@@ -15,6 +16,8 @@ const SHARE_MIN = 1 / 5;
 const CAUSES_MAX = 4;
 /** Two runs for crash points share many sites by chance. Each is cheap to leave out, until further runs tell them apart. */
 const SITES_MAX = 16;
+
+const PLAIN_KEYS = keysOf(PLAIN);
 
 const FAMILY_WORDS: Readonly<Record<string, string>> = { kill: 'a kill', power: 'a power loss', torn: 'a torn write' };
 
@@ -52,6 +55,10 @@ export class KnownFailures {
     const keys = new Set([
       ...[0, 1, 2].flatMap((width) => [...hit.keys()].map((point) => keysOfPoint(point)[width]!)),
       ...[...this.choices].flatMap(([key, { setting, value }]) => (settings?.[setting] === value ? key : [])),
+      // A failure is laid to its own round, and not to those that have passed their checks.
+      ...roundsIn(lesson, verdict === 'failed' ? 'open-round' : 'round')
+        .flat()
+        .filter((key) => !PLAIN_KEYS.includes(key)),
       ...this.kinds.filter((kind) => marks.has(`fault:${kind}`)),
       ...(marks.has(LAST_RESTARTS) ? [LAST_RESTART_KEY] : []),
     ]);
@@ -98,7 +105,7 @@ export class KnownFailures {
     const choice = this.choices.get(key);
     if (choice !== undefined) return masked(`the setting ${choice.setting.slice(CHOSEN.length)} = ${choice.value}`);
     const [site = '', fault] = key.split(' ');
-    if (fault === undefined) return key;
+    if (fault === undefined) return key.includes('=') ? `rounds with ${key}` : key;
     const words = FAMILY_WORDS[fault] ?? POINT_FAULTS[fault as PointFault];
     return site === ANY_SITE ? `any crash point with ${words}` : `${words} at ${this.sites.get(site)}`;
   }

@@ -10,8 +10,6 @@ import type { Repertoire } from './repertoire.ts';
 import { type Mixture, writeRounds } from './rounds.ts';
 
 const NONE = [''];
-/** The writes of all bursts of a run, unless a single one needs more. */
-const WRITES_MAX = 1_000;
 
 /** The rows of `series` get their faults from the search's table of crash points. */
 export type RowsName = 'maintenance' | 'rounds' | 'ordeal' | 'storm' | 'series';
@@ -36,11 +34,11 @@ export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[]
 
 /** A strategy takes its rows in turn. Rows and activities that the definition does not allow are left out. */
 function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
-  const { moves, endings, absences, crashPoint, burstMax } = repertoire;
+  const { moves, endings, absences, crashPoint, burstsMax } = repertoire;
   const actions = [...repertoire.actions, ...repertoire.admissions].map(action);
   const errors = moves.allowed('disk.full', ...DISK_ERRORS);
   const delays = moves.allowed('net.degrade');
-  const catchUps = (most: number): number => Math.min(most, Math.ceil(WRITES_MAX / Math.max(1, burstMax)));
+  const catchUps = (most: number): number => Math.min(most, burstsMax);
   const row = (rounds: number, all: Mixture['activities'], faults: Mixture['faults'], more?: Partial<Mixture>) => {
     const activities = all.filter((each) => each.isPossible(repertoire));
     return activities.length > 0 && faults.flat().length > 0 ? [{ rounds, activities, faults, ...more }] : [];

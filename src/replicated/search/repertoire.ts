@@ -28,7 +28,8 @@ import { AFTERMATH_US } from '../circumstances.ts';
 import { burstMaxOf } from '../load.ts';
 import { ABSENCES } from './overlaps.ts';
 
-const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
+/** The parameters with which a fault surely disturbs its node. */
+export const STRONG_PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
   'net.partition': { shape: 'isolate-one', direction: 'both' },
   'process.pause': { jump: 1 },
   // Space that a compaction frees must not end the fault.
@@ -45,6 +46,9 @@ const PARAMS: Readonly<Record<string, Record<string, number | string>>> = {
 const COMEBACK_US: Us = 1_500 * MS;
 /** A kind of file operation has a few sites, and each site a few faults. */
 const POINTS_OF_OPERATION = 8;
+
+/** The writes of all bursts of a run, unless a single one needs more. */
+const WRITES_MAX = 1_000;
 
 export const isLasting = (kind: string): boolean => recipesOf([kind]).some(({ durationUs }) => durationUs !== 0);
 
@@ -149,6 +153,11 @@ export class Repertoire {
     return (this.ground.baseline.lastFileCallUs ?? -1) >= 0;
   }
 
+  /** How many bursts of `burstMax` writes a run can afford. */
+  get burstsMax(): number {
+    return Math.ceil(WRITES_MAX / Math.max(1, this.burstMax));
+  }
+
   get workUs(): Us {
     return Math.ceil((this.ground.definition.durationMs ?? 10_000) * MS);
   }
@@ -180,7 +189,7 @@ export class Repertoire {
     const kind = script.draw.pick(kinds);
     const place = { trigger, target, lastsUs: lastsUs ?? anyDurationUs(script.draw) };
     const hasNoPeer = kind === 'net.partition' && Object.keys(this.ground.definition.services).length === 1;
-    return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : PARAMS[kind])(script, place);
+    return this.moves.of(kind, hasNoPeer ? { shape: 'clients' } : STRONG_PARAMS[kind])(script, place);
   }
 
   /** Hits a node at one of its next crash points, before it has passed about `within` different ones. */

@@ -105,6 +105,10 @@ export class KeyValueScript implements Script {
     return op === 'put' || ((op === 'cas' || op === 'delete') && Boolean(output));
   }
 
+  keepNewest(): void {
+    this.retire(this.lastWritten);
+  }
+
   private retire(key: string): void {
     if (this.retired.length < this.retiredMax && this.keys.includes(key))
       this.keys[this.keys.indexOf(key)] = `k${this.keys.length + this.retired.push(key)}`;

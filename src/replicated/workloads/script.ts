@@ -27,6 +27,8 @@ export interface Script {
   readLeases?(): Steps<Attempt[]>;
   /** From now on it leaves out some or all of the operations that would hide the loss of older data. */
   keepOldData?(extent: 'some' | 'all'): void;
+  /** No later write replaces the newest one, so that its loss still shows at the end. */
+  keepNewest?(): void;
   /** Whether an acknowledged operation shows that the system accepts writes. */
   isProgress(attempt: Attempt): boolean;
 }

@@ -108,6 +108,7 @@ export const CALL_FAULTS: readonly FaultKind[] = [
     params: [
       number('hits', 0, 1_000, 1),
       number('within', 1, 1e6, 16),
+      number('skip', 0, 1e6, 0),
       choice('only', ['any', 'kill', 'power', 'torn', 'torn-overwrite', 'full', 'error', UNFINISHED_SYNC], 'any'),
     ],
   }),

@@ -112,7 +112,7 @@ export function plannerOf(planning: Planning): Planner {
     hasten,
     generators,
     derivers,
-    ...(crashPlans.areWanted && { planningDigest: digestOf(definition) }),
+    ...((crashPlans.areWanted || definition.workload) && { planningDigest: digestOf(definition) }),
     // The runs of a cluster are dear, and no benchmark needs its branches.
     ...(definition.workload === undefined && { branch }),
   };

@@ -6,6 +6,7 @@
 
 import { isAtSite, SWEEP, timeOfHit } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import { plannedLabel } from '../../../plan/rounds.ts';
 import type { Us } from '../../../sim/time.ts';
 
 const hostOf = ({ target }: FaultPlan): number | undefined => (target.kind === 'hosts' ? target.hosts[0] : undefined);
@@ -41,7 +42,8 @@ export class HitRecord {
       params: { ...params, time: `${this.latestUs}` },
     };
     this.hits.set(planned.label, [...earlier, hit]);
-    this.hasChosen ||= planned.kind === SWEEP;
+    // A round chooses its hits again in each run.
+    this.hasChosen ||= planned.kind === SWEEP && plannedLabel(planned.label) === planned.label;
     return hit;
   }
 

@@ -25,6 +25,8 @@ export interface SweepOptions {
   readonly hits: number;
   /** A hit comes before the host has passed about so many different crash points. */
   readonly within: number;
+  /** About so many more pass first. */
+  readonly skip?: number;
   /** The names of its faults begin so, unless it is `unfinished-sync`. */
   readonly only: string;
 }
@@ -148,7 +150,8 @@ export class Sweep {
     const isSecond = options.hits > 1 && LEAVES_CACHE.test(stretch.circumstance) && fault.startsWith('power');
     if (!fault.startsWith(options.only) && !isSecond) return false;
     // Short gaps give a second fault in the recovery from the first, and long ones let the system get on.
-    const gap = this.gaps.get(stretch) ?? (options.within * draw.int(1, 1_000)) / draw.pick([1_000, 1_000, 4_000]);
+    const { skip = 0, within } = options;
+    const gap = this.gaps.get(stretch) ?? skip + (within * draw.int(1, 1_000)) / draw.pick([1_000, 1_000, 4_000]);
     const left = gap - this.weightOf(offer) * (isSecond ? POWER_LOSS_WEIGHT : 1);
     this.gaps.set(stretch, left);
     if (left <= 0) this.revisits++;

@@ -1,0 +1,110 @@
+/**
+ * In a round, a node goes away, misses something, comes back and must prove itself. Each dimension of the round has a
+ * few levels, which are the parameters of its fault. Runs report the levels that took effect in their marks.
+ */
+import type { FaultPlan } from './plan.ts';
+import type { MarkedRun } from './tried.ts';
+import { workMark } from './work-marks.ts';
+
+export const ROUND = 'cluster.round';
+
+/** The words of each level, in the order of a round's story. The first level of a dimension is its plain one. */
+const WORDS = {
+  who: {
+    follower: 'a follower',
+    leader: 'the leader',
+    'short-tail': 'a leader with a few uncommitted writes',
+    'long-tail': 'a leader with many uncommitted writes',
+    newcomer: 'a new member',
+    removed: 'a member that is being removed',
+  },
+  away: {
+    cut: 'is cut off',
+    deaf: 'hears no peer',
+    mute: 'reaches no peer',
+    pause: 'is paused',
+    kill: 'is killed',
+    power: 'loses power',
+    'crash-point': 'fails at a file call',
+    shutdown: 'is shut down',
+    clock: 'has a wrong clock',
+    disk: 'has a disk fault',
+    network: 'has a network fault',
+    slow: 'is slowed down',
+  },
+  request: { none: '', 'in-flight': 'during a write', unanswered: 'while a client misses an answer' },
+  action: { none: '', 'under-way': 'during an action', 'while-away': 'and gets an action' },
+  leader: { same: '', changed: 'an election' },
+  members: { same: '', changed: 'a change of members' },
+  writes: { few: '', many: 'many writes' },
+  link: { fast: '', slow: 'over a slow link' },
+  traffic: { idle: '', reads: 'while a client reads', usual: 'under load' },
+  back: {
+    clean: '',
+    cut: 'is cut off as it catches up',
+    kill: 'is killed as it catches up',
+    'crash-points': 'fails at file calls as it catches up',
+    election: 'finds the leader gone',
+  },
+  restart: { no: '', yes: 'restarts' },
+  proof: { converge: '', lead: 'must lead', quorum: 'is needed for the quorum' },
+} as const;
+
+export type Dimension = keyof typeof WORDS;
+export type Levels = { readonly [Name in Dimension]: keyof (typeof WORDS)[Name] };
+/** The levels to choose from. */
+export type Choices = { readonly [Name in Dimension]: readonly Levels[Name][] };
+
+export const DIMENSIONS = Object.keys(WORDS) as Dimension[];
+
+export const levelsOf = (dimension: Dimension): string[] => Object.keys(WORDS[dimension]);
+
+export const PLAIN = Object.fromEntries(DIMENSIONS.map((name) => [name, levelsOf(name)[0]])) as Levels;
+
+/** The round in one sentence, without its plain levels. */
+export function storyOf(params: FaultPlan['params']): string {
+  const words = (...names: Dimension[]): string[] =>
+    names.map((name) => Reflect.get(WORDS[name], params[name] ?? PLAIN[name])).filter(Boolean);
+  const missed = words('leader', 'members', 'writes');
+  const parts = [
+    words('who', 'away', 'request', 'action').join(' '),
+    ...(missed.length > 0 ? [`misses ${missed.join(' and ')}`] : []),
+    ['comes back', ...words('link', 'traffic')].join(' '),
+    ...words('back', 'restart', 'proof'),
+  ];
+  return `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`;
+}
+
+/** A round injects ordinary faults, which are not in the plan. Their labels begin with that of the round. */
+export const innerLabel = (round: string, nth: number): string => `${round}/${nth}`;
+
+/** The label of the plan's fault that has brought this one about. */
+export const plannedLabel = (label: string): string => label.replace(/\/\d+$/, '');
+
+/** As in `who=leader`. */
+export const levelKey = (dimension: Dimension, level: string): string => `${dimension}=${level}`;
+
+export const dimensionOf = (key: string): Dimension => key.split('=', 1)[0] as Dimension;
+
+export const keysOf = (levels: Partial<Levels> | Choices): string[] =>
+  DIMENSIONS.flatMap((name) => [levels[name] ?? []].flat().map((level) => levelKey(name, level)));
+
+/** All pairs or triples of the levels of one round. */
+export function combinationsOf(keys: readonly string[], size: number): string[] {
+  if (size === 1) return [...keys];
+  return keys.flatMap((key, at) => combinationsOf(keys.slice(at + 1), size - 1).map((rest) => `${key} ${rest}`));
+}
+
+/** The levels that took effect in a round, those of a round that has not passed its check, and those that were possible. */
+export type RoundMark = 'round' | 'open-round' | 'levels';
+
+export const roundMark = (sort: RoundMark, levels: Partial<Levels> | Choices): string =>
+  workMark(sort, keysOf(levels).join(' '));
+
+/** The keys in each mark of this sort. */
+export function roundsIn({ reached }: MarkedRun, sort: RoundMark): string[][] {
+  const start = workMark(sort, '');
+  return [...reached].flatMap(([mark, count]) =>
+    mark.startsWith(start) ? Array<string[]>(count).fill(mark.slice(start.length).split(' ')) : [],
+  );
+}

@@ -1,0 +1,144 @@
+/** The fault `cluster.round`. The rounds of a run take turns, so that shrinking can drop any of them. */
+import { choice, type FaultKind, type ParamSpec } from '../../faults/kind.ts';
+import { ownKind } from '../../faults/own-kind.ts';
+import { later, type Outcome, refused } from '../../faults/strike.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { type Choices, DIMENSIONS, levelsOf, PLAIN, ROUND, roundMark, storyOf } from '../../plan/rounds.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import { POINTS_FROM } from '../../system/faults/call-kinds.ts';
+import { type Cluster, clusterOf } from '../cluster.ts';
+import { MARK } from '../incidents/terms.ts';
+import { play } from './course.ts';
+import { possibleLevels } from './levels.ts';
+import { withholdsWrites } from './returning.ts';
+import { Round, type Waiting } from './round.ts';
+import { Timings } from './timings.ts';
+
+const LOOK_US: Us = 5 * MS;
+
+class Rounds {
+  private readonly cluster: Cluster;
+  private readonly timings: Timings;
+  private readonly voters: number;
+  private waiting: FaultPlan[] = [];
+  /** It stays until the check after it is over. */
+  private round: Round | undefined;
+  private course: Waiting | undefined;
+
+  constructor(cluster: Cluster) {
+    const { engine, definition } = cluster.run;
+    this.cluster = cluster;
+    this.timings = new Timings(definition);
+    this.voters = cluster.members.voters.length;
+    engine.world.network.taps.push({
+      onSend: (from, to, message) => this.round?.onPacket?.('sent', from, to, message),
+      onDeliver: (from, to, message) => this.round?.onPacket?.('delivered', from, to, message),
+    });
+    // A round that injects nothing has not taken effect.
+    engine.nemesis.fireListeners.push(({ label }) => {
+      if (this.round?.labels.includes(label)) engine.nemesis.onFired(this.round.label);
+    });
+    engine.lastChecks.push(() => this.round?.isOver === false && this.count(this.round));
+  }
+
+  add(fault: FaultPlan): Outcome {
+    const { engine } = this.cluster.run;
+    this.waiting.push(fault);
+    engine.appoint(engine.world.nowUs + 1, () => this.beginNext());
+    return { kind: 'armed', end: () => this.end(fault) };
+  }
+
+  private beginNext(): void {
+    const { engine } = this.cluster.run;
+    const placeOf = ({ label }: FaultPlan): number => engine.plan.faults.findIndex((each) => each.label === label);
+    if (this.round !== undefined || this.waiting.length === 0) return;
+    const fault = this.waiting.sort((one, other) => placeOf(one) - placeOf(other)).shift()!;
+    const round = new Round(this.cluster, fault, this.timings, () => engine.appoint(0, () => this.goOn(round)));
+    this.round = round;
+    this.course = play(round, this.voters);
+    engine.world.marks.set(roundMark('open-round', round.params), 1);
+    const look = (): void => {
+      this.goOn(round);
+      if (!round.isOver) engine.appoint(engine.world.nowUs + LOOK_US, look);
+    };
+    look();
+  }
+
+  private goOn(round: Round): void {
+    if (round.isOver || !this.course!.next().done) return;
+    const { engine, label, reached } = round;
+    const { stretches } = this.cluster;
+    if (DIMENSIONS.every((name) => name in reached)) engine.world.mark(MARK.wholeRound, -1);
+    this.close(round);
+    engine.mend(label);
+    // A scenario has its own demands on the recovery.
+    if (stretches === undefined) this.release(round);
+    else stretches.afterRound(label, withholdsWrites(round), () => this.release(round));
+  }
+
+  /** The fault may also end early, by its duration or with all others. */
+  private end(fault: FaultPlan): void {
+    const { round } = this;
+    this.waiting = this.waiting.filter((each) => each !== fault);
+    if (round?.label !== fault.label || round.isOver) return;
+    this.close(round);
+    this.release(round);
+  }
+
+  private close(round: Round): void {
+    const { states } = this.cluster;
+    round.isOver = true;
+    round.onPacket = undefined;
+    round.end(...round.labels);
+    round.clients.pace.calm();
+    round.clients.isWorking = false;
+    if (states !== undefined) states.haste = 1;
+    this.count(round);
+  }
+
+  private release({ engine, params, clients }: Round): void {
+    engine.world.marks.delete(roundMark('open-round', params));
+    clients.isWorking = true;
+    this.round = undefined;
+    engine.appoint(0, () => this.beginNext());
+  }
+
+  private count(round: Round): void {
+    const { marks } = round.engine.world;
+    const mark = roundMark('round', round.reached);
+    marks.set(roundMark('levels', this.levelsFor(round)), 1);
+    if (round.hasHit(round.label) && Object.keys(round.reached).length > 0) marks.set(mark, (marks.get(mark) ?? 0) + 1);
+  }
+
+  private levelsFor({ definition, engine, params }: Round): Choices {
+    return possibleLevels(definition, {
+      hasLeader: this.cluster.states?.hasElected === true,
+      hasCrashPoints: Number(engine.plan.settings?.[POINTS_FROM] ?? -1) >= 0,
+      hasTransfer: params.transfer !== '',
+    });
+  }
+}
+
+const roundsOf = new WeakMap<Cluster, Rounds>();
+
+export const ROUND_KIND: FaultKind = {
+  ...ownKind({
+    kind: ROUND,
+    words: 'a node goes away, misses something, comes back and must prove itself',
+    // The faults that it injects have their own traits.
+    ordinary: 'load',
+    lasts: 'lasting',
+    params: [
+      ...DIMENSIONS.map((name) => choice(name, levelsOf(name), PLAIN[name])),
+      ...['awayFault', 'actionName', 'transfer'].map((name): ParamSpec => ({ kind: 'text', name, default: '' })),
+    ],
+    strike({ world, fault }) {
+      const cluster = clusterOf(world);
+      if (cluster.clients === undefined) return refused('there are no clients');
+      if (cluster.clients.writes.length === 0) return later('no write has been acknowledged yet');
+      if (!roundsOf.has(cluster)) roundsOf.set(cluster, new Rounds(cluster));
+      return roundsOf.get(cluster)!.add(fault);
+    },
+  }),
+  describe: storyOf,
+};

@@ -1,0 +1,125 @@
+/** The first step of a round: a node goes away. */
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS } from '../../sim/time.ts';
+import { ADD, REMOVE } from '../../system/definition/hosts.ts';
+import { paramsOf, recipesOf } from '../../system/planner/draw.ts';
+import { burstMaxOf } from '../load.ts';
+import { STRONG_PARAMS } from '../search/repertoire.ts';
+import { act, admit, beginAction, canAct, learners, outsiders, targetOf } from './actions.ts';
+import { actionsOf, CUT, KILL, kindsOfWay, POWER_LOSS } from './levels.ts';
+import { flood, loseAnswer, write, writeInFlight } from './requests.ts';
+import type { Round, RoundParams, Waiting } from './round.ts';
+
+/** Each unanswered write makes the history harder to check. */
+const TAIL_MAX = 150;
+const DIRECTIONS: Readonly<Record<string, string>> = { cut: 'both', deaf: 'in', mute: 'out' };
+/** A node may keep up with the others in spite of these. */
+const PARTIAL: readonly RoundParams['away'][] = ['crash-point', 'disk', 'network', 'slow'];
+
+export interface Absence {
+  readonly node: Machine;
+  /** The faults that keep the node away. */
+  readonly labels: readonly string[];
+}
+
+export const isAway = (round: Round, { labels }: Absence): boolean => labels.some((label) => round.isInForce(label));
+
+export function* chooseNode(round: Round): Waiting<Machine> {
+  const { who, action, actionName } = round.params;
+  const { leader, cluster } = round;
+  const follower =
+    round.pick(cluster.members.activeGroups.flat().filter((node) => node !== leader)) ?? cluster.nodes[0]!;
+  if (who === 'removed') return round.pick(round.present) ?? follower;
+  if (who !== 'newcomer') {
+    round.reach('who', who === 'follower' || (who === 'leader' && leader !== undefined));
+    return who === 'follower' ? follower : (leader ?? follower);
+  }
+  const waiting = round.pick([...learners(round), ...(canAct(round, ADD) ? outsiders(round) : [])]);
+  const node = waiting ?? follower;
+  round.reach('who', waiting !== undefined || (canAct(round, ADD) && (yield* act(round, REMOVE, node))));
+  if (action === 'none' || actionName !== ADD) yield* admit(round, node);
+  return node;
+}
+
+export function* leave(round: Round, node: Machine): Waiting<Absence> {
+  const { away, request, action } = round.params;
+  const name = round.params.actionName || (round.pick(actionsOf(round.definition)) ?? '');
+  round.reach('request', request === 'none' || (request === 'unanswered' && round.hasHit(yield* loseAnswer(round))));
+  round.reach('action', action === 'none');
+  function* startAction(): Waiting {
+    if (action !== 'under-way') return;
+    round.reach('action', yield* beginAction(round, name, targetOf(round, name, node)));
+    // A fault that waits for a call must be there before the action makes any.
+    if (!PARTIAL.includes(away)) yield* round.sleep(round.draw.int(0, 2 * round.timings.writeUs));
+  }
+  if (request === 'in-flight') round.reach('request', yield* writeInFlight(round, node, startAction()));
+  else yield* startAction();
+  const labels = yield* takeAway(round, node);
+  round.absent.add(node);
+  if (action === 'while-away') round.reach('action', yield* beginAction(round, name, node));
+  return { node, labels };
+}
+
+/** Returns the labels of the faults that keep the node away. */
+function* takeAway(round: Round, node: Machine): Waiting<string[]> {
+  const { away } = round.params;
+  const tail = tailOf(round);
+  const [leads, startedUs] = [node === round.leader, node.startedUs];
+  const stopsAtOnce = ['pause', 'kill', 'power', 'shutdown'].includes(away);
+  // A leader gets its tail while it still runs.
+  let fault = tail > 0 && stopsAtOnce ? undefined : injectFault(round, node);
+  const needsCut = (tail > 0 && !(away in DIRECTIONS)) || away === 'clock';
+  const cuts = needsCut ? [round.cut(node)] : [];
+  if (tail > 0) round.reach('who', (yield* flood(round, node, tail)) && leads);
+  fault ??= injectFault(round, node);
+  if (PARTIAL.includes(away) && tail === 0) yield* writeUntilHit(round, fault);
+  if (away === 'shutdown') yield* round.until(() => !node.isUp, round.timings.writesUs(1));
+  round.reach('away', round.hasHit(fault));
+  if (!needsCut && (PARTIAL.includes(away) || !round.isInForce(fault))) cuts.push(keepAway(round, node));
+  if (away === 'crash-point') round.end(fault);
+  // Only a power loss shows what an error has left in the page cache.
+  const mayHaveCache = (away === 'crash-point' || away === 'disk') && node.isUp && node.startedUs === startedUs;
+  if (mayHaveCache && round.draw.chance(2, 3)) {
+    round.end(fault);
+    round.losePower([node]);
+  }
+  return cuts.some((label) => round.hasHit(label)) ? cuts : [fault];
+}
+
+/** A long tail reaches beyond the snapshot that the others make meanwhile. */
+function tailOf({ params, draw, definition }: Round): number {
+  if (params.who === 'short-tail') return draw.int(1, 3);
+  return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
+}
+
+function keepAway(round: Round, node: Machine): string {
+  const kind = [CUT, 'process.pause', 'host.down'].find((each) => round.kinds.includes(each)) ?? CUT;
+  return round.inject(kind, [node], STRONG_PARAMS[kind]!);
+}
+
+function* writeUntilHit(round: Round, fault: string): Waiting {
+  const { timings, params, definition } = round;
+  yield* write(round, 3, undefined, timings.writesUs(3));
+  // The rare crash points belong to snapshots and new segments.
+  const more = params.away === 'crash-point' ? Math.min(100, burstMaxOf(definition.workload!)) : 0;
+  for (let sent = 0; sent < more && !round.hasHit(fault); sent += 10)
+    if (!(yield* write(round, 10, undefined, timings.writesUs(10)))) return;
+}
+
+function injectFault(round: Round, node: Machine): string {
+  const { draw, params, timings } = round;
+  if (params.away === 'crash-point') return round.armCrashPoint(node, draw.pick([8, 32, 64]));
+  const kinds = kindsOfWay(round.kinds, params.away);
+  const kind = kinds.includes(params.awayFault) ? params.awayFault : round.pick(kinds);
+  if (kind === undefined) return '';
+  if (kind === CUT) return round.cut(node, DIRECTIONS[params.away]);
+  // No supervisor restarts a process that has exited.
+  if (kind === KILL) return round.inject(kind, [node], { cause: 'exit' });
+  if (kind === POWER_LOSS) return round.losePower([node], Infinity);
+  // A lease must also end if its holder's clock is set back.
+  if (kind === 'clock.step') return round.inject(kind, [node], { ms: -Math.ceil(timings.faultUs / MS) }, 0);
+  const recipe = draw.pick(recipesOf([kind]));
+  const usual = paramsOf(draw, recipe, round.cluster.nodes.length);
+  const chosen = draw.chance(2, 3) ? (STRONG_PARAMS[kind] ?? usual) : usual;
+  return round.inject(kind, [node], chosen, recipe.durationUs === 0 ? 0 : Infinity);
+}

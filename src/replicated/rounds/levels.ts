@@ -1,0 +1,85 @@
+/** Which levels of a round a config allows. */
+import { partOf } from '../../faults/kind.ts';
+import { type Choices, DIMENSIONS, type Dimension, type Levels, levelsOf } from '../../plan/rounds.ts';
+import { type Definition, USUAL_FAULTS } from '../../system/definition/definition.ts';
+import { ACTION, ADD, actionFaultsOf, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
+import { isStorageFault } from '../../system/definition/storage-faults.ts';
+import { burstMaxOf } from '../load.ts';
+
+export const CUT = 'net.partition';
+export const KILL = 'process.crash';
+export const POWER_LOSS = 'host.power-loss';
+export const DELAY = 'net.degrade';
+
+/** What only a run can show about a system. */
+export interface Observed {
+  readonly hasLeader: boolean;
+  readonly hasCrashPoints: boolean;
+  /** Whether one of its actions hands the leadership to a node. */
+  readonly hasTransfer: boolean;
+}
+
+/** By the name of a kind of fault, or else by the part of the system that it acts on. */
+const WAYS: Readonly<Record<string, readonly Levels['away'][]>> = {
+  [CUT]: ['cut', 'deaf', 'mute'],
+  [KILL]: ['kill'],
+  'process.pause': ['pause'],
+  'process.terminate': ['shutdown'],
+  'thread.delay': ['slow'],
+  host: ['power'],
+  clock: ['clock'],
+  disk: ['disk'],
+  net: ['network'],
+  dns: ['network'],
+  process: ['slow'],
+};
+
+/** Those of these kinds that take a node away in this way. After damage to stored data, no recovery can be demanded. */
+export const kindsOfWay = (kinds: readonly string[], way: Levels['away']): string[] =>
+  kinds.filter((kind) => !isStorageFault(kind) && (WAYS[kind] ?? WAYS[partOf(kind)])?.includes(way));
+
+export const actionsOf = (definition: Definition<unknown>): string[] =>
+  actionFaultsOf({ ...definition, strikes: [] }).map((kind) => kind.slice(ACTION.length));
+
+/** A level that is not named is always possible. */
+type Conditions = { readonly [Name in Dimension]?: Partial<Record<Levels[Name], boolean>> };
+
+export function possibleLevels(definition: Definition<unknown>, observed: Observed): Choices {
+  const { hasLeader, hasCrashPoints, hasTransfer } = observed;
+  const { spares = [], learners = [] } = definition;
+  const kinds: readonly string[] = definition.faults ?? USUAL_FAULTS;
+  const workload = definition.workload!;
+  const actions = actionsOf(definition);
+  const [canCut, canKill, canRemove] = [kinds.includes(CUT), kinds.includes(KILL), actions.includes(REMOVE)];
+  const canAdd = actions.includes(ADD) && (spares.length > 0 || canRemove);
+  const canPromote = actions.includes(PROMOTE) && learners.length > 0;
+  const canBurst = burstMaxOf(workload) > 0;
+  const hasData = workload.kind !== 'lock';
+  const ways = levelsOf('away') as Levels['away'][];
+  const conditions: Conditions = {
+    who: {
+      leader: hasLeader,
+      'short-tail': hasLeader && canCut && hasData,
+      'long-tail': hasLeader && canCut && hasData && canBurst,
+      newcomer: canAdd || learners.length > 0,
+      removed: canRemove,
+    },
+    away: {
+      ...Object.fromEntries(ways.map((way) => [way, kindsOfWay(kinds, way).length > 0])),
+      'crash-point': hasCrashPoints,
+    },
+    request: { unanswered: canCut && hasData && clientNames(workload).length > 1 },
+    action: { 'under-way': actions.length > 0, 'while-away': actions.length > 0 },
+    leader: { changed: hasLeader && (hasTransfer || canKill) },
+    members: { changed: canAdd || canRemove || canPromote },
+    writes: { many: canBurst },
+    link: { slow: kinds.includes(DELAY) },
+    traffic: { reads: hasData },
+    back: { cut: canCut, kill: canKill, 'crash-points': hasCrashPoints, election: hasLeader && canCut },
+    restart: { yes: canKill || kinds.includes(POWER_LOSS) },
+    proof: { lead: hasLeader && (hasTransfer || canCut), quorum: canCut },
+  };
+  const possible = (name: Dimension): string[] =>
+    levelsOf(name).filter((level) => Reflect.get(conditions[name] ?? {}, level) !== false);
+  return Object.fromEntries(DIMENSIONS.map((name) => [name, possible(name)])) as unknown as Choices;
+}

@@ -1,0 +1,91 @@
+/** The second step of a round: the others go on without the node. A level counts only if the node is still away after it. */
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS } from '../../sim/time.ts';
+import { ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
+import { burstMaxOf } from '../load.ts';
+import { act, canAct, canSpareVoter, learners, outsiders, tidyingActions } from './actions.ts';
+import { type Absence, isAway } from './leaving.ts';
+import { write } from './requests.ts';
+import type { Round, Waiting } from './round.ts';
+
+/** An old leader may step down soon after its successor has begun, so the states are read so many times as often. */
+const HASTE = 8;
+
+export function* miss(round: Round, absence: Absence): Waiting {
+  const { who, leader, members } = round.params;
+  const { node } = absence;
+  yield* takeOver(round, absence);
+  round.reach('leader', leader === 'same' || ((yield* changeLeader(round)) && isAway(round, absence)));
+  if (who === 'removed') {
+    yield* act(round, REMOVE, node);
+    round.reach('who', round.cluster.members.absenceOf(node) === 'removed');
+  }
+  const change = members === 'changed' ? changeWithQuorum(round, node) : undefined;
+  round.reach('members', members === 'same');
+  if (change !== undefined) round.reach('members', (yield* act(round, ...change)) && isAway(round, absence));
+  round.reach('writes', (yield* writeAhead(round)) && isAway(round, absence));
+  // This removal leaves no quorum until the node is back, so it comes last.
+  if (members === 'changed' && change === undefined)
+    round.reach('members', (yield* act(round, REMOVE, round.pick(round.followers))) && isAway(round, absence));
+}
+
+/** Waits until the others have a leader. */
+function* takeOver(round: Round, absence: Absence): Waiting {
+  const { clients, timings, params } = round;
+  const { states } = round.cluster;
+  if (round.definition.promises?.outageMs !== undefined && round.hasQuorum) {
+    // That promise is checked only under the usual load.
+    const fromUs = round.nowUs + timings.writesUs(1);
+    clients.isWorking = true;
+    yield* round.until(() => clients.writes.at(-1)!.callUs > fromUs || !isAway(round, absence), timings.faultUs);
+    clients.isWorking = false;
+  }
+  if (states?.leader !== absence.node.id) return yield* round.awaitLeader();
+  // The followers of a leader that only hears nothing may never elect another.
+  if (params.away === 'deaf' && !(yield* round.until(() => states.leader !== absence.node.id, timings.electionUs / 4)))
+    round.cut(absence.node, 'out');
+  if (params.traffic === 'reads') states.haste = HASTE;
+  yield* round.awaitLeader();
+  states.haste = 1;
+  if (params.traffic === 'reads') yield* write(round, 1);
+}
+
+function* changeLeader(round: Round): Waiting<boolean> {
+  const { leader: old, params, cluster, timings } = round;
+  if (old === undefined || !round.hasQuorum) return false;
+  const termOf = (): number | undefined => cluster.states!.current.get(old.name)?.term;
+  const term = termOf();
+  const isAsked = canAct(round, params.transfer) && (yield* act(round, params.transfer, round.pick(round.followers)));
+  if (!isAsked && !round.hasHit(round.kill(old))) return false;
+  const hasChanged = (): boolean => round.leader !== undefined && (round.leader !== old || termOf() !== term);
+  return yield* round.until(hasChanged, isAsked ? timings.electionUs / 3 : timings.electionUs);
+}
+
+/** A change of members after which the others can still write. */
+function changeWithQuorum(round: Round, absent: Machine): [name: string, node: Machine] | undefined {
+  const candidates: [string, readonly Machine[]][] = [
+    [ADD, outsiders(round)],
+    [PROMOTE, learners(round)],
+    [REMOVE, canSpareVoter(round, 0) ? round.followers.filter((node) => round.cluster.mayRemove(node)) : []],
+  ];
+  const changes = candidates.flatMap(([name, nodes]) => nodes.map((node): [string, Machine] => [name, node]));
+  return round.pick(changes.filter(([name, node]) => canAct(round, name) && node !== absent));
+}
+
+function* writeAhead(round: Round): Waiting<boolean> {
+  const { draw, params, clients } = round;
+  if (params.writes === 'many') {
+    // It is not known how many entries the system keeps for its followers.
+    const most = burstMaxOf(round.definition.workload!);
+    if (!(yield* write(round, draw.int(Math.ceil(0.7 * most), most)))) return false;
+    if (draw.chance(1, 2)) clients.remove();
+    for (const name of draw.shuffle(tidyingActions(round)).slice(0, draw.pick([0, 3])))
+      yield* act(round, name, round.leader ?? round.pick(round.present));
+    yield* round.sleep(100 * MS);
+  }
+  // A leader without a tail, or a follower, would miss nothing otherwise.
+  const least = params.writes === 'many' || params.who.endsWith('tail') ? 0 : 1;
+  const isDone = yield* write(round, draw.int(least, 3));
+  clients.script.keepNewest?.();
+  return isDone;
+}

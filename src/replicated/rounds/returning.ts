@@ -1,0 +1,166 @@
+/** The third step of a round: the node comes back and catches up, which further faults disturb. */
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import { hasData } from '../ending/wire.ts';
+import { admit, outsiders } from './actions.ts';
+import { type Absence, isAway } from './leaving.ts';
+import { DELAY } from './levels.ts';
+import { keepReading, type Reading, readTimeoutUs, write, writeInFlight } from './requests.ts';
+import type { Round, Waiting } from './round.ts';
+
+const HITS_MAX = 6;
+/** Each attempt to catch up gets about so many crash points further than the last. */
+const STRIDES = [8, 16, 24];
+
+/** Returns whether the node has caught up. */
+export function* comeBack(round: Round, absence: Absence, reading: Reading): Waiting<boolean> {
+  const { back, link, traffic } = round.params;
+  const { node } = absence;
+  const earlier = [...round.labels];
+  // The read that meets the node's return must be newer than all that the node has missed.
+  if (traffic === 'reads') yield* round.sleep(readTimeoutUs(round));
+  const isOutside = outsiders(round).includes(node);
+  const lags = isAway(round, absence) || isOutside;
+  const committed = round.cluster.states?.committed ?? -1;
+  const slow = link === 'slow' ? slowLink(round, node) : undefined;
+  if (isOutside) {
+    round.end(...earlier);
+    round.absent.clear();
+    yield* round.until(() => node.isUp, round.timings.recoveryUs);
+    yield* round.sleep(round.timings.writesUs(1));
+    yield* admit(round, node);
+  }
+  const old = back === 'election' ? yield* loseLeader(round) : undefined;
+  round.end(...earlier);
+  round.absent.clear();
+  round.clients.isWorking = traffic === 'usual';
+  round.reach('link', lags && (slow === undefined || round.hasHit(slow)));
+  round.reach('traffic', lags && (traffic !== 'reads' || reading.reads > 0));
+  const isThere = catchUpTest(round, node, committed);
+  const isDisturbed =
+    old === undefined ? yield* disturb(round, node, isThere) : yield* elect(round, old, node, reading);
+  round.reach('back', lags && (back === 'clean' || isDisturbed));
+  const hasCaughtUp = yield* catchUp(round, isThere);
+  reading.isOver = true;
+  round.clients.isWorking = false;
+  round.end(...round.labels);
+  round.absent.clear();
+  return hasCaughtUp;
+}
+
+/** Without commit numbers, a node counts as caught up when it has run for as long as the cluster took to start. */
+export function catchUpTest(round: Round, node: Machine, committed: number): () => boolean {
+  const { states, members } = round.cluster;
+  const fromUs = round.nowUs;
+  const hasNumbers = committed >= 0 && members.quorumGroup.includes(node);
+  return () => {
+    if (hasNumbers && members.absenceOf(node) === undefined)
+      return (states!.current.get(node.name)?.commit_number ?? -1) >= committed;
+    return node.isUp && round.nowUs >= Math.max(fromUs, node.startedUs) + round.timings.startUs;
+  };
+}
+
+/** A lagging node gets no write to help it. The check after the round then says whether it needs one. */
+export const withholdsWrites = ({ params }: Round): boolean => params.proof === 'converge' && params.traffic === 'idle';
+
+function* catchUp(round: Round, isThere: () => boolean): Waiting<boolean> {
+  const { timings } = round;
+  yield* round.sleep(timings.writesUs(1));
+  if ((yield* round.until(isThere, timings.recoveryUs / 2)) || withholdsWrites(round)) return isThere();
+  // Some systems pass a commit on only with the next write.
+  yield* write(round, 2);
+  return yield* round.until(isThere, timings.recoveryUs);
+}
+
+function slowLink(round: Round, node: Machine): string {
+  const latencyUsMin = round.draw.int(20, 100) * MS;
+  const latency = { latencyUsMin, latencyUsMean: Math.ceil(1.1 * latencyUsMin) };
+  return round.inject(DELAY, [node], { links: 'peers', direction: round.draw.pick(['in', 'both']), ...latency });
+}
+
+/** The leader acknowledges a last write, and no other node hears that it is committed. */
+function* loseLeader(round: Round): Waiting<Machine | undefined> {
+  const old = round.leader;
+  if (old === undefined) return undefined;
+  if (round.hasQuorum) yield* writeInFlight(round, old);
+  const label = round.cut(old, 'out');
+  yield* round.sleep(20 * MS + round.timings.writeUs);
+  round.cut(old, 'in');
+  return round.hasHit(label) ? old : undefined;
+}
+
+function* elect(round: Round, old: Machine, node: Machine, reading: Reading): Waiting<boolean> {
+  const cuts = round.labels.slice(-2);
+  round.absent.add(old);
+  const successor = (): Machine | undefined =>
+    round.leader ?? round.pick(round.present.filter((each) => each !== node));
+  // A new leader may not know at first what is committed.
+  if (round.params.traffic === 'reads') keepReading(round, reading, successor, 25);
+  yield* round.awaitLeader();
+  yield* round.sleep(round.timings.writesUs(1));
+  if (round.leader !== undefined) return true;
+  round.end(...cuts);
+  round.absent.clear();
+  return false;
+}
+
+/** Returns whether a fault has hit the node before it was seen to have caught up. */
+function* disturb(round: Round, node: Machine, isThere: () => boolean): Waiting<boolean> {
+  const { back } = round.params;
+  if (back === 'crash-points') return yield* hitCrashPoints(round, node, isThere);
+  return (back === 'cut' || back === 'kill') && (yield* breakTransfers(round, node, isThere));
+}
+
+/** Waits until the node sends data to a peer, so that the faults meet its catch-up and not its start. */
+function* firstContact(round: Round, node: Machine, forUs: Us): Waiting<boolean> {
+  let hasSpoken = false;
+  round.onPacket = (event, from, to, message) => {
+    if (event !== 'sent' || from !== node.id || to === from || !round.isNode(to) || !hasData(message)) return;
+    hasSpoken = true;
+    round.wake();
+  };
+  yield* round.until(() => hasSpoken, forUs);
+  round.onPacket = undefined;
+  return hasSpoken;
+}
+
+function* hitCrashPoints(round: Round, node: Machine, isThere: () => boolean): Waiting<boolean> {
+  const { timings } = round;
+  const stride = round.params.writes === 'many' ? round.draw.pick(STRIDES) : STRIDES[0]!;
+  let hits = 0;
+  while (hits < HITS_MAX && (yield* firstContact(round, node, timings.recoveryUs))) {
+    const point = round.armCrashPoint(node, stride, hits * stride);
+    yield* round.until(() => round.hasHit(point) || isThere(), timings.electionUs);
+    round.end(point);
+    if (!round.hasHit(point)) break;
+    hits++;
+  }
+  return hits > 0;
+}
+
+/** A transfer is guessed from the packets. It begins with a new connection, or with more data than a heartbeat has. */
+function* breakTransfers(round: Round, node: Machine, isThere: () => boolean): Waiting<boolean> {
+  const { draw, params, timings } = round;
+  const open = new Set(['connection', 'data']);
+  const leastBytes = params.writes === 'many' ? 2 * timings.heartbeatBytes : 0;
+  let packets = draw.pick([1, 1, 2, 3]);
+  let hasHit = false;
+  while (open.size > 0 && (yield* firstContact(round, node, timings.recoveryUs))) {
+    let isDue = false;
+    round.onPacket = (event, from, to, message) => {
+      if (isDue || event !== 'sent' || to !== node.id || from === to || !round.isNode(from)) return;
+      if (message.kind === 'syn') isDue = open.delete('connection');
+      else if (hasData(message) && message.sizeBytes > leastBytes && --packets <= 0) isDue = open.delete('data');
+      if (isDue) round.wake();
+    };
+    yield* round.until(() => isDue || isThere(), timings.electionUs);
+    round.onPacket = undefined;
+    if (!isDue) break;
+    // A short cut keeps the leader, and a long one outlasts the timeout of the transfer.
+    const cutUs = Math.ceil(timings.faultUs / draw.pick([24, 24, 8, 1.5]));
+    const label = params.back === 'kill' ? round.kill(node) : round.cut(node, 'both', cutUs);
+    hasHit ||= round.hasHit(label);
+    yield* round.until(() => !round.isInForce(label), timings.faultUs);
+  }
+  return hasHit;
+}

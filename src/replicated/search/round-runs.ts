@@ -1,0 +1,141 @@
+/** The plans that consist of rounds, and the source that steers their levels to what has not been tried. */
+import type { Deriver, Lesson } from '../../engine/deriver.ts';
+import { EVERYBODY } from '../../faults/script.ts';
+import { Targets } from '../../faults/search/targets.ts';
+import { OF_CLUSTERS } from '../../faults/search/weights.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { type Choices, DIMENSIONS, type Levels, PLAIN, ROUND, roundsIn } from '../../plan/rounds.ts';
+import { countsAsTried } from '../../plan/tried.ts';
+import { type Stream, stream } from '../../sim/random.ts';
+import { ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
+import { firstSettings } from '../../system/definition/settings.ts';
+import { CrashPlans } from '../../system/planner/crash-plans.ts';
+import { ACTION_TIMEOUT, type PlanOf, type Strategy } from '../../system/planner/strategy.ts';
+import { actionsOf, kindsOfWay, possibleLevels } from '../rounds/levels.ts';
+import { CoveringArray, pairsAndTriples } from './covering-array.ts';
+import type { Repertoire } from './repertoire.ts';
+
+const STRATEGY = 'returns';
+const ROUNDS = 5;
+
+export class RoundPlans {
+  private readonly repertoire: Repertoire;
+  private readonly possible: Choices;
+
+  constructor(repertoire: Repertoire) {
+    const { ground, transfers } = repertoire;
+    this.repertoire = repertoire;
+    this.possible = possibleLevels(ground.definition, {
+      hasLeader: ground.baseline.hasLeader === true,
+      hasCrashPoints: new CrashPlans(ground).areWanted,
+      hasTransfer: transfers.length > 0,
+    });
+  }
+
+  /** The others must be able to go on while a node is away. */
+  get arePossible(): boolean {
+    const { moves, absences, endings } = this.repertoire;
+    return moves.nodes.length >= 3 && absences.length + endings.length > 0;
+  }
+
+  /** Without `given`, the levels follow from the seed alone. */
+  strategy(given?: readonly Levels[]): Strategy {
+    const plan = (blank: RunPlan): RunPlan => {
+      const draw = stream(blank.seed, STRATEGY);
+      const rounds = given ?? this.choose(new CoveringArray(), draw, new Targets());
+      const faults = rounds.map((levels, at) => this.faultOf(levels, at, draw));
+      return this.repertoire.moves.withTime({ ...blank, faults, rarities: true, settings: this.settings(draw) });
+    };
+    return { name: STRATEGY, share: 0, isLong: true, plan };
+  }
+
+  choose(array: CoveringArray, draw: Stream, targets: Targets): Levels[] {
+    const rounds: Levels[] = [];
+    while (rounds.length < ROUNDS) rounds.push(array.next(this.choicesAfter(rounds), draw, targets));
+    return rounds;
+  }
+
+  /** Some levels use something up: the newcomers, the voters that may leave for good, and the writes of a run. */
+  private choicesAfter(earlier: readonly Levels[]): Choices {
+    const { possible, repertoire } = this;
+    const { canAdd, canRemove, newcomers, learners } = repertoire;
+    const joins = earlier.filter(({ who, members }) => who === 'newcomer' || members === 'changed').length;
+    const mayJoin = (canAdd && canRemove) || joins < newcomers.length;
+    const mayLeave = this.mayRemove(earlier.length);
+    const hasLearner = learners.length > 0 && !repertoire.admissions.includes(PROMOTE);
+    const mayBurst = earlier.filter(({ writes }) => writes === 'many').length < repertoire.burstsMax;
+    return {
+      ...possible,
+      who: possible.who.filter((who) => (who === 'newcomer' ? mayJoin || hasLearner : who !== 'removed' || mayLeave)),
+      members: mayJoin || mayLeave ? possible.members : [PLAIN.members],
+      writes: mayBurst ? possible.writes : [PLAIN.writes],
+    };
+  }
+
+  /** A voter leaves for good only where no further round needs it. */
+  private mayRemove(at: number): boolean {
+    const { canAdd, canRemove, voterCount } = this.repertoire;
+    return canRemove && (canAdd || at >= ROUNDS - ((voterCount - 1) >> 1));
+  }
+
+  private faultOf(levels: Levels, at: number, draw: Stream): FaultPlan {
+    const { moves, ground, transfers } = this.repertoire;
+    const kinds = kindsOfWay(moves.kinds, levels.away);
+    const canJoin = levels.who === 'newcomer' || levels.action === 'under-way';
+    const isUseful = (name: string): boolean =>
+      name === REMOVE ? this.mayRemove(at) : canJoin || (name !== ADD && name !== PROMOTE);
+    const names = actionsOf(ground.definition).filter(isUseful);
+    const chosen: Levels = names.length > 0 ? levels : { ...levels, action: 'none' };
+    const unusual = DIMENSIONS.filter((name) => chosen[name] !== PLAIN[name]);
+    const params = {
+      ...Object.fromEntries(unusual.map((name) => [name, chosen[name]])),
+      ...(kinds.length > 1 && { awayFault: draw.pick(kinds) }),
+      ...(chosen.action !== 'none' && { actionName: draw.pick(names) }),
+      ...(transfers.length > 0 && { transfer: draw.pick(transfers) }),
+    };
+    return { label: `round-${at + 1}`, kind: ROUND, trigger: moves.after(0), target: EVERYBODY, durationUs: 0, params };
+  }
+
+  private settings(draw: Stream): NonNullable<RunPlan['settings']> {
+    const { ground, hasFiles, actionTimeoutMs } = this.repertoire;
+    const workload = ground.definition.workload!;
+    return {
+      // Users list first the values with which the system takes snapshots soon.
+      ...(draw.chance(3, 4) && firstSettings(ground.definition)),
+      ...(hasFiles && draw.chance(2, 3) && { unsynced: 'lost' }),
+      clients: clientNames(workload).length,
+      // An adapter may first ask the node that is away.
+      [ACTION_TIMEOUT]: actionTimeoutMs + (workload.timeoutMs ?? 2_000),
+    };
+  }
+}
+
+export class RoundRuns implements Deriver {
+  readonly kind = 'round';
+  readonly strategy = STRATEGY;
+  readonly share = OF_CLUSTERS.round;
+  readonly needsNoResults = true;
+  private readonly plans: RoundPlans;
+  private readonly planOf: PlanOf;
+  private readonly array = new CoveringArray();
+  private readonly underWay = new Map<string, readonly Levels[]>();
+
+  constructor(plans: RoundPlans, planOf: PlanOf) {
+    this.plans = plans;
+    this.planOf = planOf;
+  }
+
+  learn(lesson: Lesson, targets: Targets): void {
+    const tried = new Set(countsAsTried(lesson) ? roundsIn(lesson, 'round').flatMap(pairsAndTriples) : []);
+    for (const key of tried) targets.get('levels', key).reach(1).try();
+    for (const round of this.underWay.get(lesson.derived ?? '') ?? []) this.array.settle(round, tried);
+    this.underWay.delete(lesson.derived ?? '');
+  }
+
+  derive(name: string, drawOf: (label: string) => Stream, targets: Targets): RunPlan {
+    const draw = drawOf(this.kind);
+    const rounds = this.plans.choose(this.array, draw, targets);
+    this.underWay.set(name, rounds);
+    return this.planOf(this.plans.strategy(rounds), draw.int(1, 0x7fff_ffff));
+  }
+}
