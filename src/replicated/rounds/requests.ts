@@ -10,6 +10,9 @@ import type { Round, Waiting } from './round.ts';
 /** More writes than this are shared among all clients. */
 const WRITES_OF_ONE = 10;
 const LOOK_MS = 2;
+const SHORT_ATTEMPTS = 3;
+
+export const shortTimeoutUs = ({ timings }: Round): Us => 2 * timings.writesUs(1);
 
 /** The clients that hear answers, with the least busy first. */
 function freeClients({ clients, absent }: Round): Client[] {
@@ -51,9 +54,12 @@ export function* write(round: Round, count: number, via?: Machine, forUs?: Us): 
   pace.burst(count);
   for (const client of freeClients(round).slice(0, isBurst ? Infinity : 1))
     assign(round, client, function* () {
-      while (isWanted && pace.isBursting) {
+      // A node that has just lost its leader may never answer, so the first attempts are short.
+      for (let turn = 1; isWanted && pace.isBursting; turn++) {
         client.node = serverFor(round, client, via);
+        if (turn <= SHORT_ATTEMPTS) client.nextTimeoutMs = Math.ceil((turn * shortTimeoutUs(round)) / MS);
         yield* pace.burstTurn(script, client.draw, fills);
+        client.nextTimeoutMs = undefined;
       }
     });
   const usualUs = timings.electionUs + Math.min(timings.faultUs, timings.writesUs(count));
@@ -161,7 +167,7 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
     if (input !== undefined && node !== undefined) {
       client.node = serverFor(round, client, node);
       // A read that has waited for long may rightly return old data.
-      client.nextTimeoutMs = Math.ceil(readTimeoutUs(round) / MS);
+      client.nextTimeoutMs = Math.ceil(shortTimeoutUs(round) / MS);
       reading.reads++;
       yield input;
     }
@@ -172,8 +178,6 @@ export function keepReading(round: Round, reading: Reading, nodeOf: () => Machin
   client.tasks.push(read());
 }
 
-export const readTimeoutUs = ({ timings }: Round): Us => 2 * timings.writesUs(1);
-
 /** Reads the keys in use, before a further write replaces them. Nothing replaces the entries of a log or a set. */
 export function* readKeys(round: Round, node: Machine | undefined): Waiting {
   const { script, writes } = round.clients;
@@ -181,6 +185,7 @@ export function* readKeys(round: Round, node: Machine | undefined): Waiting {
   if (!('key' in writes.at(-1)!.input) || script.readAll === undefined) return;
   const isDone = assign(round, client, function* () {
     client.node = serverFor(round, client, node);
+    client.nextTimeoutMs = Math.ceil(shortTimeoutUs(round) / MS);
     yield* script.readAll!(true);
   });
   yield* round.until(isDone, round.timings.electionUs);

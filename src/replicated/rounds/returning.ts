@@ -5,7 +5,7 @@ import { hasData } from '../ending/wire.ts';
 import { admit, outsiders } from './actions.ts';
 import { type Absence, isAway } from './leaving.ts';
 import { DELAY } from './levels.ts';
-import { keepReading, type Reading, readTimeoutUs, write, writeInFlight } from './requests.ts';
+import { keepReading, type Reading, shortTimeoutUs, write, writeInFlight } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
 
 const HITS_MAX = 6;
@@ -18,7 +18,7 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
   const { node } = absence;
   const earlier = [...round.labels];
   // The read that meets the node's return must be newer than all that the node has missed.
-  if (traffic === 'reads') yield* round.sleep(readTimeoutUs(round));
+  if (traffic === 'reads') yield* round.sleep(shortTimeoutUs(round));
   const isOutside = outsiders(round).includes(node);
   const lags = isAway(round, absence) || isOutside;
   const committed = round.cluster.states?.committed ?? -1;
@@ -157,7 +157,7 @@ function* breakTransfers(round: Round, node: Machine, isThere: () => boolean): W
     round.onPacket = undefined;
     if (!isDue) break;
     // A short cut keeps the leader, and a long one outlasts the timeout of the transfer.
-    const cutUs = Math.ceil(timings.faultUs / draw.pick([24, 24, 8, 1.5]));
+    const cutUs = Math.ceil(timings.faultUs / draw.pick(hasHit ? [24] : [24, 24, 24, 8, 8, 1.5]));
     const label = params.back === 'kill' ? round.kill(node) : round.cut(node, 'both', cutUs);
     hasHit ||= round.hasHit(label);
     yield* round.until(() => !round.isInForce(label), timings.faultUs);
