@@ -21,6 +21,7 @@ import { outputFindings } from './tidy/outputs.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
 import { reachedFindings } from './tidy/reached.ts';
 import { citingTexts, missingFiles, pageText, REFERENCES, unexplained } from './tidy/references.ts';
+import { sentenceFindings } from './tidy/sentences.ts';
 import { fileLengths, functionLengths, leftovers, namesAndExports } from './tidy/shape.ts';
 import { type Finding, filesUnder, parse, ROOT, type Source, show, sourcesUnder } from './tidy/source.ts';
 
@@ -99,6 +100,10 @@ describe('layers', () => {
   it('the command loads its layers lazily', () => {
     expect(show(eagerImports(srcImports))).toEqual([]);
   });
+});
+
+it("no code decides anything by a sentence of firedrill's", () => {
+  expect(show(sentenceFindings(ours))).toEqual([]);
 });
 
 describe('determinism', () => {
@@ -197,6 +202,7 @@ describe('each check fires', () => {
   const fixtures = filesUnder('test/tidy/fixtures').map((path) => parse(path, readFileSync(join(ROOT, path), 'utf8')));
   const judges: Record<string, (source: Source) => Finding[]> = {
     'reached.ts.txt': (source) => reachedFindings({ ...source, path: 'src/scenarios/fixture.ts' }),
+    'sentences.ts.txt': (source) => sentenceFindings([source]),
     'leftovers.ts.txt': leftovers,
     'exports.ts.txt': (source) => namesAndExports({ ...source, path: 'src/plan/fixture.ts' }),
   };

@@ -38,8 +38,6 @@ const MEASURED_US = SECOND;
 /** A service that has been started so often will not do better the next time, and each start costs real time. */
 const STARTS_MAX = 10;
 const OPERATION_LENGTH_MAX = 160;
-/** The errors about what an adapter, a Maelstrom node or `state` has answered begin with that key. */
-const WRONG_ANSWER = /^(workload:|maelstrom:|state of) /;
 /** Linux has written a file back after 35 s at most. */
 const WRITTEN_BACK_MS = 40_000;
 
@@ -156,7 +154,7 @@ function comeUp(engine: Engine, subject: ProgramsSubject, parts: Parts, forUs: U
   const cause = problem === '' ? undefined : certificateError(parts.hosts.flat(), lines, plan.startWallMs);
   return {
     problem: problem && [problem, cause?.message ?? [], obstaclesIn(world.marks)].flat().join('\n'),
-    isBadInput: WRONG_ANSWER.test(subject.evidence.mistake?.problem ?? ''),
+    isBadInput: subject.evidence.mistake?.diagnosis?.code === 'wrong-answer',
     atUs,
     operations: [...firstSuccesses(engine).values()],
     states: Object.fromEntries([...subject.evidence.nodes].sort()),

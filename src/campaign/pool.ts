@@ -3,7 +3,7 @@ import type { RunResult } from '../plan/result.ts';
 import { errorOfRun } from '../plan/run-error.ts';
 import { runTitle } from '../plan/run-name.ts';
 import { masked } from '../plan/secrets/masking.ts';
-import { UserError } from '../plan/user-error.ts';
+import { BEFORE_REMEDY, UserError } from '../plan/user-error.ts';
 import { announceWait } from './run-progress.ts';
 import { type PoolRun, Worker, type WorkerOptions } from './worker-process.ts';
 import type { RunRequest } from './worker-protocol.ts';
@@ -221,6 +221,7 @@ function killOnSignals(workers: readonly Worker[]): () => void {
 
 /** A worker sends only the message of an error, which usually ends with its own remedy. */
 function refusalError(message: string): UserError {
-  const [, problem = message, remedy = 'correct the plan'] = /^(.*)\n {2}remedy: (.*)$/s.exec(message) ?? [];
-  return new UserError(problem, remedy);
+  const at = message.lastIndexOf(BEFORE_REMEDY);
+  if (at < 0) return new UserError(message, 'correct the plan');
+  return new UserError(message.slice(0, at), message.slice(at + BEFORE_REMEDY.length));
 }

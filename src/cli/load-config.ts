@@ -8,6 +8,7 @@ import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import { addedSystems, register, systemIds } from '../cluster/registry/registry.ts';
 import { type BaselineUse, isOfOtherCopy } from '../engine/systems/defined.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
+import { notKnown } from '../plan/unknown-name.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
@@ -85,7 +86,9 @@ export async function loadConfig(
 /** Throws the error of a command again. If it misses a system, the remedy is to correct the broken config, and not to name one. */
 export function blameConfig(error: unknown): never {
   const config = activeConfig();
-  const [missing] = isUserError(error) ? (/^.*system \S+ is not known/.exec(error.message) ?? []) : [];
+  const [missing] = isUserError(error)
+    ? (new RegExp(`^.*${notKnown('system', '\\S+')}`).exec(error.message) ?? [])
+    : [];
   if (missing === undefined || config?.problem === undefined) throw error;
   throw new UserError(`${missing}, and ${config.file} cannot be used`, 'correct the error of that config above');
 }

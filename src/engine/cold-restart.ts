@@ -1,7 +1,7 @@
 import { DOMAIN, mix2 } from '../sim/mix.ts';
 import type { Engine } from './engine.ts';
 import { CALM_AGAIN_PERCENT, converge } from './liveness.ts';
-import { leaveNote, NOTE } from './narrator.ts';
+import { leaveNote } from './narrator.ts';
 
 /**
  * The end of every run (R10): all servers lose power at one instant, restart from their disks and converge; then the
@@ -12,7 +12,7 @@ export function coldRestart(engine: Engine): string {
   const remembered = subject.remember?.() ?? { missing: '', audit: () => '' };
   if (remembered.missing !== '') return `${remembered.missing} before the cold restart`;
   const mode = mix2(world.seed, DOMAIN.powerLossTear, 77, 0) % 2 === 0 ? 'mix' : 'unreadable';
-  leaveNote(world, `${NOTE.phase}cuts the power of all servers and starts them again, to see what is durable`);
+  leaveNote(world, 'phase', 'cuts the power of all servers and starts them again, to see what is durable');
   for (const host of subject.servers) world.machines[host]?.powerLoss('epilogue', mode);
   for (const host of subject.servers) world.machines[host]?.powerOn(300_000);
   const pending = converge(engine, subject.members, CALM_AGAIN_PERCENT);

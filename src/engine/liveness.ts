@@ -3,7 +3,7 @@ import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
 import { isolateOne } from '../sim/network/partition.ts';
 import type { Us } from '../sim/time.ts';
 import type { Engine } from './engine.ts';
-import { leaveNote, NOTE } from './narrator.ts';
+import { leaveNote } from './narrator.ts';
 
 /** How often convergence is looked at. */
 const SLICE_US: Us = 50_000;
@@ -17,7 +17,7 @@ export const CALM_AGAIN_PERCENT = 30;
 /** Ends all faults, brings every host up but `dead` and lets links open; latent damage stays and must be repaired. */
 export function heal(engine: Engine, dead: readonly number[] = []): void {
   const { world, subject } = engine;
-  leaveNote(world, `${NOTE.phase}ends all faults, and waits for the system to recover`);
+  leaveNote(world, 'healing', 'ends all faults, and waits for the system to recover');
   engine.nemesis.stopAll();
   world.scheduling?.clear();
   reviveHosts(engine, dead);
@@ -94,8 +94,8 @@ export function freezeOthers(engine: Engine, core: readonly number[]): void {
     network.cut(`frozen-${host}`, links);
   }
   if (engine.frozen) {
-    const names = core.map((host) => `host ${host}`).join(', ');
-    leaveNote(engine.world, `${NOTE.phase}leaves only ${names} fully connected, which must be enough to recover`);
+    const names = core.map((host) => engine.world.machines[host]!.name).join(', ');
+    leaveNote(engine.world, 'phase', `leaves only ${names} fully connected, which must be enough to recover`);
   }
   engine.disturbedUs = engine.world.nowUs;
 }

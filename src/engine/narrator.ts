@@ -65,6 +65,10 @@ export interface Moment {
   /** Moments with the same topic are repeats of each other. By default it is the text without its numbers. */
   readonly topic?: string;
   readonly details?: readonly string[];
+  /** Who acts, where that is no host. */
+  readonly actor?: string;
+  /** Of one of the operations that contradict each other. */
+  readonly operation?: Pick<OperationEvent, 'number' | 'node'>;
   /** File and line in the user's code. */
   readonly source?: string;
   /** The failure is a fact from here on, although a check may notice it only later. */
@@ -99,23 +103,13 @@ export function worded(records: readonly TraceRecord[], wordings: readonly Wordi
   return moments;
 }
 
-/** What the notes in a trace begin with that are written for explanations. */
-export const NOTE = {
-  /** The engine begins a phase of its checks. */
-  phase: 'check: ',
-  /** All services of a user's system restart after its faults. This is a record of the operator. */
-  lastRestart: 'at the end all services ',
-  /** The state of an alert's rule when a property about that alert failed. */
-  rule: 'rule: ',
-  /** An injected bug acted again, where only its first time is a mark. */
-  mutant: 'mutant acts',
-} as const;
-
 /** The place of the restart at the end of a run, or -1. */
 export const lastRestartIn = ({ records }: Pick<FailedRun, 'records'>): number =>
-  records.findIndex(({ kind, text }) => kind === RECORD.operator && text.startsWith(NOTE.lastRestart));
+  records.findIndex(({ event }) => event?.type === 'last-restart');
+
+const NOTE_HEADS = { phase: 'check', healing: 'check', rule: 'rule', node: 'node' } as const;
 
 /** Leaves a note in a recorded trace. Notes are no part of the hash. */
-export function leaveNote({ trace, nowUs }: World, text: string, host = -1): void {
-  if (trace.recording) trace.record(nowUs, RECORD.note, host, 0, 0, 0, text);
+export function leaveNote({ trace, nowUs }: World, type: keyof typeof NOTE_HEADS, words: string, host = -1): void {
+  trace.note(nowUs, host, `${NOTE_HEADS[type]}: ${words}`, { type, words });
 }

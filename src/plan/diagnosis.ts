@@ -8,6 +8,8 @@ export type Diagnosis =
   | { readonly code: 'native-addon'; readonly site: string }
   | { readonly code: 'missing-module'; readonly request: string; readonly site: string }
   | { readonly code: 'exits'; readonly status: number }
+  /** An adapter, a Maelstrom node or `state` has given an answer of the wrong form. */
+  | { readonly code: 'wrong-answer' }
   | { readonly code: 'long-turn' | 'never-ends' | 'not-listening' };
 
 /** A migration that has not succeeded was still running, unless the run's first finding says something else. */

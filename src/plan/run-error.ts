@@ -1,6 +1,7 @@
 /** An error that ends a run leaves no result and no bundle. Its plan and the last output are all that the user can go by. */
+
 import type { RunPlan } from './plan.ts';
-import { isUserError } from './user-error.ts';
+import { BEFORE_REMEDY, isUserError } from './user-error.ts';
 
 const plans = new WeakMap<object, RunPlan>();
 
@@ -10,6 +11,6 @@ export const planOfError = (error: unknown): RunPlan | undefined => plans.get(Ob
 export function errorOfRun<Thrown>(error: Thrown, plan: RunPlan | undefined, lines: readonly string[] = []): Thrown {
   if (plan === undefined || !isUserError(error) || plans.has(error)) return error;
   plans.set(error, plan);
-  error.message = error.message.replace(/\n {2}remedy: |$/, (end) => ['', ...lines].join('\n  ') + end);
+  error.message = error.message.replace(new RegExp(`${BEFORE_REMEDY}|$`), (end) => ['', ...lines].join('\n  ') + end);
   return error;
 }

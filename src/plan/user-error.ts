@@ -1,5 +1,8 @@
 import type { Diagnosis } from './diagnosis.ts';
 
+/** Stands between the problem and the remedy in the message of an error. */
+export const BEFORE_REMEDY = '\n  remedy: ';
+
 /**
  * A mistake of the user: bad arguments, a bad file, an environment that does not let us write. Printed as it stands,
  * exit code 64. `code` tells it from our own bugs without a class test.
@@ -13,7 +16,7 @@ export class UserError extends Error {
   declare readonly schemaOf?: string;
 
   constructor(problem: string, remedy: string, diagnosis?: Diagnosis) {
-    super(`${problem}\n  remedy: ${remedy}`);
+    super(problem + BEFORE_REMEDY + remedy);
     this.name = 'UserError';
     this.code = 'bad-input';
     this.problem = problem;

@@ -273,8 +273,8 @@ export class Interruption {
   }
 }
 
-export function faultText(action: Fault['action'], { client, embedded }: Act['statement']): string {
-  if (action === 'lose-answer') return 'the answer is lost';
+export function faultText(action: Fault['action'], { client, embedded }: Act['statement'], shape = ''): string {
+  if (action === 'lose-answer') return `the answer${shape && ` of ${shape}`} is lost`;
   if (action === 'reset-before' && embedded) return `${client} gets a disk I/O error`;
   return action === 'crash-after' ? `${client} crashes` : `${client} loses its connection`;
 }

@@ -133,9 +133,8 @@ function stateText({ got, allowed, table, paths }: Difference, outcome: Verdict[
     return `the row of ${table}${row} ${got === undefined ? 'in place instead of deleted' : 'deleted instead of in place'}`;
   const count = outcome.entries.filter((each) => lineOf(each) === lineOf(entry)).length;
   const due = count + (got === undefined ? 1 : -1);
-  return `${nounOf(entry, count)}${withCells(entry)} instead of ${due === 0 ? 'none' : due}`
-    .replace(/^0 (\w+)s/, 'no $1')
-    .replace(/^(no .*) instead of 1$/, '$1');
+  const found = nounOf(entry, count).replace(/^0 (\w+)s/, 'no $1') + withCells(entry);
+  return count === 0 && due === 1 ? found : `${found} instead of ${due === 0 ? 'none' : due}`;
 }
 
 export function resultText(verdict: Judged): string {
@@ -169,7 +168,7 @@ function raceHarm(attempt: Attempt, verdict: Verdict): string {
 function interruptionHarm(attempt: Attempt, verdict: Verdict): string {
   const { grade, statuses, at, reason } = verdict;
   const route = requestsText(attempt);
-  const when = `when ${faultText(attempt.action as Fault['action'], at.statement).replace('the answer', `the answer of ${at.place.shape}`)}`;
+  const when = `when ${faultText(attempt.action as Fault['action'], at.statement, at.place.shape)}`;
   if (grade === 'error') return `${when}, ${route} does nothing, and its retry gets ${statusText(statuses[1]!)}`;
   if (grade === 'lost') return `${when}, ${route} answers ${statuses[0]} although it has done nothing`;
   if (grade === 'mended')

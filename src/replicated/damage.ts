@@ -4,7 +4,6 @@ import type { World } from '../sim/world.ts';
 import { type Definition, LYING_FSYNC } from '../system/definition/definition.ts';
 import { nodeHostsOf } from '../system/definition/hosts.ts';
 import { isStorageFault } from '../system/definition/storage-faults.ts';
-import { NODE_NOTE } from '../system/explain/notes.ts';
 import type { ClusterRun } from '../system/run/replication.ts';
 import type { Membership } from './membership.ts';
 
@@ -51,7 +50,7 @@ export class DamageBudget {
       return `${file} is not among damage.files`;
     if (!this.hosts.has(host) && !this.hasRoomFor(host)) return 'damage.nodes allows no further node';
     this.hosts.add(host);
-    leaveNote(this.world, `${NODE_NOTE}the damage hits ${sector < 0 ? '' : `sector ${sector} of `}${file}`, host);
+    leaveNote(this.world, 'node', `the damage hits ${sector < 0 ? '' : `sector ${sector} of `}${file}`, host);
     return '';
   }
 

@@ -1,7 +1,7 @@
 /** Heals a majority of the nodes, and leaves the others faulty. */
 
 import type { Engine } from '../engine/engine.ts';
-import { leaveNote, NOTE } from '../engine/narrator.ts';
+import { leaveNote } from '../engine/narrator.ts';
 import { LASTING_LABEL } from '../faults/script.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { listText } from '../report/explain/words.ts';
@@ -45,7 +45,7 @@ export function healQuorum(engine: Engine, voters: readonly number[]): boolean {
   if (faulty.size + added.length === 0) return false;
   const names = [...faulty].map((host) => world.machines[host]!.name);
   const kept = names.length === 0 ? '' : `keeps the faults of ${listText(names)} and `;
-  leaveNote(world, `${NOTE.phase}${kept}heals only a quorum, which must be enough to accept writes`);
+  leaveNote(world, 'phase', `${kept}heals only a quorum, which must be enough to accept writes`);
   world.mark(QUORUM_HEALED, -1);
   return true;
 }

@@ -44,7 +44,7 @@ export class HistoryChecks {
     const kind = JSON.stringify([found.name, args]);
     if (isFurther && this.reported.has(kind)) return;
     this.reported.add(kind);
-    noteAnomaly(this.engine.world, found.attempts, found.course, isFurther ? found.text : undefined);
+    noteAnomaly(this.engine.world, found.attempts, found, isFurther ? found.text : undefined);
     this.engine.report('INV-WORKLOAD', found.name, { problem: found.text, ...args });
   }
 }

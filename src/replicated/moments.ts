@@ -1,4 +1,5 @@
 import type { FailedRun, Moment } from '../engine/narrator.ts';
+import { isOfType } from '../engine/recorded-events.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
 import type { ProgramLine } from '../system/explain/story.ts';
@@ -22,17 +23,22 @@ function nodeMoments({ plan, finding }: FailedRun, lines: readonly ProgramLine[]
   const seen = new Set<string>();
   const isAboutCrash = finding.property === 'INV-NO-EXCEPTION';
   const crashed = new Set<number>();
-  return lines.flatMap(({ place, host, site, text }): Moment[] => {
+  return lines.flatMap(({ place, host, site, text, event }): Moment[] => {
     if (host >= plan.cluster.replicaCount) return [];
     const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
-    const value = /^(p?write|append)/.test(text) ? values.find((each) => text.includes(each)) : undefined;
+    const value =
+      event?.type === 'file-call' && /^(write|append)/.test(event.call)
+        ? values.find((each) => text.includes(each))
+        : undefined;
     if (value !== undefined && seen.size < seen.add(`${host} ${value}`).size) return [{ ...moment, weight: 7 }];
-    const isCrash = text.startsWith('crashes: ');
+    const isCrash = event?.type === 'crash';
     if (isCrash && isAboutCrash) return [{ ...moment, weight: 10 }];
+    const isExit = isOfType(event, 'exit', 'error-exit', 'clean-exit');
     // A crash that is not the failure gets one step, without its stack and its exit.
     if (isCrash) return crashed.size < crashed.add(host).size ? [{ ...moment, weight: 10 }] : [];
-    if (text.startsWith('exits with') && crashed.delete(host)) return [];
-    const isTrouble = /^(exits with|is lost )|^(?!prints ).*\b(EIO|ENOSPC|FATAL)\b/.test(text);
+    if (isExit && crashed.delete(host)) return [];
+    const isTrouble =
+      isExit || event?.type === 'killed-in-call' || (event?.type !== 'print' && /\b(EIO|ENOSPC|FATAL)\b/.test(text));
     return isTrouble ? [{ ...moment, weight: 6 }] : [];
   });
 }

@@ -79,7 +79,7 @@ export class ClusterPrograms {
     const lines = [`maelstrom: ${this.engine.world.machines[host]!.name} ${problem}`, ...evidence.logs(host).slice(-5)];
     const remedy =
       'check `command`; a node prints one { src, dest, body } of JSON a line on stdout, and everything else on stderr';
-    evidence.abandon(new UserError(lines.join('\n  '), remedy));
+    evidence.abandon(new UserError(lines.join('\n  '), remedy, { code: 'wrong-answer' }));
   }
 
   /** `life` is that of the node when the adapter was asked for its state. */

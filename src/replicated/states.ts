@@ -2,14 +2,13 @@ import { inspect } from 'node:util';
 import { z } from 'zod';
 import type { Engine } from '../engine/engine.ts';
 import type { Look, Screen } from '../engine/look.ts';
-import { leaveNote } from '../engine/narrator.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
 import { READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
-import { NODE_NOTE, noteState } from '../system/explain/notes.ts';
+import { noteElection, noteState } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { Membership } from './membership.ts';
@@ -120,7 +119,9 @@ export class NodeStates {
     if (unknown === undefined) this.members.onLists(voters, learners);
     else {
       const problem = `state of ${node.name} (seed ${this.engine.plan.seed}): voters: ${unknown} is not a node`;
-      this.evidence.abandon(new UserError(problem, `list the voters by their host names: ${names.join(', ')}`));
+      this.evidence.abandon(
+        new UserError(problem, `list the voters by their host names: ${names.join(', ')}`, { code: 'wrong-answer' }),
+      );
     }
   }
 
@@ -223,7 +224,9 @@ export class NodeStates {
       const place = /\n +at (?!.*status-requests).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
       problem = `${error}${place === undefined ? '' : ` at ${place}`}`;
     }
-    this.evidence.abandon(new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, remedy));
+    this.evidence.abandon(
+      new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, remedy, { code: 'wrong-answer' }),
+    );
     return null;
   }
 
@@ -240,7 +243,7 @@ export class NodeStates {
     }
     if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return;
     this.elected = [node, ...this.elected.filter((each) => each !== node)];
-    leaveNote(this.engine.world, `${NODE_NOTE}leads${term === undefined ? '' : ` in term ${term}`}`, node.id);
+    noteElection(this.engine.world, node.id, term, this.members.voters);
     this.engine.world.mark(MOMENTS.election, node.id);
     if (term === undefined) return;
     const other = this.leaders.get(term) ?? node.name;

@@ -1,6 +1,6 @@
 /** A correct design may break some checks. Each has a switch of its own in the definition, which its finding names. */
 import type { Engine } from '../engine/engine.ts';
-import { leaveNote, NOTE } from '../engine/narrator.ts';
+import { leaveNote } from '../engine/narrator.ts';
 import { loggedMark } from '../plan/logged-marks.ts';
 
 /** To be spread into the arguments of a finding. `edit` is the change to the definition that allows the behaviour. */
@@ -15,5 +15,5 @@ export const propertyHint = (name: string): { readonly hint: string } =>
 export function notice({ world }: Engine, text: string, promise: string): void {
   const mark = loggedMark('observation', `${text}; promises.${promise} makes this a failure`);
   world.marks.set(mark, (world.marks.get(mark) ?? 0) + 1);
-  leaveNote(world, `${NOTE.phase}notices ${text}`);
+  leaveNote(world, 'phase', `notices ${text}`);
 }

@@ -48,9 +48,12 @@ function roleText({ role, property, against, runsWithout }: DrilledStep): string
   }
 }
 
+const isFault = (mistake: Danger['mistake']): boolean =>
+  mistake === 'a fault comes first' || mistake === 'a fault ends first';
+
 function dangerText({ mistake, how, property, harm, noticedBy }: Danger, system: string): string {
   const done = `When the step is ${mistake}${mistake === 'skipped' ? '' : ` (${how})`}`;
-  const when = mistake.startsWith('a fault') ? `When the step runs after ${how}` : done;
+  const when = isFault(mistake) ? `When the step runs after ${how}` : done;
   const effect = harm
     ? `${property} fails: ${propertyMeaning(property, system)}`
     : `${property} fails, as it does when the operator does nothing`;
@@ -63,7 +66,7 @@ function counterexampleText(step: string, { mistake, counterexample }: Danger): 
   const kind = isSmallest ? 'Smallest counterexample' : 'Counterexample (the budget ended before it was fully reduced)';
   const typed = steps.map(({ id, script }) => {
     if (script === 'true') return `${id} (skipped)`;
-    return id === step && !mistake.startsWith('a fault') ? `${id} (${mistake})` : id;
+    return id === step && !isFault(mistake) ? `${id} (${mistake})` : id;
   });
   return `${kind}: seed ${seed}; faults ${faults.join(', ') || 'none'}; steps ${typed.join(', ')}.`;
 }

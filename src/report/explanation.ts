@@ -75,6 +75,8 @@ export interface Step {
   readonly details: readonly string[];
   /** `file:line` in the user's code. */
   readonly source?: string;
+  /** Of one of the operations that contradict each other: its number, and the node that was asked. */
+  readonly operation?: { readonly number: number; readonly node?: string | undefined };
   /** How the odds of the failure change at this step or just after it, in words. */
   readonly jump?: string;
   /** The request of the `comparison` that it belongs to. */

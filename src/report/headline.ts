@@ -1,3 +1,4 @@
+import { operationOf } from './clients/older-files.ts';
 import type { ReportDetail } from './model.ts';
 
 /** The headline of a failure, with the node on which it showed unless the sentence names that already. */
@@ -9,7 +10,7 @@ export function headlineWithNode({
   const { headline, steps } = explanation;
   const names = trace.hosts.map(({ name }) => name);
   // The check of a history belongs to no host. Its last operation names the node that has answered.
-  const answering = /^#\d+ .*? on ([\w.-]+)/.exec(steps.findLast(({ text }) => text.startsWith('#'))?.text ?? '')?.[1];
+  const answering = steps.flatMap((step) => operationOf(step) ?? []).at(-1)?.node;
   const node = names[steps.at(-1)?.host ?? -1] ?? names.find((name) => name === answering);
   return node === undefined || headline.split(/[^\w-]+/).includes(node)
     ? headline

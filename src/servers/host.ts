@@ -3,6 +3,7 @@ import type { Owner } from '../kernel/owner.ts';
 import { addressOn, hostAmong } from '../kernel/packet.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
+import type { TraceEvent } from '../sim/events.ts';
 import type { StopCause } from '../sim/host/journal.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
@@ -144,10 +145,10 @@ class Host implements ServerHost, Owner {
     this.after(0, () => this.kernel.files.begin(this, call, (result) => this.enter(() => done(result))));
   }
 
-  note(text: string, site: string, data?: StatementData): void {
+  note(text: string, site: string, data?: StatementData | TraceEvent): void {
     if (!this.isRecording) return;
-    this.machine.traceLine(site || this.name, text);
-    if (data !== undefined) Object.assign(this.kernel.world.trace.records.at(-1)!, { data });
+    this.machine.traceLine(site || this.name, text, data?.type === 'statement' ? undefined : data);
+    if (data?.type === 'statement') Object.assign(this.kernel.world.trace.records.at(-1)!, { data });
   }
 
   pass(point: string, what: string, end?: StreamEnd): FaultPlan | undefined {

@@ -1,6 +1,7 @@
 import type { ParamSpec } from '../faults/kind.ts';
 import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../kernel/calls.ts';
 import type { FaultPlan } from '../plan/plan.ts';
+import type { TraceEvent } from '../sim/events.ts';
 import type { StopCause } from '../sim/host/journal.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
@@ -125,7 +126,7 @@ export interface ServerHost {
   fileNow(call: FileCall): unknown;
   fileLater(call: FileCall, done: (result: unknown) => void): void;
   /** Adds a line to the trace. `site` is the user's file and line, or ''. `data` says the same for views. */
-  note(text: string, site: string, data?: StatementData): void;
+  note(text: string, site: string, data?: StatementData | TraceEvent): void;
   /**
    * The server passes a point at which faults may hit, such as "before a statement". `what` puts the occasion into one of
    * a few classes, such as `UPDATE orders`: each class is hit equally often, however rare it is. `end` is the client's

@@ -1,4 +1,5 @@
 /** What programs do, as data. The search and the explanations read these, and sentences are made from them last. */
+import type { Undone } from './disk/undone.ts';
 import type { StopCause } from './host/journal.ts';
 
 type FileChange = 'write' | 'fsync' | 'rename';
@@ -68,10 +69,41 @@ type ProgramStep =
   | { readonly type: 'failure'; readonly call: string; readonly path: string; readonly errno: string }
   | { readonly type: 'delay'; readonly tid: number; readonly call: string; readonly path: string; readonly us: number };
 
-/** What the supervisor sees of a Linux program. An `exit` is one with an error that nobody asked for. */
-interface LifeEvent {
-  readonly type: 'restart' | 'print' | 'exit';
+/** What the supervisor sees of a program. */
+type LifeEvent =
+  | { readonly type: 'print'; readonly line: string }
+  /** An `exit` is that of a Linux program, with an error that nobody asked for. Any other with an error is an `error-exit`. */
+  | { readonly type: 'exit' | 'error-exit' | 'clean-exit' }
+  | { readonly type: 'restart' | 'signal' | 'crash' | 'denial' | 'killed-in-call' | 'kubelet' | 'assertion' };
+
+/** What the runtime of a Node program sees. `quoted` is the end of its line, where that quotes the program's data. */
+export type RuntimeEvent = { readonly quoted?: string } & (
+  | { readonly type: 'file-call'; readonly call: string; readonly file: string; readonly errno?: string }
+  | { readonly type: 'slow-call' | 'request' | 'failed-request' | 'message' | 'body' | 'body-end' }
+  | { readonly type: 'response'; readonly status: number }
+  | { readonly type: 'close' | 'peer-close' | 'abandoned-request' }
+  | { readonly type: 'network-error'; readonly errno: string; readonly peer: string }
+  /** A program that hangs has waited so long for a call, or for the answer to what is quoted. */
+  | { readonly type: 'pending-call' | 'pending-answer'; readonly us: number; readonly what?: string }
+  | { readonly type: 'open-handles'; readonly what: string }
+);
+
+/** A fault takes effect or ends. Another fault may have injected it, so the plan need not have it. */
+export interface FaultEvent {
+  readonly type: 'fault' | 'fault-end';
+  readonly hosts: readonly number[];
+  readonly fault: {
+    readonly label: string;
+    readonly kind: string;
+    readonly durationUs: number;
+    readonly params: Readonly<Record<string, number | string>>;
+  };
 }
+
+/** What firedrill does in the place of an operator, and what a simulated person decides. */
+type OperatorEvent =
+  | { readonly type: 'last-restart'; readonly losesPower: boolean }
+  | { readonly type: 'decision'; readonly words: string };
 
 /** The end of everything that runs on a host. */
 interface HostStop {
@@ -89,13 +121,21 @@ export interface OperationEvent {
   /** Whether it is an acknowledged change, and the value that it stores. */
   readonly isWrite: boolean;
   readonly value: string | undefined;
+  /** From 1, in the order of the calls. */
+  readonly number: number;
+  readonly words: string;
+  readonly label: readonly string[];
 }
 
 /** A client of a workload has its answer, or has given up. */
 export interface OutcomeEvent {
   readonly type: 'outcome';
   readonly op: string;
+  readonly node: string | undefined;
   readonly isOk: boolean;
+  readonly isUnknown: boolean;
+  /** The request and its outcome, in a few words each. */
+  readonly label: readonly string[];
   /** Whether it shows that the system accepts writes. */
   readonly isProgress: boolean;
   readonly callUs: number;
@@ -118,7 +158,26 @@ export type NoteEvent =
       readonly role: string | undefined;
       readonly term: number | undefined;
       readonly commit: number | undefined;
+      readonly op: number | undefined;
+      readonly voters: readonly string[] | undefined;
     }
+  /** The node reports that it leads. `voters` are the hosts that firedrill knows to vote. */
+  | { readonly type: 'election'; readonly term: number | undefined; readonly voters: readonly number[] }
+  /** A power loss has taken a change that was never synced. */
+  | { readonly type: 'loss'; readonly undone: Undone }
+  /** firedrill begins a phase of its checks. With `healing` it ends all faults. */
+  | { readonly type: 'phase' | 'healing'; readonly words: string }
+  /** The state of an alert's rule when a property about that alert failed, or something that has happened to a node. */
+  | { readonly type: 'rule' | 'node'; readonly words: string }
+  /** What the history shows of the beginning of a problem. */
+  | { readonly type: 'course'; readonly atUs: number; readonly words: string }
+  /** A value is in a log twice, or has moved as if others were. */
+  | { readonly type: 'duplicate'; readonly value: string; readonly hasOnlyMoved: boolean }
+  | { readonly type: 'suppression'; readonly label: string }
+  /** An injected bug acts again, where only its first time is a mark. */
+  | { readonly type: 'mutant' }
+  /** A modelled store answers a request about a key. */
+  | { readonly type: 'key-answer'; readonly key: string; readonly hasWritten: boolean }
   /** An exit, a crash or a fatal line that nothing excuses. */
   | { readonly type: 'fatal'; readonly line: string }
   | { readonly type: 'split-read' }
@@ -152,6 +211,9 @@ export type TraceEvent =
   | Interruption
   | ProgramEvent
   | LifeEvent
+  | RuntimeEvent
+  | FaultEvent
+  | OperatorEvent
   | HostStop
   | NoteEvent
   | ValueLife;

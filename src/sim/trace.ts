@@ -52,6 +52,8 @@ export interface StatementData {
   readonly text: string;
   /** Such as `UPDATE 1`, `SELECT 1: balance=100`, `ERROR 40001 ...` or `waits for session 3`. */
   readonly outcome: string;
+  /** The statement or its answer was lost with the connection, or the transaction was rolled back unasked. */
+  readonly mishap?: 'lost' | 'rollback' | undefined;
   /** Of the session afterwards. */
   readonly state: 'idle' | 'transaction' | 'failed';
   /** The true time at which the statement reached the server. */

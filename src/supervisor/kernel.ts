@@ -26,7 +26,6 @@ const QUICK_US = SECOND;
 const RESTART_US_MAX = 60 * SECOND;
 
 /** How a trace begins to say that a service has ended for good without an error. */
-export const ENDS_WITH_ZERO = 'exits with 0 and is not restarted';
 
 /** What of a host outlasts its kernel. */
 export interface Installation {
@@ -168,7 +167,11 @@ export class Kernel implements Process, Facilities {
       this.replaced.delete(unit) || unit.restart === 'always' || (unit.restart === 'on-failure' && code !== 0);
     if (restarts) this.agenda.after(this.restartUs(unit), () => this.launch(unit));
     else if (code === 0 && this.world.trace.recording && unit.isService === true)
-      this.machine.traceLine(unit.image.name, `${ENDS_WITH_ZERO}, because it has restart: '${unit.restart}'`);
+      this.machine.traceLine(
+        unit.image.name,
+        `exits with 0 and is not restarted, because it has restart: '${unit.restart}'`,
+        { type: 'clean-exit' },
+      );
   }
 
   /** The pause before a program that has just ended starts again. */

@@ -106,7 +106,7 @@ export class LinuxProgram implements Running {
     this.wasSignalled = true;
     // Neither a child's signal nor the SIGKILL for a program that has already ended reaches the service.
     if (this.isAlive && this.unit.birth === undefined) this.host.around.crashes.signalled(this.host.machine.id);
-    this.note(`gets ${name}`, '');
+    this.note(`gets ${name}`, '', { type: 'signal' });
     if (this.isAlive) this.started?.signal(name);
   }
 
@@ -149,14 +149,14 @@ export class LinuxProgram implements Running {
     const readable = readableLine(line);
     this.watch.print(readable);
     around.print(machine.id, line);
-    this.note(`prints ${readable}`, '', { type: 'print' });
+    this.note(`prints ${readable}`, '', { type: 'print', line: readable });
   }
 
   private refuse(what: string, isProbe: boolean, caller: string): void {
     const { world, around } = this.host;
     if (this.watch.refuse(what, isProbe) && !isProbe) {
       world.mark(around.unsupported(what, caller), -1);
-      this.note(`is denied ${what}`, '');
+      this.note(`is denied ${what}`, '', { type: 'denial' });
     }
   }
 
@@ -168,7 +168,7 @@ export class LinuxProgram implements Running {
     if (unit.birth === undefined) this.explain(ending);
     if (code === 0 && ending.leavesOthers && unit.isService && this.isUndisturbed) this.leftOthers(ending);
     this.watch.forget();
-    if (code !== 0) this.note(`exits with ${signal || code}`, '', this.wasSignalled ? undefined : { type: 'exit' });
+    if (code !== 0) this.note(`exits with ${signal || code}`, '', { type: this.wasSignalled ? 'error-exit' : 'exit' });
     if (signal !== '') unit.birth?.reports.send({ signal });
     this.hasEnded = true;
     this.closeAll();
@@ -211,8 +211,9 @@ export class LinuxProgram implements Running {
     const place = this.watch.placeOf(crash);
     const { site, frames, functions } = place;
     const stack = frames.length > 0 ? frames : functions.slice(0, FUNCTIONS_SHOWN);
-    this.note(`crashes: ${error}`, site);
-    if (stack.some((each) => each !== site)) this.note(`crashes: in ${stack.join(', called from ')}`, '');
+    this.note(`crashes: ${error}`, site, { type: 'crash' });
+    if (stack.some((each) => each !== site))
+      this.note(`crashes: in ${stack.join(', called from ')}`, '', { type: 'crash' });
     const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
     const [origin, former] = [this.watch.originOfCrash(crash, place), this.watch.originOfCrash(crash, crash)];
     const siteAt = (at = ''): string => `crash at ${at || this.unit.image.name}`;

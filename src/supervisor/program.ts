@@ -11,6 +11,7 @@ import { Realm } from '../node/realm/realm.ts';
 import type { Guest } from '../node/sqlite/process.ts';
 import type { Syscalls } from '../node/syscalls.ts';
 import type { Diagnosis } from '../plan/diagnosis.ts';
+import type { TraceEvent } from '../sim/events.ts';
 import { DOMAIN, mix2, mix3, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
@@ -106,7 +107,7 @@ export class Program implements Syscalls, Owner {
   }
 
   signal(name: string): void {
-    this.note(`gets ${name}`, '');
+    this.note(`gets ${name}`, '', { type: 'signal' });
     this.enter(() => this.realm.signal(name));
   }
 
@@ -271,14 +272,14 @@ export class Program implements Syscalls, Owner {
     this.fold(RECORD.log, 0);
     this.host.around.print(this.host.machine.id, line);
     this.denials.printed(line, this.host.world.nowUs);
-    this.note(`prints ${line}`, site);
+    this.note(`prints ${line}`, site, { type: 'print', line });
   }
 
-  note(text: string, site: string): void {
+  note(text: string, site: string, event?: TraceEvent): void {
     if (!this.isAlive || !this.isRecording) return;
     const isOneOfSeveral = this.host.units.length > 1 || this.unit.birth !== undefined;
-    const line = withoutQuotedValues(text);
-    this.host.machine.traceLine(site || this.name, isOneOfSeveral ? `[${this.pid}] ${line}` : line);
+    const [line, safe] = withoutQuotedValues(text, event);
+    this.host.machine.traceLine(site || this.name, isOneOfSeveral ? `[${this.pid}] ${line}` : line, safe);
   }
 
   sometimes(name: string, fact: boolean): void {
@@ -286,7 +287,7 @@ export class Program implements Syscalls, Owner {
   }
 
   violated(name: string, detail: string, site: string): void {
-    this.note(`finds "${name}" false ${detail}`, site);
+    this.note(`finds "${name}" false ${detail}`, site, { type: 'assertion' });
     if (this.isAlive) this.host.around.violated(this.host.machine.id, name, detail, site);
   }
 
@@ -309,7 +310,7 @@ export class Program implements Syscalls, Owner {
   exit(code: number): void {
     if (!this.isAlive) return;
     if (code !== 0) this.blame(this.denials.behindExit(this.host.world.nowUs), this.name);
-    if (code !== 0) this.note(`exits with ${code}`, '');
+    if (code !== 0) this.note(`exits with ${code}`, '', { type: 'error-exit' });
     this.exitCode = code;
     this.isAlive = false;
   }
@@ -317,7 +318,7 @@ export class Program implements Syscalls, Owner {
   crash(error: string, code: string, site: string): void {
     const text = error.replace(/[\s\p{Cc}]+/gu, ' ').trim();
     this.blame(this.denials.behindCrash(text, site, this.host.world.nowUs), site || this.name);
-    this.note(`crashes: ${text}`, site);
+    this.note(`crashes: ${text}`, site, { type: 'crash' });
     const cause = this.boot.lacksPeer && !FROM_FAULTS.test(code) ? LACKS_PEER : code;
     // The workers of a cluster are the service. The death of any other child is for its parent to handle.
     const counts = this.unit.birth === undefined || CLUSTER_ID in this.env;
@@ -336,7 +337,7 @@ export class Program implements Syscalls, Owner {
     this.denials.add({ message, site: site || this.name, diagnosis }, this.host.world.nowUs);
     // A site is more exact in a recorded run. The mark has no host, so that no fault is aimed at it.
     this.host.world.mark(this.host.around.unsupported(what, site || this.name, this.host.machine.id), -1);
-    this.note(`is denied ${what}`, site);
+    this.note(`is denied ${what}`, site, { type: 'denial' });
   }
 
   cannotLoad(message: string, site: string | null, remedy: string, diagnosis?: Diagnosis): void {

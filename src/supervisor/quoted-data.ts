@@ -1,10 +1,10 @@
 import { withoutFileValues } from '../plan/secrets/files.ts';
+import type { TraceEvent } from '../sim/events.ts';
 
-/** The words after which a line of src/node/guest/trace quotes what a Node program sends or writes. */
-const BEFORE_DATA =
-  /^(?:after \d+ ms, done with )?(?:sends|writes|answers|(?:write|append)\w* \S+|[A-Z]+ [^\s?]+|closes .*? with the request|has had no answer for \d+ us to)/;
-
-export function withoutQuotedValues(line: string): string {
-  const before = BEFORE_DATA.exec(line)?.[0];
-  return before === undefined ? line : before + withoutFileValues(line.slice(before.length));
+/** A line about a Node program and its event, without the values of given files in the data that they quote. */
+export function withoutQuotedValues(line: string, event: TraceEvent | undefined): [string, TraceEvent | undefined] {
+  // An object of the program's context would keep that whole context alive.
+  if (event === undefined || !('quoted' in event) || !event.quoted) return [line, event && { ...event }];
+  const quoted = withoutFileValues(event.quoted);
+  return [line.slice(0, -event.quoted.length) + quoted, { ...event, quoted }];
 }

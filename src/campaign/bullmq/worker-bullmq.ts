@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { planOfError } from '../../plan/run-error.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { BEFORE_REMEDY, isUserError } from '../../plan/user-error.ts';
 import type { CampaignEngine } from '../engine.ts';
 import { buildWith, ownBuild } from './build.ts';
 import { ConnectionNews, checkRedis, readRedisUrl, withoutPassword } from './connection.ts';
@@ -140,7 +140,7 @@ class Taker {
     } catch (error) {
       // A plan that cannot be run is the campaign's mistake, and no worker would fare better.
       if (!isUserError(error)) throw error;
-      const [problem = ''] = error.message.split('\n  remedy: ');
+      const [problem = ''] = error.message.split(BEFORE_REMEDY);
       return refusalOf(problem, error.remedy, build, planOfError(error));
     } finally {
       this.held.delete(job);

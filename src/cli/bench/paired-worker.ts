@@ -1,11 +1,12 @@
 /** Runs plans for paired.ts. It loads the code of any release of firedrill, and so uses only what all of them have. */
+
 import { pathToFileURL } from 'node:url';
 import type * as Config from '../../campaign/config.ts';
 import type { System } from '../../engine/system.ts';
 import type * as Known from '../../engine/systems/known.ts';
 import { SETTING_LABEL } from '../../faults/script.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { BEFORE_REMEDY, isUserError } from '../../plan/user-error.ts';
 import type * as Run from '../../scenarios/run.ts';
 import { watch } from './watch.ts';
 
@@ -50,7 +51,7 @@ async function answer(request: Request): Promise<RunPlan[] | Cost> {
 
 function problemOf(error: unknown): Reply<never> {
   if (!isUserError(error)) return { problem: String(error) };
-  const [problem = '', remedy = 'give both projects the same hosts and workload'] = error.message.split('\n  remedy: ');
+  const [problem = '', remedy = 'give both projects the same hosts and workload'] = error.message.split(BEFORE_REMEDY);
   return { problem, remedy };
 }
 

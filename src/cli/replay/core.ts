@@ -7,6 +7,7 @@ import { CRASH_SIGNALS } from '../../linux/last-words.ts';
 import { isInFaultHandler } from '../../linux/tasks/delivery.ts';
 import { signalName } from '../../linux/tasks/signals.ts';
 import type { Thread } from '../../linux/tasks/tasks.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
@@ -139,7 +140,7 @@ function crashedUs({ plan, findings }: RunResult, node: number): Us | undefined 
   const finding = findings.find(
     ({ site, args }) =>
       /^(crash at |fatal-exit|service-stays-down)| exits with \d+$/.test(site) &&
-      String(args['on'] ?? args['pending']).split(' ')[0] === name,
+      ('on' in args ? args['on'] === name : pendingWords({ args }).includes(name)),
   );
   return finding && system.environment && Number(finding.args['exitedUs'] ?? finding.atUs);
 }

@@ -19,6 +19,7 @@ import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { hostsText } from '../../faults/fault-line.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
@@ -249,7 +250,8 @@ export function storyOf(shrunk: Shrunk, outcome: RunOutcome): Story {
   const { plan } = minimal;
   const events: StoryEvent[] = [
     ...faultMoments(plan, records).map(
-      ({ label, atUs, phase, where }) => ({ kind: 'fault', atUs, label, ends: phase === 'ends', where }) as const,
+      ({ label, atUs, phase, hosts }) =>
+        ({ kind: 'fault', atUs, label, ends: phase === 'ends', where: hostsText(hosts) }) as const,
     ),
     ...decisions.map(({ decision, atUs }) => ({ kind: 'decision', atUs, decision }) as const),
     ...processMoments(records)

@@ -70,9 +70,9 @@ export const NARRATOR: Narrator = {
 
 /** The commands of the operator of a generated plan, who has no shell. */
 function procedures({ records }: FailedRun): Moment[] {
-  return records.flatMap(({ kind, text }, place): Moment[] => {
-    if (kind !== RECORD.operator || !text.startsWith('decide ')) return [];
-    return [{ place, host: -1, kind: 'command', text: text.replace(/^decide (\S+: )?/, ''), weight: 6 }];
+  return records.flatMap(({ event }, place): Moment[] => {
+    if (event?.type !== 'decision') return [];
+    return [{ place, host: -1, kind: 'command', text: event.words, weight: 6 }];
   });
 }
 

@@ -16,7 +16,7 @@ export const COMMAND_GUARDS = [
   {
     name: 'restore-clears-vote',
     ambiguity: 'AMB-RESTORE-SAME-ID',
-    refuses: 'nothing: a restored replica comes back without a vote until it has recovered from its peers',
+    ensures: 'a restored replica comes back without a vote until it has recovered from its peers',
   },
   {
     name: 'restore-verifies-chain',
@@ -31,8 +31,8 @@ export const COMMAND_GUARDS = [
   {
     name: 'isolate-stopped',
     ambiguity: 'AMB-ISOLATE-DEAD',
-    refuses:
-      'nothing: isolating a replica whose process is dead is recorded in its superblock; without it the command fails',
+    ensures:
+      'isolating a replica whose process is dead is recorded in its superblock, and without it the command fails',
   },
   {
     name: 'rejoin-needs-approval',
@@ -47,8 +47,8 @@ export const COMMAND_GUARDS = [
   {
     name: 'force-new-epoch',
     ambiguity: 'AMB-FORCE-NO-EPOCH',
-    refuses:
-      'nothing: force-leader writes the next epoch, so that the former members refuse the new lineage; without it the old epoch',
+    ensures:
+      'force-leader writes the next epoch, so that the former members refuse the new lineage, and without it the old epoch',
   },
   {
     name: 'force-needs-fencing',
@@ -73,8 +73,7 @@ export const COMMAND_GUARDS = [
   {
     name: 'restore-new-identity',
     ambiguity: 'AMB-RESTORE-SAME-ID',
-    refuses:
-      'nothing: a restored cluster has the next epoch; without it the one of the snapshot, whatever id was given',
+    ensures: 'a restored cluster has the next epoch, and without it the one of the snapshot, whatever id was given',
   },
   {
     name: 'new-node-new-id',
@@ -84,8 +83,8 @@ export const COMMAND_GUARDS = [
   {
     name: 'new-node-has-no-vote',
     ambiguity: 'AMB-FORCE-QUORUM-OF-EMPTY',
-    refuses:
-      'nothing: a node started with --node-id follows the configuration of the peer that it names and votes after a change; without it, it counts itself and everybody of its configuration file as members, and votes with an empty log',
+    ensures:
+      'a node started with --node-id follows the configuration of the peer that it names and votes after a change, and without it, it counts itself and everybody of its configuration file as members, and votes with an empty log',
   },
   {
     name: 'failover-needs-fencing',
@@ -100,14 +99,14 @@ export const COMMAND_GUARDS = [
   {
     name: 'standby-eligibility',
     ambiguity: 'AMB-STANDBY-FRESH',
-    refuses:
-      'nothing: a standby is eligible while its log has no gap, its copy is complete and its lag is below 100 ms; without it from its first moment on until a gap is seen, and then never again',
+    ensures:
+      'a standby is eligible while its log has no gap, its copy is complete and its lag is below 100 ms, and without it from its first moment on until a gap is seen, and then never again',
   },
   {
     name: 'failover-new-epoch',
     ambiguity: 'AMB-JOINT-IMPOSSIBLE',
-    refuses:
-      'nothing: failover is a new configuration with the next epoch; without it the promoted standby keeps the old one',
+    ensures:
+      'failover is a new configuration with the next epoch, and without it the promoted standby keeps the old one',
   },
   {
     // No ambiguity names it: it is the catalogue's own `refuse` of admin-verify; the two verify tools are AMB-PREFIX's.
@@ -123,8 +122,8 @@ export const COMMAND_GUARDS = [
   {
     name: 'compact-reserved-space',
     ambiguity: 'AMB-COMPACT-SPACE',
-    refuses:
-      'nothing: one segment of the log is a reserve in which compaction can always rewrite; without it a full disk refuses',
+    ensures:
+      'one segment of the log is a reserve in which compaction can always rewrite, and without it a full disk refuses',
   },
   {
     name: 'config-sane',
@@ -140,17 +139,17 @@ export const COMMAND_GUARDS = [
   {
     name: 'batch-counts-entries',
     ambiguity: 'AMB-BATCH-UNITS',
-    refuses: 'nothing: max-batch-size counts operations; without it bytes, as on the configuration page',
+    ensures: 'max-batch-size counts operations, and without it bytes, as on the configuration page',
   },
   {
     name: 'usage-overrides-schedule',
     ambiguity: 'AMB-OFFPEAK',
-    refuses: 'nothing: compaction by usage runs at any hour; without it the off-peak schedule holds it back, too',
+    ensures: 'compaction by usage runs at any hour, and without it the off-peak schedule holds it back, too',
   },
   {
     name: 'compact-by-log-size',
     ambiguity: 'AMB-85-VS-800GB',
-    refuses: 'nothing: compaction by itself also starts at a size of the log; without it only at a share of the disk',
+    ensures: 'compaction by itself also starts at a size of the log, and without it only at a share of the disk',
   },
   {
     name: 'data-directory-lock',
@@ -160,8 +159,8 @@ export const COMMAND_GUARDS = [
   {
     name: 'token-in-log',
     ambiguity: 'AMB-TOKEN',
-    refuses:
-      'nothing: a support token is issued and used through the log, in its time; without it each node keeps its own list, by its own clock',
+    ensures:
+      'a support token is issued and used through the log, in its time, and without it each node keeps its own list, by its own clock',
   },
   {
     name: 'odd-membership',
@@ -171,7 +170,7 @@ export const COMMAND_GUARDS = [
   {
     name: 'ready-when-normal',
     ambiguity: 'AMB-READINESS-NOT-HEALTH',
-    refuses: 'nothing: /ready answers 200 only when the replica is normal; without it as soon as the server runs',
+    ensures: '/ready answers 200 only when the replica is normal, and without it as soon as the server runs',
   },
 ] as const;
 

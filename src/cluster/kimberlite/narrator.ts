@@ -62,7 +62,7 @@ export const NARRATOR: Narrator = {
 
 /** A new view is explained by the votes that it was built from. */
 function withVotes({ records, nameOf }: FailedRun, moment: Moment): Moment {
-  const view = /^becomes primary of view (\d+)/.exec(moment.text)?.[1];
+  const view = /: leading view (\d+)/.exec(records[moment.place]!.text)?.[1];
   if (view === undefined) return moment;
   const votes = new Map<number, string>();
   for (const { kind, host, a, text } of records.slice(Math.max(0, moment.place - 5_000), moment.place)) {
@@ -98,10 +98,9 @@ function acknowledgement({ records, finding, nameOf }: FailedRun): Moment[] {
 
 function weaknesses({ guardsOff, profile }: RunPlan): string[] {
   const ofGuards = guardsOff.map((name) => {
-    const refuses = COMMAND_GUARDS.find((guard) => guard.name === name)?.refuses;
-    if (refuses === undefined) return `${name} (${WITHOUT[name] ?? 'off'})`;
-    if (!refuses.startsWith('nothing: ')) return `${name} (it would refuse ${refuses})`;
-    return `${name} (with it, ${refuses.slice('nothing: '.length).replace('; without it', ', and without it')})`;
+    const guard = COMMAND_GUARDS.find((each) => each.name === name);
+    if (guard === undefined) return `${name} (${WITHOUT[name] ?? 'off'})`;
+    return 'refuses' in guard ? `${name} (it would refuse ${guard.refuses})` : `${name} (with it, ${guard.ensures})`;
   });
   return [...ofGuards, ...(profile === 'as_built' ? AS_BUILT.map(({ what }) => what) : [])];
 }

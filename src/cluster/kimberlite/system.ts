@@ -1,5 +1,4 @@
 import { MUTANT_FIRED } from '../../engine/marks.ts';
-import { leaveNote, NOTE } from '../../engine/narrator.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { HONEST_RULES } from '../vsr/rules.ts';
@@ -56,7 +55,7 @@ export const KIMBERLITE: System = {
   build: (engine, options) => {
     const rules = rulesOf(engine.plan, HONEST_RULES, () => {
       if (!engine.world.marks.has(MUTANT_FIRED)) engine.world.mark(MUTANT_FIRED, -1);
-      else leaveNote(engine.world, NOTE.mutant, engine.world.queue.host);
+      else engine.world.trace.note(engine.world.nowUs, engine.world.queue.host, 'mutant acts', { type: 'mutant' });
     });
     return new KimberliteSubject(engine, { ...options, rules, checks: checksOf });
   },

@@ -46,12 +46,16 @@ export const NARRATOR: Narrator = {
     ),
 };
 
+const JOB_STEP = /\[(\d+)\] \w+: (?:watermark is|snapshot committed)/;
+
 /** Where the finding names a table, the jobs of that table are the story, and those of the others are not. */
-function forTable({ finding: { args } }: FailedRun, moment: Moment): Moment[] {
+function forTable({ finding: { args }, records }: FailedRun, moment: Moment): Moment[] {
   const { text, weight } = moment;
   const table = /bronze_\w+/.exec(text)?.[0];
   if (args['table'] === undefined || table === undefined) return [moment];
   if (table !== args['table']) return [];
-  const isNamed = [args['pid'], args['beside']].some((pid) => text.startsWith(`job ${pid} `));
+  const isNamed = [args['pid'], args['beside']].some(
+    (pid) => JOB_STEP.exec(records[moment.place]!.text)?.[1] === `${pid}`,
+  );
   return [{ ...moment, topic: text, weight: isNamed ? 10 : weight + 2 }];
 }

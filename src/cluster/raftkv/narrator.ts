@@ -98,7 +98,7 @@ export const NARRATOR: Narrator = {
 };
 
 function withVotes({ records, nameOf }: FailedRun, moment: Moment): Moment {
-  const term = /^becomes leader of term (\d+)/.exec(moment.text)?.[1];
+  const term = /entering leader state: term=(\d+)/.exec(records[moment.place]!.text)?.[1];
   if (term === undefined) return moment;
   const granted = new RegExp(`^vote-reply term=${term} .*ok$`);
   // The delivery of the deciding vote is recorded after what its handler logs.
@@ -135,10 +135,12 @@ function defects({ records, finding }: FailedRun): Moment[] {
 
 /** The last write and the last answer that concern the key of the finding. */
 function answers({ records, finding }: FailedRun): Moment[] {
-  const key = ` ${finding.args['key']} `;
-  const about = (pattern: RegExp): number =>
-    records.findLastIndex(({ kind, text }) => kind === RECORD.note && text.includes(key) && pattern.test(text));
-  return [...new Set([about(/^answers (put|cas|delete) .* with 20/), about(/^answers/)])].flatMap((place): Moment[] => {
+  const last = (mustWrite: boolean): number =>
+    records.findLastIndex(
+      ({ event }) =>
+        event?.type === 'key-answer' && event.key === finding.args['key'] && (event.hasWritten || !mustWrite),
+    );
+  return [...new Set([last(true), last(false)])].flatMap((place): Moment[] => {
     const record = records[place];
     return record === undefined ? [] : [{ place, host: record.host, kind: 'event', text: record.text, weight: 8 }];
   });

@@ -38,7 +38,16 @@ export class PeopleLog {
     const atUs = this.world.nowUs;
     this.records.push({ atUs, act, about, text });
     if (this.world.trace.recording) {
-      this.world.trace.record(atUs, RECORD.operator, -1, 0, 0, 0, `${act} ${about}: ${text}`);
+      this.world.trace.record(
+        atUs,
+        RECORD.operator,
+        -1,
+        0,
+        0,
+        0,
+        `${act} ${about}: ${text}`,
+        act === 'decide' ? { type: 'decision', words: text } : undefined,
+      );
     }
   }
 

@@ -104,7 +104,8 @@ export class Call {
     this.timer?.close();
     this.connection?.close();
     this.connection = undefined;
-    if (response.error !== undefined) kernel.machine.traceLine(site, `the request fails: ${response.error}`);
+    if (response.error !== undefined)
+      kernel.machine.traceLine(site, `the request fails: ${response.error}`, { type: 'failed-request' });
     this.way.onEnd?.();
   }
 }

@@ -1,6 +1,6 @@
 /** Checks a cluster between its faults. The next fault, or the healing at the end, would cure many a stall. */
 import { reviveHosts } from '../../engine/liveness.ts';
-import { leaveNote, NOTE } from '../../engine/narrator.ts';
+import { leaveNote } from '../../engine/narrator.ts';
 import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import { QUIET_CHECKS } from '../../plan/work-marks.ts';
@@ -97,7 +97,7 @@ export class QuietStretches {
     const isHit = (): boolean => nemesis.fired.length > count;
     const others = [...nemesis.inForce].filter(({ fault }) => fault.kind !== QUIET);
     if (others.some(({ fault }) => nemesis.fired.includes(fault.label)) || this.cluster.hasDamage) return;
-    leaveNote(world, `${NOTE.phase}ends all faults so far, and waits for the system to recover`);
+    leaveNote(world, 'healing', 'ends all faults so far, and waits for the system to recover');
     reviveHosts(engine);
     engine.subject.forgiveCrashes?.();
     // Writes would only cost time while nodes are starting. The demand for a write lets the clients go on.

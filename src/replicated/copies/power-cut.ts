@@ -4,7 +4,7 @@
  */
 import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
-import { leaveNote, NOTE } from '../../engine/narrator.ts';
+import { leaveNote } from '../../engine/narrator.ts';
 import { later, type Outcome, type Strike } from '../../faults/strike.ts';
 import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -128,7 +128,7 @@ export class PowerCut {
       ...(isAtRisk ? [`finds no durable copy of the acknowledged v${value} on ${namesOf(lacking)}`] : []),
       ...(late.length > 0 ? [`lets ${namesOf(late)} return last from a power loss`] : []),
     ];
-    if (facts.length > 0) leaveNote(world, NOTE.phase + facts.join(', and '));
+    if (facts.length > 0) leaveNote(world, 'phase', facts.join(', and '));
   }
 
   /** A key is read first, because a put would hide its loss. A log may show old entries only after a new one. */

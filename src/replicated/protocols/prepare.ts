@@ -40,7 +40,7 @@ class ProtocolSubject extends UserSubject {
   override start(): void {
     this.world.onException = ({ id, name }, error) => {
       if (error instanceof SimulatorBug) throw error;
-      if (this.cluster.isExcused(id)) return this.machine(id).traceLine(name, `crashes: ${error}`);
+      if (this.cluster.isExcused(id)) return this.machine(id).traceLine(name, `crashes: ${error}`, { type: 'crash' });
       const at = /\n +at .*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1] ?? name;
       const { clients } = this.cluster;
       if (clients?.on(id)) return clients.reject(`throws ${error} at ${at}`);

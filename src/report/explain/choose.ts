@@ -1,5 +1,6 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { SECOND } from '../../sim/time.ts';
+import type { TraceRecord } from '../../sim/trace.ts';
 import { STEPS_MAX } from '../explanation.ts';
 import type { FaultMoment } from './fault-moments.ts';
 
@@ -18,7 +19,10 @@ const SCORE_MIN = 1.6;
 /** How much less a topic counts each time that it is already shown. */
 const AGAIN = 0.55;
 
-const WRITES = /^(append|write)File |-> (INSERT|UPDATE|DELETE) |: COMMIT$/;
+function changesData({ event, data }: TraceRecord): boolean {
+  if (data !== undefined) return /^(INSERT|UPDATE|DELETE|COMMIT)\b/.test(data.outcome);
+  return event?.type === 'file-call' && (event.call === 'appendFile' || event.call === 'writeFile');
+}
 
 const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defect', 'wait'];
 
@@ -109,7 +113,7 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
   const [fromUs, toUs] =
     pivotMoment?.kind === 'wait' ? [pivotUs, pivotUs + SECOND] : [isLate ? (weighty[0] as number) : pivotUs, pivotUs];
   // A network fault that begins after the last of those events that writes can only delay the answers.
-  const written = groups.findLastIndex(({ moment }) => moment.weight >= 8 && WRITES.test(moment.text));
+  const written = groups.findLastIndex(({ moment }) => moment.weight >= 8 && changesData(records[moment.place]!));
   const centre = isLate ? groups.findLastIndex(({ moment }) => timeOf(moment) <= pivotUs) : pivot;
   const involved = [finding.args['replica'], finding.args['host'], pivotMoment?.host];
   const faultsUs = groups.flatMap(({ moment }) =>
@@ -121,7 +125,8 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
     const nearness = involved.includes(moment.host) ? 1.25 : 1;
     if (moment.kind === 'fault') {
       if (moment.weight >= 10) return moment.weight;
-      if (isLate && written >= 0 && at > written && /^fault net\./.test(moment.text)) return moment.weight * 0.3;
+      if (isLate && written >= 0 && at > written && (moment as FaultMoment).fault.kind.startsWith('net.'))
+        return moment.weight * 0.3;
       const atUs = timeOf(moment);
       const isActive = atUs <= toUs && (moment as FaultMoment).endUs >= fromUs;
       const later = faultsUs.filter((us) => us > atUs && (atUs > pivotUs || us <= pivotUs)).length;

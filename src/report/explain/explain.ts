@@ -2,6 +2,7 @@ import type { FailedRun, LostFile, Moment } from '../../engine/narrator.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
@@ -16,7 +17,7 @@ import {
 } from '../explanation.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
-import { type FaultMoment, faultList, faultMoments } from './fault-moments.ts';
+import { allFaultMoments, type FaultMoment, faultList } from './fault-moments.ts';
 import { backFromSymptom, faultsBehind, fromOnset, withFewHits } from './focus.ts';
 import { givenExplanation } from './given.ts';
 import { ruleLines, violationOf, withoutOldError } from './violation.ts';
@@ -91,7 +92,7 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, check: P
   const run = { ...failedRun(system, recorded, finding), passing: check.passing, harmless: check.harmless };
   const all = withProof(run, momentsOf(system, recorded, run), check);
   const behind = faultsBehind(run, all);
-  const dropped = all.filter(isFault).filter(({ fault }) => check.needless?.has(fault.label));
+  const dropped = all.filter(isFault).filter(({ plannedAs }) => check.needless?.has(plannedAs));
   const left = all.flatMap((moment) => {
     if (behind.has(moment) && system.hasWorkload) return { ...moment, weight: CAUSE_WEIGHT };
     return dropped.includes(moment as FaultMoment) ? [] : moment;
@@ -154,7 +155,10 @@ export function explain(
     details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
     ...(typeof finding.args['at'] === 'string' && finding.args['at'] !== '' ? { source: finding.args['at'] } : {}),
   };
-  const headline = withOpenings(headlineOf(sentence, moments, chosen, faults, dropped.length > 0), moments);
+  const headline = [
+    ...moments.flatMap(({ opening }) => opening ?? []),
+    headlineOf(withoutClientError(system, run, sentence, moments), moments, chosen, faults, dropped.length > 0),
+  ].join(' ');
   return {
     headline: lacksCause ? `${headline} ${FINDS_CAUSE}` : headline,
     ...(check?.faults && {
@@ -176,12 +180,16 @@ export function explain(
 }
 
 /** The step of the last write has the clients' error, so the headline of an outage leaves it out. */
-function withOpenings(headline: string, moments: readonly Moment[]): string {
-  const brief = moments.some(({ isOnset }) => isOnset)
-    ? headline.replace(/: no write is acknowledged: .*/s, '.')
-    : headline;
-  const openings = moments.flatMap(({ opening }) => opening ?? []);
-  return openings.length === 0 ? brief : [...openings, brief.replace(/^In this run,/, 'In the end,')].join(' ');
+function withoutClientError(
+  system: System,
+  { plan, finding }: FailedRun,
+  sentence: string,
+  moments: readonly Moment[],
+): string {
+  const [lack, quoted] = String(finding.args['pending']).split(': ');
+  const isOfNode = system.hosts(plan).some(({ name }) => pendingWords(finding).includes(name));
+  if (quoted === undefined || isOfNode || !moments.some(({ isOnset }) => isOnset)) return sentence;
+  return sentence.split(`: ${lack}`)[0]!;
 }
 
 /** A jump stands at the step at which it happens, or else at the step that it follows. */
@@ -213,7 +221,7 @@ export function failedRun(system: System, { result: { plan }, records }: Recorde
 /** Everything that could become a step. */
 export function momentsOf(system: System, { result, decisions = [] }: Recorded, run: FailedRun): Moment[] {
   const all: Moment[] = [
-    ...faultMoments(run, system.faults).filter(({ weight }) => weight > 0),
+    ...allFaultMoments(run, system.faults).filter(({ weight }) => weight > 0),
     ...commandMoments(run, result),
     ...worldMoments(run),
     ...mutantMoments(run, system.mutants),
@@ -253,10 +261,11 @@ function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }:
     atUs,
     event: index,
     host,
-    actor: actor || (ACTORS[kind] ?? (text.startsWith('the clients') ? 'workload' : 'operator')),
+    actor: actor || (shown.actor ?? ACTORS[kind] ?? 'operator'),
     kind,
     text: `${cut(text, 280)}${repeats.length === 0 || isOnceEach ? '' : ` (${often}${since})`}`,
     details,
+    ...(shown.operation && { operation: shown.operation }),
     ...(source === undefined || source === '' ? {} : { source }),
   };
 }
@@ -286,7 +295,7 @@ function headlineOf(
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
   if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
   return hasOtherFaults || moments.some(({ kind }) => kind === 'fault')
-    ? `In this run, ${what}.`
+    ? `${moments.some(({ opening }) => opening) ? 'In the end' : 'In this run'}, ${what}.`
     : `Without any injected fault, ${what}.`;
 }
 

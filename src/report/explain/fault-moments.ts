@@ -1,11 +1,13 @@
-import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { eventsOf } from '../../engine/recorded-events.ts';
 import { type FaultKind, type FaultTraits, partOf } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
-import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import type { FaultEvent } from '../../sim/events.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { RECORD, type TraceRecord } from '../../sim/trace.ts';
+import { RECORD } from '../../sim/trace.ts';
 import { durationText } from '../duration.ts';
 import { secondsText } from '../explanation.ts';
 import { shownLines } from './commands.ts';
@@ -15,6 +17,8 @@ import { countText, cut, listText } from './words.ts';
 /** A fault that took effect before the failure. */
 export interface FaultMoment extends Moment {
   readonly fault: FaultPlan;
+  /** Its own label, or that of the fault of the plan that has injected it. */
+  readonly plannedAs: string;
   readonly traits: FaultTraits;
   readonly hosts: readonly number[];
   /** Infinity while it lasts at the failure. */
@@ -31,19 +35,25 @@ const STAGGER_US = 200 * MS;
 
 const ABOUT_TIME = /TIME|TTL|AVAIL|ALERT|RECOVERS|LATENCY|NEEDLESS/;
 
+/** The faults of the plan, which a further run can leave out. */
 export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
+  return allFaultMoments(run, ownKinds).filter(({ fault }) => run.plan.faults.includes(fault));
+}
+
+/** With the faults that other faults have injected. Their labels have the form `PLANNED/NUMBER`. */
+export function allFaultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
   const { plan, records, finding } = run;
-  const faults = new Map(plan.faults.map((fault) => [labelKey(fault) | 0, fault]));
-  const turns = [...records.entries()].filter(([, { kind }]) => kind === RECORD.fault);
-  const healed = records.findLastIndex(
-    ({ kind, text }) => kind === RECORD.note && text.startsWith(`${NOTE.phase}ends all`),
-  );
-  return turns.flatMap(([place, { a, c, host, atUs, text }]): FaultMoment[] => {
-    const fault = faults.get(c | 0);
-    if (fault === undefined || a % 2 === 1) return [];
+  // The label in an event may be masked, because it can have a word in it that is also a password.
+  const planned = new Map(plan.faults.map((fault) => [labelKey(fault) | 0, fault]));
+  const ends = eventsOf(run, 'fault-end');
+  const healed = records.findLastIndex(({ event }) => event?.type === 'healing');
+  return eventsOf(run, 'fault').flatMap(({ place, host, atUs, event }): FaultMoment[] => {
+    const { hosts } = event;
+    const { label } = event.fault;
+    const key = records[place]!.c | 0;
+    const fault = planned.get(key) ?? (event.fault as FaultPlan);
     const kind = faultKind(fault.kind, ownKinds);
-    const hosts = hostsIn(text);
-    const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
+    const endedUs = ends.find((end) => end.event.fault.label === label)?.atUs;
     // A fault that has no end although firedrill has since ended all faults had nothing left to end.
     const isOver = endedUs === undefined && healed > place;
     // The duration of an orderly restart is only its grace period.
@@ -65,6 +75,7 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
       cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,
       fault,
+      plannedAs: planned.has(key) ? fault.label : label.replace(/\/\d+$/, ''),
       traits,
       hosts,
       endUs,
@@ -77,30 +88,25 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
 
 /** A fault's hosts are named where its kind and its time do not tell it from another. */
 export function faultList(faults: readonly FaultMoment[], { records, nameOf }: FailedRun): string {
-  const beginnings = records.filter(({ kind, a }) => kind === RECORD.fault && a % 2 === 0);
+  const beginnings = eventsOf({ records }, 'fault');
   const wordsFor = ({ fault, place, hosts }: FaultMoment): string => {
     const time = secondsText(records[place]?.atUs ?? 0);
-    const alike = beginnings.filter(({ atUs, text }) => text.includes(`(${fault.kind})`) && secondsText(atUs) === time);
+    const alike = beginnings.filter(({ atUs, event }) => event.fault.kind === fault.kind && secondsText(atUs) === time);
     return `${fault.kind}${alike.length > 1 && hosts.length > 0 ? ` on ${listText(hosts.map(nameOf))}` : ''} at ${time}`;
   };
   return faults.map(wordsFor).join(', ');
 }
 
-const hostsIn = (text: string): number[] => (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
-
 /** The beginning or the end of a fault, in words. */
 export function faultTurn(
-  { a, c, text }: TraceRecord,
-  plan: RunPlan,
+  { type, fault, hosts }: FaultEvent,
   ownKinds: readonly FaultKind[] | undefined,
   nameOf: FailedRun['nameOf'],
 ): string {
-  const fault = plan.faults.find((each) => (labelKey(each) | 0) === (c | 0));
-  if (fault === undefined) return `fault ${text}`;
   const kind = faultKind(fault.kind, ownKinds);
-  const names = kind?.ordinary === 'load' ? '' : listText(hostsIn(text).map(nameOf));
+  const names = kind?.ordinary === 'load' ? '' : listText(hosts.map(nameOf));
   const what = `fault ${fault.kind}${names && ` on ${names}`}`;
-  return a % 2 === 1 ? `${what} ends` : `${what}: ${described(fault, kind, names)}`;
+  return type === 'fault-end' ? `${what} ends` : `${what}: ${described(fault as FaultPlan, kind, names)}`;
 }
 
 function described(fault: FaultPlan, kind: FaultKind | null, names: string): string {
@@ -110,7 +116,7 @@ function described(fault: FaultPlan, kind: FaultKind | null, names: string): str
   return hitWords(fault, words) ?? (words === kind?.words ? words + paramsText(fault, kind) : words);
 }
 
-function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
+function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
   const { kind, label, params } = moment.fault;
   if (moment.traits.ordinary === 'action') {
     const action = `the action ${kind.slice('action.'.length)}`;
@@ -121,6 +127,7 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       ...moment,
       host: -1,
       hosts: [],
+      actor: 'workload',
       text: 'the clients are told to delete data',
       cause: 'a deletion',
       weight: 1,
@@ -133,14 +140,13 @@ function inWorkload({ plan, records, nameOf }: FailedRun, moment: FaultMoment): 
       'writes' in params
         ? `a burst of ${countText(Number(params['writes']), 'write')}`
         : `an idle stretch of ${durationText(Number(params['forUs']))}`;
-    return { ...moment, host: -1, hosts: [], text: `the clients begin ${cause}`, cause };
+    return { ...moment, host: -1, hosts: [], actor: 'workload', text: `the clients begin ${cause}`, cause };
   }
   const event = records.find(({ event }) => event?.type === 'interruption' && event.label === label)?.event;
   if (event?.type !== 'interruption') return moment;
   // A fault that lasts into later actions may have done its harm in any of them.
-  const actions = plan.faults.flatMap((each) => (partOf(each.kind) === 'action' ? labelKey(each) | 0 : []));
-  const next = records.find(
-    (each, at) => at > moment.place && each.kind === RECORD.fault && actions.includes(each.c | 0),
+  const next = eventsOf({ records }, 'fault', 'fault-end').find(
+    (each) => each.place > moment.place && partOf(each.event.fault.kind) === 'action',
   );
   if (!moment.traits.stops && next !== undefined && next.atUs < moment.endUs) return moment;
   const during = ` ${event.when} the action ${event.action}`;

@@ -2,9 +2,7 @@
 import { type FailedRun, lastRestartIn, type Moment } from '../../engine/narrator.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import { SECOND } from '../../sim/time.ts';
-import { RECORD } from '../../sim/trace.ts';
 import type { FaultMoment } from './fault-moments.ts';
-import { LOSS } from './on-ext4.ts';
 import { CAUSE_WEIGHT, isFault, KEY_WEIGHT } from './workload-faults.ts';
 
 /** Writes that are under way may still be acknowledged so long after the fault that ends them. */
@@ -80,7 +78,7 @@ export function fromOnset({ records }: FailedRun, moments: readonly Moment[]): r
 
 /** The last hit, and the latest before it. Among those, a power loss that has undone nothing gives way to any other hit. */
 function latestHits(records: FailedRun['records'], hits: readonly FaultMoment[]): FaultMoment[] {
-  const losses = records.filter(({ kind, text }) => kind === RECORD.note && text.startsWith(LOSS));
+  const losses = records.filter(({ event }) => event?.type === 'loss');
   const isHarmless = (hit: FaultMoment): boolean =>
     hit !== hits.at(-1) &&
     hit.fault.kind === 'host.power-loss-in-call' &&

@@ -14,14 +14,21 @@ const STATES: Readonly<Record<string, string>> = {
   'middle-lost': 'the write loses a part in its middle',
 };
 
+/** The words of these kinds speak of any call, and a hit names its own. */
+const EFFECTS: Readonly<Record<string, string>> = {
+  'process.crash-in-call': 'the process is killed',
+  'host.power-loss-in-call': 'the host loses power',
+  'disk.full-in-call': 'the disk fills up for a moment',
+};
+
 /** Undefined for any other fault. `words` are those of its kind. */
 export function hitWords({ kind, params }: FaultPlan, words: string): string | undefined {
   if (kind === THREAD_SLEEP && params['function'])
     return `one thread sleeps in ${shortName(String(params['function']))}, while the others go on`;
   const { site, when = 'before', call = 'write', state } = params;
   if (!site) return undefined;
-  const what = words.replace(/,? at a (file )?call.*/, '');
-  const moment = !words.endsWith('file call') ? 'at' : when === 'between-pages' ? 'between two pages of' : when;
+  const what = EFFECTS[kind] ?? words;
+  const moment = kind.startsWith('disk.') ? 'at' : when === 'between-pages' ? 'between two pages of' : when;
   const chosen = STATES[String(state)];
   return `${what} ${moment} the ${call}${chosen === undefined ? '' : `, and ${chosen}`}`;
 }

@@ -3,9 +3,6 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 
-/** Begins a note of the trace about something that a power loss has taken. */
-export const LOSS = 'never synced: ';
-
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
 const OUTCOMES = 8;
 const FULL_DISK = ['disk.full', 'disk.full-in-call', 'disk.no-space'];
@@ -20,7 +17,7 @@ export async function notesOnExt4(
   run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
 ): Promise<string[]> {
   const { fileSystem, metadata = 'usual', keepsReservations } = plan.settings ?? {};
-  const hasLost = records.some(({ text }) => text.startsWith(LOSS));
+  const hasLost = records.some(({ event }) => event?.type === 'loss');
   if (fileSystem === undefined || !(hasLost || plan.faults.some(({ kind }) => FULL_DISK.includes(kind)))) return [];
   const freedoms = [
     ...(fileSystem === 'ext4' ? [] : [`the file system ${fileSystem}`]),

@@ -1,6 +1,8 @@
 import { MEANINGS } from '../../engine/meanings.ts';
-import { type FailedRun, NOTE } from '../../engine/narrator.ts';
+import type { FailedRun } from '../../engine/narrator.ts';
+import { eventsOf } from '../../engine/recorded-events.ts';
 import type { System } from '../../engine/system.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { factsOf, factText } from '../findings.ts';
@@ -33,7 +35,7 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
   const template = [own[`${property} ${check}`], own[property], COMMON[`${property} ${check}`], COMMON[property]].find(
     (each) => each !== undefined && namesIn(each).every((name) => name in args || name === 'site'),
   );
-  const used = namesIn(template ?? '');
+  const used = [...namesIn(template ?? ''), ...(pendingWords(finding).includes(`${args['on']}`) ? ['on'] : [])];
   const rest = Object.fromEntries(shownArgs(args).filter(([name]) => ![...used, ...SILENT].includes(name)));
   const facts = factsOf(rest, nameOf).map((fact) => cut(fact.trim(), 300));
   const [, program, code] = /^(.+) exits with (\d+)$/.exec(site) ?? [];
@@ -46,14 +48,16 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
     if (args['pending'] !== undefined) return [`${meaning}: ${factText('pending', args['pending'], nameOf)}`, []];
     return [meaning, [site.replaceAll('-', ' '), ...facts]];
   }
-  const sentence = template.replace(/\{(@?)(\w+)\}/g, (_, isHost: string, name: string) => {
-    const value = args[name] ?? site;
-    return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
-  });
-  const isNews = (fact: string): boolean =>
-    fact !== `on ${args['on']}` || !String(args['pending']).startsWith(`${args['on']} `);
   // Rust's message begins with a verb of its own.
-  if (!used.includes('site')) return [sentence.replace(' crashed with panicked ', ' panicked '), facts.filter(isNews)];
+  const hasVerb = used.includes('error') && used.includes('on') && /^panicked\b/.test(`${args['error']}`);
+  const sentence = (hasVerb ? '{on} {error}' : template).replace(
+    /\{(@?)(\w+)\}/g,
+    (_, isHost: string, name: string) => {
+      const value = args[name] ?? site;
+      return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
+    },
+  );
+  if (!used.includes('site')) return [sentence, facts];
   // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
   const { on: _on, at: _at, assumes, hint, ...given } = rest;
   const about = Object.entries(given)
@@ -87,8 +91,8 @@ function namesIn(template: string): string[] {
 
 /** What the monitor noted about the rules of the alerts that a finding names. */
 export function ruleLines({ records, finding }: FailedRun): string[] {
-  return records
-    .filter(({ kind, atUs, text }) => kind === RECORD.note && atUs === finding.atUs && text.startsWith(NOTE.rule))
-    .map(({ text }) => cut(text.slice(NOTE.rule.length), 260))
+  return eventsOf({ records }, 'rule')
+    .filter(({ atUs }) => atUs === finding.atUs)
+    .map(({ event }) => cut(event.words, 260))
     .slice(0, 4);
 }

@@ -1,6 +1,7 @@
 import { MUTANT_FIRED } from '../../engine/marks.ts';
-import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import type { PlantedBug } from '../../engine/planted-bug.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import type { TakenDecision } from '../../sim/decisions.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { secondsText } from '../explanation.ts';
@@ -17,34 +18,34 @@ const ENDINGS: Readonly<Record<string, string>> = {
 };
 
 /** What any system shows: processes that end or start again, alerts, and the phases of firedrill's own checks. */
-export function worldMoments({ records, finding, nameOf }: FailedRun): Moment[] {
-  const isPhase = ({ kind, text }: TraceRecord): boolean => kind === RECORD.note && text.startsWith(NOTE.phase);
+export function worldMoments({ records, finding }: FailedRun): Moment[] {
   // A process that ends at the instant of a fault or a phase is already explained by it.
   const explained = new Set(
-    records.filter((each) => each.kind === RECORD.fault || isPhase(each)).map(({ atUs }) => atUs),
+    records
+      .filter((each) => each.kind === RECORD.fault || isOfType(each.event, 'phase', 'healing'))
+      .map(({ atUs }) => atUs),
   );
   const alertWeight = finding.property.includes('ALERT') ? 7 : 2.5;
   const moments: Moment[] = [];
   for (const [place, record] of records.entries()) {
-    const { kind, host, atUs, text } = record;
-    if (kind === RECORD.crash && text.startsWith('process ends: ') && !explained.has(atUs)) {
-      const cause = text.slice('process ends: '.length);
+    const { kind, host, atUs, text, event } = record;
+    if (event?.type === 'stop' && !explained.has(atUs)) {
+      const { cause } = event;
       moments.push({ place, host, kind: 'event', text: ENDINGS[cause] ?? `the process ends (${cause})`, weight: 4 });
     } else if (kind === RECORD.mark && text.startsWith(ALERT_MARK)) {
       const id = text.slice(ALERT_MARK.length);
       const isNamed = Object.values(finding.args).some((value) => String(value).split(' ').includes(id));
       moments.push({ place, host, kind: 'alert', text: `alert ${id} fires`, weight: isNamed ? 10 : alertWeight });
-    } else if (isPhase(record)) {
-      const said = text.slice(NOTE.phase.length).replace(/host (\d+)/g, (_, id) => nameOf(Number(id)));
-      const weight = !said.startsWith('ends all faults') || finding.site.startsWith('not-converged') ? 6 : 1;
-      moments.push({ place, host, kind: 'check', text: said, weight });
+    } else if (isOfType(event, 'phase', 'healing')) {
+      const weight = event.type === 'phase' || finding.site.startsWith('not-converged') ? 6 : 1;
+      moments.push({ place, host, kind: 'check', text: event.words, weight });
     }
   }
   return moments;
 }
 
-export function mutantActs({ kind, text }: TraceRecord): boolean {
-  return kind === RECORD.mark ? text === MUTANT_FIRED : kind === RECORD.note && text === NOTE.mutant;
+export function mutantActs({ kind, text, event }: TraceRecord): boolean {
+  return kind === RECORD.mark ? text === MUTANT_FIRED : event?.type === 'mutant';
 }
 
 /** The last time that an injected bug made a difference before the failure. */

@@ -1,4 +1,5 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { wasTrouble } from '../clients/older-files.ts';
 import type { ReportDetail, ReportStatement } from '../model.ts';
 import type { Cursor } from './cursor.ts';
 import { Section } from './parts.tsx';
@@ -67,11 +68,11 @@ export function Transactions({ detail: { statements = [], trace }, cursor, onCho
   );
 }
 
-function Statement({ text, outcome, site }: ReportStatement) {
+function Statement({ text, outcome, site, isTrouble = wasTrouble(outcome) }: ReportStatement) {
   return (
     <>
       <span class="sql">{text}</span>
-      <span class={/^(ERROR|waits)|lost|rolled back/.test(outcome) ? 'outcome bad' : 'outcome'}>
+      <span class={isTrouble ? 'outcome bad' : 'outcome'}>
         → {outcome} <span class="source">{site.split(' via ')[0]}</span>
       </span>
     </>

@@ -25,8 +25,23 @@ export function statementsOf(records: readonly TraceRecord[], timesUs: readonly 
   const all = records.flatMap(({ data, index, atUs, host }): ReportStatement[] => {
     if (data?.type !== 'statement') return [];
     const { session, client, site, text, outcome, sentUs, transaction } = data;
+    const isTrouble = outcome.startsWith('ERROR') || (data.mishap ?? data.waitsFor) !== undefined;
     const within = transaction === undefined ? {} : { transaction };
-    return [{ event: index, atUs, sentUs, host, client, session, site, text: text.slice(0, 600), outcome, ...within }];
+    return [
+      {
+        event: index,
+        atUs,
+        sentUs,
+        host,
+        client,
+        session,
+        site,
+        text: text.slice(0, 600),
+        outcome,
+        isTrouble,
+        ...within,
+      },
+    ];
   });
   const centres = timesUs.map((us) => all.findLastIndex(({ atUs }) => atUs <= us));
   return all.filter((_, place) => centres.some((centre) => Math.abs(place - centre) <= STATEMENTS_BESIDE));

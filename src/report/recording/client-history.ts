@@ -23,23 +23,21 @@ const INTERVALS_MAX = 120;
 const INTERVAL_US_MIN = 250_000;
 /** The grid of the latencies, whose rows are logarithmic. */
 const [COLUMNS, ROWS_A_DECADE] = [200, 8];
-/** What stands around an operation's words in the note of a contradiction. */
-const AROUND_WORDS = /^[^#]*#\d+ | \(sent at [^()]*\)$/g;
 
 type States = Pick<TraceModel, 'states' | 'hosts' | 'virtualUs'>;
 
-function endingOf({ isOk, isProgress }: OutcomeEvent, text: string): Ending {
+function endingOf({ isOk, isProgress, isUnknown }: OutcomeEvent): Ending {
   if (isOk) return isProgress ? 'written' : 'answered';
-  return text.includes(' has an unknown outcome') ? 'unknown' : 'not-done';
+  return isUnknown ? 'unknown' : 'not-done';
 }
 
-function contradictionIn(recorded: Recorded): (OperationEvent & { readonly text: string; readonly atUs: number })[] {
+function contradictionIn(recorded: Recorded): (OperationEvent & { readonly atUs: number })[] {
   const system = systemOf(recorded.result.plan.system);
   const finding = mainFinding(system, recorded.result);
   const events = (finding && system.narrator?.contradiction?.(failedRun(system, recorded, finding))) ?? [];
   return events.map((event) => {
-    const { text, atUs } = recorded.records.findLast((record) => record.event === event)!;
-    return { ...event, atUs, text: text.replace(AROUND_WORDS, '') };
+    const { atUs } = recorded.records.findLast((record) => record.event === event)!;
+    return { ...event, atUs };
   });
 }
 
@@ -51,10 +49,21 @@ export function operationsOf(recorded: Recorded): ClientOperation[] {
   const all = recorded.records.flatMap(({ event, host, atUs, text }): ClientOperation[] => {
     if (event?.type !== 'outcome' || event.op === 'action' || isOfWatch(event)) return [];
     const words = text.slice(text.indexOf(': ') + 2);
-    return [{ client: nameOf(host), callUs: event.callUs, endUs: atUs, ending: endingOf(event, words), text: words }];
+    return [
+      {
+        client: nameOf(host),
+        callUs: event.callUs,
+        endUs: atUs,
+        ending: endingOf(event),
+        text: words,
+        label: event.label,
+      },
+    ];
   });
-  for (const [at, { client: host, callUs, returnUs, isWrite, text, atUs }] of contradictionIn(recorded).entries()) {
-    const [client, number] = [nameOf(host), at + 1];
+  for (const { client: host, callUs, returnUs, isWrite, words: text, label, number, atUs } of contradictionIn(
+    recorded,
+  )) {
+    const client = nameOf(host);
     const isSame = (each: ClientOperation): boolean =>
       each.client === client &&
       each.callUs === callUs &&
@@ -64,8 +73,8 @@ export function operationsOf(recorded: Recorded): ClientOperation[] {
     const alike = all.filter(isSame);
     const known = alike.find((each) => each.text.startsWith(text)) ?? alike[0];
     const ending = returnUs === null ? 'unknown' : isWrite ? 'written' : 'answered';
-    if (known === undefined) all.push({ client, callUs, endUs: returnUs ?? atUs, ending, text, number });
-    else Object.assign(known, { number, text });
+    if (known === undefined) all.push({ client, callUs, endUs: returnUs ?? atUs, ending, text, label, number });
+    else Object.assign(known, { number, text, label });
   }
   return all.sort((one, other) => one.callUs - other.callUs);
 }
@@ -95,6 +104,8 @@ export function condensed(all: readonly ClientOperation[], trace: States, timesU
   };
 }
 
+const shown = (text: string): string => plainText(cut(text, TEXT_MAX));
+
 function nearest(all: readonly ClientOperation[], timesUs: readonly number[]): ClientOperation[] {
   const centres = timesUs.map((us) => all.findLastIndex(({ callUs }) => callUs <= us));
   const distances = all.map((each, place) =>
@@ -104,7 +115,8 @@ function nearest(all: readonly ClientOperation[], timesUs: readonly number[]): C
   const places = byDistance.slice(0, OPERATIONS_MAX).sort((one, other) => one - other);
   return places.map((place, at) => {
     const skipped = place - (places[at - 1] ?? -1) - 1;
-    return { ...all[place]!, text: plainText(cut(all[place]!.text, TEXT_MAX)), ...(skipped > 0 && { skipped }) };
+    const { text, label } = all[place]!;
+    return { ...all[place]!, text: shown(text), label: label?.map(shown), ...(skipped > 0 && { skipped }) };
   });
 }
 

@@ -5,11 +5,14 @@ import { masked } from '../../plan/secrets/masking.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';
+import type { TraceEvent } from '../../sim/events.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { findingText } from '../findings.ts';
+import { isAboutLife } from '../program-line.ts';
 import { StateLayout } from '../tui/recording/layout.ts';
 import type { RecordedFinding, TerminalLine } from '../tui/recording/recording.ts';
-import { FAULT_WORDS, kindNumber } from '../tui/recording/words.ts';
+import { printedRow } from '../tui/recording/row-text.ts';
+import { FAULT_WORDS, FLAG, kindNumber } from '../tui/recording/words.ts';
 import { RecordingWriter } from '../tui/recording/writer.ts';
 import { AppliedLogs } from './applied-logs.ts';
 import { partsOf } from './parts.ts';
@@ -25,6 +28,11 @@ const CAUSES: ReadonlySet<number> = new Set([RECORD.deliver, RECORD.disk]);
 export function opOf(text: string): number {
   const at = text.indexOf(' op=');
   return at < 0 ? -1 : Number.parseInt(text.slice(at + 4), 10);
+}
+
+function flagOf(event: TraceEvent | undefined): number {
+  if (event?.type === 'outcome') return FLAG.answer;
+  return event?.type === 'print' || isAboutLife(event) ? FLAG.output : FLAG.other;
 }
 
 export interface RecorderOptions {
@@ -135,10 +143,12 @@ export class Recorder implements Watcher {
   private standInFront({ world }: Engine, sampler: StateSampler): void {
     const keep = world.trace.record.bind(world.trace);
     world.trace.record = (...all) => {
-      const [atUs, kind, host, a, , c, text] = all;
+      const [atUs, kind, host, a, , c, text, event] = all;
       const { length } = world.trace.records;
       if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(...all);
-      this.record(atUs, kind, host, a, c, masked(text));
+      const words = event?.type === 'print' ? printedRow(text.slice(0, text.indexOf(': ')), event.line) : text;
+      this.record(atUs, kind, host, a, c, masked(words), kind === RECORD.log ? flagOf(event) : 0);
+      if (event?.type === 'suppression') this.faultRefused(event.label);
     };
     const step = world.step.bind(world);
     world.step = () => {
@@ -164,7 +174,7 @@ export class Recorder implements Watcher {
     }
   }
 
-  private record(atUs: number, kind: number, host: number, a: number, c: number, text: string): void {
+  private record(atUs: number, kind: number, host: number, a: number, c: number, text: string, flags: number): void {
     const { writer } = this.made;
     const event = this.engine?.world.trace.count ?? 0;
     if (kind === RECORD.mark && text.startsWith(OPERATOR_MARK)) {
@@ -177,11 +187,10 @@ export class Recorder implements Watcher {
     const words = kind === RECORD.timer ? `timer ${a}` : from;
     const row = { atUs, event, kind, host, peer, op: opOf(text), text: isMessage ? this.named(text, peer) : words };
     if (CAUSES.has(kind)) writer.cause(row);
-    else writer.row(row);
+    else writer.row({ ...row, flags });
     // The engine also ends processes between two steps, where nothing else would have their hosts looked at.
     if (kind === RECORD.crash) this.acted = true;
     if (kind === RECORD.fault) this.faultTurns(this.faultIndex.get(c | 0), a % 2 === 0);
-    else if (kind === RECORD.note) this.faultRefused(text);
   }
 
   /** `->2 prepare ...` with the receiver's name. */
@@ -239,9 +248,8 @@ export class Recorder implements Watcher {
     writer.set(layout.fault(fault), FAULT_WORDS.indexOf(word));
   }
 
-  private faultRefused(text: string): void {
-    const label = /^fault (\S+) suppressed: /.exec(text)?.[1];
-    const fault = label === undefined ? undefined : this.faultLabels.get(label);
+  private faultRefused(label: string): void {
+    const fault = this.faultLabels.get(label);
     if (fault === undefined) return;
     this.made.writer.set(this.made.layout.fault(fault), FAULT_WORDS.indexOf('refused'));
   }

@@ -1,12 +1,16 @@
 /** What a recording keeps of a failure of Linux programs: all that the views would take from the run or from its system. */
+
 import type { Part } from '../../campaign/bundles/recording-form.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
+import { RECORD } from '../../sim/trace.ts';
 import type { Account } from '../account.ts';
+import { formerTopic } from '../clients/older-files.ts';
 import type { ReportDetail } from '../model.ts';
 import type { ScenarioPage } from '../scenario-page.ts';
 import { Chunk } from '../tui/recording/chunk.ts';
 import type { RecordingFacts } from '../tui/recording/recording.ts';
+import { FLAG } from '../tui/recording/words.ts';
 
 /** Every view reads this part. */
 export interface SavedSummary {
@@ -66,7 +70,10 @@ export function restoredChunk({ firstRow, firstEvent, keyframe, rows, changes, t
   const next = (): number => rows[at++]!;
   while (at < rows.length) {
     const [atUs, event, kind, host, peer, op, flags] = [next(), next(), next(), next(), next(), next(), next()];
-    chunk.add({ atUs, event, kind, host, peer, op, flags, text: texts[next()] ?? '' });
+    const text = texts[next()] ?? '';
+    const isOlder = kind === RECORD.log && flags < FLAG.output;
+    const topic = isOlder ? FLAG[formerTopic(text) ?? 'other'] : 0;
+    chunk.add({ atUs, event, kind, host, peer, op, flags: flags | topic, text });
     const end = Math.min(next(), changes.length);
     for (; changed < end; changed += 2) chunk.change(changes[changed]!, changes[changed + 1]!);
   }

@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { NOTE } from '../../engine/narrator.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
+import { hostsText } from '../../faults/fault-line.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -178,8 +178,8 @@ function unfinishedStep({ plan, commands, virtualUs }: RunResult, records: reado
 
 function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecord[]): TraceSpan[] {
   const moments = faultMoments(plan, records);
-  const healedUs = records.findLast(({ text }) => text.startsWith(`${NOTE.phase}ends all`))?.atUs ?? -1;
-  return moments.flatMap(({ label, atUs, phase, where }, place) => {
+  const healedUs = records.findLast(({ event }) => event?.type === 'healing')?.atUs ?? -1;
+  return moments.flatMap(({ label, atUs, phase, hosts }, place) => {
     if (phase === 'ends') return [];
     const fault = plan.faults.find((each) => each.label === label);
     const end = moments.slice(place).find((each) => each.label === label && each.phase === 'ends');
@@ -188,11 +188,9 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     const kind = faultKind(fault?.kind ?? '', systemOf(plan.system).faults);
     const isLasting = (!isOver && kind?.lasts === 'lasting') || (fault?.durationUs ?? 0) > 0;
     const toUs = end?.atUs ?? (isLasting && !kind?.restarts ? virtualUs : atUs);
-    const host = /^host (\d+)$/.exec(where)?.[1];
-    const detail = `${fault?.kind ?? ''}: ${where}`;
-    return [
-      { kind: 'fault' as const, name: label, detail, host: host === undefined ? -1 : Number(host), fromUs: atUs, toUs },
-    ];
+    const host = hosts.length === 1 ? hosts[0]! : -1;
+    const detail = `${fault?.kind ?? ''}: ${hostsText(hosts)}`;
+    return [{ kind: 'fault' as const, name: label, detail, host, fromUs: atUs, toUs }];
   });
 }
 

@@ -1,8 +1,7 @@
-import { isLifeLine, printedIn } from '../program-line.ts';
 import type { Chunk } from './recording/chunk.ts';
 import { contradictingRows } from './recording/contradiction.ts';
 import type { Recording } from './recording/recording.ts';
-import { ROW_KINDS } from './recording/words.ts';
+import { FLAG, ROW_KINDS } from './recording/words.ts';
 import { hostNamed } from './seek.ts';
 
 /** Which rows are wanted, and the words that say so. */
@@ -59,16 +58,12 @@ const BESIDE_OUTPUT: ReadonlySet<string | undefined> = new Set([
 /** What programs have printed, with the faults and the restarts between their lines. */
 export function outputMatch(run: Recording): RowMatch {
   const answers = contradictingRows(run);
-  const isOutput = oncePerPlace((chunk, number) => {
-    const text = chunk.wordsAt(number);
-    return printedIn(text) !== undefined || isLifeLine(text);
-  });
   const accepts = (chunk: Chunk, row: number): boolean => {
     if (answers.has(row)) return true;
     const kind = ROW_KINDS[chunk.kindAt(row)];
     // The start of a client says nothing, and the user does not know the hosts that a scenario adds.
     if (kind === 'start') return chunk.hostAt(row) < run.layout.parts.serverCount;
-    return kind === 'log' ? isOutput(chunk, chunk.textNumberAt(row)) : BESIDE_OUTPUT.has(kind);
+    return kind === 'log' ? (chunk.flagsAt(row) & FLAG.output) !== 0 : BESIDE_OUTPUT.has(kind);
   };
   return { text: 'output; v shows packets', accepts, isOutput: true };
 }

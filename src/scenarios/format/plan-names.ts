@@ -7,12 +7,11 @@ import { faultKind, faultKindNames, validateFault, validateParam, validateZone }
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { notKnown } from '../../plan/unknown-name.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 export function unknownName(path: string, what: string, name: string, names: readonly string[]): PlanMistake[] {
-  return names.includes(name)
-    ? []
-    : [{ path, problem: `${what} ${name} is not known`, remedy: suggestion(name, names) }];
+  return names.includes(name) ? [] : [{ path, problem: notKnown(what, name), remedy: suggestion(name, names) }];
 }
 
 function missingSystemRemedy(id: string): string {
@@ -21,16 +20,14 @@ function missingSystemRemedy(id: string): string {
 
 /** Throws a `UserError` for the system of a stored campaign that this command does not have. */
 export function requireSystem(id: string, place: string): void {
-  if (!systemIds().includes(id)) throw new UserError(`${place}: system ${id} is not known`, missingSystemRemedy(id));
+  if (!systemIds().includes(id)) throw new UserError(`${place}: ${notKnown('system', id)}`, missingSystemRemedy(id));
 }
 
 /** All but marks and alerts, which depend on where the plan comes from. */
 export function nameMistakes(plan: RunPlan): PlanMistake[] {
   const system = findSystem(plan.system);
   if (system === undefined)
-    return [
-      { path: 'system', problem: `system ${plan.system} is not known`, remedy: missingSystemRemedy(plan.system) },
-    ];
+    return [{ path: 'system', problem: notKnown('system', plan.system), remedy: missingSystemRemedy(plan.system) }];
   const hosts = system.hosts(plan);
   return [
     ...unknownName('profile', 'profile', plan.profile, profilesOf(system.id)),

@@ -1,6 +1,7 @@
 import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { nearest } from '../../plan/nearest.ts';
+import { notKnown } from '../../plan/unknown-name.ts';
 import type { RefusedRule } from '../../platform/alerts/rule.ts';
 import { groundsMistakes } from './grounds.ts';
 import { isUsers } from './own-defaults.ts';
@@ -36,8 +37,7 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
     found.push({ path, problem, remedy });
   };
   const among = (path: Path, what: string, name: string, names: readonly string[] | undefined): void => {
-    if (names !== undefined && !names.includes(name))
-      say(path, `${what} ${name} is not known`, suggestion(name, names));
+    if (names !== undefined && !names.includes(name)) say(path, notKnown(what, name), suggestion(name, names));
   };
   among(['system'], 'system', scenario.system, known.systems);
   const { safe, literal } = scenario.variants;

@@ -3,12 +3,12 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { Us } from '../../sim/time.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 
-/** A fault that took effect, or ended. `hosts` as the trace words them. */
+/** A fault that took effect, or ended. */
 export interface FaultMoment {
   readonly label: string;
   readonly atUs: Us;
   readonly phase: 'begins' | 'ends';
-  readonly where: string;
+  readonly hosts: readonly number[];
 }
 
 /** A mark that was reached, for the `nth` time over all hosts. */
@@ -22,11 +22,10 @@ export interface MarkMoment {
 /** When the faults of a plan took effect and ended, from the trace of its run. */
 export function faultMoments(plan: RunPlan, records: readonly TraceRecord[]): FaultMoment[] {
   const labels = new Map(plan.faults.map((fault) => [labelKey(fault) | 0, fault.label]));
-  return records.flatMap(({ kind, a, c, atUs, text }) => {
-    const label = kind === RECORD.fault ? labels.get(c | 0) : undefined;
-    if (label === undefined) return [];
-    const where = text.slice(text.lastIndexOf(': ') + 2);
-    return [{ label, atUs, phase: a % 2 === 0 ? ('begins' as const) : ('ends' as const), where }];
+  return records.flatMap(({ event, c, atUs }): FaultMoment[] => {
+    const label = labels.get(c | 0);
+    if ((event?.type !== 'fault' && event?.type !== 'fault-end') || label === undefined) return [];
+    return [{ label, atUs, phase: event.type === 'fault' ? 'begins' : 'ends', hosts: event.hosts }];
   });
 }
 

@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import { leaveNote, NOTE } from '../../engine/narrator.ts';
+import { leaveNote } from '../../engine/narrator.ts';
 import type { Property } from '../../engine/property.ts';
 import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { SECOND } from '../../sim/time.ts';
@@ -23,9 +23,9 @@ export function ruleNotes(engine: Engine, monitor: Monitor, { groups }: RuleSet)
       for (const { id, exprText, expr, forUs } of groups.flatMap(({ rules }) => rules)) {
         if (!ids.includes(id)) continue;
         const pending = forUs === 0 ? '' : `, for ${forUs / SECOND} s`;
-        leaveNote(world, `${NOTE.rule}${id} is: ${exprText.trim().replace(/\s+/g, ' ')}${pending}`);
+        leaveNote(world, 'rule', `${id} is: ${exprText.trim().replace(/\s+/g, ' ')}${pending}`);
         const readings = expr.metrics.filter((name) => name !== '').map((name) => readingOf(monitor, name));
-        leaveNote(world, `${NOTE.rule}now ${readings.join('; ')}`);
+        leaveNote(world, 'rule', `now ${readings.join('; ')}`);
       }
     },
   };

@@ -186,7 +186,7 @@ export class Connection {
     const fault = host.pass(POINT.before, classOf(command), this.end);
     const commits = fault?.kind === FAULT.resetBefore ? undefined : this.lostCommit(command);
     if (fault?.kind === FAULT.resetBefore || commits === false) {
-      this.show(request, 'does not run, because the connection is lost');
+      this.show(request, 'does not run, because the connection is lost', undefined, true);
       return void this.cut();
     }
     request.isLost = commits === true;
@@ -238,7 +238,8 @@ export class Connection {
     const delayUs = delayOf(reply, transaction?.conflicts);
     const remark = isLost ? ', but the reply is lost' : delayUs > 0 ? `, and the reply takes ${delayUs / MS} ms` : '';
     // A change stream asks once a second.
-    if (isLost || name !== 'getMore' || outcome !== 'no document') this.show(request, outcome + remark);
+    if (isLost || name !== 'getMore' || outcome !== 'no document')
+      this.show(request, outcome + remark, undefined, isLost);
     if (isLost) return void this.cut();
     const send = (): void => this.send(request, reply);
     const go = delayUs === 0 ? send : (): void => void host.after(delayUs, send);
@@ -272,7 +273,12 @@ export class Connection {
     };
   }
 
-  private show({ command, site, sentUs }: Request, outcome: string, holders?: readonly Transaction[]): void {
+  private show(
+    { command, site, sentUs }: Request,
+    outcome: string,
+    holders?: readonly Transaction[],
+    isLost = false,
+  ): void {
     const { host, front } = this;
     if (!host.isRecording) return;
     const [peer, text, transaction] = [
@@ -292,6 +298,7 @@ export class Connection {
         site,
         text,
         outcome,
+        ...(isLost && { mishap: 'lost' }),
         state: transaction?.isOpen ? 'transaction' : 'idle',
         sentUs,
         ...(transaction !== undefined && { transaction: transaction.number }),

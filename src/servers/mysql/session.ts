@@ -234,7 +234,7 @@ export class Session {
     this.statements.last = statement;
     const fault = host.pass(POINT.before, statement.what, this.connection.end);
     if (fault?.kind === FAULT.resetBefore) {
-      this.statements.tell(statement, 'does not run, because the connection is lost');
+      this.statements.tell(statement, 'does not run, because the connection is lost', undefined, { mishap: 'lost' });
       return void this.close('reset');
     }
     const slowUs: Us = fault?.kind === FAULT.slow ? Number(fault.params['ms']) * MS : 0;
@@ -302,7 +302,9 @@ export class Session {
     const holders = [...front.open.values()].filter((each) => ids.includes(each.thread.id)).map(({ number }) => number);
     // A wait for a metadata lock or for GET_LOCK begins anew every second.
     if (holders.length > 0)
-      statements.tell(statement, `waits for a lock of session ${holders.join(' and ')}`, undefined, holders);
+      statements.tell(statement, `waits for a lock of session ${holders.join(' and ')}`, undefined, {
+        waitsFor: holders,
+      });
     else if (output.length === 1) statements.tell(statement, 'waits for a lock');
   }
 
@@ -352,7 +354,8 @@ export class Session {
     ];
     const isLost = faults.some(Boolean);
     const outcome = host.isRecording ? outcomeOf(answer, statement.isBinary) : '';
-    statements.tell(statement, `${outcome}${isLost ? ', but the reply is lost' : ''}`, isInTransaction);
+    if (isLost) statements.tell(statement, `${outcome}, but the reply is lost`, isInTransaction, { mishap: 'lost' });
+    else statements.tell(statement, outcome, isInTransaction);
     if (!isInTransaction) statements.transaction = null;
     if (isLost) return void this.close('reset');
     if (steered === undefined) return void this.reply(reply);

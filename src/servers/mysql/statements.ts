@@ -1,5 +1,7 @@
 /** Follows the statements and transactions of one session, and writes them into the trace. */
+
 import type { Us } from '../../sim/time.ts';
+import type { StatementData } from '../../sim/trace.ts';
 import type { SteeredStatement } from '../data.ts';
 import type { ServerHost } from '../server.ts';
 import { classOf, shortened } from '../sql/text.ts';
@@ -87,7 +89,8 @@ export class Statements {
 
   /** The session has ended or was reset. */
   forget(why: string): void {
-    if (this.transaction !== null) this.tell(undefined, `${why}: the transaction is rolled back`, false);
+    if (this.transaction !== null)
+      this.tell(undefined, `${why}: the transaction is rolled back`, false, { mishap: 'rollback' });
     this.transaction = null;
     this.lastWrite = '';
     this.prepared.clear();
@@ -97,7 +100,7 @@ export class Statements {
     statement: Statement | undefined,
     outcome: string,
     isInTransaction = this.transaction !== null,
-    waitsFor?: readonly number[],
+    more?: Pick<StatementData, 'waitsFor' | 'mishap'>,
   ): void {
     const { host, session, client, transaction } = this;
     if (!host.isRecording) return;
@@ -114,7 +117,7 @@ export class Statements {
       state: isInTransaction ? 'transaction' : 'idle',
       sentUs: statement?.sentUs ?? host.nowUs,
       ...(transaction !== null && { transaction: transaction.number }),
-      ...(waitsFor !== undefined && { waitsFor }),
+      ...more,
     });
   }
 }

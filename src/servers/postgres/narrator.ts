@@ -1,5 +1,6 @@
 import type { StreamEnd } from '../../kernel/calls.ts';
 import type { Us } from '../../sim/time.ts';
+import type { StatementData } from '../../sim/trace.ts';
 import type { ServerHost } from '../server.ts';
 import { shortened } from '../sql/text.ts';
 import type { Report } from './backend.ts';
@@ -44,11 +45,11 @@ export class Narrator {
   ended(why: string): void {
     if (this.transaction === null) return;
     this.statements.state = 'idle';
-    this.tell(null, `${why}: the transaction is rolled back`);
+    this.tell(null, `${why}: the transaction is rolled back`, { mishap: 'rollback' });
     this.transaction = null;
   }
 
-  tell(statement: Statement | null, outcome: string, waitsFor?: readonly number[]): void {
+  tell(statement: Statement | null, outcome: string, more?: Pick<StatementData, 'waitsFor' | 'mishap'>): void {
     const { host } = this.server;
     if (!host.isRecording) return;
     const text = statement === null ? '' : textOf(statement);
@@ -67,7 +68,7 @@ export class Narrator {
       state: this.statements.state,
       sentUs: statement?.sentUs ?? host.nowUs,
       ...(this.transaction !== null && { transaction: this.transaction.number }),
-      ...(waitsFor !== undefined && { waitsFor }),
+      ...more,
     });
   }
 
@@ -83,7 +84,7 @@ export class Narrator {
     const waitsFor = report.blockers.map((pid) => this.server.numberOf(pid));
     const blockers = waitsFor.join(' and ');
     if (blockers !== '' && blockers !== this.blockers)
-      this.tell(this.statements.last, `waits for a lock of session ${blockers}`, waitsFor);
+      this.tell(this.statements.last, `waits for a lock of session ${blockers}`, { waitsFor });
     this.blockers = blockers;
   }
 }

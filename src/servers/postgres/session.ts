@@ -205,7 +205,7 @@ export class Session {
   }
 
   private loseAnswer(): void {
-    this.narrator.tell(this.statements.last, 'its answer is lost: the connection is reset');
+    this.narrator.tell(this.statements.last, 'its answer is lost: the connection is reset', { mishap: 'lost' });
     this.reset();
   }
 

@@ -348,7 +348,8 @@ export class Front {
         `the real Redis crashed with code ${code}: ${this.real.lastWords()}`,
         'try another version of the server, and report the seed to firedrill',
       );
-    this.host.note(`exits with ${code}${code === 0 ? '' : `: ${this.real.lastWords().split('\n').at(-1)}`}`, '');
+    if (code === 0) this.host.note('exits with 0', '');
+    else this.host.note(`exits with ${code}: ${this.real.lastWords().split('\n').at(-1)}`, '', { type: 'error-exit' });
     for (const connection of this.connections.values()) connection.end.close();
     this.connections.clear();
     this.kill();

@@ -5,7 +5,7 @@ import { commandText, isGreeting, replyText } from './words.ts';
 
 /** The lines that a connection adds to the trace. */
 
-function show(host: ServerHost, connection: Connection, command: Command, outcome: string): void {
+function show(host: ServerHost, connection: Connection, command: Command, outcome: string, isLost = false): void {
   const { site, sentUs = 0 } = command;
   const text = commandText(command);
   host.note(`${host.peerOf(connection.end).name}: ${text} -> ${outcome}`, site, {
@@ -16,6 +16,7 @@ function show(host: ServerHost, connection: Connection, command: Command, outcom
     site,
     text,
     outcome,
+    ...(isLost && { mishap: 'lost' }),
     state: connection.transaction === null ? 'idle' : 'transaction',
     sentUs,
   });
@@ -35,11 +36,17 @@ export function showAnswer(
   else if (name === 'EXEC' || name === 'DISCARD' || name === 'RESET') connection.transaction = null;
   if (!host.isRecording || (isGreeting(command) && !isLost && (!isError || name === 'CLIENT'))) return;
   const isReport = (name === 'INFO' || name === 'HELLO') && !isError;
-  show(host, connection, command, `${isReport ? 'OK' : replyText(reply)}${isLost ? ', but the reply is lost' : ''}`);
+  show(
+    host,
+    connection,
+    command,
+    `${isReport ? 'OK' : replyText(reply)}${isLost ? ', but the reply is lost' : ''}`,
+    isLost,
+  );
 }
 
 export function showLoss(host: ServerHost, connection: Connection, command: Command): void {
-  if (host.isRecording) show(host, connection, command, 'does not run, because the connection is lost');
+  if (host.isRecording) show(host, connection, command, 'does not run, because the connection is lost', true);
 }
 
 export function showWaiting(host: ServerHost, connection: Connection): void {

@@ -1,7 +1,7 @@
 /** Tests often skip the entry file. Only a boot in the simulation then shows its port, and the prefix that it adds to all paths. */
 
 import { readFileSync } from 'node:fs';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { BEFORE_REMEDY, isUserError, UserError } from '../../plan/user-error.ts';
 import { earlyEndOf } from '../../races/journeys/failure.ts';
 import type { JourneyRun } from '../../races/journeys/run.ts';
 import type { JourneySubject } from '../../races/journeys/subject.ts';
@@ -38,7 +38,7 @@ export async function settle(
           : ['NODE_ENV is development in the config, because the service does not listen with test.'];
       } catch (error) {
         if (!isUserError(error)) throw error;
-        problems.push(error.message.replace(/\n {2}remedy: $/, ''));
+        problems.push(error.message.replace(new RegExp(`${BEFORE_REMEDY}$`), ''));
       }
     }
   }

@@ -80,9 +80,12 @@ export class Secrets {
 
   /** The groups with a key pair, a token whose key is unknown or a slow hash. A dummy rarely works for these. */
   get doubtfulGroups(): string[] {
+    const ofVariables = new Set(
+      [...this.all.values()].flatMap(({ group, place }) => (place.origin === 'environment' ? group : [])),
+    );
     const isDoubtful = ({ value, group, place }: Secret): boolean =>
       isJwt(value)
-        ? !group.startsWith('the variable') && place.origin === 'request'
+        ? !ofVariables.has(group) && place.origin === 'request'
         : /^(\$(argon|scrypt|pbkdf)|-----|LS0t)/.test(value);
     return [...new Set([...this.all.values()].filter(isDoubtful).map(({ group }) => group))];
   }

@@ -1,6 +1,7 @@
 /** What the maintainer of a program needs beside the steps of a failure, to repeat it without firedrill. */
 
 import { signatureOf } from '../../campaign/signature.ts';
+import { eventsOf } from '../../engine/recorded-events.ts';
 import type { Launch, System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
@@ -15,13 +16,13 @@ import type { ReportListing } from '../../report/model.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { fileListing } from './file-listing.ts';
 import { recoveryLines } from './new-lines.ts';
+import { CRASH } from './printed-words.ts';
 import { suspectRestart } from './restart.ts';
 import { programLines } from './story.ts';
 
 /** With these limits, the report of five nodes fits into the 65,536 characters of an issue on GitHub. */
 const [VERSION_LINES_MAX, WARNINGS_MAX, LAST_LINES, CRASH_LINES, LENGTH_MAX] = [4, 14, 4, 12, 240];
 const VERSION = /version(=\w|\b\W{1,4}(v|go)?\d+\.\d+)/i;
-const CRASH = /^(panic:|fatal error:|thread .* panicked|Exception in thread|Traceback)/;
 
 interface Printed {
   readonly place: number;
@@ -56,11 +57,11 @@ export function accountOf(
 }
 
 function logsOf(system: System, { result: { plan }, records }: Recorded): { name: string; lines: Printed[] }[] {
-  const printed = programLines(records).filter(({ text }) => text.startsWith('prints '));
+  const printed = eventsOf({ records }, 'print');
   return system.hosts(plan).flatMap(({ name, role }, index) => {
     const lines = printed
       .filter(({ host }) => host === index)
-      .map(({ place, text }) => ({ place, atUs: records[place]!.atUs, text: text.slice('prints '.length) }));
+      .map(({ place, atUs, event }) => ({ place, atUs, text: event.line }));
     return role === 'replica' ? [{ name, lines }] : [];
   });
 }

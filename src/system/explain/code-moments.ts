@@ -1,6 +1,8 @@
 /** Adds the user's functions, files and lines to the steps of an explanation. */
+
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { sentenceOf } from '../../linux/steps.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
 
 const FRAMES_PER_LINE = 3;
@@ -75,7 +77,7 @@ function ownMoments(run: FailedRun): Moment[] {
       return [{ ...moment, text: sentenceOf(event), details, weight, topic }];
     }
     if (event?.type !== 'waits') return [];
-    const isBlamed = String(finding.args['pending']).startsWith(`${nameOf(host)} `);
+    const isBlamed = pendingWords(finding).includes(nameOf(host));
     if (host >= plan.cluster.replicaCount && !isBlamed) return [];
     const isSuspect = isBlamed || event.waiters.some(({ isAtLock }) => isAtLock);
     // The waits of healthy nodes say nothing about the one that is stuck.

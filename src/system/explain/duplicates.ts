@@ -1,13 +1,15 @@
 /** The steps of an entry that is in a log twice. */
+
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { countText } from '../../report/explain/words.ts';
 import { callText } from './damage.ts';
 import { pathOf, stepOf } from './file-moments.ts';
+import { notesOfFinding } from './notes.ts';
 import { namedHosts } from './restart.ts';
 import type { ProgramLine } from './story.ts';
 
 const SENDS_SHOWN = 4;
-const OF_DUPLICATE = /^(v\d+) (is a duplicate|was sent once|has moved)/;
 
 function twiceIn({ event }: ProgramLine): string[] {
   const seen = new Set<string>();
@@ -16,8 +18,11 @@ function twiceIn({ event }: ProgramLine): string[] {
 
 /** The workload sends each value once, but an adapter or a client library may repeat it. */
 function repeats(run: FailedRun, lines: readonly ProgramLine[], value: string): Moment[] {
-  const pattern = new RegExp(`^sends .*\\b${value}\\b`);
-  const sends = lines.filter(({ host, text }) => host >= run.plan.cluster.replicaCount && pattern.test(text));
+  const pattern = new RegExp(`\\b${value}\\b`);
+  const sends = lines.filter(
+    ({ host, text, event }) =>
+      host >= run.plan.cluster.replicaCount && isOfType(event, 'send', 'message') && pattern.test(text),
+  );
   if (sends.length === 0) return [];
   const { place, host } = sends[0]!;
   const details = sends.slice(-SENDS_SHOWN).map((line) => callText(run, line));
@@ -39,9 +44,9 @@ export function duplicateMoments(
   lines: readonly ProgramLine[],
   untilPlace: number,
 ): Moment[] | undefined {
-  const [, named, how] = OF_DUPLICATE.exec(String(run.finding.args['problem'])) ?? [];
-  if (named === undefined) return undefined;
-  if (how !== 'has moved') return repeats(run, lines, named);
+  const duplicate = notesOfFinding(run, 'duplicate')[0]?.event;
+  if (duplicate === undefined) return undefined;
+  if (!duplicate.hasOnlyMoved) return repeats(run, lines, duplicate.value);
   const [host] = namedHosts(run);
   const all = lines.flatMap((line) =>
     line.place > untilPlace ? [] : twiceIn(line).map((value) => ({ line, value, key: `${pathOf(line)} ${value}` })),

@@ -92,10 +92,10 @@ export function undoneMoments(run: FailedRun, restart: Restart, all: readonly Lo
   const losses = all.filter(({ host, atUs }) => host === restart.host && atUs === restart.atUs);
   const stories = losses
     .filter(({ lookup }) => lookup !== undefined)
-    .map(({ text, file }) => {
+    .map(({ change, file }) => {
       const path = posix.resolve(HOME, file);
-      if (text.startsWith('the rename')) return lostRename(restart, path);
-      return text.includes('a write to') ? lostWrite(run, restart, path, losses) : [];
+      if (change === 'rename') return lostRename(restart, path);
+      return change === 'write' ? lostWrite(run, restart, path, losses) : [];
     })
     .filter((steps) => steps.length > 0);
   const steps = stories.slice(0, 2).flat();

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
 import { HOME } from '../../kernel/calls.ts';
 import { hasLevel, levelOf } from '../../plan/line-kinds.ts';
 import { neededFilesOf } from '../../plan/losses.ts';
@@ -9,7 +10,7 @@ import { cut, listText } from '../../report/explain/words.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { kindOfFile } from '../faults/crash-points/sites.ts';
-import { LAST_RESTART, lossNotes } from './notes.ts';
+import { type LossNote, lossNotes } from './notes.ts';
 import { outageBegin } from './outage.ts';
 import { suspectFromUs } from './restart.ts';
 import type { ProgramLine } from './story.ts';
@@ -17,12 +18,7 @@ import type { ProgramLine } from './story.ts';
 const [LOSSES_MAX, SOUGHT_MAX] = [3, 2];
 const DETAIL_MAX = 240;
 
-export interface Loss {
-  readonly place: number;
-  readonly host: number;
-  readonly atUs: number;
-  readonly text: string;
-  readonly file: string;
+export interface Loss extends LossNote {
   /** Where a program on that host next tried to read the file. */
   readonly lookup: number | undefined;
   /** Whether a later error line of any node has the file's name in it. */
@@ -31,27 +27,26 @@ export interface Loss {
   readonly isOfFirstBoot: boolean;
 }
 
-const fileIn = (text: string): string => text.replace(/^.* (of|to) /, '');
 const briefPath = (path: string): string => path.replace(/^(\/[^/]+){3,}\/(?=[^/]+\/[^/]+\/?$)/, '');
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^a-z0-9]/g, '');
 
-/** The path that a line reads. The lines of Node programs have no events. */
-function pathRead({ event, text }: ProgramLine): string | undefined {
+/** The path that a line reads. */
+function pathRead({ event }: ProgramLine): string | undefined {
   if (event?.type === 'lookup') return event.path;
-  const path = /^(?:readFile|createReadStream|open|l?stat|access) (\S+)/.exec(text)?.[1];
-  return path && posix.resolve(HOME, path);
+  const reads = event?.type === 'file-call' && /^(readFile|open|l?stat|access)$/.test(event.call);
+  return reads ? posix.resolve(HOME, event.file) : undefined;
 }
 
 /** Servers create and remove many files that hold no data. */
-function rankOf({ text, lookup, isMentioned }: Loss): number {
-  const byKind = text.startsWith('the rename') ? 0 : text.includes('a write to') ? 1 : 2;
+function rankOf({ change, lookup, isMentioned }: Loss): number {
+  const byKind = change === 'rename' ? 0 : change === 'write' ? 1 : 2;
   return (lookup === undefined ? 8 : isMentioned ? 0 : 4) + byKind;
 }
 
 /** A loss is not blamed for an outage if its node kept running afterwards, and the cluster went on to acknowledge writes. */
 function unsurvived(run: FailedRun, lines: readonly ProgramLine[]): ReturnType<typeof lossNotes> {
   const begin = outageBegin(run) ?? -1;
-  const exits = lines.filter(({ text }) => /^(exits with [1-9]|crashes: )/.test(text));
+  const exits = lines.filter(({ event }) => isOfType(event, 'exit', 'error-exit', 'crash'));
   const starts = run.records.flatMap(({ kind, host }, place) =>
     kind === RECORD.start && place < begin ? { host, place } : [],
   );
@@ -86,8 +81,8 @@ function isOfFirstBoot(lines: readonly ProgramLine[], loss: Pick<Loss, 'host' | 
 /** A panic has its level only in its first line, so the lines without one that follow an error at once count too. */
 function errorLines({ records }: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
   const lastErrorUs = new Map<number, number>();
-  return lines.filter(({ text, host, place }) => {
-    if (!text.startsWith('prints ')) return false;
+  return lines.filter(({ text, event, host, place }) => {
+    if (event?.type !== 'print') return false;
     const { atUs } = records[place]!;
     if (levelOf(text) === 'error' || /\bpanicked\b/.test(text)) lastErrorUs.set(host, atUs);
     if (hasLevel(text)) return levelOf(text) !== 'other';
@@ -97,13 +92,13 @@ function errorLines({ records }: FailedRun, lines: readonly ProgramLine[]): Prog
 
 /** The likeliest cause comes first. A folder says nothing that the files in it do not. */
 export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] {
-  const notes = unsurvived(run, lines).filter(({ text, atUs }) => mayBeNeeded(run, fileIn(text), atUs));
+  const notes = unsurvived(run, lines).filter(({ file, atUs }) => mayBeNeeded(run, file, atUs));
   if (notes.length === 0) return [];
   const distinct = new Map(notes.map((note) => [`${note.host} ${note.atUs} ${note.text}`, note]));
   const reads = Map.groupBy(lines, pathRead);
   const errors = errorLines(run, lines);
   const losses = [...distinct.values()].map((note): Loss => {
-    const file = fileIn(note.text);
+    const { file } = note;
     const isLater = ({ place }: ProgramLine): boolean => place > note.place;
     const lookup = reads
       .get(posix.resolve(HOME, file))
@@ -113,7 +108,7 @@ export function lossesOf(run: FailedRun, lines: readonly ProgramLine[]): Loss[] 
       lookup !== undefined &&
       name.length > 3 &&
       errors.some((line) => isLater(line) && lettersOf(line.text).includes(name));
-    return { ...note, file, lookup, isMentioned, isOfFirstBoot: isMentioned && isOfFirstBoot(lines, note, file) };
+    return { ...note, lookup, isMentioned, isOfFirstBoot: isMentioned && isOfFirstBoot(lines, note, file) };
   });
   const isTold = ({ file }: Loss): boolean =>
     file.endsWith('/') && losses.some((other) => other.file !== file && other.file.startsWith(file));
@@ -185,13 +180,13 @@ export function lossMoments(run: FailedRun, losses: readonly Loss[], telling: re
 
 /** How a headline names the last restart at `place`, if it has lost data or the failed check had passed before it. */
 export function lastRestartCause(run: FailedRun, place: number, all: readonly Loss[]): string | undefined {
-  const { text } = run.records[place]!;
+  const { event } = run.records[place]!;
   const { property, site } = run.finding;
   // Watches and the ends of leases are checked only after it.
-  if (!text.startsWith(LAST_RESTART) || (property === 'INV-WORKLOAD' && /watch|never ends/.test(site)))
+  if (event?.type !== 'last-restart' || (property === 'INV-WORKLOAD' && /watch|never ends/.test(site)))
     return undefined;
   const losses = all.filter((loss) => loss.place > place);
-  const what = `the ${text.includes('lose power') ? 'power loss' : 'restart'} at the end of the run`;
+  const what = `the ${event.losesPower ? 'power loss' : 'restart'} at the end of the run`;
   const blamed = neededFilesOf(run.finding)?.length ? losses : [];
   if (losses.length > 0) return blamed.length === 0 ? what : `${what}, which undid ${lossText(blamed, 1)}`;
   return property === 'INV-WORKLOAD' || site === 'service-stays-down' ? what : undefined;

@@ -1,6 +1,7 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
+import type { TraceEvent } from '../../sim/events.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { withCode } from './code-moments.ts';
@@ -8,6 +9,7 @@ import { discardedFiles, failedSyncs, shortWrites } from './damage.ts';
 import { earlierFatal, leadToExit } from './fatal.ts';
 import { discardedMoments, undoneMoments } from './file-moments.ts';
 import { leadToLag } from './lag.ts';
+import { isOfScrape, lineWeight } from './line-weights.ts';
 import { earlyAnswers, isRoutine } from './linux-moments.ts';
 import { type Loss, lastRestartCause, lossesOf, lossMoments } from './losses.ts';
 import { newLineMoments } from './new-lines.ts';
@@ -70,26 +72,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
 
-/** What Prometheus and the exporters do every 15 s in a scenario explains nothing. */
-const SCRAPING =
-  /^(session \d+ of |sees that )?prometheus\b|^answers 200 # (HELP|TYPE)|\/proc\/self\/(status|fd|limits)\b/;
-
 /** A word of the finding that more lines than this contain leads nowhere. */
 const CLUE_LINES_MAX = 40;
-
-// biome-ignore format: a table
-const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
-  // The violation, or the fault, says the same.
-  [/^(finds ".*" false|starts again$)|^session .*: (BEGIN|connects)/, 0],
-  // The further lines of a printed error.
-  [/^prints (\s+at |\s+\w+: |\}$)/, 0],
-  [/^crashes: /, 7],
-  [/^exits with 0 /, 2.5],
-  [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|with the request|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
-  [/^after \d+ ms|waits for session/, 4],
-  [/^(prints|closes its|sees that|ends the body)|^session .*: COMMIT$/, 2.5],
-  [/./, 3],
-];
 
 function moments(
   run: FailedRun,
@@ -105,8 +89,9 @@ function moments(
   const all = programLines(run.records).map((line) => ({
     ...line,
     text: line.event && 'path' in line.event ? line.text : named(line.text),
+    event: line.event && withNames(line.event, named),
   }));
-  const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
+  const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && isOfScrape(run, line)));
   const losses = lossesOf(run, lines);
   const ofExit = leadToExit(run, lines, losses);
   const ofNode = ofExit ?? leadToLag(run, lines, losses);
@@ -134,6 +119,13 @@ function moments(
       : [...undoneMoments(run, restart, losses), ...discardedMoments(run, restart, lines)];
   const printed = newLineMoments(run, lines, restart, common);
   return [...ofFiles, ...common, ...ofCluster, ...printed, ...notedMoments(run)];
+}
+
+/** Steps quote these parts of an event, so they get the names of hosts too. */
+function withNames(event: TraceEvent, named: (text: string) => string): TraceEvent {
+  if (event.type === 'print') return { ...event, line: named(event.line) };
+  if (event.type === 'open-handles') return { ...event, what: named(event.what) };
+  return event.type === 'pending-answer' ? { ...event, quoted: named(event.quoted ?? '') } : event;
 }
 
 /** The values of the writes that a later answer contradicts. */
@@ -164,14 +156,14 @@ function serviceMoments(
     poller !== undefined && place > stuck[0]!.place && poller === (run.records[place]?.data?.client ?? host);
   const seen = new Map<string, number>();
   const said = lines.flatMap(({ place, host, site, text, event }): Moment[] => {
-    const [, weight = 0] = WEIGHTS.find(([pattern]) => pattern.test(text)) ?? [];
+    const weight = lineWeight(text, run.records[place]!);
     if (isRoutine(event) || early.some((each) => each.place === place)) return [];
     if (weight === 0 || (weight < 5 && isPoll(place, host))) return [];
-    if (text.startsWith('exits with 0') && stuck.some((wait) => wait.place === place)) return [];
+    if (event?.type === 'clean-exit' && stuck.some((wait) => wait.place === place)) return [];
     const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
     const topic = `${host} ${site} ${text.replace(/\d+/g, '#').slice(0, 32)}`;
     if (suspects.has(place)) return [{ ...moment, weight: 9.5, topic: `${place}` }];
-    if (!isClue(text) || text.startsWith('after ')) return [{ ...moment, weight, topic }];
+    if (!isClue(text) || event?.type === 'slow-call') return [{ ...moment, weight, topic }];
     // What concerns the very thing that the finding names is shown twice: that it repeats may be the bug.
     const count = (seen.get(topic) ?? 0) + 1;
     seen.set(topic, count);

@@ -1,24 +1,20 @@
 /** The lines that nodes printed in a failed run, and not while all was well. */
+
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../plan/line-kinds.ts';
 import { cut } from '../../report/explain/words.ts';
 import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
-import { LAST_RESTART } from './notes.ts';
 import { outageBegin } from './outage.ts';
+import { ABOUT_DATA, ABOUT_PEERS } from './printed-words.ts';
 import { lastStop, namedHosts, type Restart, suspectUntilUs } from './restart.ts';
 import { type ProgramLine, programLines } from './story.ts';
 
-const PRINTS = 'prints ';
 /** Lines that follow each other this closely are one step. */
 const EPISODE_US = 200 * MS;
 const RECOVERY_US = 2_000 * MS;
 const RECOVERY_LINES_MAX = 5;
 const [EPISODES_MAX, LINES_MAX, LENGTH_MAX] = [3, 3, 170];
-/** Any fault makes nodes complain about their peers and hold elections. What they say about their data is rarer. */
-const ABOUT_PEERS =
-  /connect|\bdial|stream|\bpeer|heartbeat|time(d )?out|too long|deadline|\bvote|election|unreachable/i;
-const ABOUT_DATA = /snapshot|compact|restor|recover|truncat|corrupt|repair|checksum|mismatch|discard/i;
 
 interface Episode {
   readonly host: number;
@@ -28,16 +24,14 @@ interface Episode {
 
 export function printed(run: FailedRun, lines: readonly ProgramLine[]): ProgramLine[] {
   return lines.flatMap((line) =>
-    line.host < run.plan.cluster.replicaCount && /^prints \S/.test(line.text)
-      ? { ...line, text: line.text.slice(PRINTS.length) }
+    line.host < run.plan.cluster.replicaCount && line.event?.type === 'print' && /^\S/.test(line.event.line)
+      ? { ...line, text: line.event.line }
       : [],
   );
 }
 
 export function firstDisturbance({ records }: FailedRun): number {
-  return records.findIndex(
-    ({ kind, text }) => kind === RECORD.fault || (kind === RECORD.operator && text.startsWith(LAST_RESTART)),
-  );
+  return records.findIndex(({ kind, event }) => kind === RECORD.fault || event?.type === 'last-restart');
 }
 
 function weightOf(line: string): number {
@@ -129,7 +123,7 @@ export function newLineMoments(
   const recovery = restart === undefined ? [] : recoveryMoment(run, restart);
   const told = new Set((restart === undefined ? [] : recoveryLines(run, restart)).map(({ text }) => kindOfLine(text)));
   // A crash has steps of its own, and its stack is no news.
-  const crashes = lines.filter(({ text }) => text.startsWith('crashes: '));
+  const crashes = lines.filter(({ event }) => event?.type === 'crash');
   const episodes: Episode[] = [];
   for (const line of newLines(run, lines)) {
     const { place, host, text } = line;

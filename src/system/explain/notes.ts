@@ -1,23 +1,18 @@
 /** Notes that a recorded run leaves for its explanation, and the steps that they become. */
 
-import { type Attempt, type Course, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
-import { attemptText } from '../../engine/histories/workloads/words.ts';
-import { type FailedRun, leaveNote, type Moment, NOTE } from '../../engine/narrator.ts';
+import { type Anomaly, type Attempt, isOk, writtenValue } from '../../engine/histories/workloads/attempt.ts';
+import { attemptLabel, attemptText } from '../../engine/histories/workloads/words.ts';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { type EventOf, eventsOf, type Placed } from '../../engine/recorded-events.ts';
 import { masked } from '../../plan/secrets/masking.ts';
-import { LOSS } from '../../report/explain/on-ext4.ts';
 import { secondsText } from '../../report/explanation.ts';
-import { undoneText } from '../../sim/disk/undone.ts';
-import type { OperationEvent, OutcomeEvent } from '../../sim/events.ts';
+import { type Undone, undoneText } from '../../sim/disk/undone.ts';
+import type { OperationEvent, OutcomeEvent, TraceEvent } from '../../sim/events.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { mixString } from '../../sim/mix.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import type { NodeState } from '../definition/cluster.ts';
-
-const OPERATION = 'contradiction at ';
-const COURSE = 'course at ';
-export const NODE_NOTE = 'node: ';
-export const LAST_RESTART = NOTE.lastRestart;
 
 const READS = /^(get|read|list|committed|dump|watch|poll)$/;
 
@@ -27,23 +22,40 @@ const tagOf = (problem: string): number => (mixString(0, masked(problem)) >>> 1)
 export function noteAnomaly(
   world: World,
   attempts: readonly Attempt<unknown>[],
-  course?: Course,
+  { course, duplicate }: Pick<Anomaly, 'course' | 'duplicate'> = {},
   problem?: string,
 ): void {
   if (!world.trace.recording) return;
   const tag = problem === undefined ? 0 : tagOf(problem);
+  const note = (host: number, text: string, event: TraceEvent): void =>
+    world.trace.record(world.nowUs, RECORD.note, host, tag, 0, 0, text, event);
   for (const { atUs, text } of course?.facts ?? [])
-    world.trace.record(world.nowUs, RECORD.note, -1, tag, 0, 0, `${COURSE}${atUs} ${text}`);
+    note(-1, `course at ${atUs} ${text}`, { type: 'course', atUs, words: text });
+  if (duplicate !== undefined)
+    note(-1, `${duplicate.value} points to a duplicate`, { type: 'duplicate', ...duplicate });
   for (const [at, attempt] of attempts.entries()) {
     const { callUs, returnUs, client, node, outcome, output } = attempt;
     const { op, to, value = to } = Object(attempt.input);
     const isWrite = outcome === 'ok' && output !== false && !READS.test(op);
     // The values of a user's own clients may be secret.
-    const event: OperationEvent = { type: 'operation', client, node, callUs, returnUs, isWrite, value: node && value };
-    const sent = returnUs === null ? '' : ` (sent at ${secondsText(callUs)})`;
-    const text = `${OPERATION}${returnUs ?? callUs} #${at + 1} ${attemptText(attempt)}${sent}`;
-    world.trace.record(world.nowUs, RECORD.note, client, tag, 0, 0, text, event);
+    const event: OperationEvent = {
+      type: 'operation',
+      client,
+      node,
+      callUs,
+      returnUs,
+      isWrite,
+      value: node && value,
+      number: at + 1,
+      words: attemptText(attempt),
+      label: attemptLabel(attempt),
+    };
+    note(client, `contradiction at ${returnUs ?? callUs} ${operationText(event)}`, event);
   }
+}
+
+function operationText({ number, words, callUs, returnUs }: OperationEvent): string {
+  return `#${number} ${words}${returnUs === null ? '' : ` (sent at ${secondsText(callUs)})`}`;
 }
 
 export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boolean, error: string | undefined): void {
@@ -51,7 +63,10 @@ export function noteOutcome(client: Machine, attempt: Attempt, isProgress: boole
   const event: OutcomeEvent = {
     type: 'outcome',
     op: input.op,
+    node: attempt.node,
     isOk: isOk(attempt),
+    isUnknown: attempt.outcome === 'unknown',
+    label: attemptLabel(attempt),
     isProgress,
     callUs,
     value: writtenValue(attempt),
@@ -66,15 +81,32 @@ function stateText({ role, term, commit_number, op_number }: NodeState): string 
 
 export function noteState({ trace, nowUs }: World, host: number, state: NodeState, before: NodeState): void {
   if (!trace.recording) return;
-  const { role, term, commit_number: commit } = state;
+  const { role, term, commit_number: commit, op_number: op, voters } = state;
   const text = stateText(state);
-  if (text !== stateText(before)) trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, term, commit });
+  if (text !== stateText(before))
+    trace.note(nowUs, host, `reports ${text}`, { type: 'state', role, term, commit, op, voters });
+}
+
+const leadsText = (term: number | undefined): string => `leads${term === undefined ? '' : ` in term ${term}`}`;
+
+export function noteElection(
+  { trace, nowUs }: World,
+  host: number,
+  term: number | undefined,
+  voters: readonly Machine[],
+): void {
+  trace.note(nowUs, host, `node: ${leadsText(term)}`, { type: 'election', term, voters: voters.map(({ id }) => id) });
+}
+
+export function noteLastRestart({ trace, nowUs }: World, losesPower: boolean): void {
+  const text = `at the end all services ${losesPower ? 'lose power' : 'are killed'} and start again`;
+  if (trace.recording) trace.record(nowUs, RECORD.operator, -1, 0, 0, 0, text, { type: 'last-restart', losesPower });
 }
 
 /** The time of the second last election before `atUs`. What a leader finds in the logs was left by the one before it. */
 export function electionBeforeUs(run: FailedRun, atUs: number): number {
   return (
-    notesOf(run, `${NODE_NOTE}leads`)
+    eventsOf(run, 'election')
       .filter((note) => note.atUs <= atUs)
       .at(-2)?.atUs ?? 0
   );
@@ -82,8 +114,7 @@ export function electionBeforeUs(run: FailedRun, atUs: number): number {
 
 /** The operations that contradict each other, in the order of their calls. */
 export function contradictionOf(run: FailedRun): OperationEvent[] {
-  const tag = tagIn(run);
-  return run.records.flatMap(({ event, a }) => (event?.type === 'operation' && a === tag ? event : []));
+  return notesOfFinding(run, 'operation').map(({ event }) => event);
 }
 
 function tagIn({ finding, records }: FailedRun): number {
@@ -94,37 +125,57 @@ function tagIn({ finding, records }: FailedRun): number {
 /** Lets a host's disk say what each power loss takes. */
 export function noteLosses(world: World, { disk, id }: Machine): void {
   if (world.trace.recording)
-    disk.watchLosses((what) => leaveNote(world, LOSS + undoneText(what).replaceAll(' /app/', ' '), id));
+    disk.watchLosses((undone) =>
+      world.trace.note(world.nowUs, id, `never synced: ${lossWords(undone)}`, { type: 'loss', undone }),
+    );
 }
 
-export const lossNotes = (run: FailedRun) => notesOf(run, LOSS);
+export const lossWords = (undone: Undone): string =>
+  undoneText({ ...undone, path: fromHome(undone.path), ...(undone.to && { to: fromHome(undone.to) }) });
 
-function notesOf({ records }: FailedRun, prefix: string) {
-  return records.flatMap(({ kind, text, host, atUs }, place) =>
-    kind === RECORD.note && text.startsWith(prefix) ? [{ place, host, atUs, text: text.slice(prefix.length) }] : [],
-  );
+export const fromHome = (path: string): string => path.replace(/^\/app\//, '');
+
+export interface LossNote extends Omit<Placed<unknown>, 'event'> {
+  readonly change: Undone['change'];
+  /** Of a rename, the new name. */
+  readonly file: string;
+  readonly text: string;
 }
 
-/** These notes are left at the end of a run, and begin with the time that they are about. */
-function datedMoments(run: FailedRun, prefix: string): Moment[] {
+export function lossNotes(run: FailedRun): LossNote[] {
+  return eventsOf(run, 'loss').map(({ event: { undone }, ...note }) => ({
+    ...note,
+    change: undone.change,
+    file: fromHome(undone.to ?? undone.path),
+    text: lossWords(undone),
+  }));
+}
+
+/** The notes of a type that are about the finding of this run, and not about a further one. */
+export function notesOfFinding<Type extends TraceEvent['type']>(run: FailedRun, type: Type): Placed<EventOf<Type>>[] {
   const tag = tagIn(run);
-  const own = notesOf(run, prefix).filter(({ place }) => run.records[place]!.a === tag);
-  return own.map(({ host, text }): Moment => {
-    const atUs = Number.parseInt(text, 10);
-    const place = run.records.findLastIndex((record) => record.atUs <= atUs);
-    const kind = host < 0 ? 'check' : 'event';
-    return { place, atUs, host, kind, text: text.slice(text.indexOf(' ') + 1), weight: 20, topic: text };
-  });
+  return eventsOf(run, type).filter(({ place }) => run.records[place]!.a === tag);
 }
 
-export const courseMoments = (run: FailedRun): Moment[] => datedMoments(run, COURSE);
+/** For a note that is left at the end of a run, and is about an earlier time. */
+function datedMoment({ records }: FailedRun, host: number, atUs: number, text: string): Moment {
+  const place = records.findLastIndex((record) => record.atUs <= atUs);
+  return { place, atUs, host, kind: host < 0 ? 'check' : 'event', text, weight: 20, topic: `${atUs} ${text}` };
+}
+
+export const courseMoments = (run: FailedRun): Moment[] =>
+  notesOfFinding(run, 'course').map(({ host, event }) => datedMoment(run, host, event.atUs, event.words));
 
 export function notedMoments(run: FailedRun): Moment[] {
-  const operations = datedMoments(run, OPERATION);
+  const operations = contradictionOf(run).map((event): Moment => {
+    const { client, callUs, returnUs, number, node } = event;
+    return { ...datedMoment(run, client, returnUs ?? callUs, operationText(event)), operation: { number, node } };
+  });
   const last = Math.max(...operations.map(({ place }) => place));
   const proof = operations.map((moment) => ({ ...moment, isDecisive: moment.place === last }));
-  const ofNodes = notesOf(run, NODE_NOTE).map(
-    ({ atUs: _, ...note }): Moment => ({ ...note, kind: 'event', weight: 7, topic: `${note.host} ${note.text}` }),
-  );
+  const ofNodes = eventsOf(run, 'node', 'election').map(({ place, host, event }): Moment => {
+    const text = event.type === 'election' ? leadsText(event.term) : event.words;
+    return { place, host, text, kind: 'event', weight: 7, topic: `${host} ${text}` };
+  });
   return [...courseMoments(run), ...proof, ...ofNodes];
 }

@@ -1,34 +1,32 @@
 /** What the nodes printed, in one order of time, with the faults and the restarts between their lines. */
-import { NOTE } from '../../engine/narrator.ts';
+
+import { isOfType } from '../../engine/recorded-events.ts';
 import type { System } from '../../engine/system.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { withCommands } from '../../report/explain/commands.ts';
 import type { Recorded } from '../../report/explain/explain.ts';
 import { faultTurn } from '../../report/explain/fault-moments.ts';
-import { LOSS } from '../../report/explain/on-ext4.ts';
 import { violationOf } from '../../report/explain/violation.ts';
-import { isLifeLine, printedIn } from '../../report/program-line.ts';
+import { isAboutLife } from '../../report/program-line.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
+import { lossWords } from './notes.ts';
 
 type Said = Pick<OutputLine, 'kind' | 'text'>;
 
 function saidIn({ kind, text, event }: TraceRecord, hasPrograms: boolean): Said | undefined {
   if (kind === RECORD.log) {
-    const printed = hasPrograms ? printedIn(text) : text;
+    const printed = !hasPrograms ? text : event?.type === 'print' ? event.line : undefined;
     if (printed !== undefined) return { kind: 'output', text: masked(withoutColours(printed)) };
-    return isLifeLine(text) ? { kind: 'event', text } : undefined;
+    return isAboutLife(event) ? { kind: 'event', text } : undefined;
   }
   // Every injected SIGKILL of a program has this cause, although no memory is short.
   if (hasPrograms && event?.type === 'stop' && event.cause === 'oom-kill')
     return { kind: 'event', text: 'process ends: killed with SIGKILL' };
   if (kind === RECORD.start || kind === RECORD.crash || kind === RECORD.operator) return { kind: 'event', text };
-  if (kind !== RECORD.note) return undefined;
-  if (text.startsWith(LOSS)) return { kind: 'event', text: `the power loss undoes ${text.slice(LOSS.length)}` };
-  return text.startsWith(NOTE.phase)
-    ? { kind: 'event', text: `firedrill ${text.slice(NOTE.phase.length)}` }
-    : undefined;
+  if (event?.type === 'loss') return { kind: 'event', text: `the power loss undoes ${lossWords(event.undone)}` };
+  return isOfType(event, 'phase', 'healing') ? { kind: 'event', text: `firedrill ${event.words}` } : undefined;
 }
 
 export function outputOf(system: System, { result, records }: Recorded): OutputLine[] {
@@ -38,15 +36,15 @@ export function outputOf(system: System, { result, records }: Recorded): OutputL
   const hasPrograms = system.launches !== undefined;
   const lines: OutputLine[] = [];
   for (const record of withCommands(result, records)) {
-    const { atUs, kind, host } = record;
-    if (kind === RECORD.fault) {
+    const { atUs, kind, host, event } = record;
+    if (isOfType(event, 'fault', 'fault-end')) {
       // A fault is recorded after its effects.
       const before = lines.findLastIndex((line) => line.atUs < atUs || line.kind !== 'event');
       lines.splice(before + 1, 0, {
         atUs,
         node: '',
         kind: 'fault',
-        text: faultTurn(record, plan, system.faults, nameOf),
+        text: faultTurn(event, system.faults, nameOf),
       });
       continue;
     }

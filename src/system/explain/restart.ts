@@ -1,5 +1,7 @@
 /** The one restart of a node that is told in detail, because the failure most likely began with it. */
+
 import type { FailedRun } from '../../engine/narrator.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { contradictionOf, courseMoments, lossNotes } from './notes.ts';
 import { outageBegin } from './outage.ts';
@@ -18,10 +20,10 @@ export interface Restart {
 
 /** The nodes that the finding names, or that gave the contradicting answer. */
 export function namedHosts(run: FailedRun): number[] {
-  const { on, pending, problem } = run.finding.args;
-  // An outage has the error of whichever node a client happened to ask last.
-  const lack = String(pending).replace(/^no write is acknowledged.*/s, '');
-  const words = [contradictionOf(run).at(-1)?.node, on, lack, problem].join(' ').split(/[^\w.-]+/);
+  const { on, problem } = run.finding.args;
+  const words = [contradictionOf(run).at(-1)?.node, on, ...pendingWords(run.finding), problem]
+    .join(' ')
+    .split(/[^\w.-]+/);
   return [...Array(run.plan.cluster.replicaCount).keys()].filter((host) => words.includes(run.nameOf(host)));
 }
 
@@ -55,7 +57,7 @@ export function suspectRestart(run: FailedRun, lines: readonly ProgramLine[]): R
   const isOutage = outageBegin(run) !== undefined;
   const scoreOf = ({ host, atUs }: (typeof stops)[number]): number => {
     const lost = losses.filter((loss) => loss.host === host && loss.atUs === atUs);
-    const harm = lost.some(({ text }) => text.startsWith('the rename')) ? 2 : Math.min(1, lost.length);
+    const harm = lost.some(({ change }) => change === 'rename') ? 2 : Math.min(1, lost.length);
     return (
       (isOutage && atUs === stops[0]!.atUs ? 8 : 0) + (named.includes(host) ? 4 : 0) + (fromUs === undefined ? 0 : harm)
     );

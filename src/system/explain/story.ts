@@ -1,3 +1,4 @@
+import { isOfType } from '../../engine/recorded-events.ts';
 import type { System } from '../../engine/system.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -20,8 +21,9 @@ export interface ProgramLine {
 
 export function programLines(records: readonly TraceRecord[]): ProgramLine[] {
   return records.flatMap(({ kind, host, text, event }, place) => {
-    if (kind !== RECORD.log || text.startsWith('kernel: ')) return [];
+    if (kind !== RECORD.log) return [];
     const cut = text.indexOf(': ');
+    if (text.slice(0, cut) === 'kernel') return [];
     return [{ place, host, site: text.slice(0, cut).replace('node_modules/', ''), text: text.slice(cut + 2), event }];
   });
 }
@@ -30,7 +32,7 @@ export function programLines(records: readonly TraceRecord[]): ProgramLine[] {
 export function storyLines(system: System, plan: RunPlan, records: readonly TraceRecord[]): string[] {
   const names = system.hosts(plan).map(({ name }) => name);
   const ofWorld = records.flatMap((record, place) => {
-    const text = worldText(system, plan, record);
+    const text = worldText(system, record);
     return text === '' ? [] : [{ place, host: record.host, site: '', text }];
   });
   const lines = [...programLines(records), ...ofWorld].sort((one, other) => one.place - other.place);
@@ -44,11 +46,11 @@ export function storyLines(system: System, plan: RunPlan, records: readonly Trac
   });
 }
 
-function worldText(system: System, plan: RunPlan, { kind, text }: TraceRecord): string {
+function worldText(system: System, { kind, text, event }: TraceRecord): string {
   if (kind === RECORD.operator) return text;
-  const fault = kind === RECORD.fault ? plan.faults.find(({ label }) => text.startsWith(`${label} (`)) : undefined;
-  if (fault === undefined) return '';
-  if (text.includes(') ends')) return `${fault.kind} ends`;
+  if (!isOfType(event, 'fault', 'fault-end')) return '';
+  const { fault } = event;
+  if (event.type === 'fault-end') return `${fault.kind} ends`;
   const lasting = fault.durationUs > 0 ? ` for ${durationText(fault.durationUs)}` : '';
   const by = fault.params['ms'] === undefined ? '' : ` by ${fault.params['ms']} ms`;
   return `FAULT ${fault.kind}${lasting}: ${faultKind(fault.kind, system.faults)?.words}${by}`;

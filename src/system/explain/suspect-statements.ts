@@ -34,7 +34,7 @@ export function suspectStatements(records: readonly TraceRecord[], isClue: (text
   });
   const rolledBack = new Set(
     records.flatMap(({ data }) =>
-      data !== undefined && /ROLLBACK|rolled back/.test(data.outcome) ? [data.transaction] : [],
+      data !== undefined && (data.mishap === 'rollback' || data.outcome.includes('ROLLBACK')) ? [data.transaction] : [],
     ),
   );
   const lasting = all.filter(({ data }) => data.transaction === undefined || !rolledBack.has(data.transaction));

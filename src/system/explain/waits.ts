@@ -1,4 +1,6 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
+import { isOfType } from '../../engine/recorded-events.ts';
+import { pendingWords } from '../../plan/named-hosts.ts';
 import { durationText } from '../../report/duration.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -6,12 +8,8 @@ import { exitMoments, stallMoments } from './stalls.ts';
 import type { ProgramLine } from './story.ts';
 
 /** The lines that a program's runtime writes when it is asked what the program waits for. */
-const WAITS = /^(?:\[\d+\] )?has waited (\d+) us for (.*)$/;
-const UNANSWERED = /^(?:\[\d+\] )?has had no answer for (\d+) us to (.*)$/;
-const KEPT = /^(?:\[\d+\] )?is kept running by (.*)$/;
-
-export function isAboutWaiting({ text }: ProgramLine): boolean {
-  return WAITS.test(text) || UNANSWERED.test(text) || KEPT.test(text);
+export function isAboutWaiting({ event }: ProgramLine): boolean {
+  return isOfType(event, 'pending-call', 'pending-answer', 'open-handles');
 }
 
 /** The moments that say who is stuck. Where a client only polls, its moment is an `event`, and the services are looked at. */
@@ -43,20 +41,20 @@ function ownWaits(run: FailedRun, lines: readonly ProgramLine[], source: Narrato
   const { records, finding, nameOf } = run;
   return [...Map.groupBy(lines.filter(isAboutWaiting), ({ host }) => host)].flatMap(([host, own]): Moment[] => {
     const name = nameOf(host);
-    const isBlamed = finding.args['on'] === name || String(finding.args['pending']).startsWith(`${name} `);
-    const read = (pattern: RegExp) =>
-      own.flatMap(({ text, site }) => {
-        const [, us, what = ''] = pattern.exec(text) ?? [];
+    const isBlamed = finding.args['on'] === name || pendingWords(finding).includes(name);
+    const read = (type: 'pending-call' | 'pending-answer') =>
+      own.flatMap(({ event, site }) => {
         // Another host is part of the hang only if it has been waiting, too.
-        return us === undefined || (!isBlamed && Number(us) < 10 * SECOND) ? [] : [{ us: Number(us), what, site }];
+        if (!isOfType(event, type) || (!isBlamed && event.us < 10 * SECOND)) return [];
+        return [{ us: event.us, what: event.what ?? event.quoted, site }];
       });
-    const [wait, ...others] = read(WAITS);
+    const [wait, ...others] = read('pending-call');
     if (wait === undefined && !isBlamed) return [];
-    const unanswered = read(UNANSWERED);
+    const unanswered = read('pending-answer');
     const beganUs = finding.atUs - (wait ?? unanswered[0] ?? { us: 0 }).us;
     const [, file = '', line] = /^(.+?):(\d+)/.exec(wait?.site ?? '') ?? [];
     const code = source?.(host, file)?.split('\n')[Number(line) - 1]?.trim().slice(0, 160);
-    const kept = own.flatMap(({ text }) => KEPT.exec(text)?.[1] ?? []);
+    const kept = own.flatMap(({ event }) => (event?.type === 'open-handles' ? event.what : []));
     const details = [
       ...(code === undefined ? [] : [`${line} | ${code}`]),
       ...others.slice(0, 2).map(({ what, site }) => `also waits for ${what}  [${site}]`),

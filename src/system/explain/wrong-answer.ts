@@ -14,8 +14,8 @@ import type { ProgramLine } from './story.ts';
 import { valueLife } from './value-life.ts';
 
 /** A node that has sent something after a rename may have promised what the rename was to store, such as its vote. */
-function wasReliedOn(lines: readonly ProgramLine[], { host, place, text, file, lookup }: Loss): boolean {
-  if (!text.startsWith('the rename') || lookup === undefined) return false;
+function wasReliedOn(lines: readonly ProgramLine[], { host, place, change, file, lookup }: Loss): boolean {
+  if (change !== 'rename' || lookup === undefined) return false;
   const own = lines.filter((line) => line.host === host && line.place < place);
   const rename = own.findLastIndex(({ event }) => event?.type === 'rename' && event.to === posix.resolve(HOME, file));
   return rename >= 0 && own.slice(rename).some(({ event }) => event?.type === 'send' || event?.type === 'answer');

@@ -28,7 +28,7 @@ export function leadToWrongState(
     const isAct = (line: ProgramLine): boolean =>
       changesFile(line) || line.event?.type === 'send' || line.event?.type === 'print';
     const last = lines.filter((line) => line.host === host && line.place < stop && isAct(line)).slice(-ACTS_SHOWN);
-    return last.length === 0 || records[stop]!.atUs < sinceUs
+    return last.every(({ event }) => event?.type === 'print') || records[stop]!.atUs < sinceUs
       ? []
       : [callsStep(run, last.at(-1)!, 'does this last before it stops', last)];
   });

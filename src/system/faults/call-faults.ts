@@ -41,7 +41,7 @@ export class CallFaults implements CallWatcher {
     this.points = points;
     this.retired = new RetiredEndings(engine, (host, line, powerLoss) => {
       const kernel = kernelOf(host);
-      kernel.machine.traceLine(kernel.units[0]!.image.name, line);
+      kernel.machine.traceLine(kernel.units[0]!.image.name, line, { type: 'killed-in-call' });
       killInCall(engine, kernel, powerLoss);
     });
   }
@@ -64,7 +64,9 @@ export class CallFaults implements CallWatcher {
       const kernel = this.kernelOf(host);
       this.armed.delete(each);
       engine.nemesis.onFired(label);
-      kernel.machine.traceLine(kernel.units[0]!.image.name, `is lost ${when} a synchronous ${call} of ${path}`);
+      kernel.machine.traceLine(kernel.units[0]!.image.name, `is lost ${when} a synchronous ${call} of ${path}`, {
+        type: 'killed-in-call',
+      });
       killInCall(engine, kernel, kind === POWER_LOSS ? label : undefined);
       return;
     }

@@ -7,7 +7,6 @@ import { UserError } from '../../plan/user-error.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { uidFrom } from '../definition/pod-context.ts';
-import { NODE_NOTE } from '../explain/notes.ts';
 import { ADDRESS_CHOICES, DNS_CACHE, POD_ADDRESSES } from '../planner/pod-plans.ts';
 import { Firewall } from './firewall.ts';
 import type { Kubelet } from './kubelet.ts';
@@ -114,6 +113,6 @@ export class PodAddresses implements PodNetwork {
   private note(host: number, text: string): void {
     if (this.noted.has(`${host} ${text}`)) return;
     this.noted.add(`${host} ${text}`);
-    leaveNote(this.world, NODE_NOTE + text, host);
+    leaveNote(this.world, 'node', text, host);
   }
 }

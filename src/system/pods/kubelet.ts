@@ -116,7 +116,7 @@ export class Kubelet implements PodSupervisor, PodHost {
   }
 
   note(reason: string, text: string): void {
-    this.machine.traceLine('kubelet', text);
+    this.machine.traceLine('kubelet', text, { type: 'kubelet' });
     this.onEvent?.(reason, text);
   }
 

@@ -229,6 +229,9 @@ export class SqliteRun {
       ...{ type: 'statement', server: 'sqlite', session: number, client: host, site, text, outcome },
       state: connection.isInTransaction ? 'transaction' : 'idle',
       sentUs: world.nowUs,
+      ...(isError(execution.code) &&
+        execution.wasInTransaction &&
+        !connection.isInTransaction && { mishap: 'rollback' }),
       ...(transaction !== null && { transaction: transaction.number }),
     };
     Object.assign(world.trace.records.at(-1)!, { data });

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { withFewHits } from '../../../src/report/explain/focus.ts';
-import { LOSS } from '../../../src/report/explain/on-ext4.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 
 it.each([
@@ -12,7 +11,7 @@ it.each([
   const records = effects.map((effect, atUs) => ({
     kind: RECORD.note,
     atUs,
-    text: effect === 'loss' ? `${LOSS}a write to wal` : '',
+    event: { type: effect },
   }));
   const hits = effects.map((effect, place) => {
     const kind = effect === 'kill' ? 'process.crash-in-call' : 'host.power-loss-in-call';

@@ -84,12 +84,14 @@ function startDaemons(engine: Engine, { cluster, compaction, kubernetes }: Kimbe
   if (kubernetes !== null) engine.repeat(SECOND, launch(kubernetes));
 }
 
+const LAGS = ' lags';
+
 /** Full redundancy is every member normal and caught up, one primary, and a request of a client that it answers. */
 function lackOf(simulation: Simulation, caughtUp: CaughtUp | null, answered: boolean): Lack | null {
   const pending = healthyReason(simulation);
   // A replica that lags goes by that name where the scenario asks for it, whatever the last instant happens to show.
   const lags = caughtUp === null ? null : { pending: 'a replica lags', property: caughtUp.id };
-  if (pending !== '') return lags !== null && pending.endsWith(' lags') ? lags : { pending };
+  if (pending !== '') return lags !== null && pending.endsWith(LAGS) ? lags : { pending };
   const steady = caughtUp?.look() ?? true;
   // After a change of name clients come when their name server's answer expires: no target counts that (AMB-DNS).
   if (!answered && !simulation.world.marks.has('dns-changed')) return { pending: 'no request is answered' };
@@ -117,7 +119,7 @@ function healthyReason(simulation: Simulation): string {
     if (wrong !== '') return wrong;
     const seen = cluster.observation(host);
     if (seen !== null && seen.commitMax - seen.commit > simulation.plan.cluster.pipelineMax)
-      return `replica ${host} lags`;
+      return `replica ${host}${LAGS}`;
   }
   const primary = cluster.nodes[cluster.primaryHost()]?.vsr.replica;
   if (primary === undefined) return 'no primary';

@@ -1,5 +1,4 @@
 import type { Report } from '../../../engine/property.ts';
-import { RECORD } from '../../../sim/trace.ts';
 import type { World } from '../../../sim/world.ts';
 import type { Item } from '../cluster.ts';
 import type { Call, Origin, Result, StoreObserver, StoreView } from '../observe.ts';
@@ -185,6 +184,7 @@ export class StoreJudge implements StoreObserver {
       .filter(Boolean)
       .join(' ');
     const text = `answers ${asked} with ${code}${source === 'none' ? '' : `, holding ${shown(item)}`}`;
-    this.world.trace.record(this.world.nowUs, RECORD.note, host, 0, 0, 0, text);
+    const hasWritten = ['put', 'cas', 'delete'].includes(op) && code >= 200 && code < 300;
+    this.world.trace.note(this.world.nowUs, host, text, { type: 'key-answer', key, hasWritten });
   }
 }

@@ -1,6 +1,6 @@
 import type { Engine } from '../../../engine/engine.ts';
 import { converge } from '../../../engine/liveness.ts';
-import { leaveNote, NOTE } from '../../../engine/narrator.ts';
+import { leaveNote } from '../../../engine/narrator.ts';
 import { type IncidentLog, type Operations, reachOf } from '../../../engine/operations.ts';
 import type { Cluster } from '../cluster.ts';
 import { commandTable } from './commands/table.ts';
@@ -87,7 +87,7 @@ function restartOneByOne(engine: Engine): string {
   world.mark('closing-restart', -1);
   for (const host of subject.members) {
     const machine = world.machines[host]!;
-    leaveNote(world, `${NOTE.phase}restarts ${machine.name} cleanly, to see whether it comes back`);
+    leaveNote(world, 'phase', `restarts ${machine.name} cleanly, to see whether it comes back`);
     machine.stop('stop');
     machine.start();
     const pending = converge(engine, subject.members, 0);

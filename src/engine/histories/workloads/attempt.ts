@@ -77,6 +77,8 @@ export interface Anomaly {
   readonly op?: string;
   /** What that operation has returned in the place of the right value, where the history shows it. */
   readonly answer?: 'missing' | 'stale';
+  /** A value that is in a log twice, or has moved as if others were. */
+  readonly duplicate?: { readonly value: string; readonly hasOnlyMoved: boolean };
 }
 
 export interface Course {

@@ -45,7 +45,7 @@ export function checkLog(history: readonly Attempt[]): Anomaly | null {
       if (there?.value === value) continue;
       const sighting = { offset, value, by };
       const found = unwritten(value, appends.get(value), by) ?? conflict(sighting, there, same);
-      if (found !== null) return { ...found, text: (there && displacement(answers, there, by, same)) ?? found.text };
+      if (found !== null) return { ...found, ...(there && displacement(answers, there, by, same)) };
       byOffset.set(offset, sighting);
       byValue.set(value, sighting);
     }
@@ -134,14 +134,20 @@ function conflict({ offset, value, by }: Sighting, there?: Sighting, same?: Sigh
   if (there !== undefined)
     return anomaly('diverged', `offset ${offset} holds both ${there.value} and ${value}`, there.by, by);
   if (same === undefined) return null;
-  return anomaly('duplicated', `${value} was sent once, and is at offsets ${same.offset} and ${offset}`, same.by, by);
+  const text = `${value} was sent once, and is at offsets ${same.offset} and ${offset}`;
+  return { ...anomaly('duplicated', text, same.by, by), duplicate: { value, hasOnlyMoved: false } };
 }
 
 /**
  * A node that has applied an entry twice has all later ones at higher offsets, which looks like the loss of `there`.
  * Only the words change, because users have stored the name of the anomaly in their accepted failures.
  */
-function displacement(answers: readonly Attempt[], there: Sighting, by: Attempt, same?: Sighting): string | undefined {
+function displacement(
+  answers: readonly Attempt[],
+  there: Sighting,
+  by: Attempt,
+  same?: Sighting,
+): Pick<Anomaly, 'text' | 'duplicate'> | undefined {
   const { node } = by;
   // After a loss, the offset goes to a newer entry.
   if (same === undefined || same.offset > there.offset) return undefined;
@@ -155,9 +161,11 @@ function displacement(answers: readonly Attempt[], there: Sighting, by: Attempt,
   const moved = offsets.get(there.value)?.[0] ?? -1;
   const [value, [first, second] = []] = [...offsets].find(([, all]) => all.length > 1 && all[1]! <= there.offset) ?? [];
   if (moved <= there.offset) return undefined;
-  if (value === undefined)
-    return `${there.value} has moved from offset ${there.offset} to ${moved} on ${node}, as if duplicates had come before it`;
-  return `${value} is a duplicate: ${node} has it at offsets ${first} and ${second}, and has ${there.value} at ${moved} instead of ${there.offset}`;
+  const text =
+    value === undefined
+      ? `${there.value} has moved from offset ${there.offset} to ${moved} on ${node}, as if duplicates had come before it`
+      : `${value} is a duplicate: ${node} has it at offsets ${first} and ${second}, and has ${there.value} at ${moved} instead of ${there.offset}`;
+  return { text, duplicate: { value: value ?? there.value, hasOnlyMoved: value === undefined } };
 }
 
 function disorder(read: Read): Anomaly | null {

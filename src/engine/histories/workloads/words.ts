@@ -91,17 +91,30 @@ function itemsText(attempt: Attempt): string {
   return listText(texts, turn < 0 ? items.length : turn);
 }
 
-function outcomeText(attempt: Attempt): string {
+/** A label leaves out the auxiliary words. */
+function outcomeWords(attempt: Attempt): [words: string, auxiliary?: string] {
   const { input, outcome, output } = attempt;
-  if (outcome !== 'ok') return outcome === 'unknown' ? 'has an unknown outcome' : 'is reported as not done';
-  if (input.op === 'transact') return 'commits';
-  if (input.op === 'list') return `returns ${listText(output as string[])}`;
-  if (input.op === 'dump') return `returns ${(output as unknown[]).length} items`;
-  if (compactionOf(attempt) !== undefined) return `reports that history before ${compactionOf(attempt)} is compacted`;
-  if (Array.isArray(output)) return `returns ${itemsText(attempt)}`;
-  if (output === null && input.op !== 'get' && input.op !== 'committed') return 'is acknowledged';
-  if ('key' in input && typeof output === 'number') return `is acknowledged with revision ${output}`;
-  return input.op === 'append' ? `is acknowledged with offset ${output}` : `returns ${output}`;
+  if (outcome !== 'ok') return outcome === 'unknown' ? ['unknown outcome', 'has an '] : ['not done', 'is reported as '];
+  if (input.op === 'transact') return ['commits'];
+  if (input.op === 'list') return [`returns ${listText(output as string[])}`];
+  if (input.op === 'dump') return [`returns ${(output as unknown[]).length} items`];
+  if (compactionOf(attempt) !== undefined) return [`reports that history before ${compactionOf(attempt)} is compacted`];
+  if (Array.isArray(output)) return [`returns ${itemsText(attempt)}`];
+  if (output === null && input.op !== 'get' && input.op !== 'committed') return ['acknowledged', 'is '];
+  if ('key' in input && typeof output === 'number') return [`acknowledged with revision ${output}`, 'is '];
+  return input.op === 'append' ? [`acknowledged with offset ${output}`, 'is '] : [`returns ${output}`];
+}
+
+function outcomeText(attempt: Attempt): string {
+  const [words, auxiliary = ''] = outcomeWords(attempt);
+  return auxiliary + words;
+}
+
+/** The request and its outcome, for a drawing. */
+export function attemptLabel(attempt: Attempt<unknown>): string[] {
+  const { input, output, node } = attempt;
+  if (node === undefined) return [attemptText(attempt)];
+  return [`${inputText(input as WorkloadInput, output)} on ${node}`, outcomeWords(attempt as Attempt)[0]];
 }
 
 /** An operation and how it ended. One without a node was recorded by a user's own client, so it may have any form. */

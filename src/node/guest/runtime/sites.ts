@@ -1,3 +1,4 @@
+import type { RuntimeEvent } from '../../../sim/events.ts';
 import { outside } from '../outside.ts';
 import { life, type Origin } from './life.ts';
 
@@ -220,6 +221,6 @@ export function recordedSite(): string {
 }
 
 /** A line for the story of the run. */
-export function note(text: () => string, site?: string): void {
-  if (life.host.isRecording) life.host.note(text(), site ?? here());
+export function note(text: () => string, site?: string, event?: RuntimeEvent): void {
+  if (life.host.isRecording) life.host.note(text(), site ?? here(), event);
 }

@@ -1,7 +1,7 @@
 import type { Internal } from '../../outside.ts';
 import { life } from '../runtime/life.ts';
-import { here, note } from '../runtime/sites.ts';
-import { forgetFetch, noteFetch } from './streams.ts';
+import { here } from '../runtime/sites.ts';
+import { noteFailedFetch, noteFetch } from './streams.ts';
 
 type Fetch = (input: Internal, init?: Internal) => Promise<unknown>;
 
@@ -20,8 +20,7 @@ export function tracedFetch(send: Fetch): Fetch {
     life.origin = { site, statement: site };
     // The promise is the same whether the run is recorded or not, because it decides the order of other promises.
     return send(input, init).then(undefined, (error) => {
-      if (request !== '') forgetFetch(request);
-      if (request !== '') note(() => `${request} fails: ${error?.cause?.message || error?.message}`, site);
+      if (request !== '') noteFailedFetch(request, error?.cause?.message || error?.message, site);
       throw error;
     });
   };

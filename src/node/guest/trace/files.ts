@@ -41,19 +41,27 @@ export function* traced(syscall: string, [file, second, ...rest]: unknown[], ste
   const site = here() || known?.site || '';
   const path = known?.path ?? (typeof file === 'number' ? `descriptor ${file}` : textOf(file as Path));
   const verb = known === undefined ? verbHere() : known.verb;
-  const what = `${(/^(open|read|write)$/.test(syscall) && verb) || syscall} ${path}`;
-  const whole = what + detailOf(syscall, second, rest);
+  const call = (/^(open|read|write)$/.test(syscall) && verb) || syscall;
+  const detail = detailOf(syscall, second, rest);
+  const whole = `${call} ${path}${detail}`;
+  const quoted = syscall.startsWith('write') ? detail : '';
+  const event = { type: 'file-call', call, file: path } as const;
   const beganUs = life.host.loopUs();
-  if (SHOWN.test(syscall) || (known === undefined && verb === 'readFile')) note(() => whole, site);
+  if (SHOWN.test(syscall) || (known === undefined && verb === 'readFile'))
+    note(() => whole, site, { ...event, quoted });
   try {
     const result = yield* steps;
     const tookMs = Math.round((life.host.loopUs() - beganUs) / 1_000);
     if (syscall === 'open') opened().set(Object(result).fd ?? result, { path, site, verb });
     if (tookMs >= SLOW_MS)
-      note(() => `after ${tookMs} ms, done with ${syscall === 'open' ? `opening ${path}` : whole}`, site);
+      note(() => `after ${tookMs} ms, done with ${syscall === 'open' ? `opening ${path}` : whole}`, site, {
+        type: 'slow-call',
+        quoted,
+      });
     return result;
   } catch (error) {
-    if (error instanceof Failure) note(() => `${what} fails: ${error.code}`, site);
+    if (error instanceof Failure)
+      note(() => `${call} ${path} fails: ${error.code}`, site, { ...event, errno: error.code });
     throw error;
   }
 }

@@ -1,3 +1,4 @@
+import type { RuntimeEvent } from '../../../sim/events.ts';
 import type { Internal } from '../../outside.ts';
 import { life, perLife } from '../runtime/life.ts';
 import { framesHere, note } from '../runtime/sites.ts';
@@ -25,13 +26,23 @@ export interface Unanswered {
 export const unanswered = perLife(() => new Map<object, Unanswered>());
 const UNANSWERED_MAX = 100;
 
+/** All that follows the method and the path of a request may be secret. */
+const afterPath = (line: string): string => line.replace(/^\S+ [^\s?]*/, '');
+
 export function noteFetch(request: string, body: string, site: string): void {
   announced().push(request);
-  note(() => `${request} ${glimpseOfText(body)}`.trimEnd(), site);
+  const line = `${request} ${glimpseOfText(body)}`.trimEnd();
+  note(() => line, site, { type: 'request', quoted: afterPath(line) });
+}
+
+export function noteFailedFetch(request: string, error: string, site: string): void {
+  forgetFetch(request);
+  const line = `${request} fails: ${error}`;
+  note(() => line, site, { type: 'failed-request', quoted: afterPath(line) });
 }
 
 /** A request that failed before it was sent must not hide a later one. */
-export function forgetFetch(request: string): boolean {
+function forgetFetch(request: string): boolean {
   const at = announced().indexOf(request);
   if (at >= 0) announced().splice(at, 1);
   return at >= 0;
@@ -39,8 +50,8 @@ export function forgetFetch(request: string): boolean {
 
 /** `isShown` is false for a real server, whose host reports what it is sent. */
 export function noteWrite(stream: object, bytes: Uint8Array, site: string, peer: string, isShown: boolean): void {
-  const [line, request] = isShown ? describeWrite(stream, bytes) : ['', glimpse(bytes)];
-  if (line !== '') life.host.note(line, site);
+  const [line, request, event] = isShown ? describeWrite(stream, bytes) : ['', glimpse(bytes)];
+  if (line !== '') life.host.note(line, site, event);
   const all = unanswered();
   if (request === '' || peer === '' || all.has(stream)) return;
   all.set(stream, { text: `${request}, sent to ${peer}`, site, atUs: life.host.loopUs() });
@@ -52,8 +63,10 @@ export function noteClose(peer: string, socket: Internal): void {
   const isTimer = framesHere().some((frame) => frame.getFunctionName() === 'listOnTimeout');
   const message = socket?._httpMessage;
   const isOpen = typeof message?.path === 'string' && message.res?.complete !== true;
-  const request = isOpen ? `, with the request ${message.method} ${message.path} on it` : '';
-  note(() => `closes its connection to ${peer}${isTimer ? ' when a timer expires' : ''}${request}`);
+  const line = `closes its connection to ${peer}${isTimer ? ' when a timer expires' : ''}`;
+  const quoted = isOpen ? `${message.method} ${message.path} on it` : '';
+  if (isOpen) note(() => `${line}, with the request ${quoted}`, undefined, { type: 'abandoned-request', quoted });
+  else note(() => line, undefined, { type: 'close' });
 }
 
 export function noteRead(stream: object): void {
@@ -61,17 +74,19 @@ export function noteRead(stream: object): void {
 }
 
 /** The line for the trace, and the request that the bytes begin. Either may be ''. */
-function describeWrite(stream: object, bytes: Uint8Array): [line: string, request: string] {
+function describeWrite(stream: object, bytes: Uint8Array): [line: string, request: string, event: RuntimeEvent] {
   const text = latin1(bytes.subarray(0, LOOKED_AT));
   const [head, method, path, status, headers = ''] = HTTP_HEAD.exec(text) ?? [];
   const mode = modes.get(stream);
   if (head === undefined) {
-    if (mode === 'body') return [`writes ${glimpse(bytes)}`, ''];
-    if (mode === 'chunks')
-      return [text.startsWith('0\r\n') ? 'ends the body' : `writes ${glimpse(firstChunk(bytes))}`, ''];
+    if (mode === 'chunks' && text.startsWith('0\r\n')) return ['ends the body', '', { type: 'body-end' }];
+    if (mode === 'body' || mode === 'chunks') {
+      const quoted = glimpse(mode === 'body' ? bytes : firstChunk(bytes));
+      return [`writes ${quoted}`, '', { type: 'body', quoted }];
+    }
     const frame = mode === 'websocket' ? glimpseOfFrame(bytes) : null;
     const what = frame === null ? glimpse(bytes) : `WebSocket ${frame}`;
-    return [`sends ${what}`, what];
+    return [`sends ${what}`, what, { type: 'message', quoted: what }];
   }
   const isChunked = /^transfer-encoding/im.test(headers);
   if (/^upgrade: websocket/im.test(headers)) modes.set(stream, 'websocket');
@@ -79,10 +94,15 @@ function describeWrite(stream: object, bytes: Uint8Array): [line: string, reques
   else modes.set(stream, isChunked ? 'chunks' : 'body');
   const rest = bytes.subarray(head.length);
   const body = glimpse(isChunked ? firstChunk(rest) : rest);
-  if (status !== undefined) return [`answers ${status} ${body}`.trimEnd(), ''];
+  if (status !== undefined)
+    return [
+      `answers ${status} ${body}`.trimEnd(),
+      '',
+      { type: 'response', status: Number(status), quoted: body.trimEnd() },
+    ];
   const request = `${method} ${/^host: (.*)\r$/im.exec(headers)?.[1] ?? ''}${path}`;
   const whole = `${request} ${body}`.trimEnd();
-  return [forgetFetch(request) ? '' : whole, whole];
+  return [forgetFetch(request) ? '' : whole, whole, { type: 'request', quoted: afterPath(whole) }];
 }
 
 function firstChunk(bytes: Uint8Array): Uint8Array {

@@ -152,15 +152,19 @@ export function noteWaits(timerCount: number): void {
   const nowUs = host.loopUs();
   const waits = waitsByLine();
   for (const { site, what, beganUs, count } of waits.slice(0, SHOWN)) {
-    host.note(`has waited ${nowUs - beganUs} us for ${what}${count > 1 ? ` (${count} calls)` : ''}`, site);
+    const us = nowUs - beganUs;
+    const calls = count > 1 ? `${what} (${count} calls)` : what;
+    host.note(`has waited ${us} us for ${calls}`, site, { type: 'pending-call', us, what: calls });
   }
   const nearUs = waits[0]?.beganUs ?? nowUs;
   const sent = [...unanswered().values()].sort(
     (one, other) => Math.abs(one.atUs - nearUs) - Math.abs(other.atUs - nearUs),
   );
   for (const { text, site, atUs } of sent.slice(0, 1)) {
-    host.note(`has had no answer for ${nowUs - atUs} us to ${text}`, site);
+    const us = nowUs - atUs;
+    host.note(`has had no answer for ${us} us to ${text}`, site, { type: 'pending-answer', us, quoted: text });
   }
   const open = [...describeHandles(), ...(timerCount > 0 ? [`${timerCount} timer${timerCount === 1 ? '' : 's'}`] : [])];
-  host.note(`is kept running by ${open.length === 0 ? 'nothing: no socket or timer is left' : open.join(', ')}`, '');
+  const what = open.length === 0 ? 'nothing: no socket or timer is left' : open.join(', ');
+  host.note(`is kept running by ${what}`, '', { type: 'open-handles', what });
 }

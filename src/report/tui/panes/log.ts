@@ -1,11 +1,11 @@
 import { withoutTime } from '../../../plan/line-kinds.ts';
 import { type ClientOperation, numberedText } from '../../clients/history.ts';
 import { instantText } from '../../duration.ts';
-import { printedIn } from '../../program-line.ts';
 import { cell, cellText, fitLine, type Line, shortNames, type Tone } from '../line.ts';
 import type { RowMatch } from '../match.ts';
 import { contradictingRows } from '../recording/contradiction.ts';
 import type { Recording } from '../recording/recording.ts';
+import { printedIn } from '../recording/row-text.ts';
 import { FLAG, ROW_KINDS, type RowKind } from '../recording/words.ts';
 import { nameCells } from './names.ts';
 

@@ -1,3 +1,4 @@
+import { operationOf } from '../../clients/older-files.ts';
 import { type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
 import { cellText, type Line, line, type Tone } from '../line.ts';
 import { contradictingRows } from '../recording/contradiction.ts';
@@ -47,9 +48,10 @@ export function stepsLines(
 }
 
 /** The row of a step in the recording; -1 where the recording has dropped it to stay within its bound. */
-export function rowOfStep(run: Recording, { atUs, event, host, kind, text }: Step): number {
+export function rowOfStep(run: Recording, step: Step): number {
+  const { atUs, event, host, kind } = step;
   const answer = [...contradictingRows(run)].find(
-    ([, { number, endUs }]) => endUs === atUs && text.startsWith(`#${number} `),
+    ([, { number, endUs }]) => endUs === atUs && operationOf(step)?.number === number,
   );
   if (answer !== undefined) return answer[0];
   if (

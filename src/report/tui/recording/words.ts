@@ -44,6 +44,12 @@ export const FLAG = {
   event: 1,
   /** The highest commit number of all replicas rose. */
   commit: 2,
+  /** A program prints, starts again or ends. */
+  output: 4,
+  /** A client has its answer. */
+  answer: 8,
+  /** A program does something else. Older recordings have none of these three flags. */
+  other: 16,
 } as const;
 
 /** The status of a user's node that runs, and has not reported its state. */

@@ -4,7 +4,7 @@ import { FLAG } from './words.ts';
 /** What a recording may hold when nobody says otherwise. A run of a million events takes about a fifth of it. */
 const RECORDING_BYTES_MAX = 1_500_000_000;
 
-type PendingRow = Omit<Row, 'row' | 'flags'>;
+type PendingRow = Omit<Row, 'row' | 'flags'> & { readonly flags?: number };
 
 /**
  * Writes a recording event by event: rows enter with {@link row}, changes of the state with {@link set}, and
@@ -77,7 +77,7 @@ export class RecordingWriter {
     if (chunk.rowCount >= CHUNK_ROWS) chunk = this.nextChunk(chunk);
     for (let index = 0; index < this.pending.length; index++) {
       const row = this.pending[index] as PendingRow;
-      chunk.add({ ...row, flags: index === 0 ? FLAG.event | this.flags : 0 });
+      chunk.add({ ...row, flags: (row.flags ?? 0) | (index === 0 ? FLAG.event | this.flags : 0) });
       if (index === 0) for (const cell of this.changedCells) chunk.change(cell, this.state[cell] as number);
     }
     this.nextRow += this.pending.length;

@@ -63,7 +63,9 @@ export class Effects {
     const { when = 'before' } = params;
     if (when === 'between-pages') call.writeSomePages(mixString(this.engine.plan.seed, label));
     const moment = when === 'before' || when === 'after' ? when : 'in the middle of';
-    kernel.machine.traceLine(kernel.units[0]!.image.name, `is lost ${moment} the ${site.words}`);
+    kernel.machine.traceLine(kernel.units[0]!.image.name, `is lost ${moment} the ${site.words}`, {
+      type: 'killed-in-call',
+    });
     killInCall(this.engine, kernel, kind === CRASH ? undefined : label, { downUs: DOWN_US, state: stateOf(params) });
   }
 

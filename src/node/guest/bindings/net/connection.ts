@@ -180,8 +180,9 @@ export class Connection extends Stream {
     // Whether the error of a socket gets as far as the program's own code is up to its libraries, so only the fact is noted.
     const lost = () =>
       `loses its connection to ${this.peer}: ${code === 'ETIMEDOUT' ? 'no packet gets through' : 'it is reset'}`;
-    if (this.#connecting !== null) note(() => `connect ${code} ${this.peer}`, Resource.siteOf(this));
-    else if (isHeard) note(lost, Resource.siteOf(this));
+    const event = { type: 'network-error', errno: code, peer: this.peer } as const;
+    if (this.#connecting !== null) note(() => `connect ${code} ${this.peer}`, Resource.siteOf(this), event);
+    else if (isHeard) note(lost, Resource.siteOf(this), event);
     this.#failure = errno(code);
     if (this.#connecting !== null) this.#opened(this.#failure);
     else {
@@ -202,7 +203,7 @@ export class Connection extends Stream {
   #deliver(read: Uint8Array | number): Uint8Array | null {
     if (life.host.isRecording && typeof read !== 'number') noteRead(this);
     if (read === EOF && !this.#hasEnded)
-      note(() => `sees that ${this.peer} has closed the connection`, Resource.siteOf(this));
+      note(() => `sees that ${this.peer} has closed the connection`, Resource.siteOf(this), { type: 'peer-close' });
     if (typeof read === 'number') {
       this.#hasPeerEnded = true;
       this.setActive(false);

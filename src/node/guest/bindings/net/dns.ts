@@ -23,7 +23,12 @@ const isNowhere = (name: string): boolean =>
 function lookUp(request: Resource, name: string, done: (addressOrErrno: string) => void): void {
   life.holds++;
   life.host.lookup(name.replace(/\.$/, ''), (answer) => {
-    if (answer.startsWith('E')) note(() => `looks up ${name}: ${answer}`, Resource.siteOf(request));
+    if (answer.startsWith('E'))
+      note(() => `looks up ${name}: ${answer}`, Resource.siteOf(request), {
+        type: 'network-error',
+        errno: answer,
+        peer: name,
+      });
     done(answer);
   });
 }

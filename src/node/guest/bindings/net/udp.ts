@@ -62,7 +62,8 @@ class UDP extends Handle {
     if (to === null) return errno('EDESTADDRREQ');
     if (isUnreachable(to.address)) return errno('ENETUNREACH');
     if (bytes.length > DATAGRAM_BYTES_MAX) return errno('EMSGSIZE');
-    note(() => `sends to ${to.address}:${to.port} ${glimpse(bytes)}`);
+    const quoted = life.host.isRecording ? glimpse(bytes) : '';
+    note(() => `sends to ${to.address}:${to.port} ${quoted}`, undefined, { type: 'message', quoted });
     this.#port?.send(to, bytes, to === this.#peer ? () => this.#refusedBy(to) : undefined);
     return bytes.length + 1;
   }
