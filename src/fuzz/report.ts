@@ -4,10 +4,10 @@ import type { CampaignRecord } from '../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../campaign/summary.ts';
 import type { TriagedSignature } from '../campaign/triage.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
-import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { Exercised } from '../report/exercised.ts';
 import { subjectOf } from '../report/subject.ts';
+import { conclusionOf } from '../results/campaign-conclusion.ts';
 import type { ScenarioEntry } from '../scenarios/selection/scenario-source.ts';
 import { hasSearched } from '../system/explain/race-summary.ts';
 import type { RaceSearch } from '../system/results.ts';
@@ -131,15 +131,11 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,
     exitCode: worstExit([
-      exitOf(summary, problems),
-      nothingTested === '' && !parts.owed && !leavesPointsOpen(parts) ? EXIT.expected : EXIT.inconclusive,
+      conclusionOf(record.spec, summary, exercised).exitCode,
+      problems.length === 0 ? EXIT.expected : EXIT.usage,
+      nothingTested === '' && !parts.owed ? EXIT.expected : EXIT.inconclusive,
     ]),
   };
-}
-
-/** Only the strategy of that name promises to try all crash points. */
-function leavesPointsOpen({ record, exercised }: ReportParts): boolean {
-  return record.spec.strategy === CRASH_POINTS && exercised?.crashPoints?.open.length !== 0;
 }
 
 /** Only seeds with a verdict count. An inconclusive run could not fail, and a derived one depends on earlier runs. */
@@ -151,16 +147,4 @@ function boundOf({ runs, passedSeeds: judged, failed, unexpected }: CampaignSumm
       : `0 of ${judged} failed, so with 95 % confidence fewer than 3 in ${judged} such runs fail`;
   const counted = judged < runs ? ' (only seeds with a verdict count)' : '';
   return { runs: judged, probabilityMax: 3 / judged, text: text + counted };
-}
-
-/** R31. Within the bars of R19 inconclusive runs are reported and exit 0. */
-function exitOf(summary: CampaignSummary, problems: readonly string[]): number {
-  const { lost, nondeterministic, unexpected, bars } = summary;
-  const codes: number[] = [EXIT.expected];
-  if (lost.length > 0) codes.push(EXIT.internal);
-  if (problems.length > 0) codes.push(EXIT.usage);
-  if (nondeterministic.length > 0) codes.push(EXIT.nondeterminism);
-  if (unexpected > 0) codes.push(EXIT.unexpected);
-  if (bars.some(({ within }) => !within)) codes.push(EXIT.inconclusive);
-  return worstExit(codes);
 }

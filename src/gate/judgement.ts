@@ -2,9 +2,9 @@ import { activeConfig } from '../campaign/active-config.ts';
 import { ownBuild } from '../campaign/bullmq/build.ts';
 import { ownCommit } from '../campaign/commit.ts';
 import type { GateEvidence } from '../campaign/gate/evidence.ts';
-import { type GateReason, type GateRule, gateReasons, isWaived, runReasons } from '../campaign/gate/rules.ts';
+import { gateExit } from '../campaign/gate/exit-code.ts';
+import { gateReasons, isWaived, runReasons } from '../campaign/gate/rules.ts';
 import { addedSystems, findSystem } from '../engine/systems/known.ts';
-import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { ReportModel } from '../report/model.ts';
 import type { ReportContext } from '../results/context.ts';
@@ -92,7 +92,7 @@ const longestMs = (shards: readonly GateRecords[]): number => Math.max(...shards
 export function judgeShard(judging: Judging, records: GateRecords): Pick<Attested, 'reasons' | 'exitCode' | 'totals'> {
   const { ledger, evidence } = sumsOf(judging, [records]);
   const reasons = runReasons(judging.work.policy, evidence);
-  return { reasons, exitCode: exitOf(reasons), totals: ledger.totals() };
+  return { reasons, exitCode: gateExit(reasons), totals: ledger.totals() };
 }
 
 export function judge(judging: Judging, shards: readonly GateRecords[]): Judgement {
@@ -121,7 +121,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     subject: ledger.assembly.subject(),
     verdict: reasons.length === 0 ? 'passed' : 'failed',
     reasons,
-    exitCode: exitOf(reasons),
+    exitCode: gateExit(reasons),
     ...(own.code.length > 0 && { code: own.code, builds: builds.of(ledger.judged) }),
     ...(work.upgrade && isWhole && { upgrade: compare(work.upgrade, compared, twins) }),
     ...(isUsers ? { commit: work.commit, dirty: shards.some(({ dirty }) => dirty) } : ownCommit()),
@@ -207,20 +207,4 @@ function attestedCanary({
     ...(foundBy && { foundBy }),
     ...(isUndecided && { isUndecided }),
   };
-}
-
-const CODES: Partial<Record<GateRule, number>> = {
-  nondeterminism: EXIT.nondeterminism,
-  'lost-run': EXIT.internal,
-  'build-changed': EXIT.inconclusive,
-  'out-of-time': EXIT.inconclusive,
-  'no-work': EXIT.inconclusive,
-  'no-fault': EXIT.inconclusive,
-  'not-read-back': EXIT.inconclusive,
-  'verdict-not-allowed': EXIT.inconclusive,
-  'too-many-inconclusive': EXIT.inconclusive,
-};
-
-function exitOf(reasons: readonly GateReason[]): number {
-  return worstExit([EXIT.expected, ...reasons.map(({ rule }) => CODES[rule] ?? EXIT.unexpected)]);
 }

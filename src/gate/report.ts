@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { waiverNote } from '../campaign/accepted-runs.ts';
-import { type GateReason, isUnfinished } from '../campaign/gate/rules.ts';
+import { gateExit } from '../campaign/gate/exit-code.ts';
+import type { GateReason } from '../campaign/gate/rules.ts';
 import { covers } from '../campaign/signature.ts';
 import { writeIfRoom } from '../campaign/spare-room.ts';
+import { EXIT } from '../plan/exit-codes.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
 import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
 import { githubReport } from '../report/export/github.ts';
@@ -36,7 +39,7 @@ export async function gateModel(parts: GateParts): Promise<ReportModel> {
   const model = await ledger.assembly.model(
     {
       kind: 'gate',
-      title: `gate ${isUnfinished(reasons) ? 'inconclusive' : verdict}: ${cited.name}`,
+      title: `gate ${gateExit(reasons) === EXIT.inconclusive ? 'inconclusive' : verdict}: ${cited.name}`,
       source: cited.file,
       coverage: features < 0 ? null : { features, points: [] },
       marks: ledger
@@ -61,6 +64,14 @@ export async function gateModel(parts: GateParts): Promise<ReportModel> {
     return note === '' ? row : { ...row, known: true, note };
   });
   return { ...model, signatures };
+}
+
+/** Adds the trend of the campaigns whose database is beside the gate's folder, as it is with the default folders. */
+export async function withTrend(model: ReportModel, folder: string): Promise<ReportModel> {
+  const db = join(folder, '../campaigns.db');
+  if (!existsSync(db)) return model;
+  const { trendIn } = await import('../results/trend.ts');
+  return { ...model, trend: trendIn(db, [...new Set(model.runs.flatMap(({ system }) => system ?? []))]) };
 }
 
 /** What was written, and why the rest could not be; null where all of it was. */

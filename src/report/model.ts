@@ -6,6 +6,7 @@ import type { Explanation } from './explanation.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
 import type { OutputLine, TraceModel } from './trace-model.ts';
+import type { TrendRow } from './trend.ts';
 
 /** Version of {@link ReportModel} as `--format json` prints it (docs/reference/reports.md). A reader refuses any other. */
 export const REPORT_VERSION = 1;
@@ -25,7 +26,7 @@ export interface ReportModel {
   readonly made: ReportOrigin;
   readonly totals: ReportTotals;
   /** Of a campaign or a gate: the work of all runs, and the errors of the runs without faults. Missing in reports of former releases. */
-  readonly exercised?: Exercised;
+  readonly exercised?: Exercised & { readonly loggedErrors?: readonly LoggedLine[] };
   readonly firstRunErrors?: readonly string[];
   /** What the search for races has tried, noted and left out, in lines. Missing if it has not run. */
   readonly races?: readonly string[];
@@ -58,8 +59,27 @@ export interface ReportModel {
   readonly drills?: readonly DrillView[];
   /** What a gate decided; null in every other report. */
   readonly gate: ReportGate | null;
+  /** Of a campaign. Missing in reports of former releases. */
+  readonly conclusion?: Conclusion;
+  /** The stored campaigns of the same system, the oldest first. */
+  readonly trend?: readonly TrendRow[];
   /** What could not be had, in words; a reader must see them. */
   readonly problems: readonly string[];
+}
+
+/** The verdict of a campaign, by its stored runs and the failures that are accepted now. */
+export interface Conclusion {
+  readonly exitCode: number;
+  /** What keeps it from passing, apart from its failures. */
+  readonly reasons: readonly string[];
+}
+
+/** What a node has logged, or firedrill has noticed, in runs that passed. */
+export interface LoggedLine {
+  readonly kind: string;
+  readonly line: string;
+  readonly runs: number;
+  readonly bundle: string | null;
 }
 
 export interface ReportListing {

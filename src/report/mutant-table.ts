@@ -22,6 +22,8 @@ export interface MutantFate {
   readonly runs: number;
   /** Runs in which the planted decision differed from the honest one. */
   readonly fired: number;
+  /** Of a gate's canary: the unchanged programs fail in the same way, so it could not be judged. */
+  readonly isUndecided?: boolean;
 }
 
 const SEEDS = ['status', 'seeds to kill: median', 'p95', 'max'];

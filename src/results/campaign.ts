@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Accepted } from '../campaign/accepted.ts';
+import { owedRuns } from '../campaign/accepted-later.ts';
 import { waiverNote, waiverOfRow, wasAccepted } from '../campaign/accepted-runs.ts';
 import { activeConfig } from '../campaign/active-config.ts';
 import { builtBy, isOtherBuild } from '../campaign/bundles/built-by.ts';
@@ -8,11 +9,13 @@ import { bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
 import { hasRecording } from '../campaign/bundles/recording-file.ts';
 import { completeSystem } from '../campaign/config.ts';
 import { type KeptEntry, readCorpus } from '../campaign/corpus.ts';
+import { LoggedErrorSum } from '../campaign/logged-errors.ts';
 import { RARE_SHARE } from '../campaign/rare-marks.ts';
 import { derivedName, isRaceFinding } from '../campaign/run-row.ts';
-import { CampaignStore, FIRST_INDEX } from '../campaign/store/campaign-store.ts';
+import { CampaignStore } from '../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../campaign/store/rows.ts';
 import { DEFAULT_NAMES } from '../campaign/strategy.ts';
+import { summarise } from '../campaign/summary.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { seenText, Triage } from '../campaign/triage.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
@@ -38,14 +41,16 @@ import { recordingBeside } from '../report/recording/load.ts';
 import { NOTHING_TESTED, PARTIAL, STOPPED } from '../report/shortfall.ts';
 import { TRIED_NOTHING } from '../system/explain/race-summary.ts';
 import { ReportAssembly } from './assemble.ts';
+import { conclusionOf } from './campaign-conclusion.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from './explained.ts';
 import { otherBuildOf } from './other-build.ts';
 import { runId } from './run.ts';
+import { trendOf } from './trend.ts';
 
-const CHUNK = 1_024;
 /** Points of the coverage curve. */
 const POINTS_MAX = 200;
+const ACCEPTED_LATER = 'A failure was accepted after its run, so no run has checked whether it hides another.';
 
 export interface CampaignReportOptions {
   readonly db: string;
@@ -60,58 +65,74 @@ export interface CampaignReportOptions {
 export async function campaignModel(options: CampaignReportOptions, present: ReportContext): Promise<ReportModel> {
   const store = CampaignStore.read(options.db);
   try {
-    const record = campaignOf(store, options);
-    const accepted = isLoaded(record) ? await Accepted.read(activeConfig()?.file) : undefined;
-    if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
-    const context = contextOf(record, options.db, present);
-    const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
-    const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
-    if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
-    const indexOf = new Map<string, number>();
-    const notes = new Map<string, string>();
-    const [exercised, lastChecks] = [new ExerciseSum(), new LastChecks(record.spec.unrestricted)];
-    const races = store.racesOf(record.id);
-    const last = lastIndex(store, record.id);
-    for (let from = FIRST_INDEX; from <= last; from += CHUNK) {
-      for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
-        const run = runOfRow(row, record, context);
-        if (run.signature !== '') indexOf.set(run.id, row.index);
-        const note = acceptanceOf(row, accepted);
-        exercised.add({ ...row, isAccepted: note !== undefined });
-        if (!isRaceFinding(row, races)) lastChecks.add({ ...row, isAccepted: note !== undefined });
-        if (note !== undefined) notes.set(run.signature, note);
-        assembly.add(note === undefined ? run : { ...run, expected: true });
-      }
-    }
-    const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
-    const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
-    const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lastChecks.lack);
-    const parts = {
-      kind: 'campaign',
-      title: `campaign ${record.id} of ${options.db}`,
-      source: options.db,
-      coverage: coverageOf(store, record.id),
-      marks: marksOf(store, record, context),
-      mutants: options.mutants,
-      problems,
-    } as const;
-    const model = await assembly.model(parts, (run) =>
-      detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
-    );
-    const signatures = triaged(model.signatures, store, record, accepted, notes);
-    const restsOn = { exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
-    const binaries = store.binariesOf(record.id);
-    return {
-      ...model,
-      made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
-      signatures,
-      ...restsOn,
-      ...(races.length > 0 && { races }),
-      ...(binaries.length > 0 && { binaries }),
-    };
+    return await modelOf(store, options, present);
   } finally {
     store.close();
   }
+}
+
+async function modelOf(
+  store: CampaignStore,
+  options: CampaignReportOptions,
+  present: ReportContext,
+): Promise<ReportModel> {
+  const record = campaignOf(store, options);
+  const accepted = isLoaded(record) ? await Accepted.read(activeConfig()?.file) : undefined;
+  if (options.runsAgain || record.spec.project === undefined) await completeSystem(record.spec.system);
+  const context = contextOf(record, options.db, present);
+  const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
+  const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
+  if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
+  const indexOf = new Map<string, number>();
+  const notes = new Map<string, string>();
+  const [exercised, lastChecks] = [new ExerciseSum(), new LastChecks(record.spec.unrestricted)];
+  const logged = new LoggedErrorSum();
+  const races = store.racesOf(record.id);
+  const last = lastIndex(store, record.id);
+  const isAccepted = (row: RunRow): boolean => {
+    const note = acceptanceOf(row, accepted);
+    if (note !== undefined) notes.set(row.signature, note);
+    return note !== undefined;
+  };
+  const summary = summarise(store, record.id, last + 1, isAccepted, (row) => {
+    const run = runOfRow(row, record, context);
+    if (run.signature !== '') indexOf.set(run.id, row.index);
+    exercised.add(logged.add(row));
+    if (!isRaceFinding(row, races)) lastChecks.add(row);
+    assembly.add(run);
+  });
+  const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
+  const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
+  const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lastChecks.lack);
+  const loggedErrors = logged.report(dirname(options.db), () => {}).list;
+  const work = { ...exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
+  const restsOn = { exercised: work, firstRunErrors: firstRun?.errors ?? [] };
+  const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
+  const conclusion = conclusionOf(record.spec, summary, work, [...problems, ...owed]);
+  const parts = {
+    kind: 'campaign',
+    title: `campaign ${record.id} of ${options.db}`,
+    source: options.db,
+    coverage: coverageOf(store, record.id),
+    marks: marksOf(store, record, context),
+    mutants: options.mutants,
+    problems,
+  } as const;
+  const model = await assembly.model(parts, (run) =>
+    detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems, untilMs),
+  );
+  const signatures = triaged(model.signatures, store, record, accepted, notes);
+  const binaries = store.binariesOf(record.id);
+  return {
+    ...model,
+    made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
+    signatures,
+    ...restsOn,
+    conclusion,
+    trend: trendOf(store, record.spec.system, record.id),
+    ...(races.length > 0 && { races }),
+    ...(binaries.length > 0 && { binaries }),
+  };
 }
 
 /** The artifact of a CI job is often read where its config or its programs are missing. */

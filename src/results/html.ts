@@ -3,7 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packedJson } from '../plan/input/packed-json.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
+import { countText } from '../report/explain/words.ts';
 import type { ReportModel } from '../report/model.ts';
+import type { PageModel } from '../report/overview.ts';
+import { pageModel } from './page-model.ts';
 
 /** Longer pages are slow to open and refused by what mails and stores them. */
 const PAGE_BYTES_MAX = 3_000_000;
@@ -20,7 +23,8 @@ interface PageParts {
  * The report as one self-contained page of at most 3 MB. Details of the last signatures are left out where they have no
  * room; the page says so.
  */
-export function htmlReport(model: ReportModel): string {
+export function htmlReport(report: ReportModel): string {
+  const model = pageModel(report);
   const parts = pageParts();
   let shown = model;
   for (;;) {
@@ -46,7 +50,7 @@ function pageParts(): PageParts {
 }
 
 /** Without the detail of the last signature that has one; null where none has. */
-function withoutOneDetail(model: ReportModel, shown: ReportModel): ReportModel | null {
+function withoutOneDetail(model: PageModel, shown: PageModel): PageModel | null {
   const last = shown.signatures.findLastIndex(({ detail }) => detail !== null);
   if (last < 0) return null;
   const signatures = shown.signatures.map((each, place) => (place === last ? { ...each, detail: null } : each));
@@ -57,7 +61,7 @@ function withoutOneDetail(model: ReportModel, shown: ReportModel): ReportModel |
 }
 
 /** Nothing of the report can become markup: its data are base64, the few words outside them character references. */
-function pageOf(model: ReportModel, { script, style, chartStyle }: PageParts): string {
+function pageOf(model: PageModel, { script, style, chartStyle }: PageParts): string {
   const data = packedJson(JSON.stringify(model)).toString('base64');
   const policy = [
     "default-src 'none'",
@@ -67,7 +71,7 @@ function pageOf(model: ReportModel, { script, style, chartStyle }: PageParts): s
     "form-action 'none'",
   ].join('; ');
   const { runs, passed, failed, inconclusive, unexpected } = model.totals;
-  const sums = `${runs} runs: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} not as expected.`;
+  const sums = `${countText(runs, 'run')}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} not as expected.`;
   return [
     '<!doctype html>',
     '<html lang="en">',
@@ -80,7 +84,7 @@ function pageOf(model: ReportModel, { script, style, chartStyle }: PageParts): s
     `<style>${style}</style>`,
     '</head>',
     '<body>',
-    `<noscript><p>${escaped(model.subject)}</p><h1>${escaped(model.title)}</h1><p>${sums}</p></noscript>`,
+    `<noscript><p>${escaped(model.subject)}</p><h1>${escaped(model.verdict?.heading ?? model.title)}</h1><p>${sums}</p></noscript>`,
     '<div id="page"></div>',
     `<script type="application/gzip" id="report">${data}</script>`,
     `<script>${script}</script>`,

@@ -15,7 +15,7 @@ import { type GateInputs, readGateInputs } from '../../gate/inputs.ts';
 import { type Judgement, type Judging, judge, judgeShard } from '../../gate/judgement.ts';
 import { lastGateIn } from '../../gate/news.ts';
 import { emptyRecords, type GateRecords } from '../../gate/records.ts';
-import { writeGateReports } from '../../gate/report.ts';
+import { withTrend, writeGateReports } from '../../gate/report.ts';
 import { identityOf, readShards, shardPath, writeShard } from '../../gate/shard-file.ts';
 import { workOf } from '../../gate/work.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
@@ -210,7 +210,7 @@ async function tell(
 ): Promise<number> {
   for (const line of warnings) out.stderr(`${line}\n`);
   const { binaries, lcov } = code;
-  const model = await report();
+  const model = await withTrend(await report(), folder);
   const text = attestationText(attestation);
   const { written, problem } = writeGateReports(
     folder,

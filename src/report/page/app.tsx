@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { ReportModel } from '../model.ts';
-import { Coverage, Mutants } from './coverage.tsx';
+import type { PageModel } from '../overview.ts';
+import { Canaries, Coverage, Mutants } from './coverage.tsx';
 import type { Chosen } from './cursor.ts';
 import { Detail } from './detail.tsx';
 import { Drills } from './drills.tsx';
@@ -11,22 +11,25 @@ import { openForPrint } from './printing.ts';
 import { Rehearsal, Rehearsals, RunbookFindings } from './rehearsals.tsx';
 import { addressOf, type Route } from './route.ts';
 import { Runs } from './runs.tsx';
+import { VerdictBanner } from './verdict.tsx';
 import { useRoute } from './visits.ts';
 
 /** The whole page: what it is about, where one can go, and the place that the address names. */
-export function App({ model }: { model: ReportModel }) {
+export function App({ model }: { model: PageModel }) {
   const [route, choose] = useRoute();
   useEffect(() => listenToKeys(tabsOf(model)), [model]);
   useEffect(openForPrint, []);
-  const { made } = model;
+  const { made, verdict } = model;
   return (
     <>
       <header>
+        {verdict === null ? null : <VerdictBanner verdict={verdict} totals={model.totals} />}
         <p class="subject">{model.subject}</p>
-        <h1>{model.title}</h1>
+        {verdict === null ? <h1>{model.title}</h1> : null}
         <p class="quiet">
           firedrill {made.firedrill}, Node {made.node}, commit {made.commit.slice(0, 12)}
-          {made.dirty ? ' with changes' : ''}, from {made.source}
+          {made.dirty ? ' with changes' : ''}, from{' '}
+          {verdict !== null && model.kind === 'campaign' ? model.title : made.source}
         </p>
         <nav aria-label="Parts of the report">
           {tabsOf(model).map(([name, to], index) => (
@@ -50,7 +53,7 @@ export function App({ model }: { model: ReportModel }) {
 }
 
 interface PlaceProps {
-  readonly model: ReportModel;
+  readonly model: PageModel;
   readonly route: Route;
   readonly onChoose: (chosen: Chosen) => void;
 }
@@ -68,7 +71,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
     case 'coverage':
       return <Coverage model={model} />;
     case 'mutants':
-      return <Mutants model={model} />;
+      return model.kind === 'gate' ? <Canaries model={model} /> : <Mutants model={model} />;
     case 'drills':
       return <Drills drills={model.drills ?? []} />;
     case 'runbook':
@@ -81,6 +84,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
           key={route.number}
           detail={detail}
           signature={signature}
+          failure={model.failures[route.number - 1]}
           kind={model.kind}
           chosen={{ event: route.event, step: route.step ?? -1 }}
           onChoose={onChoose}
@@ -93,7 +97,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
 }
 
 /** Parts that have something to show. */
-function tabsOf(model: ReportModel): (readonly [name: string, to: Route])[] {
+function tabsOf(model: PageModel): (readonly [name: string, to: Route])[] {
   const tabs: (readonly [string, Route])[] = [['Overview', { view: 'overview' }]];
   if (model.drills !== undefined) tabs.push(['Drills', { view: 'drills' }]);
   if (model.shown !== null) tabs.push(['The run', { view: 'failure', number: 0, event: -1 }]);
@@ -103,7 +107,7 @@ function tabsOf(model: ReportModel): (readonly [name: string, to: Route])[] {
   if (model.runbookFindings.length > 0) tabs.push(['Runbook findings', { view: 'runbook' }]);
   if (model.coverage !== null || model.binaries || model.marks.length > 0)
     tabs.push(['Coverage', { view: 'coverage' }]);
-  if (model.mutants.length > 0) tabs.push(['Mutants', { view: 'mutants' }]);
+  if (model.mutants.length > 0) tabs.push([model.kind === 'gate' ? 'Canaries' : 'Mutants', { view: 'mutants' }]);
   return tabs;
 }
 

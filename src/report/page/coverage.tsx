@@ -52,6 +52,30 @@ export function Coverage({ model }: { model: ReportModel }) {
   );
 }
 
+export function Canaries({ model }: { model: ReportModel }) {
+  return (
+    <Section title="Canaries">
+      <p>A canary is a known bug, which is planted to show that the gate can fail.</p>
+      <Table heads={['canary', 'result', 'runs', 'what happened']}>
+        {model.mutants.map(({ id, killed, isUndecided, runs, status }, place) => (
+          <tr key={place}>
+            <td class="name">{id}</td>
+            <td>
+              {isUndecided ? (
+                <span class="verdict">? not judged</span>
+              ) : (
+                <span class={`verdict ${killed ? 'good' : 'bad'}`}>{killed ? '✓ found' : '✗ not found'}</span>
+              )}
+            </td>
+            <td class="number">{grouped(runs)}</td>
+            <td>{status}</td>
+          </tr>
+        ))}
+      </Table>
+    </Section>
+  );
+}
+
 /** The kill table. */
 export function Mutants({ model }: { model: ReportModel }) {
   const [search, setSearch] = useKept('mutants search', '');

@@ -1,8 +1,10 @@
 import { useState } from 'preact/hooks';
 import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
+import type { ListedFailure } from '../overview.ts';
 import { Comparison } from './comparison.tsx';
 import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
 import { Events } from './events.tsx';
+import { Facts } from './failures.tsx';
 import { History } from './history.tsx';
 import { Commands, Logs, States } from './logs.tsx';
 import { Output } from './output.tsx';
@@ -17,6 +19,7 @@ import { countOf, durationOf, grouped } from './words.ts';
 interface DetailProps {
   readonly detail: ReportDetail | null;
   readonly signature: ReportSignature | undefined;
+  readonly failure: ListedFailure | undefined;
   readonly kind: ReportModel['kind'];
   readonly chosen: Chosen;
   readonly onChoose: (chosen: Chosen) => void;
@@ -35,7 +38,7 @@ function WithoutDetail({ signature, kind }: Pick<DetailProps, 'signature' | 'kin
       <p class="quiet">
         This report has no detail of it:{' '}
         {kind !== 'run'
-          ? 'only the worst signatures are shown in full.'
+          ? 'only the worst failures are shown in full.'
           : signature.bundle === null
             ? 'a run document holds no plans. Make a bundle with run --bundle, and report that.'
             : `a run document holds no plans. Report its bundle, ${signature.bundle}.`}
@@ -45,11 +48,11 @@ function WithoutDetail({ signature, kind }: Pick<DetailProps, 'signature' | 'kin
   );
 }
 
-interface ShownProps extends Pick<DetailProps, 'signature' | 'chosen' | 'onChoose'> {
+interface ShownProps extends Pick<DetailProps, 'signature' | 'failure' | 'chosen' | 'onChoose'> {
   readonly detail: ReportDetail;
 }
 
-function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
+function Shown({ detail, signature, failure, chosen, onChoose }: ShownProps) {
   const { explanation, run } = detail;
   const panels = <Panels {...{ detail, chosen, onChoose }} />;
   if (explanation === undefined) {
@@ -63,7 +66,8 @@ function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
   return (
     <>
       {detail.otherBuild === undefined ? null : <p class="other-build">{detail.otherBuild}</p>}
-      <h2 class="headline">{explanation.headline}</h2>
+      <h2 class="headline">{failure?.symptom ?? explanation.headline}</h2>
+      {failure && explanation.brief && <Facts failure={failure} />}
       <p>
         <Verdict verdict={run.verdict} expected={run.expected} />{' '}
         <span class="quiet">{explanation.notes.join(' ')}</span>
@@ -89,7 +93,7 @@ function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
 }
 
 /** A panel that has nothing to show for this system or this run is left out. */
-function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
+function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'failure'>) {
   const { trace, logs, commands, explanation, output, history } = detail;
   const [wantsTrace, setWantsTrace] = useState<boolean>();
   const showsTrace = output === undefined || (wantsTrace ?? chosen.event >= 0);
@@ -138,7 +142,7 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
   );
 }
 
-function Trace({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
+function Trace({ detail, chosen, onChoose }: Omit<ShownProps, 'signature' | 'failure'>) {
   const { trace, explanation } = detail;
   const cursor = cursorOf(detail, chosen);
   const onEvent = (event: number) => onChoose({ event, step: -1 });

@@ -1,7 +1,8 @@
 import type { Exercised } from '../exercised.ts';
-import type { ReportModel } from '../model.ts';
-import { Section, Table } from './parts.tsx';
-import { grouped } from './words.ts';
+import type { LoggedLine } from '../model.ts';
+import type { PageModel } from '../overview.ts';
+import { Folded, Section, Table } from './parts.tsx';
+import { countOf, grouped } from './words.ts';
 
 export function LinesPart({ title, lines }: { title: string; lines: readonly string[] | undefined }) {
   if (lines === undefined) return null;
@@ -16,30 +17,21 @@ export function LinesPart({ title, lines }: { title: string; lines: readonly str
   );
 }
 
-function OpenCrashPoints({ open }: Pick<NonNullable<Exercised['crashPoints']>, 'open'>) {
-  if (open.length === 0) return null;
+/** What the verdict rests on. */
+export function Tested({
+  model: { tested, exercised, firstRunErrors = [] },
+  first,
+}: {
+  model: PageModel;
+  first: readonly string[];
+}) {
+  const lines = [...first, ...tested];
+  const routes = exercised?.routes ?? [];
+  if (lines.length + firstRunErrors.length === 0) return null;
   return (
-    <Table heads={['file call', 'faults that were not tried there']}>
-      {open.map(({ site, faults }) => (
-        <tr key={site}>
-          <td>
-            <code>{site}</code>
-          </td>
-          <td>{faults.join(', ')}</td>
-        </tr>
-      ))}
-    </Table>
-  );
-}
-
-/** What the verdicts rest on. */
-export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { model: ReportModel }) {
-  if (exercised === undefined) return null;
-  const { routes, faults, crashPoints } = exercised;
-  return (
-    <Section title="What was exercised">
+    <Section title="What was tested">
       <ul>
-        {exercised.lines.map((line) => (
+        {lines.map((line) => (
           <li key={line} class={line.startsWith(' ') ? 'detail' : undefined}>
             {line}
           </li>
@@ -73,18 +65,85 @@ export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { m
           ))}
         </Table>
       )}
-      <OpenCrashPoints open={crashPoints?.open ?? []} />
-      {faults[0]?.metWork === undefined ? null : (
-        <Table heads={['fault', 'took effect', 'met work in progress']}>
-          {faults.map(({ kind, tookEffect, metWork = 0 }) => (
-            <tr key={kind}>
-              <td>{kind}</td>
-              <td>{grouped(tookEffect)}</td>
-              <td>{grouped(metWork)}</td>
-            </tr>
-          ))}
-        </Table>
-      )}
     </Section>
+  );
+}
+
+/** The long lists, each folded away. */
+export function ExercisedDetails({ exercised: { faults, crashPoints, excusedLines = [] } }: { exercised: Exercised }) {
+  return (
+    <>
+      {crashPoints === undefined || crashPoints.open.length === 0 ? null : <NotTried {...crashPoints} />}
+      {faults.length === 0 ? null : (
+        <Folded title="Faults by kind">
+          <Table heads={['fault', 'took effect', 'met work in progress']}>
+            {faults.map(({ kind, tookEffect, metWork }) => (
+              <tr key={kind}>
+                <td>{kind}</td>
+                <td>{grouped(tookEffect)}</td>
+                <td>{metWork === undefined ? 'not measured' : grouped(metWork)}</td>
+              </tr>
+            ))}
+          </Table>
+        </Folded>
+      )}
+      {excusedLines.length === 0 ? null : (
+        <Folded title="Exits that an injected fault explains">
+          <Table heads={['exits', 'reason', 'last line of the program']}>
+            {excusedLines.map(({ count, reason, line }, place) => (
+              <tr key={place}>
+                <td class="number">{grouped(count)}</td>
+                <td>{reason}</td>
+                <td>
+                  <code>{line}</code>
+                </td>
+              </tr>
+            ))}
+          </Table>
+        </Folded>
+      )}
+    </>
+  );
+}
+
+export function Logged({ lines = [] }: { lines: readonly LoggedLine[] | undefined }) {
+  if (lines.length === 0) return null;
+  return (
+    <Folded title={`Logged or noticed in runs that passed: ${countOf(lines.length, 'line')}`}>
+      <Table heads={['runs', 'kind', 'line', 'file for replay --logs']}>
+        {lines.map(({ runs, kind, line, bundle }, place) => (
+          <tr key={place}>
+            <td class="number">{grouped(runs)}</td>
+            <td>{kind}</td>
+            <td>
+              <code>{line}</code>
+            </td>
+            <td>
+              <code>{bundle}</code>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </Folded>
+  );
+}
+
+function NotTried({ open, pairs }: NonNullable<Exercised['crashPoints']>) {
+  return (
+    <Folded title={`Not tried: faults at ${countOf(open.length, 'file call')}`}>
+      <p>
+        The runs tried {grouped(pairs.tried)} of {countOf(pairs.reached, 'pair')} of a file call and a kind of fault.
+      </p>
+      <Table heads={['file call', 'faults that were not tried there']}>
+        {open.map(({ site, faults }) => (
+          <tr key={site}>
+            <td>
+              <code>{site}</code>
+            </td>
+            <td>{faults.join(', ')}</td>
+          </tr>
+        ))}
+      </Table>
+    </Folded>
   );
 }

@@ -1,84 +1,141 @@
-import type { ReportModel, ReportSignature } from '../model.ts';
+import type { ReportSignature } from '../model.ts';
+import type { ListedFailure, PageModel } from '../overview.ts';
 import { useKept } from './kept.ts';
-import { Choice, Search, Section, ShellLine, Table, useFirst } from './parts.tsx';
+import { Choice, Search, Section, ShellLine, useFirst } from './parts.tsx';
 import { addressOf } from './route.ts';
-import { countOf, grouped, matches } from './words.ts';
+import { countOf, grouped, matches, secondsOf } from './words.ts';
 
 interface Numbered {
   readonly signature: ReportSignature;
+  readonly failure: ListedFailure;
   /** Its place among all, from 1: part of its address. */
   readonly number: number;
 }
 
-/** All signatures, worst first. */
-export function Failures({ model }: { model: ReportModel }) {
+/** Failures on the first page; the part Failures has all of them. */
+const FIRST = 5;
+const ORDER: readonly ListedFailure['status'][] = ['new', 'unexpected', 'known', 'accepted', 'expected'];
+
+/** A new failure is usually rarer than the known ones, and must still come first. */
+function numbered({ signatures, failures }: PageModel): Numbered[] {
+  const rank = ({ failure }: Numbered): number => ORDER.indexOf(failure.status);
+  return signatures
+    .map((signature, index) => ({ signature, failure: failures[index]!, number: index + 1 }))
+    .sort((one, other) => rank(one) - rank(other));
+}
+
+export function Failures({ model }: { model: PageModel }) {
   const [search, setSearch] = useKept('failures search', '');
   const [kind, setKind] = useKept('failures kind', '');
-  const all = numbered(model.signatures);
+  const all = numbered(model);
   const rows = all.filter(
-    ({ signature: { signature, meaning, scenarios, note, unexpected } }) =>
-      (kind === '' || (kind === 'expected') !== unexpected) &&
-      matches(search, `${signature} ${meaning} ${scenarios.join(' ')} ${note}`),
+    ({ signature: { signature, meaning, scenarios, note }, failure: { id, symptom, facts, status } }) =>
+      (kind === '' || kind === status) &&
+      matches(search, [id, symptom, ...facts, signature, meaning, ...scenarios, note].join(' ')),
   );
-  const without = model.signatures.filter(({ detail }) => detail === null).length;
+  const { first, more } = useFirst('failures', rows);
+  const statuses = [...new Set(all.map(({ failure }) => failure.status))];
   return (
-    <Section title="Failures, worst first">
+    <Section title="Failures">
       <div class="filters">
         <Search label="Search the failures" value={search} onValue={setSearch} />
-        <Choice label="show" value={kind} options={['unexpected', 'expected']} onValue={setKind} />
+        <Choice label="show" value={kind} options={statuses} onValue={setKind} />
         <span class="quiet" role="status">
-          {rows.length} of {countOf(all.length, 'signature')}, {grouped(without)} without detail
+          {rows.length} of {countOf(all.length, 'failure')}
         </span>
       </div>
-      <Rows part="failures" rows={rows} />
+      {first.map((row) => (
+        <Card key={row.number} {...row} runs={model.totals.runs} isOpen={false} />
+      ))}
+      {more}
     </Section>
   );
 }
 
-export function SignatureTable({ signatures }: { signatures: readonly ReportSignature[] }) {
-  return <Rows part="overview" rows={numbered(signatures)} />;
+export function FirstFailures({ model }: { model: PageModel }) {
+  const all = numbered(model);
+  if (all.length === 0) return null;
+  return (
+    <Section title="Failures">
+      {all.slice(0, FIRST).map((row, place) => (
+        <Card key={row.number} {...row} runs={model.totals.runs} isOpen={place === 0 && !isTolerated(row.failure)} />
+      ))}
+      {all.length > FIRST ? (
+        <p>
+          <a href={addressOf({ view: 'failures' })}>{countOf(all.length - FIRST, 'more failure')}</a>
+        </p>
+      ) : null}
+    </Section>
+  );
 }
 
-function numbered(signatures: readonly ReportSignature[]): Numbered[] {
-  return signatures.map((signature, index) => ({ signature, number: index + 1 }));
+const isTolerated = ({ status }: ListedFailure): boolean => status === 'accepted' || status === 'expected';
+
+function Card({ signature, failure, number, runs, isOpen }: Numbered & { runs: number; isOpen: boolean }) {
+  const { count, note, replay } = signature;
+  const about = [
+    `In ${grouped(count)} of ${countOf(runs, 'run')}`,
+    failure.run,
+    note === failure.status ? '' : note,
+    signature.signature,
+  ];
+  return (
+    <article class={`card ${isTolerated(failure) ? 'tolerated' : ''}`}>
+      <h3>
+        <span class="status">{failure.status}</span>{' '}
+        <a href={addressOf({ view: 'failure', number, event: -1 })}>{failure.symptom}</a>
+      </h3>
+      <Facts failure={failure} />
+      {failure.steps.length === 0 ? null : (
+        <details open={isOpen}>
+          <summary>{countOf(failure.steps.length, 'step')}</summary>
+          <Chain failure={failure} />
+        </details>
+      )}
+      {replay === null ? null : (
+        <p>
+          <ShellLine line={replay} />
+        </p>
+      )}
+      <p class="quiet">{about.filter((part) => part !== '').join(' · ')}</p>
+    </article>
+  );
 }
 
-function Rows({ part, rows }: { part: string; rows: readonly Numbered[] }) {
-  const { first, more } = useFirst(part, rows);
+export function Facts({ failure: { facts, faults = [] } }: { failure: ListedFailure }) {
   return (
     <>
-      <Table heads={['signature', 'runs', 'expected', 'where', 'reproduce with']}>
-        {first.map(({ signature: each, number }) => (
-          <tr key={each.signature}>
-            <td>
-              <a href={addressOf({ view: 'failure', number, event: -1 })}>{each.signature}</a>
-              <div class="quiet">{each.meaning}</div>
-              {each.detail === null ? <div class="quiet">without detail</div> : null}
-            </td>
-            <td class="number">{grouped(each.count)}</td>
-            <td>
-              <span class={`verdict ${each.unexpected ? 'bad' : 'good'}`}>{each.unexpected ? '✗ no' : '✓ yes'}</span>
-              {each.note === '' ? null : (
-                <div class="quiet">
-                  {each.known && !each.note.startsWith('known') ? `known: ${each.note}` : each.note}
-                </div>
-              )}
-            </td>
-            <td>
-              {each.scenarios.join(', ')}
-              <div class="quiet">
-                {each.seeds.length === 0 ? each.derived : each.seeds.length === 1 ? 'seed' : 'seeds'}{' '}
-                {each.seeds.join(', ')}
-              </div>
-            </td>
-            <td>
-              {each.replay === null ? 'no bundle' : <ShellLine line={each.replay} />}
-              {each.shrink === null ? null : <ShellLine line={each.shrink} />}
-            </td>
-          </tr>
-        ))}
-      </Table>
-      {more}
+      {[...facts, ...faults].map((fact) => (
+        <p key={fact} class="fact">
+          {fact}
+        </p>
+      ))}
     </>
+  );
+}
+
+function Chain({ failure: { steps, otherFaults } }: { failure: ListedFailure }) {
+  return (
+    <div class="scroll">
+      <table class="brief">
+        <tbody>
+          {steps.map(({ atUs, actor, kind, text, source, mark }, place) => (
+            <tr key={place} data-kind={kind}>
+              <td class="number">{secondsOf(atUs)}</td>
+              <td class="name">{actor}</td>
+              <td>
+                {text} {mark === undefined ? null : <b class="bad">← {mark}</b>}
+              </td>
+              <td class="name">
+                <code>{source}</code>
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {otherFaults === 0 ? null : (
+        <p class="quiet">The run has {countOf(otherFaults, 'more fault')}, which may not be needed.</p>
+      )}
+    </div>
   );
 }

@@ -1,51 +1,45 @@
-import type { ReportGroup, ReportModel } from '../model.ts';
-import { ExercisedPart, LinesPart } from './exercised.tsx';
-import { SignatureTable } from './failures.tsx';
+import type { ReportGroup } from '../model.ts';
+import type { PageModel } from '../overview.ts';
+import { ExercisedDetails, LinesPart, Logged, Tested } from './exercised.tsx';
+import { FirstFailures } from './failures.tsx';
 import { useKept } from './kept.ts';
-import { Figures, Search, Section, ShellLine, Table } from './parts.tsx';
+import { Figures, Folded, Search, Section, ShellLine, Table } from './parts.tsx';
 import { addressOf } from './route.ts';
+import { Trend } from './trend.tsx';
+import { Reasons } from './verdict.tsx';
 import { countOf, durationOf, grouped, matches } from './words.ts';
 
-/** Signatures on the first page; the part Failures has all of them. */
-const FIRST = 5;
-
-export function Overview({ model }: { model: ReportModel }) {
-  const { totals } = model;
-  const reasons = totals.byReason.map(([reason, runs]) => `${grouped(runs)} ${reason}`).join(', ');
+export function Overview({ model }: { model: PageModel }) {
+  const { verdict, gate } = model;
+  const reasons = verdict?.reasons ?? [];
+  const hasFailed = model.failures.some(({ status }) => status === 'new' || status === 'known');
+  const why = reasons.length > 0 && (
+    <Section title={hasFailed ? 'Further reasons for the verdict' : 'Why it did not pass'}>
+      <Reasons reasons={reasons} />
+    </Section>
+  );
+  const Last = verdict === null ? Section : Folded;
   return (
     <>
-      <Problems model={model} />
-      <Gate model={model} />
-      <Section title="Verdicts">
-        <Figures
-          rows={[
-            ['runs', grouped(totals.runs)],
-            ['passed', grouped(totals.passed)],
-            ['failed', grouped(totals.failed)],
-            ['inconclusive', grouped(totals.inconclusive)],
-            ['not as expected', grouped(totals.unexpected), totals.unexpected > 0 ? 'bad' : 'good'],
-            ['events', grouped(totals.events)],
-            ['simulated time', durationOf(totals.virtualUs)],
-          ]}
-        />
-        {reasons === '' ? null : <p class="quiet">By reason: {reasons}</p>}
-      </Section>
-      {model.signatures.length > 0 ? (
-        <Section title="Failures, worst first">
-          <SignatureTable signatures={model.signatures.slice(0, FIRST)} />
-          {model.signatures.length > FIRST ? (
-            <p>
-              <a href={addressOf({ view: 'failures' })}>{countOf(model.signatures.length - FIRST, 'more signature')}</a>
-            </p>
-          ) : null}
-        </Section>
-      ) : null}
+      <Problems problems={model.problems.filter((problem) => !reasons.some(({ text }) => text === problem))} />
+      {verdict === null ? <Totals totals={model.totals} /> : null}
+      {!hasFailed && why}
+      <FirstFailures model={model} />
+      {hasFailed && why}
+      <Tested model={model} first={gate?.basis ?? (gate?.verdict === 'passed' ? provedLines(model) : [])} />
       <LinesPart title="The upgrade" lines={model.upgrade} />
       <LinesPart title="The search for races" lines={model.races} />
-      <ExercisedPart model={model} />
-      <Section title="By scenario">
+      <Trend rows={model.trend ?? []} />
+      <Logged lines={model.exercised?.loggedErrors} />
+      {model.exercised && <ExercisedDetails exercised={model.exercised} />}
+      <Last title="Runs by scenario">
         <Groups model={model} />
-      </Section>
+      </Last>
+      {gate && (
+        <p class="quiet">
+          Policy {gate.policy}, SHA-256 <code>{gate.policySha256}</code>
+        </p>
+      )}
       <p class="quiet">
         Keys: digits go to the parts, <kbd>/</kbd> to the search; in a run <kbd>j</kbd> and <kbd>k</kbd> to the next and
         the previous event, in the diagram arrows, <kbd>+</kbd> and <kbd>-</kbd>, and the wheel with <kbd>Ctrl</kbd>.
@@ -54,12 +48,32 @@ export function Overview({ model }: { model: ReportModel }) {
   );
 }
 
-function Problems({ model }: { model: ReportModel }) {
-  if (model.problems.length === 0) return null;
+function Totals({ totals }: Pick<PageModel, 'totals'>) {
+  const reasons = totals.byReason.map(([reason, runs]) => `${grouped(runs)} ${reason}`).join(', ');
   return (
-    <Section title="What could not be had">
+    <Section title="Verdicts">
+      <Figures
+        rows={[
+          ['runs', grouped(totals.runs)],
+          ['passed', grouped(totals.passed)],
+          ['failed', grouped(totals.failed)],
+          ['inconclusive', grouped(totals.inconclusive)],
+          ['not as expected', grouped(totals.unexpected), totals.unexpected > 0 ? 'bad' : 'good'],
+          ['events', grouped(totals.events)],
+          ['simulated time', durationOf(totals.virtualUs)],
+        ]}
+      />
+      {reasons === '' ? null : <p class="quiet">By reason: {reasons}</p>}
+    </Section>
+  );
+}
+
+function Problems({ problems }: Pick<PageModel, 'problems'>) {
+  if (problems.length === 0) return null;
+  return (
+    <Section title="What this report lacks">
       <ul class="problems">
-        {model.problems.map((problem) => (
+        {problems.map((problem) => (
           <li key={problem}>{problem}</li>
         ))}
       </ul>
@@ -67,35 +81,8 @@ function Problems({ model }: { model: ReportModel }) {
   );
 }
 
-function Gate({ model }: { model: ReportModel }) {
-  const { gate } = model;
-  if (gate === null) return null;
-  return (
-    <Section title={`The gate ${gate.verdict}`}>
-      {gate.basis && (
-        <ul>
-          {gate.basis.map((line) => (
-            <li key={line}>{line}</li>
-          ))}
-        </ul>
-      )}
-      {gate.verdict === 'passed' ? <Proved model={model} /> : null}
-      <p class="quiet">
-        Policy {gate.policy}, SHA-256 <code>{gate.policySha256}</code>
-      </p>
-      <ol>
-        {gate.reasons.map(({ rule, text, replay }) => (
-          <li key={`${rule} ${text}`}>
-            <b>{rule}</b> {text} {replay === null ? null : <ShellLine line={replay} />}
-          </li>
-        ))}
-      </ol>
-    </Section>
-  );
-}
-
 /** What the runs of a passed gate showed, and what they did not. */
-function Proved({ model: { totals, groups, mutants, signatures, exercised } }: { model: ReportModel }) {
+function provedLines({ totals, groups, mutants, signatures, exercised }: PageModel): string[] {
   const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
   const drawn = sum(groups.filter(({ variant }) => variant === 'swarm').map(({ passed }) => passed));
   const scenarios = new Set(
@@ -111,15 +98,15 @@ function Proved({ model: { totals, groups, mutants, signatures, exercised } }: {
     scenarios.size > 0 && `${countOf(totals.passed - drawn, 'run')} of ${countOf(scenarios.size, 'scenario')} passed.`,
     expected > 0 && `${countOf(expected, 'run')} failed in the way that the scenario expects.`,
     mutants.length > 0 &&
-      `The checks caught ${mutants.filter(({ killed }) => killed).length} of ${countOf(mutants.length, 'injected bug')}.`,
+      `The checks caught ${mutants.filter(({ killed }) => killed).length} of ${countOf(mutants.length, 'canary', 'canaries')}.`,
     totals.inconclusive > 0 && `Nothing was proved by ${countOf(totals.inconclusive, 'inconclusive run')}.`,
-    waived > 0 && `The policy tolerated ${countOf(waived, 'kind')} of failure, listed below.`,
+    waived > 0 && `The policy tolerated ${countOf(waived, 'kind')} of failure, listed above.`,
   ];
-  return <ul class="proved">{lines.map((line) => (line === false ? null : <li key={line}>{line}</li>))}</ul>;
+  return lines.filter((line) => line !== false);
 }
 
 /** The verdict table: a row for each scenario, variant and profile; what did not end as declared stands first. */
-function Groups({ model }: { model: ReportModel }) {
+function Groups({ model }: { model: PageModel }) {
   const [search, setSearch] = useKept('overview search', '');
   const [worse, setWorse] = useKept('overview worse', false);
   const rows = model.groups
@@ -161,18 +148,22 @@ function Groups({ model }: { model: ReportModel }) {
   );
 }
 
-function GroupRow({ group, model }: { group: ReportGroup; model: ReportModel }) {
+function GroupRow({ group, model }: { group: ReportGroup; model: PageModel }) {
   const { scenario, title, variant, profile, runs, seedFrom, seedTo, unexpected, declared, replay } = group;
   const paged = model.scenarios.some(({ page }) => page.id === scenario);
   const seeds = seedFrom === seedTo ? `seed ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
   return (
     <tr>
       <td>
-        {paged ? <a href={addressOf({ view: 'rehearsal', id: scenario })}>{scenario}</a> : <b>{scenario}</b>}
+        {paged ? (
+          <a href={addressOf({ view: 'rehearsal', id: scenario })}>{scenario}</a>
+        ) : (
+          <b>{model.groupNames[model.groups.indexOf(group)]}</b>
+        )}
         <div class="quiet">{title}</div>
       </td>
       <td>
-        {variant}
+        {variant === 'swarm' ? null : variant}
         <div class="quiet">{profile}</div>
       </td>
       <td class="number">

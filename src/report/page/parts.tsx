@@ -141,3 +141,14 @@ export function Figures({ rows }: { rows: readonly (readonly [name: string, valu
     </dl>
   );
 }
+
+/** A part that is shown on demand. It stays open while the reader visits other parts. */
+export function Folded({ title, children }: { title: string; children: ComponentChildren }) {
+  const [isOpen, setOpen] = useKept(`${title} open`, false);
+  return (
+    <details class="folded" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>{title}</summary>
+      {children}
+    </details>
+  );
+}

@@ -15,10 +15,10 @@ export function Rehearsals({ model }: { model: ReportModel }) {
       <div class="filters">
         <Search label="Search the scenarios" value={search} onValue={setSearch} />
         <span class="quiet" role="status">
-          {rows.length} of {countOf(model.scenarios.length, 'rehearsal')}
+          {rows.length} of {countOf(model.scenarios.length, 'scenario')}
         </span>
       </div>
-      <Table heads={['rehearsal', 'severity', 'recovered', 'median', '95 %', 'longest', 'target', 'over it']}>
+      <Table heads={['scenario', 'severity', 'recovered', 'median', '95 %', 'longest', 'target', 'over it']}>
         {rows.map(({ page, recovery }) => (
           <tr key={page.id}>
             <td>

@@ -23,11 +23,7 @@ describe('a campaign of 5,000 runs in Chromium', () => {
 
   it('opens with its worst failures before the table of the scenarios', async () => {
     const { page, heard } = await opened(model);
-    expect(await page.locator('main h2').allTextContents()).toEqual([
-      'Verdicts',
-      'Failures, worst first',
-      'By scenario',
-    ]);
+    expect(await page.locator('main h2').allTextContents()).toEqual(['Verdicts', 'Failures', 'Runs by scenario']);
     expect(await page.locator('dd').first().textContent()).toBe('5,000');
     const tones = await page.locator('section:last-of-type tbody td:nth-child(7)').allTextContents();
     expect(tones.map((tone) => tone.startsWith('✓'))).toEqual([...tones].map((tone) => tone.startsWith('✓')).sort());
@@ -60,12 +56,12 @@ describe('a campaign of 5,000 runs in Chromium', () => {
 
   it('every signature is reached; one without a detail says so', async () => {
     const { page, heard } = await opened(model, '#/failures');
-    const rows = page.locator('tbody tr');
+    const rows = page.locator('.card');
     expect(await rows.count()).toBe(200);
     await page.locator('button.more').click();
     await soon(() => rows.count()).toBe(SIGNATURES);
     await rows.last().locator('a').click();
-    await soon(() => page.locator('main').textContent()).toContain('only the worst signatures are shown in full');
+    await soon(() => page.locator('main').textContent()).toContain('only the worst failures are shown in full');
     await page.goBack();
     await rows.first().locator('a').click();
     await soon(() => page.locator('.events tr').count()).toBe(2_000);

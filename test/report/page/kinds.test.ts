@@ -55,7 +55,7 @@ describe('what the commands write opens in Chromium', () => {
     const path = join(folder(), 'runs.json');
     writeFileSync(path, JSON.stringify({ runs: [documentRun(), failedRun(2, 'INV-A')], totals: {} }));
     const { page, heard } = await opened(await written(path), '#/failures');
-    await soon(() => page.locator('tbody a').first().textContent()).toBe('INV-A @ a-site');
+    await soon(() => page.locator('.card').first().textContent()).toContain('INV-A @ a-site');
     expect(heard).toEqual([]);
   });
 
@@ -69,7 +69,7 @@ describe('what the commands write opens in Chromium', () => {
     store.setState(id, 'finished');
     store.close();
     const { page, heard } = await opened(await written(path));
-    await page.locator('main a', { hasText: 'INV-SUPERBLOCK' }).click();
+    await page.locator('.card', { hasText: 'INV-SUPERBLOCK' }).locator('a').click();
     await soon(() => page.locator('.spacetime .message.chain').count()).toBeGreaterThan(0);
     expect(heard).toEqual([]);
   });
@@ -145,16 +145,14 @@ describe('what the commands write opens in Chromium', () => {
     });
     expect(code).toBe(1);
     const { page, heard } = await opened(join(at, 'out', 'report.html'));
-    expect(await page.locator('main h2').first().textContent()).toBe('The gate failed');
-    expect(await page.locator('main ol li').first().textContent()).toMatch(
-      /^unexpected-failure .*npx firedrill replay/,
-    );
+    expect(await page.locator('h1').textContent()).toBe('✗ Gate failed: a test');
+    expect(await page.locator('.card').first().textContent()).toMatch(/^new .*npx firedrill replay/);
     for (const part of await page.locator('nav a').allTextContents()) {
       await page.locator('nav a', { hasText: new RegExp(`^${part}$`) }).click();
       await page.locator(`nav a[aria-current]:text-is("${part}")`).waitFor();
     }
     await page.locator('nav a', { hasText: 'Failures' }).click();
-    await page.locator('tbody a', { hasText: 'INV-DURABLE-ACK' }).first().click();
+    await page.locator('.card', { hasText: 'INV-DURABLE-ACK' }).locator('a').first().click();
     await soon(() => page.locator('.events tr').count()).toBeGreaterThan(0);
     expect(heard).toEqual([]);
   });

@@ -142,7 +142,7 @@ describe('the page in Chromium', () => {
 
   it.each([
     ['a run document', () => modelOf([documentRun()]), 'Verdicts'],
-    ['a gate', gateModel, 'The gate failed'],
+    ['a gate', gateModel, 'Why it did not pass'],
     ['nothing', () => modelOf([]), 'Verdicts'],
   ] as const)('%s opens', async (_, make, heading) => {
     const { page, heard } = await opened(make());

@@ -1,0 +1,27 @@
+/** What the first page of a report shows beside the model. */
+import type { FailureDocument } from './failure.ts';
+import type { ReportModel } from './model.ts';
+
+export interface Verdict {
+  readonly outcome: 'passed' | 'failed' | 'inconclusive';
+  readonly heading: string;
+  /** What keeps it from passing, apart from the failures that the report lists. */
+  readonly reasons: readonly { readonly text: string; readonly replay: string | null }[];
+}
+
+export interface ListedFailure extends Omit<FailureDocument, 'explanation'> {
+  /** Only a campaign or a gate knows whether a failure is new. */
+  readonly status: 'new' | 'known' | 'accepted' | 'expected' | 'unexpected';
+}
+
+/** The data of the HTML report. What it adds to the model is made for each page, so older reports get it too. */
+export interface PageModel extends ReportModel {
+  /** Null unless the report is of a campaign or a gate. */
+  readonly verdict: Verdict | null;
+  /** One for each signature, in their order. */
+  readonly failures: readonly ListedFailure[];
+  /** What the runs have exercised, without the lists of what they have not. */
+  readonly tested: readonly string[];
+  /** The name that people know for each group, in their order. */
+  readonly groupNames: readonly string[];
+}
