@@ -1,4 +1,5 @@
 /** What the first page of a report shows beside the model. */
+import type { BriefStep, Step } from './explanation.ts';
 import type { FailureDocument } from './failure.ts';
 import type { ReportModel } from './model.ts';
 
@@ -10,6 +11,8 @@ export interface Verdict {
 }
 
 export interface ListedFailure extends Omit<FailureDocument, 'explanation'> {
+  /** The steps of models and of older files have their commands and their lines of code in `details`. */
+  readonly steps: readonly (BriefStep & Partial<Pick<Step, 'details'>>)[];
   /** Only a campaign or a gate knows whether a failure is new. */
   readonly status: 'new' | 'known' | 'accepted' | 'expected' | 'unexpected';
 }

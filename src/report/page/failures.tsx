@@ -119,12 +119,13 @@ function Chain({ failure: { steps, otherFaults } }: { failure: ListedFailure }) 
     <div class="scroll">
       <table class="brief">
         <tbody>
-          {steps.map(({ atUs, actor, kind, text, source, mark }, place) => (
+          {steps.map(({ atUs, actor, kind, text, source, mark, details = [] }, place) => (
             <tr key={place} data-kind={kind}>
               <td class="number">{secondsOf(atUs)}</td>
               <td class="name">{actor}</td>
               <td>
                 {text} {mark === undefined ? null : <b class="bad">← {mark}</b>}
+                <div class="quiet">{details.join('\n')}</div>
               </td>
               <td class="name">
                 <code>{source}</code>

@@ -88,13 +88,13 @@ describe('in Chromium', () => {
   it('a night opens with its verdict and its failure, and folds away what was not tried', async () => {
     enterRecords();
     const { page, heard } = await opened(await night('night-failed'));
-    const text = await page.locator('#page').innerText();
+    const text = await page.locator('#page').textContent();
     expect(text).toMatch(
-      /^✗ Fuzz failed: 1 new failure.*NEW .*kv\.c:\d+.*firedrill replay.*What was tested.*Trend.*Not tried/s,
+      /^✗ Fuzz failed: 1 new failure.*Failuresnew .*kv\.c:\d+.*firedrill replay.*What was tested.*Trend.*Not tried/s,
     );
-    expect(text).not.toContain('not tried there');
+    expect(await page.getByText('not tried there').isVisible()).toBe(false);
     await page.getByText(/^Not tried: faults/).click();
-    expect(await page.locator('#page').innerText()).toContain('not tried there');
+    expect(await page.getByText('not tried there').isVisible()).toBe(true);
     expect(heard).toEqual([]);
   });
 
