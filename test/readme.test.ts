@@ -13,9 +13,8 @@ it('a guide shows the failure that the command prints', { ...REPETITION, timeout
   const [cwd, guide] = [folder(), readFileSync(GUIDE, 'utf8')];
   firedrillIn(cwd, ...'run scn2-a-restart-all --variant literal --seed 1 --bundle'.split(' '));
   const { code, out } = firedrillIn(cwd, 'replay');
-  const [shown] = /^After [\s\S]*?^10\. .*\n/m.exec(out) ?? [];
-  expect([code, shown]).toEqual([0, expect.stringContaining('without op 93')]);
-  await expect(guide.replace(/(?<=```console\n)[^`]*/, () => shown!)).toMatchFileSnapshot(GUIDE);
+  expect([code, out]).toEqual([0, expect.stringMatching(/without\s+op\s+93/)]);
+  await expect(guide.replace(/(?<=```console\n)[^`]*/, () => out)).toMatchFileSnapshot(GUIDE);
 });
 
 // Other commands need a server, and the test of their example runs them.

@@ -26,7 +26,7 @@ describe('what 0.1.0 stored opens whole', () => {
   it('a bundle, whose other hash is no nondeterminism', async () => {
     const { checksum: _, ...content } = stored('bundle.json');
     expect(readBundle(path('bundle.json'))).toEqual(content);
-    const { code, out, err } = await firedrill('replay', path('bundle.json'));
+    const { code, out, err } = await firedrill('replay', '--verbose', path('bundle.json'));
     expect([0, 1]).toContain(code);
     expect(out + err).toContain('the model has changed since');
     expect(out).toContain(content.expected.property);

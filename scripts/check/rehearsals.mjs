@@ -29,7 +29,7 @@ function gateWith(scenario, file, from, to) {
   writeFileSync(policy, `version: 1\nname: one\nrehearsals: {scenarios: [${scenario}], variants: [safe]}\n`);
   writeFileSync(path, text.replace(from, to));
   try {
-    return firedrill('gate --policy one.gate.yaml --commit test --jobs 1', 1);
+    return firedrill('gate --policy one.gate.yaml --commit test --jobs 1 --verbose', 1);
   } finally {
     writeFileSync(path, text);
     rmSync(policy);

@@ -39,7 +39,18 @@ import { REFERENCE } from './reference/row.ts';
 import type { ReplayOptions } from './replay/options.ts';
 import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
-import { flag, isSet, JSON_FLAG, list, RERUN_FLAG, type Row, SCENARIOS_OPTION, text, value } from './row.ts';
+import {
+  flag,
+  isSet,
+  JSON_FLAG,
+  list,
+  RERUN_FLAG,
+  type Row,
+  SCENARIOS_OPTION,
+  text,
+  VERBOSE_FLAG,
+  value,
+} from './row.ts';
 import type { RunCommandOptions } from './run/run.ts';
 import { RUNBOOK } from './runbook/row.ts';
 import type { RunbookOptions } from './runbook/runbook.ts';
@@ -117,7 +128,7 @@ const RUN: CommandRow = {
   brief: {
     summary: 'run a scenario, from the fault to the recovery',
     typical: 'quorum-loss --seed 1',
-    options: ['system', 'seed', 'seeds', 'jobs', 'json'],
+    options: ['system', 'seed', 'seeds', 'jobs', 'verbose', 'json'],
     notes:
       'Begin with the scenarios quorum-loss, clock-skew, torn-writes and disk-full. They run on your cluster, or on the built-in log if you have no config.',
   },
@@ -146,6 +157,7 @@ const RUN: CommandRow = {
     flag('bundle', 'write a bundle for every failure, not only for unexpected ones'),
     value('reports', 'folder of the reports; bundles go into its subfolder runs (default: reports)'),
     value('history', 'write the client operations of a single run to this file, for check-history'),
+    VERBOSE_FLAG,
     JSON_FLAG,
   ],
   examples: [
@@ -210,7 +222,7 @@ const REPLAY: CommandRow = {
   brief: {
     summary: 'repeat the newest failure, and explain it',
     typical: '--logs --node n2',
-    options: ['logs', 'from', 'until', 'node', 'exec'],
+    options: ['verbose', 'logs', 'from', 'until', 'node', 'exec'],
     notes: 'After you have changed your programs, replay checks whether the failure is fixed.',
   },
   positionals: [['bundle', "a failure's hash, or its file (default: the newest)"]],
@@ -236,6 +248,7 @@ const REPLAY: CommandRow = {
     value('for', 'the limit of real time for those runs (default: 15m)'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
     value('history', 'write the client operations to this file, for check-history; as EDN if it ends in .edn'),
+    VERBOSE_FLAG,
     JSON_FLAG,
   ],
   examples: [

@@ -5,7 +5,7 @@ import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';
 
 /** What an argument list asks for. */
 export type CommandLine =
-  | { readonly kind: 'command'; readonly command: Command; readonly places: ScenarioPlaces }
+  | { readonly kind: 'command'; readonly command: Command; readonly places: ScenarioPlaces; readonly isVerbose?: true }
   /** Help or the version: printed on stdout, exit code 0. */
   | { readonly kind: 'text'; readonly text: string }
   /** A mistake: printed on stderr, exit code 64. */
@@ -15,7 +15,12 @@ export class UsageMistake extends Error {}
 
 /** Makes a command of the values that a parser has found. Throws a `UsageMistake` or a `UserError` for bad ones. */
 export function commandOf(row: CommandRow, values: Record<string, unknown>): CommandLine {
-  return { kind: 'command', command: row.read(underPresentNames(row, single(values))), places: placesOf(row, values) };
+  return {
+    kind: 'command',
+    command: row.read(underPresentNames(row, single(values))),
+    places: placesOf(row, values),
+    ...(isSet(values, 'verbose') && { isVerbose: true }),
+  };
 }
 
 function underPresentNames({ options }: CommandRow, given: Record<string, unknown>): Record<string, unknown> {

@@ -28,8 +28,10 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
       case 'usage':
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
-      case 'command':
-        return await startInTime(line.command, line.places, out, versions);
+      case 'command': {
+        const command = (await import('./hashes.ts')).withPaths(line.command);
+        return await startInTime(command, line.places, line.isVerbose ? { ...out, isVerbose: true } : out, versions);
+      }
     }
   } catch (error) {
     if (isUserError(error)) {

@@ -61,8 +61,7 @@ export async function orWhatWasKept(
         out.stderr(`firedrill: ${options.bundle} has no recording beside it, so showing it needs a run\n`);
       throw error;
     }
-    const code = showRecording(saved, options, out, engine);
     if (!isTold) out.stderr(`firedrill: the plan cannot run here: ${error.message}\n`);
-    return code;
+    return showRecording(saved, options, out, engine);
   }
 }

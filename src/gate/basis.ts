@@ -1,5 +1,7 @@
 /** What a verdict about the user's systems rests on, in the few lines with which every summary begins. */
+
 import type { Canary, GateRun } from '../campaign/gate/evidence.ts';
+import type { System } from '../engine/system.ts';
 import { addedSystems } from '../engine/systems/known.ts';
 import { readBackText } from '../plan/read-back.ts';
 import { countText, listText } from '../report/explain/words.ts';
@@ -39,35 +41,54 @@ function canaryText({ id, killed, foundBy, isUndecided }: Canary): string {
   return foundBy === undefined ? `${id} was found` : `${id} was found by ${CHECKS[foundBy] ?? foundBy}`;
 }
 
+/** What the config and the policy have chosen to test in the user's systems. */
+export interface GateScope {
+  readonly checks: readonly string[];
+  readonly leftOut: readonly string[];
+  readonly hasCluster: boolean;
+}
+
+const ownSystems = ({ systems }: GateWork): System[] =>
+  addedSystems().filter(({ id, scope }) => systems.has(id) && scope !== undefined);
+
+const inSystem = ({ systems }: GateWork, id: string | undefined): string => (systems.size > 1 ? ` in ${id}` : '');
+
+export function scopeOf(work: GateWork): GateScope {
+  const { policy, leftOut } = work;
+  const own = ownSystems(work);
+  return {
+    checks: own.map(({ id, scope }) => listText(scope!.checks) + inSystem(work, id)),
+    leftOut: [
+      ...own.flatMap(({ id, scope }) => scope!.turnedOff.map((words) => words + inSystem(work, id))),
+      ...(policy.durability === 'none'
+        ? ['durability, which the policy says is not promised, so power losses kept all writes']
+        : []),
+      ...(leftOut.length > 0 ? [`${listText(leftOut)}, in which a store in memory would lose its data`] : []),
+      ...(policy.faults === 'none' ? ['the demand that faults take effect'] : []),
+      ...(policy.corpus === false ? ['retests of the corpus'] : []),
+    ],
+    hasCluster: own.some(({ scope }) => scope!.workload),
+  };
+}
+
 /** Empty if only built-in models have run. */
-export function basisOf(
-  { systems, policy, leftOut }: GateWork,
-  attestation: Attested,
-  runs: readonly GateRun[],
-): string[] {
-  const own = addedSystems().filter(({ id, scope }) => systems.has(id) && scope !== undefined);
+export function basisOf(work: GateWork, attestation: Attested, runs: readonly GateRun[]): string[] {
+  const own = ownSystems(work);
   if (own.length === 0) return [];
-  const of = (id: string | undefined): string => (systems.size > 1 ? ` in ${id}` : '');
   const canaries = attestation.canaries.filter(({ system }) => own.some(({ id }) => id === system));
-  const hasCluster = own.some(({ scope }) => scope!.workload);
+  const { checks, leftOut, hasCluster } = scopeOf(work);
   const off = [
-    ...own.flatMap(({ id, scope }) => scope!.turnedOff.map((words) => words + of(id))),
-    ...(policy.durability === 'none'
-      ? ['durability, which the policy says is not promised, so power losses kept all writes']
-      : []),
-    ...(leftOut.length > 0 ? [`${listText(leftOut)}, in which a store in memory would lose its data`] : []),
-    ...(policy.faults === 'none' ? ['the demand that faults take effect'] : []),
-    ...(policy.corpus === false ? ['retests of the corpus'] : []),
+    ...leftOut,
     ...(attestation.waived.length > 0
       ? [`${countText(attestation.waived.length, 'accepted failure')} that occurred`]
       : []),
     ...(attestation.exercised?.excusedCrashes ? ['exits that a fault excuses'] : []),
   ];
   return [
-    `Checked: ${own.map(({ id, scope }) => listText(scope!.checks) + of(id)).join('; ')}`,
+    `Checked: ${checks.join('; ')}`,
     ...(hasCluster ? [`At the end of a run: ${membersText(attestation)}`] : []),
     `Tried: ${triedText(attestation, runs)}`,
-    `Canaries: ${canaries.map((each) => canaryText(each) + of(each.system)).join('; ') || 'none, so no known bug shows that this gate can fail'}`,
+    `Canaries: ${canaries.map((each) => canaryText(each) + inSystem(work, each.system)).join('; ') || 'none, so no known bug shows that this gate can fail'}`,
     ...(off.length > 0 ? [`Turned off or ignored: ${off.join('; ')}`] : []),
   ];
 }

@@ -1,14 +1,15 @@
 /** Runs everything that a policy asks of one shard, side by side, and records it. Nothing is judged here. */
+
 import type { CampaignEngine } from '../campaign/engine.ts';
 import { widerWindow } from '../campaign/search/window.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import { searchFirst } from '../fuzz/races.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
-import { runTitle } from '../plan/run-name.ts';
 import { isInShard, shareOfShard } from '../plan/shard.ts';
 import { durationText } from '../report/duration.ts';
 import { countText } from '../report/explain/words.ts';
+import { runWords } from '../report/failure.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from '../results/engine.ts';
 import { ExplainRequests } from '../results/explain-requests.ts';
@@ -166,7 +167,7 @@ export class GateCampaign {
   }
 
   private count(result: RunResult): RunResult {
-    const latest = `${runTitle(result.plan)} ${result.verdict}`;
+    const latest = `${runWords(result.plan)} ${result.verdict}`;
     if (this.done < this.total) this.setting.onProgress({ done: ++this.done, total: this.total, latest });
     return result;
   }

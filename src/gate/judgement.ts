@@ -12,7 +12,7 @@ import { withoutClientText } from '../results/without-client.ts';
 import { reportLines } from '../system/explain/race-summary.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import type { Attestation, Attested } from './attestation.ts';
-import { basisOf } from './basis.ts';
+import { basisOf, type GateScope, scopeOf } from './basis.ts';
 import { type Builds, changedIn, noticesOf } from './builds.ts';
 import { canaryRows, withPlace } from './canaries.ts';
 import { coverageOf, type GateCoverage } from './code-coverage.ts';
@@ -40,6 +40,7 @@ export interface Judging {
 
 export interface Judgement {
   readonly attestation: Attested;
+  readonly scope: GateScope;
   readonly code: GateCoverage;
   readonly warnings: readonly string[];
   /** Makes the report, for which failed runs are repeated and explained. */
@@ -148,7 +149,13 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     ...uses.warning().filter((line) => !notSimulated.includes(line)),
     ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`),
   ];
-  return { attestation, code, warnings, report: () => reportOf(judging, attestation, ledger, canaries) };
+  return {
+    attestation,
+    scope: scopeOf(work),
+    code,
+    warnings,
+    report: () => reportOf(judging, attestation, ledger, canaries),
+  };
 }
 
 function seedsOf(

@@ -126,7 +126,7 @@ export function stepText({ actor, text, source }: Step): string {
 
 const ACTOR_WIDTH_MAX = 20;
 
-/** The explanation as lines for a terminal, a log or an error message. */
+/** The long form, for `--verbose`, the files for CI and error messages. */
 export function explanationLines(explanation: Explanation, paint: Painter = painter(false)): string[] {
   const { headline, comparison, steps, notes } = explanation;
   const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
@@ -136,7 +136,7 @@ export function explanationLines(explanation: Explanation, paint: Painter = pain
   const lines = steps.flatMap((step, index) => {
     const time = paint.faint(secondsText(step.atUs).padStart(timeWidth));
     const source = step.source === undefined ? '' : paint.faint(`  [${oneLine(step.source)}]`);
-    const words = `${tone(step, paint)(oneLine(step.text))}${source}`;
+    const words = `${toneOf(step, paint)(oneLine(step.text))}${source}`;
     return [
       `${String(index + 1).padStart(2)}. ${time}  ${oneLine(step.actor).padEnd(actorWidth)}  ${words}`,
       ...step.details.map((detail) => `${indent}${oneLine(detail)}`),
@@ -160,7 +160,7 @@ export function comparisonLines({ lanes, statuses, differences }: Comparison): s
   ];
 }
 
-function tone({ kind }: Step, paint: Painter): (text: string) => string {
+export function toneOf({ kind }: Pick<Step, 'kind'>, paint: Painter): (text: string) => string {
   if (kind === 'violation') return paint.bad;
   return kind === 'fault' || kind === 'defect' || kind === 'wait' ? paint.doubtful : (text) => text;
 }

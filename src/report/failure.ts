@@ -25,8 +25,12 @@ export function failureOf(
   explanation: Explanation | string,
 ): FailureDocument {
   const names = { id: run.traceHash.slice(0, 8), run: runWords(run) };
-  if (typeof explanation === 'string') return { ...names, symptom: explanation, facts: [], steps: [], otherFaults: 0 };
+  if (typeof explanation === 'string') return { ...unexplained(explanation), ...names };
   return { ...names, ...(explanation.brief ?? briefOf(explanation)), explanation };
+}
+
+export function unexplained(symptom: string): FailureDocument {
+  return { id: '', run: '', symptom, facts: [], steps: [], otherFaults: 0 };
 }
 
 /** A scenario by the name that people type. */
@@ -46,10 +50,11 @@ export function runWords(run: NamedRun): string {
 /** Models, web services and older files have only the long form. */
 function briefOf({ headline, steps, comparison }: Explanation): Brief {
   const kept = fewSteps(steps);
+  const differences = comparison?.differences.map(({ against, lines }) => `${against}: ${lines.join('; ')}`);
   return {
     symptom: headline,
-    facts: (comparison?.differences ?? []).slice(0, 3).map(({ against, lines }) => `${against}: ${lines.join('; ')}`),
-    steps: kept,
+    facts: (differences ?? steps.at(-1)?.details ?? []).slice(0, 3),
+    steps: kept.map((step) => (step.jump === undefined ? step : { ...step, mark: 'the odds jump here' })),
     otherFaults: steps.filter((step) => step.kind === 'fault' && !kept.includes(step)).length,
   };
 }

@@ -43,7 +43,7 @@ function boxed(head: readonly string[], rows: readonly (readonly string[])[]): s
 }
 
 /** Cells on the screen that the longest line of a text takes. */
-function widthOf(text: string): number {
+export function widthOf(text: string): number {
   const lines = text.replace(COLOUR, '').split('\n');
   return Math.max(...lines.map((line) => [...line].length + (line.match(WIDE)?.length ?? 0)));
 }
@@ -80,8 +80,10 @@ function wrappedLine(text: string, width: number): string[] {
     if (line !== '') lines.push(line);
     line = word;
     while (widthOf(line) > width) {
-      lines.push([...line].slice(0, width).join(''));
-      line = [...line].slice(width).join('');
+      const signs = [...line].slice(0, width);
+      while (signs.length > 1 && widthOf(signs.join('')) > width) signs.pop();
+      lines.push(signs.join(''));
+      line = line.slice(signs.join('').length);
     }
   }
   return [...lines, line];

@@ -1,7 +1,9 @@
 /** One run of a scenario on one screen: its faults, alerts, commands and recovery, and the properties that held. */
+
 import { findSystem } from '../cluster/registry/registry.ts';
 import type { CommandRecord, Course, RunResult } from '../plan/result.ts';
 import { durationText } from './duration.ts';
+import { scenarioWords } from './failure.ts';
 import { findingText, hostNames } from './findings.ts';
 import { wrappedCell } from './fitted-table.ts';
 import { plainText } from './plain-text.ts';
@@ -118,7 +120,7 @@ export function runCourse(result: RunResult, course: Course, title: string, colu
   const lines = fitted(all);
   const omitted = all.length - lines.length;
   return [
-    wrapped(`${plan.scenario} (${plan.variant})${title === '' ? '' : `: ${title}`}`),
+    wrapped(`${scenarioWords(plan)}${title === '' ? '' : `: ${title}`}`),
     wrapped(`System: ${subjectOf([plan])}`),
     '',
     ...lines.map((line) => lineText(line, columns)),

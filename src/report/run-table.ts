@@ -21,14 +21,24 @@ const WORDS_COLUMN = 46;
  * from the first alert to recovery (median and longest over several seeds), `target` the runbook's. Ends with the
  * totals, the runs that were not as expected, each explained, and what it all comes to in a sentence.
  */
-export function runTable(runs: readonly JudgedRun[], paint: Painter, columns = Number.POSITIVE_INFINITY): string {
+export function runTable(
+  runs: readonly JudgedRun[],
+  paint: Painter,
+  columns = Number.POSITIVE_INFINITY,
+  isListed: (run: JudgedRun) => boolean = () => true,
+): string {
   const rows = groups(runs).map((group) => row(group, paint));
-  return `${fittedTable(HEAD, rows, columns)}\n\n${runVerdicts(runs, paint, columns)}`;
+  return `${fittedTable(HEAD, rows, columns)}\n\n${runVerdicts(runs, paint, columns, isListed)}`;
 }
 
-/** What follows the table, or the course of a single run. */
-export function runVerdicts(runs: readonly JudgedRun[], paint: Painter, columns: number): string {
-  const parts = [totalsText(runs, paint), ...explained(runs, paint)];
+/** What follows the table, or the course of a single run. `isListed` is false for the runs that are explained elsewhere. */
+export function runVerdicts(
+  runs: readonly JudgedRun[],
+  paint: Painter,
+  columns: number,
+  isListed: (run: JudgedRun) => boolean,
+): string {
+  const parts = [totalsText(runs, paint), ...explained(runs.filter(isListed), paint)];
   const found = foundRuns(runs).map(
     ({ result, finding }) => `${result.plan.scenario}: ${finding.standing}, ${finding.class}. ${classText(finding)}`,
   );

@@ -2,9 +2,12 @@ import Table from 'cli-table3';
 import type { PlanDecision } from '../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
-import { runTitle } from '../plan/run-name.ts';
 import { durationText } from './duration.ts';
-import { type Explanation, explanationLines } from './explanation.ts';
+import { countText } from './explain/words.ts';
+import type { Explanation } from './explanation.ts';
+import { plainText } from './plain-text.ts';
+import { row } from './screen/parts.ts';
+import type { Screen } from './screen/screen.ts';
 
 /** How long a story is: what `src/campaign/shrink` counts, up to the failure. */
 interface StoryCounts {
@@ -68,24 +71,23 @@ const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
   ['events', 'events'],
 ];
 
-/** The story of a shrunk failure: what happens in it, what little would make it pass, and how small it became. */
-export function storyText(story: Story, hostName: (host: number) => string): string {
-  return [
-    headLine(story),
-    ...explanationLines(story.explanation),
-    '',
-    ...neighbourLines(story, hostName),
-    '',
-    countsTable(story),
-    `${story.runs} runs; ${endText(story.ended)}.`,
-    '',
-  ].join('\n');
-}
-
-function headLine({ plan, original, minimal }: Story): string {
-  const { scenario, variant, seed, derived, mutant } = plan;
-  const outcome = ROWS.every(([name]) => original[name] === minimal[name]) ? 'not made smaller' : 'shrunk';
-  return `${runTitle({ scenario, variant, seed, derived })}${mutant === null ? '' : `, mutant ${mutant}`}, ${outcome}:`;
+/** What `shrink` says below the failure: what little would make it pass, and how small it became. */
+export function storyEnding(
+  story: Story,
+  hostName: (host: number) => string,
+): Pick<Screen, 'rows' | 'details' | 'verdict'> {
+  const { original, minimal, runs, ended } = story;
+  const neighbours = neighbourLines(story, hostName);
+  const changes = ROWS.filter(([name]) => original[name] !== minimal[name]).map(
+    ([name, text]) => `${text} from ${original[name]} to ${minimal[name]}`,
+  );
+  const outcome =
+    changes.length === 0 ? 'NOT SHRUNK: no smaller run was found' : `SHRUNK: ${changes.slice(0, 2).join(', ')}`;
+  return {
+    rows: row('Note', [ended !== 'done' && endText(ended), neighbours.join(' ')], { rank: 'limit' }),
+    details: [...neighbours.map(plainText), '', countsTable(story), `${countText(runs, 'run')}; ${endText(ended)}.`],
+    verdict: { tone: 'doubtful', text: `${outcome}, and the run still fails` },
+  };
 }
 
 function countsTable({ original, minimal }: Story): string {
@@ -181,12 +183,12 @@ function changeText(
   }
 }
 
-/** Such as `the second disk.fsync-error (f7) at 3.2 s`. */
+/** Such as `the second disk.fsync-error at 3.2 s`. */
 function faultName(plan: RunPlan, fault: FaultPlan, events: readonly StoryEvent[]): string {
   const same = plan.faults.filter(({ kind }) => kind === fault.kind);
   const began = events.find((event) => event.kind === 'fault' && event.label === fault.label && !event.ends);
   const which = same.length === 1 ? '' : `${ordinal(same.findIndex(({ label }) => label === fault.label) + 1)} `;
-  return `the ${which}${fault.kind} (${fault.label})${began === undefined ? '' : ` at ${durationText(began.atUs)}`}`;
+  return `the ${which}${fault.kind}${began === undefined ? '' : ` at ${durationText(began.atUs)}`}`;
 }
 
 function ordinal(number: number): string {

@@ -1,13 +1,14 @@
 /** What a command says at once about a failure, long before its summary. */
-import { firedrill } from '../campaign/project.ts';
-import { targetWords } from '../campaign/target-words.ts';
+
+import { commandOn } from '../campaign/bundles/short-hash.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import type { Finding, RunResult } from '../plan/result.ts';
-import { runTitle } from '../plan/run-name.ts';
 import { violationOf } from '../report/explain/violation.ts';
 import { cut } from '../report/explain/words.ts';
+import { runWords } from '../report/failure.ts';
 import { hostNames } from '../report/findings.ts';
+import { COLUMNS, clipped, shownText } from '../report/screen/parts.ts';
 
 const SENTENCE_LENGTH_MAX = 400;
 
@@ -15,15 +16,22 @@ function sentenceOf(system: System, plan: RunResult['plan'], finding: Finding): 
   return cut(violationOf(system, finding, hostNames(plan))[0].replace(/\s+/g, ' '), SENTENCE_LENGTH_MAX);
 }
 
+const findingOf = ({ findings, property }: RunResult): Finding | undefined =>
+  findings.find((each) => each.property === property) ?? findings[0];
+
 /** The faults that led to it are only known after a further run, so this names the violation alone. */
-export function violationText({ plan, findings, property }: RunResult): string {
-  const finding = findings.find((each) => each.property === property) ?? findings[0];
-  return finding === undefined ? property : `${property}: ${sentenceOf(systemOf(plan.system), plan, finding)}`;
+export function violationSentence(result: RunResult): string {
+  const finding = findingOf(result);
+  return finding === undefined ? result.property : sentenceOf(systemOf(result.plan.system), result.plan, finding);
+}
+
+export function violationText(result: RunResult): string {
+  return findingOf(result) === undefined ? result.property : `${result.property}: ${violationSentence(result)}`;
 }
 
 export function foundText(result: RunResult, bundle: string | null): string {
-  const replay = bundle === null ? '' : `  replay: ${firedrill()} replay ${targetWords(bundle)}\n`;
-  return `failure in ${runTitle(result.plan)}: ${violationText(result)}\n${replay}`;
+  const replay = bundle === null ? '' : `  replay: ${commandOn('replay', bundle)}\n`;
+  return `${clipped(shownText(`failure in ${runWords(result.plan)}: ${violationSentence(result)}`), COLUMNS)}\n${replay}`;
 }
 
 /** Undefined unless the system's run without faults has failed, and other runs follow it. */

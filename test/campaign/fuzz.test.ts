@@ -281,7 +281,7 @@ describe('firedrill fuzz', () => {
     await untilStored(path, 20);
     pressed.process.kill('SIGINT');
     expect(await pressed.ended).toBe('0');
-    expect(pressed.said()).toContain('PARTIAL, interrupted; go on with --resume');
+    expect(pressed.said()).toContain('the search is not complete, and --resume continues it');
   });
 
   it('goes on for a time, and counts every stored run', REPETITION, async () => {

@@ -31,7 +31,7 @@ it.skipIf(!isInstalled('redis-server'))(
     onTestFinished(() => redis.end());
     const [here, same, changed] = [1, 2, 3].map(() => userProject({}, 'shop')) as [string, string, string];
     appendFileSync(join(changed, 'ledger.ts'), '// changed\n');
-    const campaign = firedrill(here, `fuzz --seeds 1..40 --engine bullmq --redis ${redis.url}`);
+    const campaign = firedrill(here, `fuzz --verbose --seeds 1..40 --engine bullmq --redis ${redis.url}`);
     const refused = await firedrill(changed, `worker --jobs 1 --redis ${redis.url}`);
     expect(refused).toMatchObject({ code: 64, text: expect.stringContaining('this worker has shop with the digest') });
     void firedrill(same, `worker --jobs 1 --redis ${redis.url}`);

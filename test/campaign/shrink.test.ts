@@ -4,12 +4,11 @@ import { milliseconds, scalarsOf, smallerValues } from '../../src/campaign/shrin
 import type { ShrinkBudget } from '../../src/campaign/shrink/search.ts';
 import { type Shrunk, shrink } from '../../src/campaign/shrink/shrink.ts';
 import { storyOf } from '../../src/cli/shrink/shrink.ts';
+import { shrunkText } from '../../src/cli/shrink/text.ts';
 import { pctPlan } from '../../src/cluster/kimberlite/drawn/pct.ts';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
-import { traceHostName } from '../../src/report/recording/host-names.ts';
-import { storyText } from '../../src/report/story.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { killingPlan } from '../support/pinned-plans.ts';
 import { REPETITION } from '../support/sweep.ts';
@@ -61,10 +60,11 @@ describe('shrinking a planted bug', () => {
   it('tells the story', async () => {
     const { plan } = shrunk.minimal;
     const outcome = await runPlan(plan, { recording: true, recordDecisions: true });
-    const text = storyText(storyOf(shrunk, outcome), (host) => traceHostName(plan, host));
+    const saved = { bundle: 'b.json', scenario: null, traceHash: outcome.result.traceHash, isExpected: false };
+    const text = shrunkText(storyOf(shrunk, outcome), saved, { colour: false, isVerbose: true });
     // Times move with every change of the protocol; the story does not.
     expect(text.replace(/\d+(\.\d+)?/g, '#').replace(/[│┌└├┤┐┘┬┴┼─]+ ?/g, '|')).toMatch(
-      /mutant blank-voter.*replica-# +fault disk\.file-lost.*INV-DURABLE-ACK.*\nWithout the mutant blank-voter nothing fails, but.*faults.*client operations/s,
+      /planted bug: blank-voter.*replica-# +fault disk\.file-lost.*INV-DURABLE-ACK.*\nWithout the mutant blank-voter nothing fails, but.*faults.*client operations/s,
     );
   });
 

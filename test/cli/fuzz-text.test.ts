@@ -3,12 +3,12 @@ import { createElement } from 'react';
 import { describe, expect, it } from 'vitest';
 import type { CampaignSummary } from '../../src/campaign/summary.ts';
 import type { TriagedSignature } from '../../src/campaign/triage.ts';
+import { markLines } from '../../src/cli/fuzz/details.ts';
 import { countText, progressLine, progressLines, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
 import type { FuzzProgressState } from '../../src/fuzz/meter.ts';
 import { fuzzReport, type ReportParts } from '../../src/fuzz/report.ts';
-import { painter } from '../../src/report/paint.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
 
 const state: FuzzProgressState = {
@@ -120,13 +120,14 @@ const parts: ReportParts = {
 const odd = { index: 3, seed: 4, scenario: 'swarm', variant: 'swarm', reason: 'hung', detail: '{}' };
 const with_ = (changes: Partial<CampaignSummary>): ReportParts => ({ ...parts, summary: { ...summary, ...changes } });
 
+const VERBOSE = { colour: false, isVerbose: true };
+
 describe('the report of a campaign', () => {
   it('begins with its subject and says what was found, in what proportion, and how fast', () => {
-    const text = fuzzText(fuzzReport(parts), painter(false), Infinity, true);
-    expect(fuzzText(fuzzReport(parts), painter(false))).toMatch(/of the runs: \d+ \(--rare lists them\)\n$/);
-    expect(text.split('\n').slice(0, 9)).toEqual([
+    const text = fuzzText(fuzzReport(parts), VERBOSE);
+    expect(text).toMatch(/of the runs: \d+ \(--rare lists them\)\nNext: .*\nfuzz PASSED: no unexpected failure\n$/);
+    expect(text.split('\n').slice(0, 8)).toEqual([
       "Subject: firedrill's model of Kimberlite, profile intended, at commit 221c1b3; not the shipped binary (scenarios/kimberlite/README.md)",
-      'fuzz PASSED: no unexpected failure',
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
       'inconclusive: 1 vacuous = 0.1 % of at most 0.5 %; 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model',
       '0 of 996 failed, so with 95 % confidence fewer than 3 in 996 such runs fail (only seeds with a verdict count)',
@@ -135,16 +136,17 @@ describe('the report of a campaign', () => {
       'the median of acknowledged is 90, it should be at least 100',
       'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of simulated time a second',
     ]);
-    expect(text).toContain('checkpoint-no-space');
-    expect(text).toMatch(/^\d+ coverage points belong to scenarios: runs with random faults cannot reach them/m);
-    expect(fuzzText(fuzzReport({ ...parts, state: 'interrupted' }), painter(false))).toContain('PARTIAL, interrupted');
+    const rare = markLines(fuzzReport(parts), Infinity).join('\n');
+    expect(rare).toContain('checkpoint-no-space');
+    expect(rare).toMatch(/^\d+ coverage points belong to scenarios: runs with random faults cannot reach them/m);
+    expect(fuzzText(fuzzReport({ ...parts, state: 'interrupted' }), VERBOSE)).toContain('PARTIAL, interrupted');
   });
 
   it("says where the time of a user's system has gone", () => {
     const session = { ...parts.session, spentMs: { start: 1_000, search: 16_000, further: 3_000 } };
     const report = fuzzReport({ ...parts, session });
-    expect(fuzzText(report, painter(false))).not.toContain('\ntime: ');
-    expect(fuzzText({ ...report, campaign: { ...report.campaign, system: 'own' } }, painter(false))).toContain(
+    expect(fuzzText(report, VERBOSE)).not.toContain('\ntime: ');
+    expect(fuzzText({ ...report, campaign: { ...report.campaign, system: 'own' } }, VERBOSE)).toContain(
       '\ntime: 80 % searching, 15 % repeating, recording and explaining, 5 % before the search\n',
     );
   });
@@ -168,14 +170,14 @@ describe('the report of a campaign', () => {
   it('exits 64 where a bundle could not be written', () => {
     const report = fuzzReport({ ...parts, problems: ['cannot write the bundle x'] });
     expect(report.exitCode).toBe(64);
-    expect(fuzzText(report, painter(false))).toContain('cannot write the bundle x');
+    expect(fuzzText(report, { colour: false })).toContain('cannot write the bundle x');
   });
 
   it('lists failures with the lines that replay and shrink them', () => {
     const shown = { unexpected: true, bundle: 'b', replay: 'npx r b', shrink: 'npx s b' };
     const signature = { ...state.signatures[0]!, ...shown, triage: { seen: 'new' } } as const;
     const lost = [{ ...odd, again: 'npx firedrill run --plan p' }];
-    const text = fuzzText(fuzzReport({ ...parts, signatures: [signature], lost }), painter(false));
+    const text = fuzzText(fuzzReport({ ...parts, signatures: [signature], lost }), VERBOSE);
     expect(text).toMatch(/│ 2 +│ INV-PREFIX @ log │ new +│ 5 +│/);
     expect(text).toContain('  replay: npx r b\n  shrink: npx s b');
     expect(text).toContain('  random faults, seed 4: hung {}\n    again: npx firedrill run --plan p');
@@ -190,7 +192,7 @@ describe('the report of a campaign', () => {
   ])('says of a signature that is %j (undeclared: %s): %s', (triage, unexpected, words) => {
     const shown = { unexpected, bundle: null, replay: null, shrink: null };
     const signature = { ...state.signatures[0]!, ...shown, triage };
-    const text = fuzzText(fuzzReport({ ...parts, signatures: [signature] }), painter(false));
+    const text = fuzzText(fuzzReport({ ...parts, signatures: [signature] }), VERBOSE);
     expect(text).toMatch(new RegExp(`│ ${words} *│ 5 `));
     expect(text.includes('  a.json: lost a vote')).toBe(triage.seen === 'corpus');
   });
@@ -198,6 +200,6 @@ describe('the report of a campaign', () => {
   it('does not print the corpus entry of an accepted failure below another failure', () => {
     const triage = { seen: 'corpus', entry: 'a.json', note: 'lost a vote' } as const;
     const accepted = { ...state.signatures[0]!, unexpected: false, bundle: null, replay: null, shrink: null, triage };
-    expect(fuzzText(fuzzReport({ ...parts, signatures: [accepted] }), painter(false))).not.toContain('lost a vote');
+    expect(fuzzText(fuzzReport({ ...parts, signatures: [accepted] }), VERBOSE)).not.toContain('lost a vote');
   });
 });

@@ -56,7 +56,7 @@ async function tryGate(policy: string, changes: Partial<GateOptions> = {}): Prom
     ...fakeEngine(changes.configFrom === undefined ? { source } : { source, runPlan }),
     worker: new URL('gate-worker.ts', import.meta.url),
   };
-  const heard = listen();
+  const heard = listen({ isVerbose: true });
   const commit = { commit: 'c0ffee', dirty: false };
   const surroundings = { today: '2026-11-21', startedAt: '2026-11-21T00:00:00.000Z', commit };
   const code = await gate(options, heard, engine, { ids: [], page: () => null }, surroundings);
@@ -99,7 +99,7 @@ describe('policies that open the gate', () => {
   ])('%s', async (_, policy) => {
     const { code, rules, said } = await tryGate(policy);
     expect([code, rules], said).toEqual([0, []]);
-    expect(said).toContain('gate PASSED: a test');
+    expect(said).toMatch(/\ngate PASSED: .*"a test"\n$/);
   });
 
   it('a waiver that leaves out the step of a site, which attestation and report own up to', async () => {
@@ -155,7 +155,7 @@ describe('policies that keep it shut, each rule once', () => {
     const { code, rules, said } = await tryGate(policy, changes === undefined ? {} : { accepted });
     expect([code, rules], said).toEqual([wanted, [rule]]);
     expect(said).toMatch(
-      new RegExp(`gate ${rule === 'out-of-time' ? 'INCONCLUSIVE' : 'FAILED'}: a test .*\n  ${rule}: `),
+      new RegExp(`policy: a test .*\n  ${rule}: [^]*\ngate ${wanted === 2 ? 'INCONCLUSIVE' : 'FAILED'}: .*\n$`),
     );
   });
 
@@ -181,7 +181,7 @@ describe('policies that keep it shut, each rule once', () => {
     expect(said).toContain('unexpected-failure: config-steady swarm: INV-DURABLE-ACK @ ');
     // No command line draws a configured plan: each line is one that shows it, or there is none.
     expect(said).not.toContain('npx firedrill run ');
-    const lines = [...said.matchAll(/npx firedrill replay (\S+)/g)].map(([, bundle]) => bundle!);
+    const lines = [...said.matchAll(/^ +npx firedrill replay (\S+)/gm)].map(([, bundle]) => bundle!);
     expect(lines.length).toBeGreaterThan(0);
     const { plan, expected } = readBundle(lines[0]!);
     const { result } = await runPlan(plan, { recording: false });

@@ -53,7 +53,7 @@ async function tryGate(policy: string, changes: Partial<GateOptions> = {}): Prom
     json: false,
     ...changes,
   };
-  const heard = listen();
+  const heard = listen({ isVerbose: true });
   const code = await gate(options, heard, fakeEngine({ source }), PAGES, SURROUNDINGS);
   return { code, out: heard.out, err: heard.err, folder };
 }
@@ -64,7 +64,7 @@ describe('firedrill gate', () => {
   it('opens, and attests what it tried', async () => {
     const { code, out, folder } = await tryGate(`${HEAD}[fake-loses, fake-raft]\n`);
     expect(code, out).toBe(0);
-    expect(out).toContain('gate PASSED: a test');
+    expect(out).toMatch(/\ngate PASSED: .*"a test"\n$/);
     expect(out).toContain('not the shipped binary');
     const path = join(folder, 'out', 'attestation.json');
     const attestation = readAttestation(path);
@@ -87,7 +87,7 @@ describe('firedrill gate', () => {
     const { code, out, folder } = await tryGate(`${HEAD}[fake-broken, fake-loses]\n`);
     expect(code).toBe(1);
     expect(out).toMatch(
-      /gate FAILED[\s\S]*unexpected-failure: fake-broken safe: INV-DURABLE-ACK @ [\s\S]*npx firedrill replay/,
+      /unexpected-failure: fake-broken safe: INV-DURABLE-ACK @ [\s\S]*npx firedrill replay.*\ngate FAILED/,
     );
     const junit = await parse(readFileSync(join(folder, 'out', 'junit.xml'), 'utf8'));
     expect(junit).toMatchObject({ failures: 2 });
@@ -101,7 +101,7 @@ describe('firedrill gate', () => {
     const runs = vi.spyOn(Pool.prototype, 'runOne');
     onTestFinished(() => runs.mockRestore());
     const { err } = await tryGate(`${HEAD.replace('seeds: 2', 'seeds: 20')}[fake-broken]\n`);
-    expect(err.match(/^failure in fake-broken .*\n {2}replay: /gm)).toHaveLength(1);
+    expect(err.match(/^failure in scenario fake-broken, .*\n {2}replay: /gm)).toHaveLength(1);
     // The first failure, and two of the other nineteen.
     expect(runs).toHaveBeenCalledTimes(20 + 1 + 2);
   });
@@ -253,12 +253,12 @@ it("finds the project's policy, and says when there is none", () => {
     err: expect.stringContaining('examples/ci/gate.yaml is one to start from'),
   });
   writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: found\ndrawn: {seeds: 1}\n');
-  expect(firedrillIn(folder, 'gate', '--jobs', '1').out).toContain('found (firedrill.gate.yaml)');
+  expect(firedrillIn(folder, 'gate', '--verbose', '--jobs', '1').out).toContain('found (firedrill.gate.yaml)');
 });
 
 it('does not count the second run of a plan as progress', () => {
   const policy =
     'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
   const { err } = firedrillIn(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
-  expect(err.match(/(?<=runs [12]\/2: )\S+/g)!.sort()).toEqual(['random', 'scn1-a-systemd']);
+  expect(err.match(/(?<=runs [12]\/2: )[^,]+/g)!.sort()).toEqual(['random faults', 'scenario scn1-a-systemd']);
 });

@@ -57,7 +57,7 @@ async function interrupted(line: string, signal: NodeJS.Signals, jobs: number, c
   return { cwd, code, said };
 }
 
-const LINES = ['fuzz --seeds 1..12', 'run app-swarm --seeds 1..12', 'gate --commit a'];
+const LINES = ['fuzz --seeds 1..12 --verbose', 'run app-swarm --seeds 1..12', 'gate --commit a'];
 const WAYS: [NodeJS.Signals, number][] = [
   ['SIGTERM', 1],
   ['SIGINT', 2],

@@ -12,8 +12,9 @@ export interface Heard extends CommandOutput {
 }
 
 /** Listens to a command. */
-export function listen(): Heard {
+export function listen(style: Pick<CommandOutput, 'isVerbose'> = {}): Heard {
   const heard: Heard = {
+    ...style,
     out: '',
     err: '',
     colour: false,

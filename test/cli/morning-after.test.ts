@@ -41,11 +41,11 @@ it('a summary has the commit, the headline, what is new and a command that works
   git('init', '-q');
   git('-c', 'user.name=A', '-c', 'user.email=a@example.com', 'commit', '-q', '--allow-empty', '-m', 'first');
   const commit = git('rev-parse', 'HEAD');
-  const FUZZ = "BUG='a b' npx firedrill fuzz --seeds 1 --jobs 1";
+  const FUZZ = "BUG='a b' npx firedrill fuzz --verbose --seeds 1 --jobs 1";
   const first = shell(FUZZ);
   expect(first).toContain(`commit ${commit}`);
   expect(first).toMatch(/^new: .*the lock is stale.*n1/m);
-  const replay = /replay: (.*)/.exec(first)![1]!;
+  const replay = /replay: (.*\.json)/.exec(first)![1]!;
   expect(shell(replay)).toContain('reproduced: hash');
   expect(shell(replay.replace("BUG='a b' ", ''))).toContain("the config had BUG='a b'");
   shell(FUZZ);

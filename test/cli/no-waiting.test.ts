@@ -133,7 +133,7 @@ describe.skipIf(!needs())('on Linux programs', () => {
     const { code, out, err } = await firedrill('fuzz', '--seeds', '1..3', ...places, ...db);
     expect(code, err).toBe(1);
     expect(err.match(/^failure in .*\n {2}replay: .*/gm)).toEqual([expect.stringMatching(/seed 1: .*n1 crashed/)]);
-    expect(out).toMatch(/^campaign 1: .*\nfuzz FAILED: 1 distinct failure\nnew: .*n1 crashed.*\n {2}replay: /);
+    expect(out).toMatch(/^campaign 1: .*\nNEW .*n1\s+crashed.*\nNext .* replay .*\nfuzz FAILED: 1 new failure\n$/s);
     const [bundle] = globSync(join(folder, 'reports/runs/*.json'));
     // The worker that explains the failure has made no run without faults, and must still know the system's libraries.
     expect(JSON.stringify(JSON.parse(readFileSync(bundle!, 'utf8')).account.listings)).toContain('libc.so');
@@ -167,13 +167,13 @@ describe.skipIf(!needs())('on Linux programs', () => {
       if (globalThis.hasFailed && !process.env.FIREDRILL_TEST_GOES_ON) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
       globalThis.hasFailed = true; fail('lost'); }`;
     const { places, db } = commandsOn('exec sleep 999', `${STRIKE}, ${failsOnce}`);
-    const { code, out } = await untilFailure('fuzz', '--for', '1h', ...places, ...db);
+    const { code, out } = await untilFailure('fuzz', '--verbose', '--for', '1h', ...places, ...db);
     expect(code).toBe(1);
-    expect(out).toMatch(/^fuzz FAILED: 1 distinct failure\nnew: .*lost.*\n {2}replay: /m);
-    expect(out).toMatch(/^1 runs: 0 passed, 1 failed.*\nfailed runs that were not repeated.*--resume --for 10m/m);
+    expect(out).toMatch(/^new: .*lost.*\n {2}replay: [\s\S]*^fuzz FAILED: 1 new failure$/m);
+    expect(out).toMatch(/^1 run: 0 passed, 1 failed.*\nfailed runs that were not repeated.*--resume --for 10m/m);
     const bundle = /make its recording: .* replay (\S+).* --record/.exec(out)![1]!;
     vi.restoreAllMocks().stubEnv('FIREDRILL_TEST_GOES_ON', '1');
-    const resumed = await firedrill('fuzz', '--resume', '--for', '10m', '--fail-fast', ...places, ...db);
+    const resumed = await firedrill('fuzz', '--verbose', '--resume', '--for', '10m', '--fail-fast', ...places, ...db);
     expect(resumed.out).not.toMatch(/not repeated|make its recording/);
     expect([resumed.code, hasRecording(bundle)]).toEqual([1, true]);
   });

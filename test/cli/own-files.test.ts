@@ -127,9 +127,9 @@ describe('scenarios of a project', () => {
   it('are found in scenarios/SYSTEM, print text as text, and leave bundles that need no other file', () => {
     const hostile = SCENARIO.replace(/run: ping.*/, String.raw`run: printf '\033[2J\n::error::x\n##[error]y\n'`);
     const folder = scratch({ 'scenarios/kimberlite/a.yaml': hostile, 'scenarios/kimberlite/alerts.yml': RULES });
-    const run = firedrillIn(folder, 'run', 'slow-uplink', '--seed', '1');
+    const run = firedrillIn(folder, 'run', '--verbose', 'slow-uplink', '--seed', '1');
     rmSync(join(folder, 'scenarios'), { recursive: true });
-    const replay = firedrillIn(folder, 'replay');
+    const replay = firedrillIn(folder, 'replay', '--verbose');
     expect([run.code, replay.out]).toEqual([1, expect.stringContaining('reproduced')]);
     const printed = run.out + replay.out + firedrillIn(folder, 'report', '--format', 'markdown').out;
     expect(printed).toContain('error::x');

@@ -88,7 +88,7 @@ describe.skipIf(!needs())('a pack', () => {
     const folder = elsewhere();
     for (const name of ['node', 'libanswer.so', 'plugins']) rmSync(join(folder, name), { recursive: true });
     const { code, out, err } = await replayIn(folder);
-    expect([code, out], err).toEqual([1, expect.stringMatching(/^reproduced: hash/m)]);
+    expect([code, out], err).toEqual([1, expect.stringMatching(/exactly reproduced: hash/)]);
     expect(err).toContain('Replaying a pack runs its programs');
   });
 

@@ -84,7 +84,7 @@ describe.skipIf(!needs())('a recording', () => {
     expect(withoutLastLine(read.out)).toEqual(withoutLastLine(run.out).map(withoutData));
     expect(read.out).toContain(line);
     expect(read.out).toMatch(/\nrecorded: hash .*Nothing was run/);
-    expect(run.out).toContain('\nreproduced: hash');
+    expect(run.out).toContain('exactly reproduced: hash');
   });
 
   it('gives the documents and the terminal view of a run', async () => {
@@ -122,9 +122,9 @@ describe.skipIf(!needs())('a recording', () => {
   });
 
   it('is shown by a plain replay only where the plan cannot run', async () => {
-    const run = await firedrill('replay', bundle, ...CONFIG);
-    expect(run).toMatchObject({ code: 1, out: expect.stringContaining('\nreproduced: hash') });
-    const read = await firedrill('replay', bundle, ...NO_CONFIG);
+    const run = await firedrill('replay', bundle, '--verbose', ...CONFIG);
+    expect(run).toMatchObject({ code: 1, out: expect.stringContaining('exactly reproduced: hash') });
+    const read = await firedrill('replay', bundle, '--verbose', ...NO_CONFIG);
     expect(read).toMatchObject({ code: 2, err: expect.stringMatching(/cannot run here: .*must not be loaded/) });
     expect(read.out).toContain('\nNOT RUN HERE');
     expect(read.out.split('\n').slice(0, 6)).toEqual(run.out.split('\n').slice(0, 6));
@@ -174,7 +174,7 @@ describe.skipIf(!needs())('a recording', () => {
     writeBundle(copy, { ...content, expected: { ...content.expected, hash: 'another' } });
     expect(existsSync(recordingPath(copy))).toBe(false);
     writeBundle(copy, content);
-    expect((await firedrill('replay', copy, '--logs', ...CONFIG)).out).toContain('\nreproduced: hash');
+    expect((await firedrill('replay', copy, '--logs', ...CONFIG)).out).toContain('exactly reproduced: hash');
   });
 
   it('is written by run, fuzz and shrink', REPETITION, async () => {

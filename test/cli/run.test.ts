@@ -18,8 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-async function start(changes: Partial<RunCommandOptions> = {}, engine = fakeEngine()) {
-  const heard = listen();
+async function start(changes: Partial<RunCommandOptions> = {}, engine = fakeEngine(), heard = listen()) {
   const options: RunCommandOptions = {
     scenarios: [],
     system: null,
@@ -74,7 +73,7 @@ describe('run', () => {
     expect(many.err).toMatch(/running 2\/2\n.*running 20\/20/s);
     expect(many.out).toContain('ran 22 scenarios');
     const { err } = await start({ scenarios: [loses!.id], variant: 'literal', seeds: seeds(1, 1) });
-    expect(err).toContain('fake-loses literal seed 1 done');
+    expect(err).toContain('fake-loses with the runbook as written, seed 1 done');
   });
 
   it('prints one JSON document in which runs are ordered by scenario, variant and seed, whatever jobs is', async () => {
@@ -187,7 +186,9 @@ describe('list', () => {
 
 describe('an unexpected failure', () => {
   it('exits 1, is explained, and leaves a bundle with the line that replays it', async () => {
-    const { code, out } = await start({ seeds: seeds(3, 3) }, fakeEngine({ source: oneScenario('fake-broken') }));
+    const engine = fakeEngine({ source: oneScenario('fake-broken') });
+    expect((await start({ seeds: seeds(3, 3) }, engine)).out).toMatch(/\nFAILED .*\nNext .*\nrun FAILED[^\n]*\n$/s);
+    const { code, out } = await start({ seeds: seeds(3, 3) }, engine, listen({ isVerbose: true }));
     expect(code).toBe(1);
     const path = join(folder, 'reports/runs/fake-broken-safe-3-00000003.json');
     expect(bundles()).toEqual(['fake-broken-safe-3-00000003.json']);
@@ -212,7 +213,7 @@ describe('an unexpected failure', () => {
     writeFileSync(join(folder, 'reports'), 'a file in the way');
     const { code, out, err } = await start({ seeds: seeds(3, 3) }, fakeEngine({ source: oneScenario('fake-broken') }));
     expect(code).toBe(64);
-    expect(out).toContain('1 not as expected');
+    expect(out).toContain('run FAILED: 1 of 1 run failed unexpectedly');
     expect(err).toMatch(/cannot write the bundle .*fake-broken-safe-3-00000003\.json: a part of the path is a file/);
     expect(err).toMatch(/remedy: .*--reports/);
     expect(readdirSync(folder)).toEqual(['reports']);

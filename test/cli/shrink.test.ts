@@ -34,10 +34,10 @@ async function bundleFile(plan: RunPlan, name: string): Promise<string> {
 describe('firedrill shrink', () => {
   it('writes a bundle that replays, and a scenario that fails alike', async () => {
     const bundle = await bundleFile(FAILING, 'failing.json');
-    const heard = listen();
+    const heard = listen({ isVerbose: true });
     const saveScenario = join(folder, 'small.yaml');
     expect(await shrinkBundle(options(bundle, { saveScenario }), heard, engine)).toBe(EXIT.expected);
-    expect(heard.out).toContain('mutant ack-before-sync');
+    expect(heard.out).toContain('planted bug: ack-before-sync');
     expect(heard.out).toContain('INV-DURABLE-ACK');
     expect(heard.out).toContain(`npx firedrill replay ${join(folder, 'small.json')}`);
     const small = readBundle(join(folder, 'small.json'));

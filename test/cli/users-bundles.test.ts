@@ -31,7 +31,7 @@ function project(onError: string, more: string): string {
 it('an endless loop after a fault is a finding with a bundle, and the campaign goes on', REPETITION, () => {
   vi.stubEnv('FIREDRILL_TURN_SECONDS', '1');
   const cwd = project('for (;;) Math.random();', 'strikes: [full]');
-  const { code, out } = firedrillIn(cwd, 'fuzz', '--seeds', '1..2', '--jobs', '1');
+  const { code, out } = firedrillIn(cwd, 'fuzz', '--verbose', '--seeds', '1..2', '--jobs', '1');
   expect([code, out]).toEqual([1, expect.stringMatching(/endless-loop: api.*2 runs: 0 passed, 2 failed/s)]);
   expect(readdirSync(join(cwd, 'reports/runs'))).not.toEqual([]);
 });
@@ -52,7 +52,7 @@ it('a headline names only a fault that the failure needs, and a replay on anothe
   const file = join(cwd, path);
   const { checksum: _, ...bundle } = JSON.parse(readFileSync(file, 'utf8'));
   writeBundle(file, { ...bundle, node: '22.18.0', expected: { ...bundle.expected, hash: '0'.repeat(16) } });
-  const { code, out } = firedrillIn(cwd, 'replay', path);
+  const { code, out } = firedrillIn(cwd, 'replay', '--verbose', path);
   expect([code, out]).toEqual([1, expect.stringContaining('replay it on Node 22.18.0')]);
   expect(out).not.toMatch(/nondeterminism|has changed/);
 });

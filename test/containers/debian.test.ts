@@ -176,6 +176,7 @@ describe('etcd from a Compose file', () => {
     const { code, out, err } = firedrillIn(
       project(),
       'gate',
+      '--verbose',
       '--config',
       'gate.config.mjs',
       '--policy',

@@ -129,7 +129,7 @@ it('an attestation names the image, and holds for no other', () => {
     writeFileSync(join(folder, 'image.tar'), archive);
     return firedrillIn(folder, 'gate', ...words);
   };
-  const { code, out, err } = gateOn(dockerArchiveOf(onGlibc), '--policy', 'policy.yaml', '--jobs', '1');
+  const { code, out, err } = gateOn(dockerArchiveOf(onGlibc), '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   expect([code, out], err).toEqual([0, expect.stringMatching(/reached 3 of 4 functions .* of \/bin\/counter/)]);
   const attestation = globSync(join(folder, 'reports/**/attestation.json'))[0]!;
   const [build] = JSON.parse(readFileSync(attestation, 'utf8')).builds;

@@ -38,6 +38,7 @@ describe('a JVM in an image', REPETITION, () => {
     const { out, err } = firedrillIn(
       projectOf(definition, { 'policy.yaml': policy }),
       'gate',
+      '--verbose',
       '--policy',
       'policy.yaml',
       '--jobs',

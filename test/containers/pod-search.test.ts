@@ -100,7 +100,17 @@ it('a pass lists what was not simulated, and --verify notices a change in it', {
     join(folder, 'gate.yaml'),
     'version: 1\nname: small\nrehearsals: {scenarios: [clock-skew], seeds: 1}\n',
   );
-  const { code, out } = firedrillIn(folder, 'gate', '--policy', 'gate.yaml', '--jobs', '1', '--commit', 'a');
+  const { code, out } = firedrillIn(
+    folder,
+    'gate',
+    '--verbose',
+    '--policy',
+    'gate.yaml',
+    '--jobs',
+    '1',
+    '--commit',
+    'a',
+  );
   const file = join(folder, 'reports/gate/attestation.json');
   const { notSimulated } = JSON.parse(readFileSync(file, 'utf8'));
   expect(notSimulated).toEqual(

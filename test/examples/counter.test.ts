@@ -70,7 +70,7 @@ describe('the example system', { timeout: 180_000 }, () => {
   });
 
   it('gate, with rehearsals, drawn plans and the planted bug', REPETITION, () => {
-    const text = firedrill('gate --policy gate.yaml --commit 0123abc --jobs 1');
+    const text = firedrill('gate --verbose --policy gate.yaml --commit 0123abc --jobs 1');
     expect(text).toContain(SUBJECT);
     expect(text).not.toMatch(/kimberlite/i);
   });
@@ -87,7 +87,7 @@ describe('the example system without its fsync', { timeout: 180_000 }, () => {
   let bundle = '';
   beforeAll(() => {
     edit('src/cluster/counter/server.ts', 'this.options.syncsBeforeAnswer()', 'false');
-    found = firedrill('fuzz --system counter --seeds 1..10 --jobs 1', 1);
+    found = firedrill('fuzz --verbose --system counter --seeds 1..10 --jobs 1', 1);
     bundle = `reports/runs/${readdirSync(join(cwd, 'reports/runs'))[0]}`;
   }, 180_000);
 
@@ -97,7 +97,9 @@ describe('the example system without its fsync', { timeout: 180_000 }, () => {
   });
 
   it('replay', () => {
-    expect(firedrill(`replay ${bundle}`, 1)).toMatch(new RegExp(`${MEANING}[^]*counter-1[^]*reproduced: hash`));
+    expect(firedrill(`replay --verbose ${bundle}`, 1)).toMatch(
+      new RegExp(`${MEANING}[^]*counter-1[^]*reproduced: hash`),
+    );
   });
 
   it('shrink', REPETITION, () => {

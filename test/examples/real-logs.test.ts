@@ -11,7 +11,7 @@ const SLOW = { ...REPETITION, timeout: 1_800_000 };
 const { RAFTKV, NATS_SERVER, ZOOKEEPER_JARS, ETCD_CLIENT_BIN } = process.env;
 
 function outputOf(folder: string, scenario: string, expectedCode: number): string {
-  const { code, out, err } = firedrillIn(folder, 'run', scenario, '--seed', '1');
+  const { code, out, err } = firedrillIn(folder, 'run', '--verbose', scenario, '--seed', '1');
   expect(code, out + err).toBe(expectedCode);
   return out;
 }
@@ -42,7 +42,7 @@ it('etcd with its own client loses a snapshot in a power loss', SLOW, ({ skip })
   const folder = userProject({}, 'etcd-client');
   cpSync(ETCD_CLIENT_BIN!, join(folder, 'bin'), { recursive: true });
   expect(outputOf(folder, 'power-loss-after-snapshot', 1)).toContain('INV-WORKLOAD');
-  expect(firedrillIn(folder, 'replay').out).toMatch(/never\s+synced:\s+the\s+rename\s+of\s+\S+\.snap\.db/);
+  expect(firedrillIn(folder, 'replay', '--verbose').out).toMatch(/never\s+synced:\s+the\s+rename\s+of\s+\S+\.snap\.db/);
 });
 
 it("ZooKeeper loses writes after a follower's disk was full", SLOW, ({ skip }) => {

@@ -31,8 +31,8 @@ const project = (more, files = {}) =>
     ...files,
   });
 const EXPLORE = ['explore', '--seeds', '3', '--shrink-for', '0s'];
-const FUZZ = ['fuzz', '--seeds', '1..3', '--jobs', '1'];
-const GATE = ['gate', '--policy', 'gate.yaml', '--commit', 'abc', '--jobs', '1'];
+const FUZZ = ['fuzz', '--verbose', '--seeds', '1..3', '--jobs', '1'];
+const GATE = ['gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'abc', '--jobs', '1'];
 
 it('--all lists each failure once, and an accepted failure hides no other of the same run', () => {
   const cwd = project(`atEnd({ fail }) { fail('known'); fail('new'); }`);

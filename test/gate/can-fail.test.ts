@@ -22,7 +22,7 @@ const DEMANDS = 'read_back: all\ncanaries: {built_in: [no-sync, old-disks]}';
 
 function gateOf(definition: object, keys = DEMANDS, ...flags: string[]) {
   const folder = projectOf(definition, { 'firedrill.gate.yaml': `version: 1\nname: x\ndrawn: {runs: 2}\n${keys}\n` });
-  const { code, out, err } = firedrillIn(folder, 'gate', '--commit', 'a', '--jobs', '1', ...flags);
+  const { code, out, err } = firedrillIn(folder, 'gate', '--verbose', '--commit', 'a', '--jobs', '1', ...flags);
   return { code, out, said: out + err, folder };
 }
 
@@ -61,13 +61,13 @@ it('a sound store finds both canaries, says so at once, and keeps their runs apa
       code: 64,
       err: expect.stringContaining('planted a bug'),
     });
-  expect(firedrillIn(folder, 'replay', bundle).out).toContain('firedrill has planted a bug');
+  expect(firedrillIn(folder, 'replay', '--verbose', bundle).out).toContain('firedrill has planted a bug');
 });
 
 it('a pass without a client says so in its first line, and is none if canaries are demanded', () => {
   const idle = { name: 'idle', root, services: { n1: { command: ['./sound'] } }, requireWork: false };
   const { out, folder } = gateOf(idle, '');
-  expect(out).toMatch(/^gate PASSED.*no client, so only crashes were checked\n/);
+  expect(out).toMatch(/\ngate PASSED.*no client, so only crashes were checked\n$/);
   expect(firedrillIn(folder, 'fuzz', '--seed', '1', '--jobs', '1').out).toMatch(/^fuzz PASSED.*only crashes/m);
   expect(gateOf(idle)).toMatchObject({ code: 1, out: expect.stringContaining('add `workload` and an adapter') });
 });
@@ -104,7 +104,7 @@ describe('a log whose writes return offsets, and which has dumps', () => {
       'version: 1\nname: x\ndrawn: {runs: 1}\nread_back: all\ncanaries: {built_in: [old-disks], seeds_max: 1}';
     writeFileSync(join(folder, 'firedrill.gate.yaml'), policy);
     // With the seeds of this commit, a check sees the repeated offset before the last reads would begin.
-    return firedrillIn(folder, 'gate', '--commit', 'b', '--jobs', '1');
+    return firedrillIn(folder, 'gate', '--verbose', '--commit', 'b', '--jobs', '1');
   }
 
   it('does not pass if the adapter remembers its reads, although an offset comes twice', REPETITION, () => {

@@ -32,7 +32,7 @@ describe('behind an accepted crash', () => {
     const { code, out, err } = firedrillIn(folder, ...line.split(' '), '--jobs', '1');
     return { code, said: out + err };
   };
-  const lines = ['fuzz --seeds 1..3', 'explore --seeds 1..3 --shrink-for 1s', 'gate --commit a'];
+  const lines = ['fuzz --seeds 1..3 --verbose', 'explore --seeds 1..3 --shrink-for 1s', 'gate --commit a --verbose'];
 
   it.each(everyNth(2, lines))('%s finds lost data', (line) => {
     expect(ending('empties', line)).toMatchObject({ code: 1, said: expect.stringMatching(/spared-\d+/) });
@@ -66,7 +66,7 @@ it('shards in folders of their own make every retest, find the canary, and give 
     const { code, err } = run(folder, `gate --commit a --jobs 1 --shard ${at + 1}/2`);
     expect([code, err.match(/retesting corpus entry/g)?.length], err).toEqual([0, 1]);
   }
-  const merge = `gate --commit a --merge ${others.map((folder) => join(folder, 'reports')).join(' ')}`;
+  const merge = `gate --verbose --commit a --merge ${others.map((folder) => join(folder, 'reports')).join(' ')}`;
   const { code, out, err } = run(home, merge);
   expect([code, out.match(/corpus entry .* failed in none/g)?.length], out + err).toEqual([0, 2]);
   expect(out).toContain('1 of 1 canaries found');

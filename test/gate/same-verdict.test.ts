@@ -61,7 +61,7 @@ async function run(policy: string, changes: Partial<GateOptions> = {}) {
     json: false,
     ...changes,
   };
-  const heard = listen();
+  const heard = listen({ isVerbose: true });
   const code = await gate(options, heard, { ...fakeEngine(), worker }, { ids: [], page: () => null });
   return { code, folder: options.out, said: heard.out };
 }
@@ -154,7 +154,7 @@ it('a shard has no verdict, and a merge takes only the whole set of one gate', a
     false,
   ]);
   const { folder: out, said } = await run(policy, { merge: [one, two] });
-  expect(said).toMatch(/gate PASSED[\s\S]*in 2 shards/);
+  expect(said).toMatch(/in 2 shards[\s\S]*gate PASSED/);
 
   await expect(run(policy, { merge: [two], out })).rejects.toThrow('shard 1/2 is missing');
   expect(existsSync(join(out, 'attestation.json'))).toBe(false);

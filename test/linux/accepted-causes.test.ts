@@ -96,7 +96,7 @@ it('accept refuses an entry that nothing distinguishes, and the gate warns if th
   });
   expect(() => readFileSync(join(cwd, 'firedrill.accepted.yaml'))).toThrow('ENOENT');
   expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x', '--force').code).toBe(0);
-  const gate = firedrillIn(cwd, 'gate', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
+  const gate = firedrillIn(cwd, 'gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
   expect(gate.out).toMatch(/warning: the entry .* is not specific/s);
 });
 
@@ -110,7 +110,7 @@ function exitingProject() {
     const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
     writeFileSync(join(cwd, 'firedrill.config.js'), config);
   };
-  return { cwd, exitWith, fuzz: () => firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').out };
+  return { cwd, exitWith, fuzz: () => firedrillIn(cwd, 'fuzz', '--verbose', '--seeds', '1', '--jobs', '1').out };
 }
 
 const bundleIn = (out: string): string => /firedrill replay (\S+)/.exec(out)![1]!;

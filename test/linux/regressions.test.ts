@@ -59,7 +59,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     const fails = (seed: string) =>
       firedrillIn(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1').code === 1;
     expect(['2', '1', '3', '4'].some(fails)).toBe(true);
-    expect(firedrillIn(cwd, 'replay').out).toMatch(step);
+    expect(firedrillIn(cwd, 'replay', '--verbose').out).toMatch(step);
   });
 
   it('splits an even number of voters into halves', REPETITION, () => {

@@ -128,7 +128,7 @@ it('replay, corpus run and the gate give the same answers', { ...REPETITION, tim
   install('faulty');
   expect(run(`corpus add ${bundle} --note unsynced --runs 4 --jobs 1`).out).toMatch(/\d of 4 variations fail/);
   expect(readdirSync(join(folder, 'corpus'))).toHaveLength(1);
-  const commands = [`replay ${bundle}`, 'corpus run --jobs 1', 'gate --commit a --jobs 1'];
+  const commands = [`replay ${bundle}`, 'corpus run --jobs 1', 'gate --commit a --jobs 1 --verbose'];
   install('edited');
   for (const command of commands)
     expect(run(command), command).toMatchObject({ code: 1, out: expect.stringMatching(/fail/) });

@@ -64,7 +64,7 @@ describe('a finding of the search for races', () => {
 
   it('replays with an equal hash in a new process, and shrinks to the requests that it needs', () => {
     const stored = JSON.parse(readFileSync(join(folder, bundle), 'utf8'));
-    const replayed = firedrill(`replay ${bundle}`);
+    const replayed = firedrill(`replay --verbose ${bundle}`);
     expect(replayed.out).toContain(stored.expected.hash);
     expect(replayed.out).toContain('Two POST /posts/1/likes at once leave posts.likes (id=1) = 1 instead of 2.');
     expect(replayed.code).toBe(1);
@@ -74,7 +74,7 @@ describe('a finding of the search for races', () => {
   });
 
   it('closes the gate until it is accepted, and an edit does not undo that', () => {
-    const closed = firedrill('gate --policy gate.yaml --commit a --jobs 1');
+    const closed = firedrill('gate --verbose --policy gate.yaml --commit a --jobs 1');
     expect([closed.code, closed.out.includes(SIGNATURE)]).toEqual([1, true]);
     expect(firedrill(`accept ${bundle} --reason approximate`).code).toBe(0);
     write('buggy.js', `// A new first line.\n${readFileSync(join(folder, 'buggy.js'), 'utf8')}`);

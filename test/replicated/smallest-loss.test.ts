@@ -34,7 +34,7 @@ it.each(sweep([4], [2, 3, 4, 5, 6, 7]))(
   (count) => {
     const names = Array.from({ length: count }, (_, at) => `n${at + 1}`);
     const cwd = userProject({ 'firedrill.config.ts': configOf(names) }, 'raft');
-    const run = () => firedrillIn(cwd, 'run', 'quorum-loss', '--seeds', '2', '--jobs', '1');
+    const run = () => firedrillIn(cwd, 'run', '--verbose', 'quorum-loss', '--seeds', '2', '--jobs', '1');
     if (sweep(false, true)) expect(run().code).toBe(0);
     const raft = join(cwd, 'raft.ts');
     const tooFew = `peers + (this.role === 'leader' ? 2 : 1)`;

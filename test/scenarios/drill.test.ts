@@ -136,7 +136,7 @@ describe('firedrill drill', () => {
     expect(code).toBe(0);
     const { bundle } = dangerOf(JSON.parse(out).drills[0], 'start', 'misdirected')!.counterexample;
     expect(existsSync(bundle!)).toBe(true);
-    expect((await firedrill('replay', bundle!)).out).toContain('INV-MARGIN');
+    expect((await firedrill('replay', '--verbose', bundle!)).out).toContain('INV-MARGIN');
     writeFileSync(join(folder, 'drill.json'), out);
     const report = await firedrill('report', join(folder, 'drill.json'), '--format', 'markdown');
     expect(report.out).toMatch(/\| start \| necessary .* \| misdirected \|/);

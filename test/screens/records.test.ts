@@ -1,13 +1,15 @@
 /** Makes the stored records again. With FIREDRILL_RECORDS=write they replace those in test/fixtures/records. */
+
 import { copyFileSync, cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { gateText } from '../../src/cli/gate/text.ts';
 import { projectOf } from '../linux/code/kit.ts';
 import { compiled } from '../linux/kit.ts';
 import { kvStore } from '../linux/kv-store.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { everyNth } from '../support/sweep.ts';
-import { gateScreen, RECORDS, readJson, STORED } from './records.ts';
+import { enter, RECORDS, readJson, STORED, storedGate } from './records.ts';
 
 // The records must not have the path of this checkout.
 const DEBUG = ['-g', `-fdebug-prefix-map=${join(import.meta.dirname, '../fixtures/linux/c')}=.`];
@@ -19,6 +21,7 @@ const builds = compiled({
 const POLICY = 'version: 1\nname: release\ndrawn: {runs: 2}\n';
 const KEPT = [
   'gate-*/{attestation,report}.json',
+  'gate-*/runs/*.json',
   'night-*/{fuzz.json,campaigns.db}',
   'night-*/runs/*.{json,recording}',
 ];
@@ -37,7 +40,8 @@ function store(project: string, name: string): void {
   for (const file of globSync(KEPT, { cwd: project })) {
     const kept = join(STORED, file);
     cpSync(join(project, file), kept);
-    if (name.startsWith('gate')) writeFileSync(kept, readFileSync(kept, 'utf8').replaceAll(project, '/project'));
+    if (name.startsWith('gate') && !file.includes('/runs/'))
+      writeFileSync(kept, readFileSync(kept, 'utf8').replaceAll(project, '/project'));
   }
 }
 
@@ -50,7 +54,8 @@ it.each(CASES)('the command still writes records like %s', (name, { build, line,
   copyFileSync(join(builds, 'adapter'), join(project, 'adapter'));
   const ended = firedrillIn(project, ...line.split(' '), '--jobs', '1');
   expect(ended.code, ended.out + ended.err).toBe(code);
-  if (name.startsWith('gate')) expect(gateScreen(project, name)).toBe(ended.out);
+  enter(project);
+  if (name.startsWith('gate')) expect(gateText(storedGate(name), { colour: false })).toBe(ended.out);
   else writeFileSync(join(project, name, 'fuzz.json'), ended.out);
   if (WRITES) store(project, name);
   expect(outlineOf(project, name)).toEqual(outlineOf(STORED, name));

@@ -3,8 +3,7 @@ import { cpSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { setActiveConfig } from '../../src/campaign/active-config.ts';
-import { gateText } from '../../src/cli/gate/text.ts';
-import { briefCoverageLines } from '../../src/report/binary-coverage.ts';
+import type { EndedGate } from '../../src/cli/gate/text.ts';
 import { scratch } from '../support/scratch.ts';
 
 export const STORED = join(import.meta.dirname, '../fixtures/records');
@@ -19,12 +18,16 @@ export const RECORDS = {
 
 export const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
 
-/** Works in a copy of the records until the test ends, so that screens have short paths and nothing stored changes. */
-export function enterRecords(): { bundle: string } {
-  const [before, folder] = [process.cwd(), scratch()];
-  cpSync(STORED, folder, { recursive: true });
+export function enter(folder: string): void {
+  const before = process.cwd();
   process.chdir(folder);
   onTestFinished(() => process.chdir(before));
+}
+
+/** Works in a copy of the records until the test ends, so that screens have short paths and nothing stored changes. */
+export function enterRecords(): { bundle: string } {
+  enter(scratch());
+  cpSync(STORED, '.', { recursive: true });
   return {
     bundle: globSync('night-failed/runs/*.recording')
       .sort()[0]!
@@ -32,7 +35,14 @@ export function enterRecords(): { bundle: string } {
   };
 }
 
-export function gateScreen(root: string, name: string): string {
+/** A gate takes this from the config. */
+const SCOPE = {
+  checks: ['the answers of the key-value workload and crashes'],
+  leftOut: ['17 of the 19 usual kinds of faults', 'disk errors'],
+  hasCluster: true,
+};
+
+export function storedGate(name: string): EndedGate {
   const written = [
     'lcov.info',
     'report.json',
@@ -42,13 +52,10 @@ export function gateScreen(root: string, name: string): string {
     'report.html',
     'attestation.json',
   ];
-  const model = readJson(root, name, 'report.json');
+  const model = readJson(name, 'report.json');
   setActiveConfig({ file: 'firedrill.config.js', isFound: true });
   onTestFinished(() => setActiveConfig(undefined));
-  return gateText(
-    readJson(root, name, 'attestation.json'),
-    model,
-    model.binaries.flatMap(briefCoverageLines),
-    written.map((file) => join(name, file)),
-  );
+  const attestation = readJson(name, 'attestation.json');
+  const paths = written.map((file) => join(name, file));
+  return { attestation, model, scope: SCOPE, written: paths };
 }

@@ -313,7 +313,16 @@ describe('the commands', { timeout }, () => {
     });
 
   it('run crash-points ends when all are tried', () => {
-    const { code, out, err } = firedrillIn(project(), 'run', 'crash-points', '--seeds', '1..2', '--jobs', '1');
+    const { code, out, err } = firedrillIn(
+      project(),
+      'run',
+      '--verbose',
+      'crash-points',
+      '--seeds',
+      '1..2',
+      '--jobs',
+      '1',
+    );
     expect(out, err).toMatch(/Files: (\d\d) of \1 crash points tried/);
     expect(code).toBe(0);
   });

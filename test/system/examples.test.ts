@@ -27,10 +27,13 @@ it('a campaign finds the race through --config, and the command that it prints t
   timeout: 300_000,
 }, () => {
   const cwd = exampleProject('shop');
-  const fuzz = firedrillIn(cwd, ...'fuzz --config firedrill.config.ts --seeds 1..40 --jobs 1'.split(' '));
+  const fuzz = firedrillIn(cwd, ...'fuzz --verbose --config firedrill.config.ts --seeds 1..40 --jobs 1'.split(' '));
   expect(fuzz).toMatchObject({ code: 1, out: expect.stringContaining('charged twice') });
   const words = /npx firedrill (shrink .*)/.exec(fuzz.out)?.[1]?.split(' ') ?? [];
-  expect(firedrillIn(cwd, ...words)).toMatchObject({ code: 0, out: expect.stringContaining('bank.ts:12') });
+  expect(firedrillIn(cwd, ...words, '--verbose')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('bank.ts:12'),
+  });
   cpSync(join(cwd, 'bank-corrected.ts'), join(cwd, 'bank.ts'));
   expect(firedrillIn(cwd, 'replay', ...words.slice(1)).code).toBe(0);
 });

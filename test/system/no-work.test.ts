@@ -159,7 +159,7 @@ it('a fault meets work only while there is some', async () => {
 });
 
 describe('the commands', () => {
-  const GATE = ['gate', '--policy', 'gate.yaml', '--commit', 'abc', '--jobs', '1'];
+  const GATE = ['gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'abc', '--jobs', '1'];
   const POLICY = 'version: 1\nname: x\ndrawn: { seeds: 2 }\n';
   const project = (api) =>
     userProject({
@@ -172,7 +172,7 @@ export default defineSystem({ services: { api: 'api.js' }, clients: { client: 'c
 
   it('end with 2 and name the cause, and the report of the campaign is not green', { tags: ['end-to-end'] }, () => {
     const cwd = project(server('answer(401)'));
-    for (const command of [...sweep([], [['explore']]), ['fuzz', '--jobs', '1'], GATE])
+    for (const command of [...sweep([], [['explore']]), ['fuzz', '--verbose', '--jobs', '1'], GATE])
       expect(firedrillIn(cwd, ...command)).toMatchObject({
         code: 2,
         out: expect.stringContaining('all 12 requests got 401'),

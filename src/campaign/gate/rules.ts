@@ -76,10 +76,6 @@ export function runReasons(policy: GatePolicy, evidence: GateEvidence): GateReas
   ];
 }
 
-/** Whether the gate has found no failure, but could not finish its work on one build. */
-export const isUnfinished = ([first]: readonly GateReason[]): boolean =>
-  first?.rule === 'build-changed' || first?.rule === 'out-of-time';
-
 function changedBuild({ changed = [] }: GateEvidence): GateReason[] {
   if (changed.length === 0) return [];
   const remedy = 'run the gate again, and leave its files alone until it has ended';

@@ -20,16 +20,16 @@ import { readShards, withdrawShard, writeShard } from '../../fuzz/shard-files.ts
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { errorLines } from '../../report/first-run.ts';
-import { painter } from '../../report/paint.ts';
 import type { Engine } from '../../results/engine.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { type Interrupt, interruptOfProcess } from '../interrupt.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import type { CodeCoverage } from './code-coverage.ts';
 import { CoverageFolder, coverageText } from './code-coverage.ts';
+import { extentText, markLines, strategyText } from './details.ts';
 import { keepReport } from './keep.ts';
 import { fuzzProgressOn } from './progress.ts';
-import { extentText, fuzzText, strategyText } from './text.ts';
+import { fuzzText } from './text.ts';
 
 /** Runs a campaign to its end, its time or Ctrl-C, reports what it shows, and returns the exit code. */
 export async function fuzz(
@@ -88,13 +88,16 @@ export async function fuzz(
 }
 
 function print(report: FuzzReport, options: FuzzOptions, out: CommandOutput, codeCoverage?: CodeCoverage): number {
-  if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
-  else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out), options.rare), 'painted');
-  if (codeCoverage !== undefined && !options.json) out.stdout(coverageText(codeCoverage));
+  if (codeCoverage !== undefined && !options.json) out.stdout(`${coverageText(codeCoverage)}\n`);
+  if (options.rare && !options.json) for (const line of markLines(report, columnsOf(out))) out.stdout(`${line}\n`);
   for (const line of new UnsupportedUses().addMarked(report.summary.marks).warning()) out.stderr(`${line}\n`);
-  if (options.keep !== null) {
-    const paths = keepReport(report, options.reports, options.keep, commandText(), ownCommit());
-    out.stderr(`kept: ${paths.join(', ')}\n`);
+  try {
+    if (options.keep !== null)
+      out.stderr(`kept: ${keepReport(report, options.reports, options.keep, commandText(), ownCommit()).join(', ')}\n`);
+  } finally {
+    // The verdict comes last, and also if the report cannot be kept.
+    if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
+    else out.stdout(fuzzText(report, out), 'painted');
   }
   return report.exitCode;
 }
@@ -136,8 +139,9 @@ function makeOwnFolder(db: string): void {
 
 /** What runs, before anything does: a random range must be known even if the process is killed. */
 function announce({ record }: OpenCampaign, { json, resume }: FuzzOptions, out: CommandOutput): void {
-  const { system, scenarios } = record.spec;
-  const text = `campaign ${record.id}${resume ? ' resumed' : ''}: ${extentText(record.spec)} of ${[...new Set(scenarios)].join(', ')} (${strategyText(record.spec)})\n`;
+  const { system, scenarios, variants } = record.spec;
+  const names = new Set(scenarios.map((scenario, index) => (variants[index] === 'swarm' ? system : scenario)));
+  const text = `campaign ${record.id}${resume ? ' resumed' : ''}: ${extentText(record.spec)} of ${[...names].join(', ')} (${strategyText(record.spec)})\n`;
   if (json) out.stderr(text);
   else out.stdout(text);
   for (const line of errorLines(systemOf(system).firstRun?.errors)) out.stderr(`${line}\n`);

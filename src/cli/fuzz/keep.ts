@@ -3,9 +3,9 @@ import type { Commit } from '../../campaign/commit.ts';
 import type { FuzzReport } from '../../fuzz/report.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { painter } from '../../report/paint.ts';
+import { percent } from './details.ts';
 import { paceText } from './progress-text.ts';
-import { fuzzText, percent } from './text.ts';
+import { fuzzText } from './text.ts';
 
 /**
  * Writes the final report of a campaign as JSON and as Markdown, with the command that made it. Returns the paths.
@@ -64,7 +64,7 @@ function markdown(report: FuzzReport, command: string, { commit, dirty }: Commit
     '## Report',
     '',
     '```text',
-    fuzzText(report, painter(false)).trimEnd(),
+    fuzzText(report, { colour: false, isVerbose: true }).trimEnd(),
     '```',
     '',
     '## Marks',

@@ -4,7 +4,7 @@ import type { Variant } from '../../plan/plan.ts';
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readFor, readInteger, readJobs, readSeeds } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
 export const STRATEGY_NAMES = [
@@ -43,7 +43,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
   brief: {
     summary: 'search for failures with random faults',
     typical: '--for 10m',
-    options: ['for', 'runs', 'seed', 'jobs', 'shard', 'merge', 'resume', 'reports'],
+    options: ['for', 'runs', 'seed', 'jobs', 'shard', 'merge', 'resume', 'reports', 'verbose'],
     notes: 'Results are stored as they arrive, so Ctrl-C loses no finished run.',
   },
   positionals: [['files', 'with --merge, the folders of all shards']],
@@ -85,6 +85,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('keep', 'write the final report to kept/NAME.json and kept/NAME.md in the folder of the reports'),
     flag('coverage', 'write lcov.info to the reports, and list the functions and error handlers that no run reached'),
     flag('rare', 'list the coverage points (marks) that few runs or none reached'),
+    VERBOSE_FLAG,
     JSON_FLAG,
   ],
   examples: [

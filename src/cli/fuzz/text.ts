@@ -1,313 +1,150 @@
-import { dirname } from 'node:path';
-import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+/** What a campaign prints at its end. */
+import { type BundleContent, readIntact } from '../../campaign/bundles/bundle.ts';
+import { commandOn } from '../../campaign/bundles/short-hash.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { NONDETERMINISM } from '../../campaign/run-row.ts';
-import type { SourceCount } from '../../campaign/search/source-sum.ts';
-import { covers } from '../../campaign/signature.ts';
-import type { CampaignSpec } from '../../campaign/store/rows.ts';
-import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { seenText } from '../../campaign/triage.ts';
-import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { hasExpired } from '../../campaign/waivers.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
-import type { FuzzReport, ReportedOdd } from '../../fuzz/report.ts';
+import type { FuzzReport, ReportedSignature } from '../../fuzz/report.ts';
+import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import type { RunResult } from '../../plan/result.ts';
-import { runTitle } from '../../plan/run-name.ts';
-import { briefWorkLines } from '../../report/brief-work.ts';
+import { isAccount } from '../../report/account.ts';
 import { durationText } from '../../report/duration.ts';
-import { fittedTable } from '../../report/fitted-table.ts';
-import type { Painter } from '../../report/paint.ts';
-import { plainText } from '../../report/plain-text.ts';
+import { countText, listText } from '../../report/explain/words.ts';
+import { type FailureDocument, failureOf, runWords, unexplained } from '../../report/failure.ts';
+import { painter } from '../../report/paint.ts';
+import type { ShownFailure } from '../../report/screen/block.ts';
+import { type Part, row } from '../../report/screen/parts.ts';
+import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
+import { ignoredItems, limitItems, outcomesText, readBackItems, workItems } from '../../report/screen/tested.ts';
 import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
-import { countText, paceText } from './progress-text.ts';
+import { detailLines, percent, resumeWords, unfinishedLines } from './details.ts';
 
-/** The report of a campaign for a terminal or a log. */
-export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.POSITIVE_INFINITY, rare = false): string {
-  const subject = `Subject: ${report.subject}`;
-  // The reader of a model's result must first learn that it is no result of the shipped software (R30).
-  const isModel = isBuiltIn(report.campaign.system);
-  const [totals, ...shares] = totalsLines(report, paint);
-  const failures = [
-    ...signatureLines(report, paint, columns),
-    ...oddLines('lost (says nothing about the system)', report.lost, paint),
-    ...oddLines('nondeterministic', report.nondeterministic, paint),
-  ];
-  return [
-    ...(isModel ? [subject] : []),
-    verdictLine(report, paint),
-    ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
-    ...(report.owed
-      ? [
-          paint.doubtful(
-            `runs whose accepted failure may hide another, because the campaign ended first: ${report.owed}${resumeAdvice(report, 'checks')}`,
-          ),
-        ]
-      : []),
-    ...report.problems.map((problem) => paint.bad(problem)),
-    ...(failures.length > 0 ? [...failures, ''] : []),
-    totals,
-    ...report.accepted.lines.map(plainText),
-    ...shares,
-    ...workLines(report, columns),
-    ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
-    ...(isModel ? [] : [subject]),
-    `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
-    ...commitLines(report),
-    ...(report.exitCode === EXIT.unexpected ? [] : sizeLines(report, paint)),
-    sessionLine(report),
-    ...(isModel ? [] : timeLines(report)),
-    ...(rare ? markLines(report, columns) : rareCount(report)),
-    '',
-  ].join('\n');
+/** The reasons for which a run is inconclusive, in words. */
+const REASONS: Readonly<Record<string, string>> = {
+  vacuous: 'had too little work or too few faults',
+  excused: 'had faults that made recovery impossible',
+};
+
+export function fuzzText(report: FuzzReport, style: ScreenStyle & { readonly columns?: number }): string {
+  const failures = failuresOf(report);
+  const { system, db, id } = report.campaign;
+  const again = [...report.nondeterministic, ...report.lost][0]?.again;
+  const page = `${firedrill()} report ${targetWords(db)} --campaign ${id} --open`;
+  const screen = {
+    subject: isBuiltIn(system) ? `Subject: ${report.subject}` : undefined,
+    failures,
+    rows: [...testedRows(report), ...limitRows(report), ...problemRows(report)],
+    details: detailLines(report, painter(style.colour), style.columns ?? Infinity),
+    next: again ?? (failures.length === 1 ? failures[0]!.replay : undefined) ?? page,
+    verdict: verdictOf(report, failures),
+    linesMax: LINES_MAX.search,
+  };
+  return screenText(screen, style);
 }
 
-function verdictLine(
-  { exitCode, campaign, signatures, lost, summary, failedFast }: FuzzReport,
-  paint: Painter,
-): string {
-  const count = signatures.filter(({ unexpected }) => unexpected).length;
+function documentOf({ bundle, headline, signature }: ReportedSignature): FailureDocument {
+  const saved = bundle && attempt(() => readIntact(bundle).content as unknown as BundleContent, undefined);
+  if (!saved) return unexplained(headline ?? signature);
+  const { plan, expected, account } = saved;
+  return failureOf(
+    { ...plan, traceHash: expected.hash },
+    isAccount(account) ? account.explanation : (headline ?? signature),
+  );
+}
+
+/** The new ones come first. A failure that looks like a fixed one is new. */
+function failuresOf({ signatures, summary }: FuzzReport): ShownFailure[] {
+  const shown = (each: ReportedSignature): ShownFailure => {
+    const { triage, count, bundle } = each;
+    return {
+      label: triage.seen === 'new' || triage.seen === 'corpus' ? 'NEW' : 'KNOWN',
+      document: documentOf(each),
+      remarks: [
+        `seen in ${count} of ${countText(summary.runs, 'run')}`,
+        ...(triage.seen === 'new' ? [] : [seenText(triage)]),
+      ],
+      replay: bundle === null ? undefined : commandOn('replay', bundle),
+    };
+  };
+  const failures = signatures.filter(({ unexpected }) => unexpected).map(shown);
+  return failures.sort((one, other) => Number(one.label === 'KNOWN') - Number(other.label === 'KNOWN'));
+}
+
+function testedRows({ summary, session, exercised, races, exitCode }: FuzzReport): Part[] {
+  const time = session.runs === summary.runs && `took ${durationText(session.wallMs * 1_000)}`;
+  const data = exitCode === EXIT.unexpected ? [] : readBackItems(exercised);
+  return [
+    ...row('Tested', [outcomesText(summary), time]),
+    ...row('', [...workItems(exercised), races && summaryLines(races)[0]]),
+    ...row('Data', data),
+  ];
+}
+
+function limitRows(report: FuzzReport): Part[] {
+  const { summary, exercised, campaign, races, bound, accepted } = report;
+  const scope = findSystem(campaign.system)?.scope;
+  const expected = summary.failed - (summary.accepted ?? 0) - summary.unexpected;
+  const ignored = [
+    !!summary.accepted && `accepted failures in ${countText(summary.accepted, 'run')}`,
+    expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
+    ...ignoredItems(exercised),
+  ];
+  const today = new Date().toISOString().slice(0, 10);
+  const expired = accepted.counts.filter((each) => hasExpired(each, today)).length;
+  const canResume = campaign.state === 'interrupted' && campaign.shards === undefined;
+  const limits = [
+    canResume && `the search is not complete, and ${resumeWords(campaign)} continues it`,
+    ...unfinishedLines(report),
+    expired > 0 && `the acceptance of ${countText(expired, 'failure')} has expired`,
+    ...limitItems(exercised, report.firstRunErrors),
+    bound?.text,
+  ];
+  const hasFailed = report.exitCode === EXIT.unexpected;
+  return [
+    ...row('Checked', hasFailed ? [] : [scope && listText(scope.checks)]),
+    ...row('Left out', hasFailed ? [] : [...(scope?.turnedOff ?? []), ...(races?.leftOut ?? [])], { rank: 'limit' }),
+    ...row('Ignored', ignored, { rank: 'limit' }),
+    ...row('Limits', limits, { rank: 'limit' }),
+  ];
+}
+
+function problemRows({ nothingTested, problems, lost, nondeterministic, summary }: FuzzReport): Part[] {
+  const exceeded = summary.bars.filter(({ within }) => !within);
+  const items = [
+    nothingTested,
+    ...problems,
+    ...nondeterministic.map((run) => `${runWords(run)} ended differently when it ran again`),
+    ...lost.map((run) => `firedrill ${run.reason} in ${runWords(run)}, which says nothing about the system`),
+    ...exceeded.map(({ reason, runs, share, barShare }) => {
+      const what = REASONS[reason] ?? `ended as ${reason}`;
+      return `${countText(runs, 'run')} ${what} (${percent(share)}, and ${percent(barShare)} are allowed)`;
+    }),
+    exceeded.length > 0 && summary.firstVacuous,
+  ];
+  return row('Problem', items, { rank: 'limit', most: 10 });
+}
+
+function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdict {
+  const { exitCode, campaign, lost, summary, failedFast } = report;
   const early = failedFast ? ' before --fail-fast ended it' : ' before it was interrupted';
   const where = campaign.shard === undefined ? '' : ` in shard ${campaign.shard}`;
   const when = where + (campaign.state === 'interrupted' ? early : '');
-  if (exitCode === EXIT.nondeterminism) return paint.bad('fuzz FAILED: a run ended differently when it ran again');
-  if (count > 0) return paint.bad(`fuzz FAILED: ${count} distinct ${count === 1 ? 'failure' : 'failures'}${when}`);
-  if (exitCode === EXIT.unexpected) return paint.bad('fuzz FAILED: not all runs ended as expected');
-  if (lost.length > 0) return paint.bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
-  if (exitCode !== EXIT.expected) return paint.doubtful('fuzz INCONCLUSIVE');
-  if (summary.passed === 0 && (summary.accepted ?? 0) > 0)
-    return paint.doubtful(
-      `fuzz PASSED: no unexpected failure${when}, but no run passed, so an accepted failure may hide others`,
-    );
-  const caveat = withoutClientText([findSystem(campaign.system)]);
-  return paint[caveat === '' ? 'good' : 'doubtful'](`fuzz PASSED: no unexpected failure${when}${caveat}`);
-}
-
-function workLines(report: FuzzReport, columns: number): string[] {
-  const { exercised, exitCode, summary, campaign } = report;
-  const excused = excusedBundleLines(report);
-  if (exitCode !== EXIT.unexpected)
-    return [...[...(exercised?.lines ?? []), ...excused].map(plainText), ...sourceLines(report, columns)];
-  const costs = [...Map.groupBy(summary.sources, ({ source }) => source)].map(
-    ([source, own]) => `${source} ${shareOfCost(own, summary.sources)}`,
+  const counts = [...Map.groupBy(failures, ({ label }) => label)].map(([label, { length }]) =>
+    countText(length, `${label.toLowerCase()} failure`),
   );
-  return [
-    ...(exercised === undefined ? [] : briefWorkLines(exercised)),
-    ...excused,
-    ...(summary.derived > 0 ? [`cost by source: ${costs.join(', ')}`] : []),
-    `more about these runs: ${firedrill()} report ${targetWords(campaign.db)} --campaign ${campaign.id} --open`,
-  ].map(plainText);
-}
-
-function shareOfCost(some: readonly SourceCount[], all: readonly SourceCount[]): string {
-  const costOf = (sources: readonly SourceCount[]): number => sources.reduce((sum, { cost }) => sum + cost, 0);
-  return `${Math.round((100 * costOf(some)) / costOf(all))} %`;
-}
-
-function excusedBundleLines({ excusedBundles: [first] = [] }: FuzzReport): string[] {
-  if (first === undefined) return [];
-  return [`${dirname(first)} has bundles that are named after the excused lines, for firedrill replay FILE --logs`];
-}
-
-function commitLines({ campaign: { project } }: FuzzReport): string[] {
-  if (project === undefined || project.commit === UNKNOWN_COMMIT) return [];
-  return [`commit ${project.commit}${project.dirty ? ' with changed files' : ''}`];
-}
-
-/** A campaign that ends with its time goes on only with new time. */
-function resumeWords({ seedTo, runs, state }: FuzzReport['campaign']): string {
-  return seedTo < 0 && (runs === undefined || state === 'finished') ? '--resume --for 10m' : '--resume';
-}
-
-function resumeAdvice({ campaign }: FuzzReport, verb: string): string {
-  return campaign.shards === undefined ? `; ${resumeWords(campaign)} ${verb} them` : '';
-}
-
-export function extentText({ seedFrom, seedTo }: Pick<CampaignSpec, 'seedFrom' | 'seedTo'>): string {
-  return seedTo < 0 ? `seeds from ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
-}
-
-function stateText({ campaign }: FuzzReport): string {
-  const { state, scenarios, variants, shards } = campaign;
-  const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
-  const advice = shards === undefined ? ` go on with ${resumeWords(campaign)};` : '';
-  const partial = state === 'interrupted' ? ` PARTIAL, interrupted;${advice}` : '';
-  return `${state};${partial} ${extentText(campaign)} of ${what.join(', ')} (${strategyText(campaign)})`;
-}
-
-function totalsLines(report: FuzzReport, paint: Painter): string[] {
-  const { summary, bound, features } = report;
-  const { runs, passed, failed, inconclusive, unexpected, accepted = 0, bars, byReason } = summary;
-  const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${unexpected} runs did not end as expected)`}`;
-  const barred = new Set(bars.map(({ reason }) => reason));
-  const others = Object.entries(byReason).filter(([reason]) => !barred.has(reason));
-  const shares = [
-    ...bars
-      .filter((bar) => bar.runs > 0)
-      .map((bar) => {
-        const text = `${bar.runs} ${bar.reason} = ${percent(bar.share)} of at most ${percent(bar.barShare)}`;
-        return bar.within ? text : paint.doubtful(text);
-      }),
-    ...(summary.missedAim
-      ? [
-          `${summary.missedAim} derived from others, in which no fault took effect, which does not count against the system`,
-        ]
-      : []),
-    ...others.map(([reason, count]) => `${count} ${reason}`),
-  ];
-  return [
-    `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
-    ...(summary.unrepeated === undefined
-      ? []
-      : [
-          `failed runs that were not repeated because the campaign ended first: ${summary.unrepeated}${resumeAdvice(report, 'repeats')}`,
-        ]),
-    ...(summary.derived > 0
-      ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
-      : []),
-    ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
-    ...(summary.firstVacuous ? [plainText(summary.firstVacuous)] : []),
-    ...(bound === null ? [] : [paint.good(bound.text)]),
-    ...(features === 0 ? [] : [`coverage: ${features} features`]),
-  ];
-}
-
-/** Without derived runs, the shares are those that the user has asked for. */
-function sourceLines({ summary: { sources, derived } }: FuzzReport, columns: number): string[] {
-  if (!derived) return [];
-  const rows = sources.map((each) => {
-    const { source, strategy, runs, newTargets, failures } = each;
-    return [source, strategy || '-', runs, shareOfCost([each], sources), newTargets, failures];
-  });
-  return [fittedTable(['source', 'strategy', 'runs', 'cost', 'new targets', 'failures'], rows, columns)];
-}
-
-/** Sizes are bounds for our drawn plans; a scenario is as large as its incident. */
-function sizeLines({ summary, campaign }: FuzzReport, paint: Painter): string[] {
-  if (summary.runs === 0) return [];
-  // The ranges were chosen for that system, whose events are many and small.
-  const drawn = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM_ID;
-  const text = summary.sizes.map(
-    ({ name, median }) =>
-      `${median} ${name === 'events' ? name : name.replace('acknowledged', 'acknowledged operations')}`,
-  );
-  const warnings = summary.sizes
-    .filter(({ within }) => drawn && !within)
-    .map(({ name, median, min, max }) => {
-      const range = max < 0 ? `at least ${min}` : `${min} to ${max}`;
-      return paint.doubtful(`the median of ${name} is ${median}, it should be ${range}`);
-    });
-  return [`median run: ${text.join(', ')}`, ...warnings];
-}
-
-function sessionLine({ session, campaign }: FuzzReport): string {
-  const { runs, wallMs, runsPerSecond, eventsPerSecond, virtualUs } = session;
-  const virtualUsPerSecond = Math.round((virtualUs * 1_000) / Math.max(1, wallMs));
-  const workers = campaign.jobs === 1 ? '1 worker' : `${campaign.jobs} workers`;
-  return [
-    `${campaign.shards === undefined ? 'this session' : 'all shards'}: ${runs} ${runs === 1 ? 'run' : 'runs'} in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${workers}` : `over ${campaign.engine}`}`,
-    paceText(runsPerSecond),
-    `${countText(eventsPerSecond)} events/s`,
-    `${durationText(virtualUsPerSecond)} of simulated time a second`,
-  ].join(', ');
-}
-
-function timeLines({ session: { spentMs } }: FuzzReport): string[] {
-  if (spentMs === undefined || spentMs.search === 0) return [];
-  const { start, search, further } = spentMs;
-  const share = (ms: number): string => `${Math.round((100 * ms) / (start + search + further))} %`;
-  return [
-    `time: ${share(search)} searching, ${share(further)} repeating, recording and explaining, ${share(start)} before the search`,
-  ];
-}
-
-function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, columns: number): string[] {
-  if (signatures.length === 0) return [];
-  const rows = signatures.map(({ count, signature, triage, firstSeed, firstRun, unexpected }) => {
-    const isAccepted =
-      !unexpected && accepted.counts.some((each) => each.runs > 0 && covers(each.signature, signature));
-    const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
-    return [count, unexpected ? paint.bad(signature) : signature, seen, firstRun ?? firstSeed];
-  });
-  const lines = signatures.flatMap(({ triage, replay, shrink, record, headline, unexpected }) => [
-    ...(headline && unexpected ? [plainText(`${seenText(triage)}: ${headline}`)] : []),
-    // An accepted failure has no other line here, so its entry would seem to belong to the failure above it.
-    ...(triage.seen === 'corpus' && (unexpected || replay !== null) ? [`  ${triage.entry}: ${triage.note}`] : []),
-    ...(replay === null ? [] : [`  replay: ${replay}`]),
-    ...(shrink === null ? [] : [`  shrink: ${shrink}`]),
-    ...(record === undefined ? [] : [`  make its recording: ${record}`]),
-  ]);
-  return [...lines, fittedTable(['failures', 'signature', 'triage', 'first seed'], rows, columns)];
-}
-
-function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): string[] {
-  if (runs.length === 0) return [];
-  return [
-    paint.bad(`${what}:`),
-    ...runs.map(({ scenario, variant, seed, derived, reason, detail, again }) => {
-      const line = `  ${runTitle({ scenario, variant, seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(firstCharacters(detail))}`;
-      return again === null ? line : `${line}\n    again: ${again}`;
-    }),
-  ];
-}
-
-/** `detail` is as src/campaign/run-row.ts stores it. */
-function differenceText(detail: string): string {
-  const { first, second, calls = [] } = JSON.parse(detail);
-  const outcome = ({ verdict, traceHash, events }: RunResult): string =>
-    `${verdict} (hash ${traceHash}, ${events} events)`;
-  return [`- the first run ended as ${outcome(first)}, and the second as ${outcome(second)}`, ...calls]
-    .map(plainText)
-    .join('\n    ');
-}
-
-const DETAIL_CHARACTERS = 200;
-
-function firstCharacters(detail: string): string {
-  return detail.length <= DETAIL_CHARACTERS ? detail : `${detail.slice(0, DETAIL_CHARACTERS)}...`;
-}
-
-function rareCount({ rareMarks }: FuzzReport): string[] {
-  const { length } = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere === '');
-  return length === 0 ? [] : [`coverage points reached in less than 0.1 % of the runs: ${length} (--rare lists them)`];
-}
-
-function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[] {
-  const reachable = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere === '');
-  const elsewhere = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere !== '');
-  if (rareMarks.length === 0) return [];
-  const lines = [''];
-  if (reachable.length > 0) {
-    const head = ['mark reached in less than 0.1 % of the runs', 'runs', 'scenarios that must reach it'];
-    const rows = reachable.map(({ mark, runs, scenarios }) => [mark, runs, scenarios.join(', ') || '-']);
-    lines.push(fittedTable(head, rows, columns));
-  } else
-    lines.push(
-      `every coverage point that runs with random faults can reach was reached in at least 0.1 % of the ${summary.runs} runs`,
-    );
-  // Why each cannot be reached stands in the system's table of marks and in the JSON; here only what contradicts it.
-  if (elsewhere.length > 0)
-    lines.push(
-      `${elsewhere.length} coverage points belong to scenarios: runs with random faults cannot reach them (--json has the reasons)`,
-    );
-  for (const { mark, runs, onlyElsewhere } of elsewhere) {
-    if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${runs} runs all the same`);
-  }
-  return lines;
-}
-
-/** Shares in per cent, with the digits that a bar of 0.5 % needs. */
-export function percent(share: number): string {
-  return `${Number((share * 100).toFixed(share < 0.01 ? 3 : 2))} %`;
-}
-
-/** Only a user who has chosen a strategy needs its name. */
-export function strategyText({ strategy, runs, shard, shards }: Omit<CampaignSpec, 'campaignSeed'>): string {
-  return [
-    strategy === DEFAULT_STRATEGY ? 'random faults' : strategy,
-    ...(runs === undefined ? [] : [`at most ${runs} runs`]),
-    ...(shard === undefined ? [] : [`shard ${shard}`]),
-    ...(shards === undefined ? [] : [`merged from ${shards} ${shards === 1 ? 'shard' : 'shards'}`]),
-  ].join(', ');
+  const bad = (text: string): Verdict => ({ tone: 'bad', text });
+  if (exitCode === EXIT.nondeterminism) return bad('fuzz FAILED: a run ended differently when it ran again');
+  if (counts.length > 0) return bad(`fuzz FAILED: ${listText(counts)}${when}`);
+  if (exitCode === EXIT.unexpected) return bad('fuzz FAILED: not all runs ended as expected');
+  if (lost.length > 0) return bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
+  if (exitCode !== EXIT.expected)
+    return { tone: 'doubtful', text: 'fuzz INCONCLUSIVE: no unexpected failure, but too little was shown for a pass' };
+  const caveat =
+    summary.passed === 0 && summary.accepted
+      ? ', but no run passed, so an accepted failure may hide others'
+      : withoutClientText([findSystem(campaign.system)]);
+  return { tone: caveat === '' ? 'good' : 'doubtful', text: `fuzz PASSED: no unexpected failure${when}${caveat}` };
 }

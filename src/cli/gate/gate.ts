@@ -22,7 +22,6 @@ import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import { type Shard, shardText, WHOLE } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { briefCoverageLines } from '../../report/binary-coverage.ts';
 import { reportContext } from '../../results/context.ts';
 import type { Engine } from '../../results/engine.ts';
 import { InterruptedFailures } from '../../results/interrupted-failures.ts';
@@ -204,21 +203,17 @@ function tellShard(
 
 /** Writes the reports and prints the verdict, which is printed even where they cannot be written. */
 async function tell(
-  { attestation, code, warnings, report }: Judgement,
+  { attestation, scope, code, warnings, report }: Judgement,
   { out: folder, json }: GateOptions,
   out: CommandOutput,
 ): Promise<number> {
   for (const line of warnings) out.stderr(`${line}\n`);
   const { binaries, lcov } = code;
-  const model = await withTrend(await report(), folder);
+  const model = { ...(await withTrend(await report(), folder)), ...(binaries.length > 0 && { binaries }) };
   const text = attestationText(attestation);
-  const { written, problem } = writeGateReports(
-    folder,
-    binaries.length > 0 ? { ...model, binaries } : model,
-    text,
-    lcov,
-  );
-  out.stdout(json ? text : gateText(attestation, model, binaries.flatMap(briefCoverageLines), written));
+  const { written, problem } = writeGateReports(folder, model, text, lcov);
+  if (json) out.stdout(text);
+  else out.stdout(gateText({ attestation, model, scope, written }, out), 'painted');
   if (problem === null) return attestation.exitCode;
   out.stderr(`firedrill: ${problem.message}\n`);
   return worstExit([attestation.exitCode, EXIT.usage]);

@@ -1,7 +1,7 @@
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
 import type { GateOptions } from './gate.ts';
 
 export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }> = {
@@ -11,7 +11,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
   brief: {
     summary: 'decide whether this commit may be released',
     typical: '--policy FILE',
-    options: ['policy', 'baseline', 'verify', 'commit', 'reports', 'jobs', 'shard', 'merge'],
+    options: ['policy', 'baseline', 'verify', 'commit', 'reports', 'jobs', 'shard', 'merge', 'verbose'],
     notes: 'It exits with 0 if the gate passes, 1 if it fails, and 2 if inconclusive runs are the only problem.',
   },
   positionals: [['files', 'with --merge, the folders or files of all shards']],
@@ -36,6 +36,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
       'bullmq',
     ]),
     value('redis', 'the Redis of --engine bullmq, such as redis://host:6379'),
+    VERBOSE_FLAG,
     JSON_FLAG,
   ],
   examples: [

@@ -1,102 +1,184 @@
 /** What a gate prints at its end. */
 
-import { absenceText } from '../../campaign/accepted.ts';
-import { activeConfig } from '../../campaign/active-config.ts';
+import { commandOn } from '../../campaign/bundles/short-hash.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
-import { type GateReason, isUnfinished } from '../../campaign/gate/rules.ts';
-import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
+import type { GateReason } from '../../campaign/gate/rules.ts';
+import { findSystem } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
-import { canaryLines, foundText } from '../../gate/canaries.ts';
-import { failsFor } from '../../gate/news.ts';
+import type { GateScope } from '../../gate/basis.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
-import { briefWorkLines } from '../../report/brief-work.ts';
-import { errorLines } from '../../report/first-run.ts';
-import { headlineWithNode } from '../../report/headline.ts';
-import type { ReportModel, ReportTotals } from '../../report/model.ts';
+import { countText, listText } from '../../report/explain/words.ts';
+import { failureOf } from '../../report/failure.ts';
+import type { ReportModel, ReportRun, ReportTotals } from '../../report/model.ts';
+import type { ShownFailure } from '../../report/screen/block.ts';
+import { command, type Part, row } from '../../report/screen/parts.ts';
+import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
+import { ignoredItems, limitItems, outcomesText, readBackItems, workItems } from '../../report/screen/tested.ts';
 import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
+import { detailLines, hasModel, reasonLines } from './details.ts';
 
-function reasonLines({ rule, text, replay }: GateReason, { signatures }: Pick<ReportModel, 'signatures'>): string[] {
-  const detail = signatures.find((each) => each.detail?.run.replay === replay)?.detail;
-  const row = signatures.find((each) => failsFor([{ rule, text }], each));
-  const below = [detail && headlineWithNode(detail), replay, row?.note].filter(Boolean);
-  return [`  ${rule}: ${text}`, ...below.map((line) => `    ${line}`)];
+export interface EndedGate {
+  readonly attestation: Attested;
+  readonly model: ReportModel;
+  readonly scope: GateScope;
+  readonly written: readonly string[];
 }
 
-function verdictLine({ verdict, reasons, policy, runsBySystem = {} }: Attested): string {
-  const name = `${policy.name} (${policy.file})`;
-  if (verdict === 'passed')
-    return `gate PASSED: ${name}${withoutClientText(Object.keys(runsBySystem).map(findSystem))}`;
-  return `gate ${isUnfinished(reasons) ? 'INCONCLUSIVE' : 'FAILED'}: ${name}`;
+export function gateText(gate: EndedGate, style: ScreenStyle): string {
+  const { attestation, model, written } = gate;
+  const failures = failuresOf(gate);
+  const others = attestation.reasons.filter((reason) => failedRunOf(reason, model) === undefined);
+  const next = failures[0]?.replay ?? others.find(({ replay }) => replay !== null)?.replay ?? undefined;
+  const page = written.find((path) => path.endsWith('.html')) ?? written.at(-1);
+  const screen = {
+    subject: hasModel(attestation) ? attestation.subject : undefined,
+    failures,
+    rows: [
+      ...testedRows(gate),
+      ...(failures.length === 0 ? limitRows(gate) : []),
+      ...problemRows(others, next),
+      ...row('Report', [page]),
+    ],
+    details: detailLines(attestation, model, written),
+    next,
+    verdict: verdictOf(attestation, failures.length, others.length),
+    linesMax: attestation.verdict === 'passed' ? LINES_MAX.passedGate : LINES_MAX.search,
+  };
+  return screenText(screen, style);
 }
 
-export function gateText(
-  attestation: Attested,
-  model: ReportModel,
-  coverage: readonly string[],
-  written: readonly string[],
-): string {
-  const { reasons, totals, subject, seeds, versions, canaries, config } = attestation;
-  const isOfModels = activeConfig() === undefined;
-  const bySystem = Object.entries(attestation.runsBySystem!).map(([id, runs]) => `${runs} of ${id}`);
-  // The reader of a model's result must first learn that it is no result of the shipped software (R30).
-  const hasModel = attestation.code === undefined || Object.keys(attestation.runsBySystem!).some(isBuiltIn);
-  const hasFailures = reasons.some(({ rule }) => rule === 'unexpected-failure');
+function failedRunOf({ rule, replay }: GateReason, { signatures, runs }: ReportModel): ReportRun | undefined {
+  if (rule !== 'unexpected-failure') return undefined;
+  return [...signatures.flatMap(({ detail }) => detail?.run ?? []), ...runs].find((run) => run.replay === replay);
+}
+
+/** A failure that several scenarios have is shown once. */
+function failuresOf({ attestation: { reasons, totals }, model }: EndedGate): ShownFailure[] {
+  const failed = reasons.flatMap((reason) => failedRunOf(reason, model) ?? []);
+  return [...Map.groupBy(failed, ({ signature }) => signature)].map(([signature, runs]) => {
+    const {
+      detail,
+      count = runs.length,
+      known,
+      note = '',
+    } = model.signatures.find((each) => each.signature === signature) ?? {};
+    // The run that the report explains may be one with an accepted failure of the same signature.
+    const explained = detail && runs.includes(detail.run) ? detail : undefined;
+    const run = explained?.run ?? runs[0]!;
+    return {
+      label: 'FAILED',
+      document: failureOf(run, explained?.explanation ?? run.explanation),
+      remarks: [`seen in ${count} of ${countText(totals.runs, 'run')}`, ...(known ? [note] : [])],
+      replay: run.bundle === null ? run.replay : commandOn('replay', run.bundle),
+    };
+  });
+}
+
+function problemRows(reasons: readonly GateReason[], next: string | undefined): Part[] {
+  return [...Map.groupBy(reasons, ({ rule }) => rule).values()].flatMap((own) => {
+    const replay = own[0]!.replay ?? next;
+    return [
+      ...row(
+        'Problem',
+        own.map(({ text }) => text),
+        { rank: 'limit', most: 8 },
+      ),
+      ...(replay === next ? [] : command('Replay', replay)),
+    ];
+  });
+}
+
+function testedRows({ attestation, model }: EndedGate): Part[] {
+  const { totals, exercised, upgrade, races = [] } = attestation;
+  const judged = model.groups.filter(({ runs, inconclusive }) => runs > inconclusive);
+  const scenarios = new Set(judged.flatMap(({ scenario, variant }) => (variant === 'swarm' ? [] : scenario))).size;
+  const random = judged.reduce((sum, each) => sum + (each.variant === 'swarm' ? each.passed + each.failed : 0), 0);
+  const work = [
+    ...workItems(exercised),
+    upgrade && `the upgrade from ${upgrade.from} to ${upgrade.to}${upgrade.rollback ? ' and back' : ''}`,
+    ...races.map((search) => summaryLines(search)[0]),
+  ];
+  const kinds = `${countText(scenarios, 'scenario')}, ${countText(random, 'run')} with random faults`;
   return [
-    ...(hasModel ? [subject] : []),
-    verdictLine(attestation),
-    ...reasons.flatMap((reason) => reasonLines(reason, model)),
-    ...(config === null
-      ? []
-      : [
-          config.refusals.length === 0
-            ? `configuration ${config.file}: the product itself would accept it`
-            : `configuration ${config.file}: the product itself would reject it (switched off here): ${config.refusals.join('; ')}`,
-        ]),
-    `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
-      (isOfModels && canaries.length > 0 ? `${foundText(canaries)}; ` : '') +
-      `seeds from ${seeds.from}, of commit ${seeds.commit}` +
-      (seeds.shards ? `, in ${seeds.shards} shards` : ''),
-    ...(attestation.basis ?? []),
-    ...(attestation.notSimulated ?? []),
-    ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
-    ...(seeds.repeated
-      ? [
-          `${seeds.repeated} more plans equal one of these, and were ${seeds.shards ? 'not' : 'neither run nor'} counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
-        ]
-      : []),
-    ...(isOfModels ? [] : canaryLines(canaries)),
-    ...(attestation.upgrade ? [attestation.upgrade.lines.join('\n  ')] : []),
-    ...(hasFailures ? briefWorkLines(attestation.exercised!) : attestation.exercised!.lines),
-    ...(attestation.restsOn ?? []),
-    ...(attestation.corpus ?? []),
-    ...coverage,
-    ...(attestation.races ?? []).flatMap(summaryLines),
-    ...errorLines(attestation.firstRunErrors!),
-    ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
-    ...(attestation.wideWaivers ?? []).map((warning) => `warning: ${warning}`),
-    ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),
-    ...(hasModel ? [] : [subject]),
-    ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),
-    ...(attestation.code ?? []).map(({ system, digest }) => `the code of ${system} has the digest ${digest}`),
-    `run by firedrill ${versions.firedrill}, build ${versions.build}`,
-    ...(seeds.commit === UNKNOWN_COMMIT
-      ? [
-          'the commit is unknown: this is not a git repository. The seeds derive from the commit, so name it with --commit NAME',
-        ]
-      : []),
-    `written: ${written.length === 0 ? 'nothing' : written.join(', ')}`,
-    '',
-  ].join('\n');
+    ...row('Tested', [outcomesText(totals), kinds]),
+    ...row('', work),
+    ...row('Canaries', canaryItems(attestation), { rank: 'limit' }),
+  ];
+}
+
+function canaryItems({ canaries, code, verdict }: Attested): string[] {
+  const own = canaries.filter(({ system }) => code?.some((each) => each.system === system) ?? true);
+  if (own.length === 0)
+    return verdict === 'passed' ? ['none: no bug was planted in the system to show that this gate can fail'] : [];
+  const names = (some: typeof own): string => listText([...new Set(some.map(({ id }) => id))]);
+  const [found, open] = [own.filter(({ killed }) => killed), own.filter(({ isUndecided }) => isUndecided)];
+  const judged = own.length - open.length;
+  return [
+    ...(judged === 0 ? [] : [`found ${found.length} of ${countText(judged, 'bug')} planted to test this gate`]),
+    ...(open.length === 0 ? [] : [`${names(open)} cannot be judged until the failure is fixed`]),
+  ];
+}
+
+function limitRows({ attestation, scope, model }: EndedGate): Part[] {
+  const { exercised, waived, config, seeds, notSimulated = [], races = [], restsOn = [] } = attestation;
+  const [data = scope.hasCluster && 'not read back at the end of any run'] = readBackItems(exercised);
+  const expected = model.groups.reduce((sum, { declared, failed }) => sum + (declared === '' ? 0 : failed), 0);
+  const ignored = [
+    waived.length > 0 && countText(waived.length, 'accepted failure'),
+    expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
+    ...ignoredItems(exercised),
+  ];
+  const limits = [
+    attestation.dirty && 'the code has uncommitted changes',
+    seeds.commit === UNKNOWN_COMMIT && 'the commit is unknown (use --commit NAME)',
+    !!config?.refusals.length && `the product itself would reject ${config.file}`,
+    !!attestation.wideWaivers?.length && 'an accepted failure may hide other bugs',
+    ...limitItems(exercised, attestation.firstRunErrors),
+    restsOn.length > 0 && 'the scenarios rest on assumptions that attestation.json lists',
+  ];
+  const leftOut = [...scope.leftOut, ...notSimulated, ...races.flatMap((search) => search.leftOut)];
+  return [
+    ...row('Checked', scope.checks),
+    ...row('Data', [data]),
+    // The entries that were not retested are at the end of the list, and matter most.
+    ...row('Retests', attestation.corpus?.toReversed() ?? [], { rank: 'limit' }),
+    ...row('Left out', leftOut, { rank: 'limit' }),
+    ...row('Ignored', ignored, { rank: 'limit' }),
+    ...row('Limits', limits, { rank: 'limit' }),
+  ];
+}
+
+function verdictOf(attestation: Attested, failures: number, problems: number): Verdict {
+  const { verdict, exitCode, policy, seeds, runsBySystem = {} } = attestation;
+  const commit = (seeds.commit ?? UNKNOWN_COMMIT).replace(/^([0-9a-f]{10})[0-9a-f]{30,}$/, '$1');
+  const what = commit === UNKNOWN_COMMIT ? 'this build' : `commit ${commit}`;
+  if (verdict === 'passed') {
+    const caveat = withoutClientText(Object.keys(runsBySystem).map(findSystem));
+    return caveat === ''
+      ? { tone: 'good', text: `gate PASSED: ${what} meets the policy "${policy.name}"` }
+      : { tone: 'doubtful', text: `gate PASSED${caveat}` };
+  }
+  const counts = listText([
+    ...(failures > 0 ? [countText(failures, 'failure')] : []),
+    ...(problems > 0 ? [countText(problems, 'problem')] : []),
+  ]);
+  return exitCode === EXIT.inconclusive
+    ? {
+        tone: 'doubtful',
+        text: `gate INCONCLUSIVE: no unexpected failure, but too little was shown to release ${what}`,
+      }
+    : { tone: 'bad', text: `gate FAILED: ${counts}, so ${what} does not meet the policy "${policy.name}"` };
 }
 
 /** A shard has no verdict, so it never says that the gate has passed. */
 export function shardLines(shard: Shard, totals: ReportTotals, reasons: readonly GateReason[], path: string): string[] {
   return [
-    `shard ${shardText(shard)} is done${reasons.length === 0 ? '' : ', and the gate cannot pass'}`,
     ...reasons.flatMap((reason) => reasonLines(reason, { signatures: [] })),
-    `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive`,
+    outcomesText(totals),
     `written: ${path}`,
     'firedrill gate --merge FOLDER... gives the verdict, from the folders of all shards',
+    `shard ${shardText(shard)} is done${reasons.length === 0 ? '' : ', and the gate cannot pass'}`,
   ];
 }

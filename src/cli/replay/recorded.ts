@@ -3,16 +3,17 @@
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { readIntact } from '../../campaign/bundles/bundle.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { runTitle } from '../../plan/run-name.ts';
-import { isAccount } from '../../report/account.ts';
-import { explanationLines } from '../../report/explanation.ts';
+import { type Account, isAccount } from '../../report/account.ts';
+import { runWords } from '../../report/failure.ts';
 import { type Painter, painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { Kept, SavedRun } from '../../report/recording/load.ts';
+import { screenText } from '../../report/screen/screen.ts';
 import type { OutputLine } from '../../report/trace-model.ts';
 import { type TraceLine, traceTable } from '../../report/trace-table.ts';
 import type { Engine } from '../../results/engine.ts';
 import { otherBuildOf } from '../../results/other-build.ts';
+import { failureScreen, pageCommand } from '../failure-screen.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { logLines, logsWithin } from './logs.ts';
 import type { ReplayOptions } from './options.ts';
@@ -78,6 +79,9 @@ export function showRecording(saved: SavedRun, options: ReplayOptions, out: Comm
     };
     const { gaps, ...parts } = shown;
     out.stdout(`${JSON.stringify({ ...document, ...parts, ...(gaps.length > 0 && { gaps }) }, null, 2)}\n`);
+  } else if ((shown.logs ?? shown.systemCalls ?? shown.trace) === undefined) {
+    const verdict = 'NOT RUN HERE: the run cannot be repeated here, so this is its recording';
+    out.stdout(keptText(options.bundle, saved.bundle, saved.summary.account, { verdict, otherBuild }, out), 'painted');
   } else {
     const remarks = [...shown.gaps, ...(otherBuild ? [otherBuild] : []), ending].map(plainText);
     const lines = [...bodyLines(saved, shown, painter(out.colour)), '', ...remarks];
@@ -87,13 +91,25 @@ export function showRecording(saved: SavedRun, options: ReplayOptions, out: Comm
   return saved.summary.account.isExpected ? EXIT.expected : EXIT.unexpected;
 }
 
-const titleOf = ({ plan, expected }: BundleContent): string => plainText(`${runTitle(plan)}: ${expected.verdict}`);
+/** Nothing can be shrunk where nothing runs, so the next step is the page. */
+function keptText(
+  path: string,
+  { plan, expected }: BundleContent,
+  { explanation, isExpected }: Account,
+  { verdict, otherBuild }: { readonly verdict: string; readonly otherBuild?: string | undefined },
+  out: CommandOutput,
+): string {
+  const failure = { path, plan, traceHash: expected.hash, explanation, isExpected };
+  const screen = failureScreen(failure, otherBuild ? [otherBuild] : [], { tone: 'doubtful', text: verdict });
+  return screenText({ ...screen, next: pageCommand(path) }, out);
+}
 
-function bodyLines({ bundle, summary }: SavedRun, { logs, systemCalls, trace }: Shown, paint: Painter): string[] {
+const titleOf = ({ plan, expected }: BundleContent): string => plainText(`${runWords(plan)}: ${expected.verdict}`);
+
+function bodyLines({ bundle, summary }: SavedRun, { logs, systemCalls, trace = [] }: Shown, paint: Painter): string[] {
   const title = titleOf(bundle);
   if (logs ?? systemCalls)
     return [title, ...(systemCalls ?? []).map(plainText), ...(logs ? logLines(logs, paint) : [])];
-  if (trace === undefined) return [title, ...explanationLines(summary.account.explanation, paint)];
   const table = traceTable(trace, (host) => (host < 0 ? '-' : (summary.hosts[host] ?? `host-${host}`)));
   return [`${title} (${summary.meaning})`, ...summary.findings.map((line) => `  ${line}`), '', table].map(plainText);
 }
@@ -143,15 +159,12 @@ export function showAccount(options: ReplayOptions, out: CommandOutput, engine: 
     out.stdout(`${JSON.stringify({ ...documentOf(bundle, account, options, engine), logs }, null, 2)}\n`);
     return EXIT.inconclusive;
   }
-  const paint = painter(out.colour);
   const kept = logs ? "the last lines of each node's output" : 'the explanation';
-  const lines = [
-    titleOf(bundle),
-    ...(logs ? logLines(logs, paint) : explanationLines(account.explanation, paint)),
-    '',
-    `NOT RUN HERE: the plan cannot run, and the bundle has no recording beside it. It has kept ${kept}.`,
-  ];
-  out.stdout(`${lines.join('\n')}\n`, 'painted');
+  const verdict = `NOT RUN HERE: the run cannot be repeated, and has no recording. Its file has kept ${kept}.`;
+  const text = logs
+    ? [titleOf(bundle), ...logLines(logs, painter(out.colour)), '', verdict, ''].join('\n')
+    : keptText(options.bundle, bundle, account, { verdict }, out);
+  out.stdout(text, 'painted');
   return EXIT.inconclusive;
 }
 

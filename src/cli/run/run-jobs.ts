@@ -2,7 +2,7 @@ import { defaultJobs } from '../../campaign/default-jobs.ts';
 import { type PoolRun, runPool } from '../../campaign/pool.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
-import { runTitle } from '../../plan/run-name.ts';
+import { runWords } from '../../report/failure.ts';
 import { isMainIncident, mainIncidentsText } from '../../report/main-incidents.ts';
 import { painter } from '../../report/paint.ts';
 import type { Engine } from '../../results/engine.ts';
@@ -33,7 +33,7 @@ export async function runJobs(
       const expected = isExpected(result, jobs[index]!.expectation);
       // A scenario on a model is over before anybody waits for it.
       if (verdict === 'failed' && !expected) failures?.add(result, isBuiltIn(plan.system));
-      const latest = `${runTitle(plan)} ${expected && verdict !== 'passed' ? 'done' : verdict}`;
+      const latest = `${runWords(plan)} ${expected && verdict !== 'passed' ? 'done' : verdict}`;
       progress.show({ label, total: jobs.length, done: ++done, latest });
     },
   );

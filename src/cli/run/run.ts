@@ -15,6 +15,7 @@ import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { ExerciseSum, excusedLines } from '../../report/exercised.ts';
+import type { Explanation } from '../../report/explanation.ts';
 import { painter } from '../../report/paint.ts';
 import { readBackLines } from '../../report/read-back.ts';
 import { restsOnLines } from '../../report/rests-on.ts';
@@ -41,6 +42,7 @@ import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { findDivergences } from './check-determinism.ts';
 import { type Described, describeRuns } from './classes.ts';
+import { hasBlock, runEnding } from './ending.ts';
 import { runJobs, runOpening, splitOpening } from './run-jobs.ts';
 
 export interface RunCommandOptions extends Selection {
@@ -98,12 +100,15 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   }
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
-  // The name of an incident does not say which system ran, and neither does the table.
-  const isUnclear = addedSystems().length > 0 || options.scenarios.some((name) => INCIDENTS.has(name));
-  if (course === null && !options.json && isUnclear) {
-    out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
+  // The block of a single failure says all that its course would.
+  const isOnlyBlock = judged.length === 1 && hasBlock(judged[0]!) && !options.table && !out.isVerbose;
+  if (options.json || !isOnlyBlock || divergences !== null) {
+    // The name of an incident does not say which system ran, and neither does the table.
+    const isUnclear = addedSystems().length > 0 || options.scenarios.some((name) => INCIDENTS.has(name));
+    if (course === null && !options.json && isUnclear)
+      out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
+    report(judged, divergences, { json: options.json, isBrief, course }, out);
   }
-  report(judged, divergences, { json: options.json, isBrief, course }, out);
   if (!options.json) for (const line of loggedLines(runs, options, engine)) out.stdout(`${line}\n`);
   if (isBrief) {
     const { writeOwnReport } = await import('../../results/of-runs.ts');
@@ -114,9 +119,11 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   }
   for (const line of new UnsupportedUses().addMarked(runs.flatMap(({ result }) => result.reached)).warning())
     out.stderr(`${line}\n`);
-  await addAccounts(judged, engine, out);
+  const explanations = await addAccounts(judged, options.json, engine, out);
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
-  return exitOf(judged, divergences ?? [], problem !== null);
+  const exitCode = exitOf(judged, divergences ?? [], problem !== null);
+  if (!options.json) out.stdout(runEnding(judged, explanations, { exitCode, isOnlyBlock }, out), 'painted');
+  return exitCode;
 }
 
 function loggedLines(runs: readonly PoolRun[], { reports }: RunCommandOptions, { versions }: Engine): string[] {
@@ -128,20 +135,29 @@ function loggedLines(runs: readonly PoolRun[], { reports }: RunCommandOptions, {
   return logged.report(reports, (path, result) => writeBundle(path, bundleOf(result, versions))).lines;
 }
 
-/** An account costs a further run, so only the first bundle of each failure of a user's system gets one. */
-async function addAccounts(judged: readonly JudgedRun[], engine: Engine, out: CommandOutput): Promise<void> {
-  const own = judged.filter(
-    ({ bundle, result }) =>
-      bundle !== null && result.verdict === 'failed' && addedSystems().some(({ id }) => id === result.plan.system),
+/** An account costs a further run, so only the first bundle of each failure gets one. A model's is made only to be printed. */
+async function addAccounts(
+  judged: readonly JudgedRun[],
+  json: boolean,
+  engine: Engine,
+  out: CommandOutput,
+): Promise<Map<JudgedRun, Explanation | undefined>> {
+  const isOwn = ({ result }: JudgedRun): boolean => addedSystems().some(({ id }) => id === result.plan.system);
+  const failed = judged.filter(
+    (run) => run.bundle !== null && run.result.verdict === 'failed' && (isOwn(run) || (hasBlock(run) && !json)),
   );
-  if (own.length === 0) return;
-  out.stderr('firedrill: the bundles are saved; each distinct failure now runs again, to add its explanation\n');
+  const explanations = new Map<JudgedRun, Explanation | undefined>();
+  if (failed.length === 0) return explanations;
+  if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
   const { checksEndMs, explainBundled } = await import('../../results/explained.ts');
   const untilMs = checksEndMs(0);
-  for (const [first] of Map.groupBy(own, ({ result }) => signatureOf(result)).values()) {
-    const { result, bundle } = first!;
-    await explainBundled(result.plan, { traceHash: result.traceHash, bundle }, engine, untilMs);
+  for (const alike of Map.groupBy(failed, ({ result }) => signatureOf(result)).values()) {
+    const first = alike.find(hasBlock) ?? alike[0]!;
+    const { plan, traceHash } = first.result;
+    const bundle = isOwn(first) ? first.bundle : null;
+    explanations.set(first, (await explainBundled(plan, { traceHash, bundle }, engine, untilMs))?.detail.explanation);
   }
+  return explanations;
 }
 
 /** A single run of a scenario is shown step by step. Control runs and inconclusive runs keep their row of the table. */
@@ -275,15 +291,20 @@ function report(
     return;
   }
   if (course !== null) out.stdout(`${course}\n\n`);
-  const layout = isBrief ? runSummary : runTable;
-  out.stdout((course === null ? layout : runVerdicts)(judged, painter(out.colour), columnsOf(out)), 'painted');
+  const isListed = (run: JudgedRun): boolean => out.isVerbose === true || !hasBlock(run);
+  const layout: typeof runVerdicts = isBrief ? runSummary : runTable;
+  out.stdout(
+    (course === null ? layout : runVerdicts)(judged, painter(out.colour), columnsOf(out), isListed),
+    'painted',
+  );
   for (const line of serviceLines(judged.map(({ result }) => result))) out.stdout(`${line}\n`);
   const exercised = judged.reduce((sum, { result }) => sum.add(result), new ExerciseSum()).result();
   for (const line of [...readBackLines(exercised), ...excusedLines(exercised)]) out.stdout(`${line}\n`);
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
-  for (const { bundle, expected } of judged) {
-    if (bundle !== null && expected) out.stdout(`bundle: ${firedrill()} replay ${targetWords(bundle)}\n`);
-  }
+  const saved = judged.flatMap(({ bundle, expected }) => (bundle !== null && expected ? bundle : []));
+  // That of a single run is the next command.
+  if (judged.length > 1 || out.isVerbose)
+    for (const bundle of saved) out.stdout(`bundle: ${firedrill()} replay ${targetWords(bundle)}\n`);
   if (divergences !== null) out.stdout(`${divergenceLines(divergences, judged.length).join('\n')}\n`);
 }
 

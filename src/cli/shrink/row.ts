@@ -1,6 +1,6 @@
 import { UserError } from '../../plan/user-error.ts';
 import { readInteger, readTimeUs } from '../argument-values.ts';
-import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { isSet, JSON_FLAG, type Row, text, VERBOSE_FLAG, value } from '../row.ts';
 import type { ShrinkCommandOptions } from './shrink.ts';
 
 const RUNS_MAX = 5_000;
@@ -19,6 +19,7 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
     value('out', 'file for the bundle of the small plan (default: reports/runs/...-shrunk.json)'),
     value('save-scenario', 'write the small plan as a scenario file, too'),
     value('reports', 'folder of the reports (default: reports)'),
+    VERBOSE_FLAG,
     JSON_FLAG,
   ],
   examples: [

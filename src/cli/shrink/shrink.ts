@@ -21,6 +21,7 @@ import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-li
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { hostsText } from '../../faults/fault-line.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
+import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -29,9 +30,8 @@ import { runName } from '../../plan/run-name.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { type Account, isAccount } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
-import { traceHostName } from '../../report/recording/host-names.ts';
 import { runForRecording } from '../../report/recording/save.ts';
-import { type Story, type StoryEvent, storyText } from '../../report/story.ts';
+import type { Story, StoryEvent } from '../../report/story.ts';
 import type { Engine } from '../../results/engine.ts';
 import { explainWithin, recordingFor } from '../../results/explained.ts';
 import { lastMsOf } from '../../results/time-limit.ts';
@@ -43,6 +43,7 @@ import { interruptOfProcess } from '../interrupt.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
+import { shrunkText } from './text.ts';
 
 export interface ShrinkCommandOptions {
   readonly bundle: string;
@@ -238,9 +239,10 @@ function report(
     out.stdout(`${JSON.stringify({ ...document, ...rest, shrunk: { ...kept, hash } }, null, 2)}\n`);
     return;
   }
-  out.stdout(storyText(story, (host) => traceHostName(story.plan, host)));
-  out.stdout(`bundle: ${firedrill()} replay ${targetWords(kept.bundle)}\n`);
-  if (kept.scenario !== null) out.stdout(`scenario: ${firedrill()} run ${targetWords(kept.scenario)}\n`);
+  out.stdout(
+    shrunkText(story, { ...kept, traceHash: final.result.traceHash, isExpected: isExpected(final.result) }, out),
+    'painted',
+  );
 }
 
 /** Puts the parts of a story together, from the recorded run of the minimal plan. */

@@ -12,6 +12,8 @@ export interface CommandOutput extends TextOutput {
   readonly toTerminal?: boolean;
   /** How wide a table may be; not said: as wide as it is. */
   readonly columns?: number;
+  /** Whether `--verbose` asks for everything that a screen leaves out. */
+  readonly isVerbose?: boolean;
 }
 
 export function columnsOf({ columns }: CommandOutput): number {

@@ -1,7 +1,7 @@
-import { runName } from '../../plan/run-name.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
-import { comparisonLines, type Explanation, secondsText } from '../explanation.ts';
+import { type BriefStep, comparisonLines, type Explanation, secondsText } from '../explanation.ts';
+import { type FailureDocument, failureOf } from '../failure.ts';
 import { errorLines } from '../first-run.ts';
 import { headlineWithNode } from '../headline.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
@@ -25,15 +25,17 @@ export function markdownReport(model: ReportModel): string {
 function bugReportParts(model: ReportModel): string[] | undefined {
   const { listings, made, signatures } = model;
   const [failure] = signatures;
-  const explanation = failure?.detail?.explanation;
+  const { run, explanation } = failure?.detail ?? {};
   if (listings === undefined || failure === undefined || explanation === undefined) return undefined;
+  const document = failureOf(run!, explanation);
   return [
-    `# ${safe(explanation.headline)}`,
+    `# ${safe(document.symptom)}`,
+    document.facts.map(safe).join(' '),
     `firedrill ${safe(made.firedrill)} on Node ${safe(made.node)} ran these programs on a simulated network, disks and clocks. ` +
       'All times are simulated. This report does not show that the failure also comes on real machines.',
     problemsPart(model),
     '## Steps',
-    ...explanationParts(explanation),
+    ...failureParts(document),
     ...listings.map(({ title, lines }) => `## ${safe(title)}\n\n${verbatim(lines)}`),
     '## Repeating the run',
     `The run is ${safe(model.title)}, and its failure is ${code(failure.signature)}.`,
@@ -143,11 +145,30 @@ function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
   return parts.length === 0 ? '' : ['## What was exercised', ...parts].join('\n\n');
 }
 
-function stepsPart({ signature, detail }: ReportSignature): string {
+function stepsPart({ detail }: ReportSignature): string {
   if (detail?.explanation === undefined) return '';
-  const { scenario, seed, derived } = detail.run;
-  const title = `## ${safe(signature)} (${safe(scenario)}, ${runName({ seed, derived })})`;
-  return [title, safe(detail.explanation.headline), ...explanationParts(detail.explanation)].join('\n\n');
+  const document = failureOf(detail.run, detail.explanation);
+  const { id, run, symptom, facts } = document;
+  const title = `## Failure ${safe(id)} (${safe(run)})`;
+  return [title, [symptom, ...facts].map(safe).join(' '), ...failureParts(document)].join('\n\n');
+}
+
+/** The steps of the terminal's block, with the long form folded below them. Where there is only that form, it is open. */
+function failureParts({ steps, faults = [], explanation }: FailureDocument): string[] {
+  const whole = explanation === undefined ? [] : explanationParts(explanation);
+  if (explanation?.brief === undefined) return whole;
+  const items = steps.map((step, index) => stepItem(step, index) + (step.mark ? ` **${safe(step.mark)}**` : ''));
+  const folded = [
+    '<details><summary>All steps and notes</summary>',
+    safe(explanation.headline),
+    ...whole,
+    '</details>',
+  ];
+  return [items.join('\n'), ...faults.map((fault) => `Fault: ${safe(fault)}`), folded.join('\n\n')];
+}
+
+function stepItem({ atUs, actor, text, source }: BriefStep, index: number): string {
+  return `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
 }
 
 /** An indented block shows its text as it is, whatever signs the data has. */
@@ -157,10 +178,9 @@ function verbatim(lines: readonly string[]): string {
 
 function explanationParts({ comparison, steps, notes }: Explanation): string[] {
   const compared = comparison === undefined ? [] : [verbatim(comparisonLines(comparison))];
-  const items = steps.map(({ atUs, actor, text, source, details, jump }, index) => {
-    const first = `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
-    return [first, ...details.map(code), ...(jump === undefined ? [] : [`**${safe(jump)}**`])].join('<br>');
-  });
+  const items = steps.map((step, index) =>
+    [stepItem(step, index), ...step.details.map(code), ...(step.jump ? [`**${safe(step.jump)}**`] : [])].join('<br>'),
+  );
   return [...compared, items.join('\n'), ...notes.map(withCode)];
 }
 
@@ -248,7 +268,7 @@ function drillsPart({ drills = [] }: ReportModel): string {
   return rows.length === 0 ? '' : table('## Drills', ['scenario', 'step', 'finding', 'dangerous when'], rows);
 }
 
-function mutantsPart({ mutants }: ReportModel): string {
+function mutantsPart({ mutants, gate }: ReportModel): string {
   if (mutants.length === 0) return '';
   const rows = mutants.map(({ id, property, status, medianSeeds, runs, killed }) =>
     row([
@@ -259,7 +279,11 @@ function mutantsPart({ mutants }: ReportModel): string {
       String(runs),
     ]),
   );
-  return table('## Mutants', ['mutant', 'must fail', 'status', 'median seeds', 'runs'], rows);
+  return table(
+    gate ? '## Canaries' : '## Mutants',
+    [gate ? 'canary' : 'mutant', 'must fail', 'status', 'median seeds', 'runs'],
+    rows,
+  );
 }
 
 function marksPart({ marks }: ReportModel): string {

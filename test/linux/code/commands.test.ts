@@ -46,7 +46,7 @@ it('a policy can demand functions', REPETITION, () => {
   const gate = (functions: string) => {
     const policy = `version: 1\nname: test\ndrawn: {seeds: 2}\ncoverage: {functions: [${functions}]}\n`;
     writeFileSync(join(folder, 'policy.yaml'), policy);
-    return firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
+    return firedrillIn(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   };
   const { code, out, err } = gate('append, install_snapshot');
   expect(out.match(/coverage-too-low: .*/g), err).toEqual(['coverage-too-low: no run reached install_snapshot']);
@@ -71,7 +71,7 @@ it('a function counts only if a run that reached it was not cut short', () => {
     join(folder, 'policy.yaml'),
     'version: 1\nname: test\ndrawn: {seeds: 1}\ncoverage: {functions: [install_snapshot]}\n',
   );
-  const { out, err } = firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
+  const { out, err } = firedrillIn(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   expect(out, err).toContain('coverage-too-low: install_snapshot was reached only in runs that failed before');
 });
 

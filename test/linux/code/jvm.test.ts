@@ -40,7 +40,7 @@ it('a gate has the coverage of a JVM that never exits in order', { timeout: 600_
     { root, services: { db: { command, mounts: [jacoco] } }, faults: [], durationMs: 2_000, finalRestart: false },
     { 'policy.yaml': policy },
   );
-  const { out, err } = firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1');
+  const { out, err } = firedrillIn(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   expect(out.match(/coverage-too-low: .*/g), err).toEqual(['coverage-too-low: no run reached install']);
   expect(out).toContain(`reached 2 of 5 functions and 5 of 11 lines of ${MAIN}.`);
   const { binaries } = JSON.parse(readFileSync(join(folder, 'reports/gate/report.json'), 'utf8'));

@@ -20,6 +20,7 @@ const gateIn = (folder: string) =>
   inProject(
     folder,
     'gate',
+    '--verbose',
     '--policy',
     join(folder, 'gate.yaml'),
     '--out',
@@ -163,7 +164,7 @@ describe.each([
     const { code, out } = await gateIn(projectWith([], `atEnd: ({ touched }) => void (touched('a') && ${change})`));
     expect([code, out]).toEqual([
       2,
-      expect.stringMatching(`gate INCONCLUSIVE.*\n  build-changed: /app/${file} changed`),
+      expect.stringMatching(`\n  build-changed: /app/${file} changed[^]*gate INCONCLUSIVE`),
     ]);
   });
 });
@@ -179,7 +180,7 @@ it("a gate fails with a surviving canary or a failed run without faults, and set
     '1 of 1 canaries found in the built-in model kimberlite, which says nothing about your system',
   ]);
   expect(out).toMatch(
-    /unexpected-failure: .*only without faults.*\n +Without any injected fault.*\n +npx firedrill replay/,
+    /Without any injected fault[\s\S]*unexpected-failure: .*only without faults.*\n +npx firedrill replay/,
   );
   const campaign = await inProject(
     folder,

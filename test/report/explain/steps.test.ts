@@ -121,7 +121,7 @@ describe('the explanation', () => {
 
 describe('the views', () => {
   it('replay has the commands, their output and the names of hosts on its first screen', async () => {
-    const { code, out } = await firedrill('replay', await bundleFile(REMOVE_NODE));
+    const { code, out } = await firedrill('replay', '--verbose', await bundleFile(REMOVE_NODE));
     expect(code).toBe(0);
     expect(out.split('\n').slice(0, 30).join('\n')).toMatch(
       /node\d +becomes leader.*\$ curl -X POST.*systemctl stop raftkv.*> .*not the leader.*node3 is down.*This failure is expected/s,

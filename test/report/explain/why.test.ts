@@ -56,11 +56,11 @@ describe('firedrill why', () => {
     const { steps, odds }: Explanation = JSON.parse(out).explanation;
     expect(code).toBe(0);
     expect(odds?.jumps[0]?.to.atUs).toBe(steps.find(({ kind }) => kind === 'fault')?.atUs);
-    expect((await firedrill('replay', bundle)).out).toMatch(
+    expect((await firedrill('replay', '--verbose', bundle)).out).toMatch(
       /fault net\.partition.*\n +>>> Here the odds of this failure jump/,
     );
     writeFileSync(oddsPath(bundle), '{"version": 1');
-    expect((await firedrill('replay', bundle)).out).not.toContain('odds');
+    expect((await firedrill('replay', '--verbose', bundle)).out).not.toContain('odds');
   }, 300_000);
 
   it('says that the result is unclear when the budget ends first', async () => {

@@ -1,0 +1,261 @@
+import { dirname } from 'node:path';
+import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import type { SourceCount } from '../../campaign/search/source-sum.ts';
+import { covers } from '../../campaign/signature.ts';
+import type { CampaignSpec } from '../../campaign/store/rows.ts';
+import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
+import { seenText } from '../../campaign/triage.ts';
+import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
+import type { FuzzReport, ReportedOdd } from '../../fuzz/report.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { durationText } from '../../report/duration.ts';
+import { fittedTable } from '../../report/fitted-table.ts';
+import type { Painter } from '../../report/paint.ts';
+import { plainText } from '../../report/plain-text.ts';
+import { summaryLines } from '../../system/explain/race-summary.ts';
+import { countText, paceText } from './progress-text.ts';
+
+/** All counts of a campaign, for `--verbose`. */
+export function detailLines(report: FuzzReport, paint: Painter, columns: number): string[] {
+  const isModel = isBuiltIn(report.campaign.system);
+  return [
+    ...signatureLines(report, paint, columns),
+    ...oddLines('lost (says nothing about the system)', report.lost, paint),
+    ...oddLines('nondeterministic', report.nondeterministic, paint),
+    ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
+    ...report.problems.map((problem) => paint.bad(problem)),
+    ...totalsLines(report, paint),
+    ...[...(report.exercised?.lines ?? []), ...excusedBundleLines(report)].map(plainText),
+    ...sourceLines(report, columns),
+    ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
+    ...(isModel ? [] : [`Subject: ${report.subject}`]),
+    `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
+    ...commitLines(report),
+    ...sizeLines(report, paint),
+    sessionLine(report),
+    ...(isModel ? [] : timeLines(report)),
+    ...rareCount(report),
+  ];
+}
+
+/** The checks that the end of the campaign has cut off. */
+export function unfinishedLines(report: FuzzReport): string[] {
+  const line = (what: string, runs: number | undefined, verb: string): string[] =>
+    runs ? [`${what} because the campaign ended first: ${runs}${resumeAdvice(report, verb)}`] : [];
+  return [
+    ...line('runs whose accepted failure may hide another,', report.owed, 'checks'),
+    ...line('failed runs that were not repeated', report.summary.unrepeated, 'repeats'),
+  ];
+}
+
+function shareOfCost(some: readonly SourceCount[], all: readonly SourceCount[]): string {
+  const costOf = (sources: readonly SourceCount[]): number => sources.reduce((sum, { cost }) => sum + cost, 0);
+  return `${Math.round((100 * costOf(some)) / costOf(all))} %`;
+}
+
+function excusedBundleLines({ excusedBundles: [first] = [] }: FuzzReport): string[] {
+  if (first === undefined) return [];
+  return [`${dirname(first)} has bundles that are named after the excused lines, for firedrill replay FILE --logs`];
+}
+
+function commitLines({ campaign: { project } }: FuzzReport): string[] {
+  if (project === undefined || project.commit === UNKNOWN_COMMIT) return [];
+  return [`commit ${project.commit}${project.dirty ? ' with changed files' : ''}`];
+}
+
+/** A campaign that ends with its time goes on only with new time. */
+export function resumeWords({ seedTo, runs, state }: FuzzReport['campaign']): string {
+  return seedTo < 0 && (runs === undefined || state === 'finished') ? '--resume --for 10m' : '--resume';
+}
+
+function resumeAdvice({ campaign }: FuzzReport, verb: string): string {
+  return campaign.shards === undefined ? `; ${resumeWords(campaign)} ${verb} them` : '';
+}
+
+export function extentText({ seedFrom, seedTo }: Pick<CampaignSpec, 'seedFrom' | 'seedTo'>): string {
+  return seedTo < 0 ? `seeds from ${seedFrom}` : `seeds ${seedFrom}..${seedTo}`;
+}
+
+function stateText({ campaign }: FuzzReport): string {
+  const { state, scenarios, variants, shards } = campaign;
+  const what = scenarios.map((scenario, i) => (variants[i] === 'swarm' ? scenario : `${scenario} ${variants[i]}`));
+  const advice = shards === undefined ? ` go on with ${resumeWords(campaign)};` : '';
+  const partial = state === 'interrupted' ? ` PARTIAL, interrupted;${advice}` : '';
+  return `${state};${partial} ${extentText(campaign)} of ${what.join(', ')} (${strategyText(campaign)})`;
+}
+
+function totalsLines(report: FuzzReport, paint: Painter): string[] {
+  const { summary, bound, features } = report;
+  const { runs, passed, failed, inconclusive, unexpected, accepted = 0, bars, byReason } = summary;
+  const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${unexpected} runs did not end as expected)`}`;
+  const barred = new Set(bars.map(({ reason }) => reason));
+  const others = Object.entries(byReason).filter(([reason]) => !barred.has(reason));
+  const shares = [
+    ...bars
+      .filter((bar) => bar.runs > 0)
+      .map((bar) => {
+        const text = `${bar.runs} ${bar.reason} = ${percent(bar.share)} of at most ${percent(bar.barShare)}`;
+        return bar.within ? text : paint.doubtful(text);
+      }),
+    ...(summary.missedAim
+      ? [
+          `${summary.missedAim} derived from others, in which no fault took effect, which does not count against the system`,
+        ]
+      : []),
+    ...others.map(([reason, count]) => `${count} ${reason}`),
+  ];
+  return [
+    `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
+    ...report.accepted.lines.map(plainText),
+    ...unfinishedLines(report),
+    ...(summary.derived > 0
+      ? [`the search derived ${summary.derived} of them from earlier runs; those are repeated from their bundles`]
+      : []),
+    ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
+    ...(summary.firstVacuous ? [plainText(summary.firstVacuous)] : []),
+    ...(bound === null ? [] : [paint.good(bound.text)]),
+    ...(features === 0 ? [] : [`coverage: ${features} features`]),
+  ];
+}
+
+/** Without derived runs, the shares are those that the user has asked for. */
+function sourceLines({ summary: { sources, derived } }: FuzzReport, columns: number): string[] {
+  if (!derived) return [];
+  const rows = sources.map((each) => {
+    const { source, strategy, runs, newTargets, failures } = each;
+    return [source, strategy || '-', runs, shareOfCost([each], sources), newTargets, failures];
+  });
+  return [fittedTable(['source', 'strategy', 'runs', 'cost', 'new targets', 'failures'], rows, columns)];
+}
+
+/** Sizes are bounds for our drawn plans; a scenario is as large as its incident. */
+function sizeLines({ summary, campaign }: FuzzReport, paint: Painter): string[] {
+  if (summary.runs === 0) return [];
+  // The ranges were chosen for that system, whose events are many and small.
+  const drawn = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM_ID;
+  const text = summary.sizes.map(
+    ({ name, median }) =>
+      `${median} ${name === 'events' ? name : name.replace('acknowledged', 'acknowledged operations')}`,
+  );
+  const warnings = summary.sizes
+    .filter(({ within }) => drawn && !within)
+    .map(({ name, median, min, max }) => {
+      const range = max < 0 ? `at least ${min}` : `${min} to ${max}`;
+      return paint.doubtful(`the median of ${name} is ${median}, it should be ${range}`);
+    });
+  return [`median run: ${text.join(', ')}`, ...warnings];
+}
+
+function sessionLine({ session, campaign }: FuzzReport): string {
+  const { runs, wallMs, runsPerSecond, eventsPerSecond, virtualUs } = session;
+  const virtualUsPerSecond = Math.round((virtualUs * 1_000) / Math.max(1, wallMs));
+  const workers = campaign.jobs === 1 ? '1 worker' : `${campaign.jobs} workers`;
+  return [
+    `${campaign.shards === undefined ? 'this session' : 'all shards'}: ${runs} ${runs === 1 ? 'run' : 'runs'} in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${workers}` : `over ${campaign.engine}`}`,
+    paceText(runsPerSecond),
+    `${countText(eventsPerSecond)} events/s`,
+    `${durationText(virtualUsPerSecond)} of simulated time a second`,
+  ].join(', ');
+}
+
+function timeLines({ session: { spentMs } }: FuzzReport): string[] {
+  if (spentMs === undefined || spentMs.search === 0) return [];
+  const { start, search, further } = spentMs;
+  const share = (ms: number): string => `${Math.round((100 * ms) / (start + search + further))} %`;
+  return [
+    `time: ${share(search)} searching, ${share(further)} repeating, recording and explaining, ${share(start)} before the search`,
+  ];
+}
+
+function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, columns: number): string[] {
+  if (signatures.length === 0) return [];
+  const rows = signatures.map(({ count, signature, triage, firstSeed, firstRun, unexpected }) => {
+    const isAccepted =
+      !unexpected && accepted.counts.some((each) => each.runs > 0 && covers(each.signature, signature));
+    const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
+    return [count, unexpected ? paint.bad(signature) : signature, seen, firstRun ?? firstSeed];
+  });
+  const lines = signatures.flatMap(({ triage, replay, shrink, record, headline, unexpected }) => [
+    ...(headline && unexpected ? [plainText(`${seenText(triage)}: ${headline}`)] : []),
+    // An accepted failure has no other line here, so its entry would seem to belong to the failure above it.
+    ...(triage.seen === 'corpus' && (unexpected || replay !== null) ? [`  ${triage.entry}: ${triage.note}`] : []),
+    ...(replay === null ? [] : [`  replay: ${replay}`]),
+    ...(shrink === null ? [] : [`  shrink: ${shrink}`]),
+    ...(record === undefined ? [] : [`  make its recording: ${record}`]),
+  ]);
+  return [...lines, fittedTable(['failures', 'signature', 'triage', 'first seed'], rows, columns)];
+}
+
+function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): string[] {
+  if (runs.length === 0) return [];
+  return [
+    paint.bad(`${what}:`),
+    ...runs.map(({ scenario, variant, seed, derived, reason, detail, again }) => {
+      const line = `  ${runTitle({ scenario, variant, seed, derived })}: ${reason} ${reason === NONDETERMINISM ? differenceText(detail) : plainText(firstCharacters(detail))}`;
+      return again === null ? line : `${line}\n    again: ${again}`;
+    }),
+  ];
+}
+
+/** `detail` is as src/campaign/run-row.ts stores it. */
+function differenceText(detail: string): string {
+  const { first, second, calls = [] } = JSON.parse(detail);
+  const outcome = ({ verdict, traceHash, events }: RunResult): string =>
+    `${verdict} (hash ${traceHash}, ${events} events)`;
+  return [`- the first run ended as ${outcome(first)}, and the second as ${outcome(second)}`, ...calls]
+    .map(plainText)
+    .join('\n    ');
+}
+
+const DETAIL_CHARACTERS = 200;
+
+function firstCharacters(detail: string): string {
+  return detail.length <= DETAIL_CHARACTERS ? detail : `${detail.slice(0, DETAIL_CHARACTERS)}...`;
+}
+
+function rareCount({ rareMarks }: FuzzReport): string[] {
+  const { length } = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere === '');
+  return length === 0 ? [] : [`coverage points reached in less than 0.1 % of the runs: ${length} (--rare lists them)`];
+}
+
+export function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[] {
+  const reachable = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere === '');
+  const elsewhere = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere !== '');
+  if (rareMarks.length === 0) return [];
+  const lines: string[] = [];
+  if (reachable.length > 0) {
+    const head = ['mark reached in less than 0.1 % of the runs', 'runs', 'scenarios that must reach it'];
+    const rows = reachable.map(({ mark, runs, scenarios }) => [mark, runs, scenarios.join(', ') || '-']);
+    lines.push(fittedTable(head, rows, columns));
+  } else
+    lines.push(
+      `every coverage point that runs with random faults can reach was reached in at least 0.1 % of the ${summary.runs} runs`,
+    );
+  // Why each cannot be reached stands in the system's table of marks and in the JSON; here only what contradicts it.
+  if (elsewhere.length > 0)
+    lines.push(
+      `${elsewhere.length} coverage points belong to scenarios: runs with random faults cannot reach them (--json has the reasons)`,
+    );
+  for (const { mark, runs, onlyElsewhere } of elsewhere) {
+    if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${runs} runs all the same`);
+  }
+  return lines;
+}
+
+/** Shares in per cent, with the digits that a bar of 0.5 % needs. */
+export function percent(share: number): string {
+  return `${Number((share * 100).toFixed(share < 0.01 ? 3 : 2))} %`;
+}
+
+/** Only a user who has chosen a strategy needs its name. */
+export function strategyText({ strategy, runs, shard, shards }: Omit<CampaignSpec, 'campaignSeed'>): string {
+  return [
+    strategy === DEFAULT_STRATEGY ? 'random faults' : strategy,
+    ...(runs === undefined ? [] : [`at most ${runs} runs`]),
+    ...(shard === undefined ? [] : [`shard ${shard}`]),
+    ...(shards === undefined ? [] : [`merged from ${shards} ${shards === 1 ? 'shard' : 'shards'}`]),
+  ].join(', ');
+}

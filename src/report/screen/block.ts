@@ -1,0 +1,89 @@
+/** A failure on the terminal: the block that all commands show. */
+import { countText } from '../explain/words.ts';
+import { type BriefStep, explanationLines, secondsText, toneOf } from '../explanation.ts';
+import type { FailureDocument } from '../failure.ts';
+import { widthOf } from '../fitted-table.ts';
+import type { Painter } from '../paint.ts';
+import { COLUMNS, clipped, GAP, type Part, row, shownText, within } from './parts.ts';
+
+/** A failure, with what one command knows about it. */
+export interface ShownFailure {
+  readonly label: 'FAILED' | 'NEW' | 'KNOWN' | 'EXPECTED';
+  readonly document: FailureDocument;
+  /** Such as how many runs had it. */
+  readonly remarks?: readonly string[];
+  /** The command that repeats it. */
+  readonly replay?: string | undefined;
+}
+
+const ACTOR_WIDTH_MAX = 12;
+const SOURCE_WIDTH_MAX = 32;
+const MARK_WIDTH_MAX = 30;
+const STEP_LINES_MAX = 2;
+
+const padded = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
+const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(widthOf));
+
+/** The line of code and the mark. They are shortened only if the step does not fit, and a path loses its beginning. */
+function tailOf({ text, source = '', mark = '' }: BriefStep, width: number): string {
+  const joined = (place: string, words: string): string => (place && `  ${place}`) + (words && `  <- ${words}`);
+  const [place, words] = [shownText(source), shownText(mark)];
+  if (widthOf(shownText(text) + joined(place, words)) <= width) return joined(place, words);
+  return joined(clipped(place, SOURCE_WIDTH_MAX, 'end'), clipped(words, MARK_WIDTH_MAX));
+}
+
+function stepParts(steps: readonly BriefStep[], paint: Painter): Part[] {
+  const times = steps.map(({ atUs }) => secondsText(atUs));
+  const actors = steps.map(({ actor }) => actorText(shownText(actor)));
+  const indent = widest(times) + widest(actors) + 5;
+  const width = COLUMNS - indent;
+  const texts = steps.map(({ text }) => shownText(text));
+  const tails = steps.map((step) => tailOf(step, width));
+  const column = Math.min(widest(texts.filter((_, index) => tails[index] !== '')), width - widest(tails));
+  return steps.map((step, index) => {
+    const lead = ` ${paint.faint(times[index]!.padStart(widest(times)))}  ${padded(actors[index]!, widest(actors))}  `;
+    const tail = tails[index]!;
+    const text = tail === '' ? texts[index]! : padded(texts[index]!, column);
+    const lines = (count: number): string[] =>
+      within(text, width, count, tail).map(
+        (line, at) => (at === 0 ? lead : ' '.repeat(indent)) + toneOf(step, paint)(line),
+      );
+    return { rank: 'rest', least: 1, most: lines(STEP_LINES_MAX).length, lines };
+  });
+}
+
+/** "node-1, node-2" becomes "node-1,2". A list that is still too long is counted, because half of it would mislead. */
+function actorText(actor: string): string {
+  const [first = '', ...others] = actor.split(', ');
+  if (others.length === 0 || widthOf(actor) <= ACTOR_WIDTH_MAX) return clipped(actor, ACTOR_WIDTH_MAX, 'end');
+  const stem = first.replace(/\d+$/, '');
+  const joined = [first, ...others.map((name) => (name.startsWith(stem) ? name.slice(stem.length) : name))].join(',');
+  return widthOf(joined) <= ACTOR_WIDTH_MAX ? joined : countText(others.length + 1, 'host');
+}
+
+export function blockParts({ label, document, remarks = [] }: ShownFailure, paint: Painter): Part[] {
+  const { symptom, facts, steps, faults = [], otherFaults, id, run } = document;
+  const tone = label === 'EXPECTED' ? paint.doubtful : paint.bad;
+  const others = otherFaults > 0 && `${countText(otherFaults, 'fault')} not shown`;
+  return [
+    ...row(label, [symptom], { rank: 'headline', most: Math.max(2, 4 - facts.length), tone }),
+    ...facts.flatMap((fact) => row('', [fact], { rank: 'fact', least: 0, most: 2 })),
+    ...(steps.length === 0 ? [] : [GAP, ...stepParts(steps, paint), GAP]),
+    ...row('Faults', faults, { rank: 'fact', least: 0, most: 3 }),
+    ...row('Run', [id === '' ? run : `${id} (${run})`, ...remarks, others], { rank: 'limit' }),
+  ];
+}
+
+/** For `--verbose`: the long form, with all details, stacks and notes. */
+export function wholeBlock({ label, document, remarks = [] }: ShownFailure, paint: Painter): string[] {
+  const { explanation, symptom, steps, faults = [], id, run } = document;
+  const stacks = steps.flatMap(({ atUs, actor, text, stack = [] }) =>
+    stack.length === 0 ? [] : [`At ${secondsText(atUs)}, ${actor} ${text}`, ...stack.map((frame) => `    in ${frame}`)],
+  );
+  return [
+    shownText([`${label} ${id} (${run})`, ...remarks].join('; ')),
+    ...(explanation === undefined ? [shownText(symptom)] : explanationLines(explanation, paint)),
+    ...[...faults, ...stacks].map(shownText),
+    '',
+  ];
+}

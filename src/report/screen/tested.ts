@@ -1,0 +1,59 @@
+/** What many runs have tested and what limits their meaning, in the few words that `fuzz` and `gate` have room for. */
+import type { Exercised } from '../exercised.ts';
+import { countText } from '../explain/words.ts';
+import type { ReportTotals } from '../model.ts';
+
+const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
+const present = (items: readonly (string | false | undefined)[]): string[] => items.flatMap((item) => item || []);
+
+export function outcomesText(totals: Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'>): string {
+  const { runs, passed, failed, inconclusive } = totals;
+  return `${countText(runs, 'run')}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive`;
+}
+
+export function workItems(exercised: Exercised | undefined): string[] {
+  if (!exercised?.runs) return [];
+  const { operations, routes, faults, rounds, crashPoints: points } = exercised;
+  const requests = sumOf(routes.map((each) => each.requests));
+  return present([
+    operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
+    countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'fault'),
+    points && `crashes at ${points.tried} of ${countText(points.reached, 'point')} in the file I/O`,
+    rounds &&
+      `${rounds.pairs.tested} of ${rounds.pairs.possible} pairs of conditions under which nodes fail and return`,
+  ]);
+}
+
+export function readBackItems(exercised: Exercised | undefined): string[] {
+  const [usual, ...others] = exercised?.readBack?.counts ?? [];
+  if (usual === undefined) return [];
+  const fewer = sumOf(others.filter(({ proved, members }) => proved < members).map(({ runs }) => runs));
+  const nodes = `${usual.proved} of ${countText(usual.members, 'node')}`;
+  const rest = fewer === 0 ? '' : `, and not from all in ${fewer} more`;
+  return [`read back from ${nodes} at the end of ${countText(usual.runs, 'run')}${rest}`];
+}
+
+/** What has happened and has failed no run. */
+export function ignoredItems(
+  exercised: (Exercised & { readonly loggedErrors?: readonly unknown[] }) | undefined,
+): string[] {
+  const exits = sumOf(Object.values(exercised?.excusedCrashes ?? {}));
+  const logged = exercised?.loggedErrors?.length ?? 0;
+  return present([
+    exits > 0 && `${countText(exits, 'exit')} of a program that a fault or the config allows`,
+    logged > 0 && `${countText(logged, 'kind')} of error or warning in runs that passed`,
+  ]);
+}
+
+export function limitItems(exercised: Exercised | undefined, firstRunErrors: readonly string[] = []): string[] {
+  if (!exercised?.runs) return [];
+  const { faults, cutShort, avoided, values } = exercised;
+  return present([
+    faults.length === 0 && 'no fault was injected',
+    faults.length > 0 && faults.every(({ metWork }) => metWork === 0) && 'no fault met work in progress',
+    cutShort !== undefined && `an accepted failure ended ${countText(cutShort, 'run')} before the last checks`,
+    avoided && 'some runs left out what causes a known failure',
+    firstRunErrors.length > 0 && 'the run without faults had errors',
+    values && 2 * values.onDisks <= values.acknowledged && 'too few values were seen on disk to aim power losses at',
+  ]);
+}

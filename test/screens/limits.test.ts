@@ -1,0 +1,93 @@
+// @module-tag always
+
+import { execFileSync } from 'node:child_process';
+import { expect, it, onTestFinished } from 'vitest';
+import { failureScreen } from '../../src/cli/failure-screen.ts';
+import { fuzzText } from '../../src/cli/fuzz/text.ts';
+import { gateText } from '../../src/cli/gate/text.ts';
+/** The sizes of screens hold whatever the texts are. */
+import { declareSecret, forgetSecrets } from '../../src/plan/secrets/masking.ts';
+import { shellWord } from '../../src/plan/shell-word.ts';
+import type { Explanation, Step } from '../../src/report/explanation.ts';
+import { widthOf } from '../../src/report/fitted-table.ts';
+import { command, fitted, row } from '../../src/report/screen/parts.ts';
+import { screenText } from '../../src/report/screen/screen.ts';
+import { samplePlan } from '../support/sample-plan.ts';
+import { enterRecords, readJson, storedGate } from './records.ts';
+
+const PLAIN = { colour: false };
+const LONG = [
+  ['words', 'the store cannot go on '.repeat(40)],
+  ['a path', '/var/lib/store'.repeat(60)],
+  ['wide signs', '書き込みが失われた'.repeat(60)],
+  ['controls', 'a\n::error::b\t\u001b[2J##[c] '.repeat(30)],
+];
+const many = <Item>(count: number, item: Item): Item[] => Array.from({ length: count }, () => structuredClone(item));
+
+function expectWithin(text: string, linesMax: number): void {
+  expect(text.trimEnd().split('\n').length, text).toBeLessThanOrEqual(linesMax);
+  expect(widthOf(text), text).toBeLessThanOrEqual(100);
+  expect(text).not.toMatch(/[^\P{Cc}\n]/u);
+}
+
+it.each(LONG)('a failure with %s takes 20 lines, and keeps its lines of code', (_, text) => {
+  const source = `${text}/raft.c:322`;
+  const step: Step = { atUs: 9e9, event: 0, host: 0, actor: text, kind: 'event', text, details: [text], source };
+  const older: Explanation = { headline: text, steps: many(14, step), notes: [text] };
+  const steps = many(10, { ...step, mark: text });
+  const brief = { symptom: text, facts: many(3, text), steps, otherFaults: 9, faults: many(5, text) };
+  for (const explanation of [older, { ...older, brief }]) {
+    const plan = samplePlan({ scenario: text });
+    const failure = { path: 'folder/'.repeat(30), plan, traceHash: 'ab'.repeat(8), explanation, isExpected: false };
+    const screen = screenText(failureScreen(failure, [text, text], { tone: 'bad', text: 'FAILED' }), PLAIN);
+    expectWithin(screen, 20);
+    expect(screen.match(/raft\.c:322/g)).toHaveLength(10);
+  }
+});
+
+it.each(LONG)('a passed gate with %s takes 12 lines, and shows each kind of limit', (_, text) => {
+  enterRecords();
+  const gate = storedGate('gate-passed');
+  const list = many(9, text);
+  const attestation = {
+    ...gate.attestation,
+    ...{ subject: text, runsBySystem: { kimberlite: 1 }, dirty: true, restsOn: list, notSimulated: list, corpus: list },
+    waived: many(3, { scenario: text, signature: text, owner: text, runs: 1 }),
+    policy: { file: text, name: text, sha256: '' },
+  };
+  const screen = gateText({ ...gate, attestation, written: [text] }, PLAIN);
+  expectWithin(screen, 12);
+  expect(screen).toMatch(/disk errors; and 9 more.*3 accepted failures.*uncommitted changes.*\ngate PASSED[^\n]*\n$/s);
+});
+
+it.each(LONG)('a night with one failure and %s takes 24 lines below its first', (_, text) => {
+  enterRecords();
+  const report = readJson('night-failed/fuzz.json');
+  const lost = many(6, { scenario: text, variant: 'safe', seed: 1, reason: 'hung', detail: text, again: null });
+  report.signatures[0].triage = { seen: 'noted', note: text };
+  const screen = fuzzText({ ...report, lost, owed: 3, problems: [text], firstRunErrors: [text] }, PLAIN);
+  expectWithin(screen, 24);
+  expect(screen).toMatch(/\nfuzz FAILED: 1 known failure\n$/);
+});
+
+it('a canary that could not be judged is no second reason', () => {
+  enterRecords();
+  const gate = storedGate('gate-failed');
+  const canaries = [{ id: 'old-disks', system: 'kv', killed: false, isUndecided: true, status: '', seed: -1 }] as const;
+  const screen = gateText({ ...gate, attestation: { ...gate.attestation, canaries } }, PLAIN);
+  expect(screen).toMatch(/old-disks cannot be judged.*\ngate FAILED: 1 failure, /s);
+  expect(screen.match(/npx firedrill/g)).toHaveLength(1);
+});
+
+it.each(['/a/b'.repeat(70), "it's $HOME \\ ".repeat(30)])('a shell reads a long command as it was: %#', (word) => {
+  const lines = fitted(command('', `printf %s ${shellWord(word)}`), 1).join('\n');
+  expectWithin(lines, 8);
+  expect(execFileSync('sh', ['-c', lines], { encoding: 'utf8' })).toBe(word);
+});
+
+it('a secret is masked before its line is broken or cut', () => {
+  declareSecret('KEY', 'Zq81xKp02LmWv77Zq81');
+  onTestFinished(forgetSecrets);
+  const parts = row('Note', [`${'x'.repeat(80)}=Zq81xKp02LmWv77Zq81 and so on`]);
+  for (const count of [1, 2]) expect(fitted(parts, count).join('')).not.toContain('Zq81');
+});
