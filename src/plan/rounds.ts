@@ -59,6 +59,9 @@ export const DIMENSIONS = Object.keys(WORDS) as Dimension[];
 
 export const levelsOf = (dimension: Dimension): string[] => Object.keys(WORDS[dimension]);
 
+export const levelWords = (dimension: Dimension, level: string): string | undefined =>
+  Reflect.get(WORDS[dimension], level);
+
 export const PLAIN = Object.fromEntries(DIMENSIONS.map((name) => [name, levelsOf(name)[0]])) as Levels;
 
 /** The round in one sentence, without its plain levels. */

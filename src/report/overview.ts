@@ -2,6 +2,7 @@
 import type { BriefStep, Step } from './explanation.ts';
 import type { FailureDocument } from './failure.ts';
 import type { ReportModel } from './model.ts';
+import type { RoundRow } from './round-table.ts';
 
 export interface Verdict {
   readonly outcome: 'passed' | 'failed' | 'inconclusive';
@@ -25,6 +26,7 @@ export interface PageModel extends ReportModel {
   readonly failures: readonly ListedFailure[];
   /** What the runs have exercised, without the lists of what they have not. */
   readonly tested: readonly string[];
+  readonly roundRows: readonly RoundRow[];
   /** The name that people know for each group, in their order. */
   readonly groupNames: readonly string[];
 }

@@ -298,7 +298,9 @@ async function detailOfRow(
   const bundle = context.bundleOf({ plan, traceHash: row.traceHash });
   const stored = store.explained<Explained>(id, index) ?? recordedBeside(bundle);
   if (stored === undefined && !isLoaded(record)) {
-    problems.push(`${run.id}: the campaign has not explained this failure, and that needs the config and the programs`);
+    problems.push(
+      `The campaign has not explained the failure ${run.traceHash.slice(0, 8)}, and that needs the config and the programs`,
+    );
     return null;
   }
   const runsAgain =

@@ -7,6 +7,7 @@ import { failureOf, scenarioWords } from '../report/failure.ts';
 import type { ReportModel, ReportSignature } from '../report/model.ts';
 import type { ListedFailure, PageModel, Verdict } from '../report/overview.ts';
 import { plainTexts } from '../report/plain-text.ts';
+import { roundRows } from '../report/round-table.ts';
 
 const NAMED_MAX = 3;
 
@@ -17,13 +18,16 @@ export function pageModel(model: ReportModel): PageModel {
     ...model,
     verdict: gateVerdict(model) ?? campaignVerdict(model, failures),
     failures,
-    tested: model.exercised === undefined ? [] : testedLines(model.exercised),
+    tested: model.exercised === undefined ? [] : testedLines(model.exercised, model.gate?.basis !== undefined),
+    roundRows: model.exercised?.rounds === undefined ? [] : roundRows(model.exercised.rounds),
     groupNames: model.groups.map((group) => (group.variant === 'swarm' ? scenarioWords(group) : group.scenario)),
   });
 }
 
 function listed(signature: ReportSignature, model: ReportModel): ListedFailure {
-  const { detail, meaning } = signature;
+  const { detail, site } = signature;
+  // Many checks share a property, so its meaning alone says too little.
+  const meaning = site === '' ? signature.meaning : `${signature.meaning} (${site})`;
   const status = statusOf(signature, model);
   const run = detail?.run ?? model.runs.find((each) => each.signature === signature.signature);
   if (run === undefined) return { id: '', run: '', symptom: meaning, facts: [], steps: [], otherFaults: 0, status };
@@ -65,9 +69,13 @@ function campaignVerdict({ conclusion }: ReportModel, failures: readonly ListedF
   return { outcome, heading: `fuzz ${outcome}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`, reasons };
 }
 
-function testedLines({ crashPoints, excusedLines: _foldedAway, ...rest }: Exercised): string[] {
+/** The basis of a gate has the crash points already. */
+function testedLines(
+  { crashPoints, excusedLines: _foldedAway, rounds: _inTheirTable, ...rest }: Exercised,
+  hasBasis: boolean,
+): string[] {
   return [
     ...exercisedLines(rest, NAMED_MAX),
-    ...(crashPoints === undefined ? [] : [`Files: ${triedText(crashPoints)}`]),
+    ...(crashPoints === undefined || hasBasis ? [] : [`Files: ${triedText(crashPoints)}`]),
   ];
 }

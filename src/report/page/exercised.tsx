@@ -19,14 +19,13 @@ export function LinesPart({ title, lines }: { title: string; lines: readonly str
 
 /** What the verdict rests on. */
 export function Tested({
-  model: { tested, exercised, firstRunErrors = [] },
+  model: { tested, firstRunErrors = [] },
   first,
 }: {
   model: PageModel;
   first: readonly string[];
 }) {
   const lines = [...first, ...tested];
-  const routes = exercised?.routes ?? [];
   if (lines.length + firstRunErrors.length === 0) return null;
   return (
     <Section title="What was tested">
@@ -47,33 +46,20 @@ export function Tested({
           </ul>
         </>
       )}
-      {routes.length === 0 ? null : (
-        <Table heads={['route', 'requests', 'answers', 'changed data']}>
-          {routes.map(({ route, requests, statuses, changedData }) => (
-            <tr key={route}>
-              <td>
-                <code>{route}</code>
-              </td>
-              <td>{grouped(requests)}</td>
-              <td>
-                {Object.entries(statuses)
-                  .map(([name, count]) => `${grouped(count)} ${name === 'none' ? 'unanswered' : name}`)
-                  .join(', ')}
-              </td>
-              <td>{changedData ? 'yes' : 'not seen'}</td>
-            </tr>
-          ))}
-        </Table>
-      )}
     </Section>
   );
 }
 
 /** The long lists, each folded away. */
-export function ExercisedDetails({ exercised: { faults, crashPoints, excusedLines = [] } }: { exercised: Exercised }) {
+export function ExercisedDetails({
+  exercised: { routes, faults, crashPoints, excusedLines = [] },
+}: {
+  exercised: Exercised;
+}) {
   return (
     <>
       {crashPoints === undefined || crashPoints.open.length === 0 ? null : <NotTried {...crashPoints} />}
+      <Routes routes={routes} />
       {faults.length === 0 ? null : (
         <Folded title="Faults by kind">
           <Table heads={['fault', 'took effect', 'met work in progress']}>
@@ -141,6 +127,30 @@ function NotTried({ open, pairs }: NonNullable<Exercised['crashPoints']>) {
               <code>{site}</code>
             </td>
             <td>{faults.join(', ')}</td>
+          </tr>
+        ))}
+      </Table>
+    </Folded>
+  );
+}
+
+function Routes({ routes }: Pick<Exercised, 'routes'>) {
+  if (routes.length === 0) return null;
+  return (
+    <Folded title="Requests by route">
+      <Table heads={['route', 'requests', 'answers', 'changed data']}>
+        {routes.map(({ route, requests, statuses, changedData }) => (
+          <tr key={route}>
+            <td>
+              <code>{route}</code>
+            </td>
+            <td>{grouped(requests)}</td>
+            <td>
+              {Object.entries(statuses)
+                .map(([name, count]) => `${grouped(count)} ${name === 'none' ? 'unanswered' : name}`)
+                .join(', ')}
+            </td>
+            <td>{changedData ? 'yes' : 'not seen'}</td>
           </tr>
         ))}
       </Table>

@@ -4,6 +4,7 @@ import { ExercisedDetails, LinesPart, Logged, Tested } from './exercised.tsx';
 import { FirstFailures } from './failures.tsx';
 import { useKept } from './kept.ts';
 import { Figures, Folded, Search, Section, ShellLine, Table } from './parts.tsx';
+import { Rounds, UntestedPairs } from './rounds.tsx';
 import { addressOf } from './route.ts';
 import { Trend } from './trend.tsx';
 import { Reasons } from './verdict.tsx';
@@ -18,18 +19,21 @@ export function Overview({ model }: { model: PageModel }) {
       <Reasons reasons={reasons} />
     </Section>
   );
+  const rounds = model.exercised?.rounds;
   const Last = verdict === null ? Section : Folded;
   return (
     <>
-      <Problems problems={model.problems.filter((problem) => !reasons.some(({ text }) => text === problem))} />
       {verdict === null ? <Totals totals={model.totals} /> : null}
       {!hasFailed && why}
       <FirstFailures model={model} />
       {hasFailed && why}
+      <Problems problems={model.problems.filter((problem) => !reasons.some(({ text }) => text === problem))} />
+      {rounds && <Rounds count={rounds} rows={model.roundRows} />}
       <Tested model={model} first={gate?.basis ?? (gate?.verdict === 'passed' ? provedLines(model) : [])} />
       <LinesPart title="The upgrade" lines={model.upgrade} />
       <LinesPart title="The search for races" lines={model.races} />
       <Trend rows={model.trend ?? []} />
+      {rounds && <UntestedPairs count={rounds} />}
       <Logged lines={model.exercised?.loggedErrors} />
       {model.exercised && <ExercisedDetails exercised={model.exercised} />}
       <Last title="Runs by scenario">

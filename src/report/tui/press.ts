@@ -2,7 +2,7 @@ import { stepText } from '../explanation.ts';
 import { counterpart } from './compare.ts';
 import { cellText } from './line.ts';
 import { readBreakpoint, readFilter } from './match.ts';
-import { rowOfStep } from './panes/steps.ts';
+import { rowOfStep, shownSteps } from './panes/steps.ts';
 import { readInstant } from './read-instant.ts';
 import {
   failureRow,
@@ -89,14 +89,14 @@ function toSteps(session: Session, view: View): View {
 /** Any key that means nothing among the steps leaves them, and then does what it does in the trace. */
 function stepsKey(session: Session, view: View, key: string): View {
   const run = leadRun(session, view);
-  const steps = run.facts.explained?.steps ?? [];
+  const steps = run.facts.explained === undefined ? [] : shownSteps(run.facts.explained);
   const step = steps[view.step];
   const left = { ...view, showsSteps: false };
   if (key === 'down' || key === 'j') return { ...view, step: Math.min(steps.length - 1, view.step + 1) };
   if (key === 'up' || key === 'k') return { ...view, step: Math.max(0, view.step - 1) };
-  if (key === 'escape' || key === 'e') return left;
+  if (key === 'e') return left;
   if (key === '?') return { ...view, help: 0 };
-  if (key !== 'return' || step === undefined) return keyed(session, left, key);
+  if ((key !== 'return' && key !== 'escape') || step === undefined) return keyed(session, left, key);
   const there = {
     ...left,
     filter: showsOutput(view) ? view.filter : null,

@@ -186,7 +186,7 @@ function leadLine(run: Recording, view: View, row: number, width: number): Line 
 
 /** What helps and what ends come first: a narrow terminal cuts the rest. */
 const HINTS = '? keys  q quit  e steps  ! failure  arrows move  m c f o a next  / filter';
-const HINTS_OF_STEPS = '? keys  q quit  up, down choose a step  Enter goes there  Esc the trace';
+const HINTS_OF_STEPS = '? keys  q quit  up, down choose a step  Enter or Esc shows it in the trace';
 const HINTS_OF_TWO = '? keys  q quit  s other run  d first difference  ! failure  arrows step';
 
 function footer({ comparison }: Session, view: View, height: number): Line {

@@ -4,6 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
 import type { CampaignSpec, CampaignState, RunRow } from '../../../src/campaign/store/rows.ts';
 import { withTrend } from '../../../src/gate/report.ts';
+import { RoundSum } from '../../../src/plan/round-sum.ts';
+import { roundMark } from '../../../src/plan/rounds.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
 import { pageModel } from '../../../src/results/page-model.ts';
 import { enterRecords, readJson, STORED } from '../../screens/records.ts';
@@ -87,10 +89,16 @@ describe('in Chromium', () => {
 
   it('a night opens with its verdict and its failure, and folds away what was not tried', async () => {
     enterRecords();
-    const { page, heard } = await opened(await night('night-failed'));
+    const model = await night('night-failed');
+    const sum = new RoundSum();
+    const possible = [roundMark('levels', { who: 'leader', away: 'cut' }), roundMark('levels', { away: 'kill' })];
+    const marks = [...possible, roundMark('round', { who: 'leader', away: 'kill' })];
+    sum.add({ verdict: 'passed', reached: marks.map((mark) => [mark, 3]) });
+    const { page, heard } = await opened({ ...model, exercised: { ...model.exercised!, rounds: sum.result()! } });
+    expect(await page.locator('.level').allTextContents()).toEqual(['the leader 3', 'is cut off 0', 'is killed 3']);
     const text = await page.locator('#page').textContent();
     expect(text).toMatch(
-      /^✗ Fuzz failed: 1 new failure.*Failuresnew .*kv\.c:\d+.*firedrill replay.*What was tested.*Trend.*Not tried/s,
+      /^✗ Fuzz failed: 1 new failure.*Failuresnew .*kv\.c:\d+.*firedrill replay.*3 rounds tested 50 %.*Trend.*Not tried: 1 pair/s,
     );
     expect(await page.getByText('not tried there').isVisible()).toBe(false);
     await page.getByText(/^Not tried: faults/).click();
