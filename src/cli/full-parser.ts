@@ -7,6 +7,9 @@ import { overview, shownParts, withHelpFlag } from './help.ts';
 
 const WIDTH = 100;
 
+/** The types of yargs lack this method. */
+type WithUsageConfiguration = Argv & { usageConfiguration(options: { 'hide-types': boolean }): Argv };
+
 /** Reads any argument list, and writes the text of the help and of errors. */
 export async function parseInFull(typed: readonly string[], version: string): Promise<CommandLine> {
   const argv = withHelpFlag(typed);
@@ -17,9 +20,9 @@ export async function parseInFull(typed: readonly string[], version: string): Pr
     return { kind: 'usage', message };
   }
   let command: CommandLine | undefined;
-  const parser = yargs()
-    .scriptName('firedrill')
+  const parser = (yargs() as WithUsageConfiguration)
     .usageConfiguration({ 'hide-types': true })
+    .scriptName('firedrill')
     .parserConfiguration({
       'boolean-negation': false,
       'camel-case-expansion': false,
