@@ -18,6 +18,7 @@ import { cycles, deadFiles, eagerImports, fileCycles, layerCycles, webImportsOfL
 import { importsOf } from './tidy/imports.ts';
 import { LAYERS, layerFindings } from './tidy/layers.ts';
 import { outputFindings } from './tidy/outputs.ts';
+import { fixedPlurals } from './tidy/plurals.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
 import { reachedFindings } from './tidy/reached.ts';
 import { citingTexts, missingFiles, pageText, REFERENCES, unexplained } from './tidy/references.ts';
@@ -104,6 +105,11 @@ describe('layers', () => {
 
 it("no code decides anything by a sentence of firedrill's", () => {
   expect(show(sentenceFindings(ours))).toEqual([]);
+});
+
+it('a count gets its noun from countText', () => {
+  expect(ours.flatMap(fixedPlurals)).toEqual([]);
+  expect(fixedPlurals({ path: 'src/cli/a.ts', text: `\${all.length} runs` })).toHaveLength(1);
 });
 
 describe('determinism', () => {

@@ -95,7 +95,10 @@ for (const bug of bugs) {
   register(system);
   const incidents = await failedIncidents(bug);
   const failure = await firstFailure(system, bug);
-  const searched = failure === undefined ? `finds nothing in ${runsMax} runs` : `fails in ${failure}`;
+  const searched =
+    failure === undefined
+      ? `finds nothing in ${runsMax} run${Number(runsMax) === 1 ? '' : 's'}`
+      : `fails in ${failure}`;
   console.log(`${bug}: ${incidents.join(', ') || 'no incident'} failed, and the search ${searched}`);
   measured.push({ bug, byIncident: incidents.length > 0, isStopped: incidents.length > 0 || failure !== undefined });
 }

@@ -1,6 +1,8 @@
 /** The failures that a project has accepted with `firedrill accept`, and how often a search has met each. */
+
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { countText } from '../plan/count-text.ts';
 import { projectFolders } from './config.ts';
 import { hasExpired, type KeyedFailure, type Waiver, waiverText, waives } from './waivers.ts';
 
@@ -73,13 +75,11 @@ export class Accepted {
       const what = waiverText(count);
       if (hasExpired(count, this.today))
         return [`No longer accepted: ${what} expired on ${count.expires}. Renew or remove it in ${this.file}.`];
-      if (count.runs > 0) return [`Accepted: ${what}, in ${runsText(count.runs)}: ${count.reason}`];
+      if (count.runs > 0) return [`Accepted: ${what}, in ${countText(count.runs, 'run')}: ${count.reason}`];
       return isWhole ? [absenceText(what, this.file)] : [];
     });
   }
 }
-
-const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
 
 export function absenceText(failure: string, file = FILE_NAME): string {
   return `The accepted failure ${failure} did not occur in these runs, which does not show that it is gone. Remove it from ${file} with its fix.`;

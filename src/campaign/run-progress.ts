@@ -2,6 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import type { Engine } from '../engine/engine.ts';
+import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { runTitle } from '../plan/run-name.ts';
 import { SECOND } from '../sim/time.ts';
@@ -57,7 +58,7 @@ function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): 
   // Crash points add faults during a run, so the plan does not say how many there will be.
   const fired = nemesis.fired.length;
   const faults = plan.faults.length === 0 ? '' : `, ${fired} ${fired === 1 ? 'fault' : 'faults'} injected`;
-  const done = subject.isBooting ? 'not ready yet' : `${acknowledged} operations acknowledged${faults}`;
+  const done = subject.isBooting ? 'not ready yet' : `${countText(acknowledged, 'operation')} acknowledged${faults}`;
   // A scenario may wait for the end of such a fault.
   const labels = plan.alerts === null ? [] : nemesis.activeLabels;
   const lasting = labels.length === 0 ? '' : `; still in effect: ${labels.join(', ')}`;

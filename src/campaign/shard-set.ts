@@ -1,6 +1,8 @@
 /** Finds the files of the shards that are to be merged, and checks that each shard is there once. */
+
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { countText } from '../plan/count-text.ts';
 import { type Shard, shardText } from '../plan/shard.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 
@@ -30,7 +32,7 @@ export function checkComplete(shards: readonly Shard[], paths: readonly string[]
   for (const [at, shard] of shards.entries()) {
     if (shard.count !== count)
       throw new UserError(
-        `${paths[at]} is one of ${shard.count} shards, and ${paths[0]} is one of ${count}`,
+        `${paths[at]} is one of ${countText(shard.count, 'shard')}, and ${paths[0]} is one of ${count}`,
         `merge only the shards of one ${WHOLES[command]}`,
       );
     if (seen.has(shard.index))

@@ -1,3 +1,4 @@
+import { countText } from '../plan/count-text.ts';
 import { UserError } from '../plan/user-error.ts';
 import { UNIT_US } from '../report/tui/read-instant.ts';
 import { SEED_MAX, type Seeds } from '../scenarios/selection/select.ts';
@@ -37,7 +38,7 @@ function readRange(text: string, countMax: number): Seeds {
     throw new UserError(`--seeds ${text} is empty`, `write the smaller seed first: --seeds ${to}..${from}`);
   if (to - from >= countMax) {
     throw new UserError(
-      `--seeds ${text} are ${to - from + 1} seeds`,
+      `--seeds ${text} are ${countText(to - from + 1, 'seed')}`,
       `ask for at most ${countMax}, or for several ranges one after the other`,
     );
   }

@@ -306,7 +306,9 @@ class Exploration {
     const source = derived ? range : { seed };
     if (result.verdict === 'failed') await this.findings.add(result, source, this.all);
     await this.hearSignals();
-    if (!this.mustStop) await this.pause(`${tally.runs}${ofLimit(budget.seeds)} seeds`);
+    const hasLimit = Number.isFinite(budget.seeds);
+    const seeds = hasLimit ? `${tally.runs} of ${countText(budget.seeds, 'seed')}` : countText(tally.runs, 'seed');
+    if (!this.mustStop) await this.pause(seeds);
   }
 
   /** A run lets no signal in. One turn of the event loop may end before Node has polled for signals, so this takes two. */

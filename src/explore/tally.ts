@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { RETRY } from '../campaign/search/derivers.ts';
 import { FAULT_EPISODE } from '../faults/rare-points.ts';
+import { countText } from '../plan/count-text.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
 import { LastChecks } from '../plan/tried.ts';
@@ -64,10 +65,11 @@ export class Tally {
     if (this.undecided !== '') throw new NothingProved(this.undecided);
     if (this.lastChecks.lack !== '' && !isReplay) throw new NothingProved(this.lastChecks.lack);
     const missed = [...sometimes].filter(([, count]) => count === 0).map(([name]) => `"${name}"`);
-    if (missed.length > 0 && !isReplay) throw new NothingProved(`none of ${runs} runs reached ${missed.join(', ')}`);
+    if (missed.length > 0 && !isReplay)
+      throw new NothingProved(`none of ${countText(runs, 'run')} reached ${missed.join(', ')}`);
     if (runs > 0 && vacuous === runs)
       throw new NothingProved(
-        `no fault took effect in any of ${runs} runs: give the clients more to do, or set durationMs`,
+        `no fault took effect in any of ${countText(runs, 'run')}: give the clients more to do, or set durationMs`,
       );
     return {
       passed,

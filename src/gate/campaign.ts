@@ -162,7 +162,7 @@ export class GateCampaign {
     const wider = window && workers.name === 'local' && widerWindow(window, this.stream.workers);
     if (wider)
       this.say(
-        `the search begins with ${window} runs at a time, so some workers will wait; more runs, or "window: ${wider}" under random, would use them`,
+        `the search begins with ${countText(window, 'run')} at a time, so some workers will wait; more runs, or "window: ${wider}" under random, would use them`,
       );
   }
 

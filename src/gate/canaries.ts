@@ -4,6 +4,7 @@ import { type MutantRow, runMutants } from '../campaign/selfcheck/mutants.ts';
 import { DEFAULT_STRATEGY, strategyInAnySystem } from '../campaign/strategy.ts';
 import { addedSystems, plantedBugs } from '../cluster/registry/registry.ts';
 import { systemOf } from '../engine/systems/known.ts';
+import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isInShard } from '../plan/shard.ts';
 import type { ReportContext } from '../results/context.ts';
@@ -61,7 +62,7 @@ function placeOf(system: string | undefined): string {
 }
 
 export function foundText(canaries: readonly Canary[]): string {
-  const found = `${canaries.filter(({ killed }) => killed).length} of ${canaries.length} canaries found`;
+  const found = `${canaries.filter(({ killed }) => killed).length} of ${countText(canaries.length, 'canary', 'canaries')} found`;
   const undecided = canaries.filter(({ isUndecided }) => isUndecided).length;
   return undecided === 0 ? found : `${found} and ${undecided} undecided`;
 }

@@ -1,3 +1,4 @@
+import { countText } from '../plan/count-text.ts';
 import { durationText } from '../report/duration.ts';
 
 /** An estimate is given after so much time of work, and again whenever that time has grown by a factor. */
@@ -25,6 +26,6 @@ export class Estimate {
     if (this.workedMs < this.dueMs || done === 0 || done >= this.total) return undefined;
     this.dueMs = this.workedMs * GROWTH;
     const leftMs = ((this.total - done) * this.workedMs) / done + this.searchMs;
-    return `at the pace of the first ${done} of ${this.total} runs, the other runs will take about ${durationText(Math.round(leftMs) * 1_000)}, without retests and explanations`;
+    return `at the pace of the first ${done} of ${countText(this.total, 'run')}, the other runs will take about ${durationText(Math.round(leftMs) * 1_000)}, without retests and explanations`;
   }
 }

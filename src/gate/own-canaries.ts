@@ -8,6 +8,7 @@ import { signatureOf } from '../campaign/signature.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
+import { countText } from '../plan/count-text.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { withoutFaults } from '../plan/without.ts';
@@ -110,5 +111,5 @@ export function huntRow(
   if (builtIn) return survived(survivalText(hunts));
   const why = sum('idle') === 0 ? '' : `, and in ${sum('idle')} of them it completed no operation`;
   const open = sum('inconclusive') === 0 ? '' : `; ${sum('inconclusive')} of its runs proved nothing`;
-  return survived(`it ran ${sum('runs')} plans that the candidate of ${system} has passed${why}${open}`);
+  return survived(`it ran ${countText(sum('runs'), 'plan')} that the candidate of ${system} has passed${why}${open}`);
 }

@@ -1,3 +1,4 @@
+import { countText } from '../plan/count-text.ts';
 import { type BinaryCoverage, shortFile, shortName } from '../plan/own-code.ts';
 import { plainText } from './plain-text.ts';
 
@@ -6,7 +7,8 @@ const SHOWN_PER_TOPIC = 5;
 function untestedLines({ untested }: BinaryCoverage): string[] {
   return [...Map.groupBy(untested, ({ topic }) => topic || 'other')].flatMap(([topic, functions]) =>
     functions.slice(0, SHOWN_PER_TOPIC).map(({ name, file, line, lines, linesReached }, index) => {
-      const place = file === '' ? '' : `  (${shortFile(file)}:${line}, ${linesReached} of ${lines} lines reached)`;
+      const place =
+        file === '' ? '' : `  (${shortFile(file)}:${line}, ${linesReached} of ${countText(lines, 'line')} reached)`;
       return `  ${(index === 0 ? topic : '').padEnd(12)}${shortName(name)}${place}`;
     }),
   );
@@ -16,10 +18,10 @@ function untestedLines({ untested }: BinaryCoverage): string[] {
 export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
   const { binary, lack, functions, functionsReached, lines, linesReached, untested, growth } = coverage;
   if (functions === 0) return [plainText(`No functions of ${binary} are known. It ${lack || 'has not run'}.`)];
-  const ofLines = lines === 0 ? '' : ` and ${linesReached} of ${lines} lines`;
+  const ofLines = lines === 0 ? '' : ` and ${linesReached} of ${countText(lines, 'line')}`;
   const { runs } = growth.at(-1)!;
   return [
-    `${runs} ${runs === 1 ? 'run' : 'runs'} reached ${functionsReached} of ${functions} functions${ofLines} of ${binary}.`,
+    `${countText(runs, 'run')} reached ${functionsReached} of ${countText(functions, 'function')}${ofLines} of ${binary}.`,
     ...(lack === '' ? [] : [`It ${lack}.`]),
     ...(untested.length === 0
       ? []

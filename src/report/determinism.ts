@@ -1,3 +1,4 @@
+import { countText } from '../plan/count-text.ts';
 import { instantText } from './duration.ts';
 import type { TraceLine } from './trace-table.ts';
 
@@ -22,8 +23,8 @@ export interface Divergence {
 
 /** What `--check-determinism` says. */
 export function divergenceLines(divergences: readonly Divergence[], runs: number): string[] {
-  if (divergences.length === 0) return [`determinism: ${runs} plans ran twice with equal hashes`];
-  const lines = [`NONDETERMINISM: ${divergences.length} of ${runs} plans differed between two runs`];
+  if (divergences.length === 0) return [`determinism: ${countText(runs, 'plan')} ran twice with equal hashes`];
+  const lines = [`NONDETERMINISM: ${divergences.length} of ${countText(runs, 'plan')} differed between two runs`];
   for (const each of divergences) {
     lines.push(`  ${each.scenario} ${each.variant} seed ${each.seed}: ${each.differences.join('; ')}`);
     lines.push(`    first difference ${windowText(each)}`);

@@ -1,3 +1,4 @@
+import { countText } from '../plan/count-text.ts';
 import type { Danger, Drill, DrilledStep } from '../plan/drilled.ts';
 import { listed } from './class-words.ts';
 import { propertyMeaning } from './findings.ts';
@@ -28,11 +29,9 @@ export function drillView(drill: Drill, replay: (bundle: string) => string): Dri
       typed: danger.counterexample.steps.map(({ on, script }) => `${on}$ ${script}`).join('\n'),
       replay: danger.counterexample.bundle === null ? '' : replay(danger.counterexample.bundle),
     })),
-    lost: lost.length === 0 ? '' : `firedrill itself failed in ${runsText(lost.length)}, ${firstLost}`,
+    lost: lost.length === 0 ? '' : `firedrill itself failed in ${countText(lost.length, 'run')}, ${firstLost}`,
   };
 }
-
-const runsText = (count: number): string => `${count} ${count === 1 ? 'run' : 'runs'}`;
 
 /** What leaving the step out has shown. */
 function roleText({ role, property, against, runsWithout }: DrilledStep): string {
@@ -42,7 +41,7 @@ function roleText({ role, property, against, runsWithout }: DrilledStep): string
     case 'protective':
       return `protective against ${listed(against)} (${property})`;
     case 'no effect seen':
-      return `no effect seen in ${runsText(runsWithout)}`;
+      return `no effect seen in ${countText(runsWithout, 'run')}`;
     case 'not tried':
       return 'not tried';
   }
@@ -73,7 +72,7 @@ function counterexampleText(step: string, { mistake, counterexample }: Danger): 
 
 function extentText({ runs, seeds, isComplete, problem }: Drill): string {
   const where = seeds.length < 2 ? `seed ${seeds[0]}` : `seeds ${seeds[0]}..${seeds.at(-1)}`;
-  const done = seeds.length === 0 ? 'Nothing was varied.' : `${runsText(runs)} on ${where}.`;
+  const done = seeds.length === 0 ? 'Nothing was varied.' : `${countText(runs, 'run')} on ${where}.`;
   if (problem !== '') return `${done} The drill stopped because ${problem}.`;
   return isComplete ? done : `${done} The budget ended before all variations had run.`;
 }

@@ -1,5 +1,6 @@
 /** What runs have exercised, from the counts in their marks. */
 
+import { countText } from '../plan/count-text.ts';
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
 import { excusedKeyOf } from '../plan/excused-line.ts';
 import { readBackIn } from '../plan/read-back.ts';
@@ -238,7 +239,6 @@ export class ExerciseSum {
   }
 }
 
-const countText = (count: number, one: string): string => `${count} ${one}${count === 1 ? '' : 's'}`;
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 
 /** As in "95 2xx, 3 5xx, 2 unanswered". */

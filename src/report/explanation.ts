@@ -1,4 +1,5 @@
 import type { LostFile } from '../engine/narrator.ts';
+import { countText } from '../plan/count-text.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { type Painter, painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
@@ -116,7 +117,7 @@ export function secondsText(atUs: number): string {
 }
 
 export function oddsText({ runs, failures }: OddsPoint): string {
-  return `${failures} of ${runs} runs`;
+  return `${failures} of ${countText(runs, 'run')}`;
 }
 
 /** A step in one line, without its number and details. */

@@ -1,4 +1,5 @@
 /** Adds up from how many members the runs have read their data back. */
+import { countText } from '../plan/count-text.ts';
 import { EXCUSES, type ExcusedItem, type ReadBack, readBackText } from '../plan/read-back.ts';
 
 export interface ReadBackTotals {
@@ -41,17 +42,16 @@ export class ReadBackSum {
 
 const LACKS = { data: 'not read back', watch: 'no watch', dump: 'no proof by a dump' };
 
-const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
-
 export function readBackLines({ readBack }: { readonly readBack?: ReadBackTotals }): string[] {
   if (readBack === undefined) return [];
-  const counts = readBack.counts.map((each) => `${readBackText(each)} in ${runsText(each.runs)}`);
+  const counts = readBack.counts.map((each) => `${readBackText(each)} in ${countText(each.runs, 'run')}`);
   const byReason = Map.groupBy(
     readBack.excused,
     ({ item, excuse }) => `${LACKS[item]}, because the node ${EXCUSES[excuse]}`,
   );
   const reasons = [...byReason].map(
-    ([reason, items]) => `  ${reason}: ${items.map(({ node, runs }) => `${node} in ${runsText(runs)}`).join(', ')}`,
+    ([reason, items]) =>
+      `  ${reason}: ${items.map(({ node, runs }) => `${node} in ${countText(runs, 'run')}`).join(', ')}`,
   );
   return [`Members: ${counts.join('; ')}`, ...reasons];
 }

@@ -1,5 +1,7 @@
 /** What `firedrill run` prints in place of its table when many scenarios have run: one screen, for a first-time reader. */
+
 import { findSystem } from '../engine/systems/known.ts';
+import { countText } from '../plan/count-text.ts';
 import { type FoundRun, foundInstructions, type SystemSums, sumsBySystem, sumsOf } from './class-sums.ts';
 import { explanation, propertyMeaning } from './findings.ts';
 import { wrappedCell } from './fitted-table.ts';
@@ -14,8 +16,6 @@ const UNEXPECTED_MAX = 3;
 const WIDTH_MAX = 120;
 
 const HEADS = ['system', 'what it is', 'procedures that work', 'runbook errors'] as const;
-
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export function runSummary(runs: readonly JudgedRun[], paint: Painter, columns: number): string {
   const wrapped = (text: string, indent = ''): string[] =>
@@ -48,8 +48,8 @@ export function runSummary(runs: readonly JudgedRun[], paint: Painter, columns: 
 function ranText(runs: readonly JudgedRun[], systems: readonly SystemSums[]): string {
   const scenarios = new Set(runs.flatMap(({ result: { plan } }) => (plan.variant === 'swarm' ? [] : [plan.scenario])));
   const areModels = systems.every(({ system }) => findSystem(system)?.about !== undefined);
-  const where = `${areModels ? 'models of ' : ''}${counted(systems.length, 'system')}`;
-  return `firedrill ran ${scenarios.size} scenarios on ${where}, and tried a runbook procedure in each.`;
+  const where = `${areModels ? 'models of ' : ''}${countText(systems.length, 'system')}`;
+  return `firedrill ran ${countText(scenarios.size, 'scenario')} on ${where}, and tried a runbook procedure in each.`;
 }
 
 function tableLines(systems: readonly SystemSums[]): string[] {
@@ -80,7 +80,7 @@ function proceduresText({ corrected, useMend }: SystemSums): string {
 function doubtsText({ variants, standings }: SystemSums): string {
   const others = variants - standings.finding;
   if (others === 0) return '';
-  return `Not counted as runbook errors: ${counted(others, 'failure')} that an assumption or an operator's mistake explains.`;
+  return `Not counted as runbook errors: ${countText(others, 'failure')} that an assumption or an operator's mistake explains.`;
 }
 
 function findingSentences({ finding, result: { plan } }: FoundRun): string {

@@ -1,3 +1,4 @@
+import { countText } from '../plan/count-text.ts';
 import { runTitle } from '../plan/run-name.ts';
 import { foundRuns } from './class-sums.ts';
 import { classText } from './class-words.ts';
@@ -87,7 +88,7 @@ function seedsText(group: readonly JudgedRun[]): string {
   const seeds = group.map(({ result }) => result.plan.seed);
   const [first, last] = [seeds[0]!, seeds.at(-1)!];
   if (seeds.length === 1) return String(first);
-  return last - first === seeds.length - 1 ? `${first}..${last}` : `${seeds.length} seeds`;
+  return last - first === seeds.length - 1 ? `${first}..${last}` : `${countText(seeds.length, 'seed')}`;
 }
 
 function verdictText(group: readonly JudgedRun[]): string {

@@ -21,6 +21,7 @@ import { seenText, Triage } from '../campaign/triage.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import type { FirstRun } from '../engine/first-run.ts';
 import { findSystem } from '../engine/systems/known.ts';
+import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
 import { LastChecks } from '../plan/tried.ts';
@@ -203,7 +204,9 @@ function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstR
 
 function shortfalls({ state, spec }: CampaignRecord, error: string, hasTested: boolean, lack: string): string[] {
   if (spec.prunedFrom !== undefined)
-    return [`${PARTIAL}: of its ${spec.prunedFrom} runs, the database has kept only the first of each new failure`];
+    return [
+      `${PARTIAL}: of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`,
+    ];
   const untested = lack || (hasTested ? '' : 'the campaign has no run');
   return [
     ...(error === '' ? [] : [`${STOPPED}: ${error}`]),

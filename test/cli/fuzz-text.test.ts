@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { CampaignSummary } from '../../src/campaign/summary.ts';
 import type { TriagedSignature } from '../../src/campaign/triage.ts';
 import { markLines } from '../../src/cli/fuzz/details.ts';
-import { countText, progressLine, progressLines, sparkline } from '../../src/cli/fuzz/progress-text.ts';
+import { progressLine, progressLines, roundedText, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
 import type { FuzzProgressState } from '../../src/fuzz/meter.ts';
@@ -67,7 +67,7 @@ describe('progress of a campaign', () => {
   });
 
   it('says large counts in few characters', () => {
-    expect([0, 999, 1_000, 12_340, 1_250_000].map(countText)).toEqual(['0', '999', '1.0k', '12.3k', '1.25M']);
+    expect([0, 999, 1_000, 12_340, 1_250_000].map(roundedText)).toEqual(['0', '999', '1.0k', '12.3k', '1.25M']);
     expect(sparkline([])).toBe('');
     expect(sparkline([0, 0])).toBe('▁▁');
   });

@@ -37,7 +37,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
     expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
       expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
       expect.stringMatching(/^lease-on-wall-clock: clock-skew failed/),
-      'none: no incident failed, and the search finds nothing in 1 runs',
+      'none: no incident failed, and the search finds nothing in 1 run',
     ]);
   });
 

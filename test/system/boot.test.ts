@@ -109,7 +109,7 @@ it('a long run tells its progress, which does not change it', async () => {
   onTestFinished(() => clock.mockRestore());
   showRunProgress((line) => lines.push(line));
   expect((await runOf(SEALED, 1)).result.traceHash).toBe(quiet.result.traceHash);
-  expect(lines.join('\n')).toMatch(/s simulated, not ready yet\n.*s simulated, \d+ operations acknowledged/);
+  expect(lines.join('\n')).toMatch(/s simulated, not ready yet\n.*s simulated, \d+ operations? acknowledged/);
 });
 
 describe('with Linux programs', () => {

@@ -1,6 +1,8 @@
 /** One step of a bisection in a user's repository. */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { countText } from '../../plan/count-text.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { runPlan } from '../../scenarios/run.ts';
@@ -86,7 +88,7 @@ export async function searchCommit(tree: string, step: UsersStep): Promise<numbe
       return STEP.skip;
     }
     const { outcome, failing, runs, passed, doubt } = await testCommit(tree, step);
-    const counts = `${failing.length} of ${runs} runs had the failure, and ${passed} passed`;
+    const counts = `${failing.length} of ${countText(runs, 'run')} had the failure, and ${passed} passed`;
     say(`${outcome === 'skip' ? 'is skipped' : outcome}: ${doubt ?? counts}`);
     return STEP[outcome];
   } catch (error) {

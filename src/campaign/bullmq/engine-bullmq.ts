@@ -1,6 +1,7 @@
 import { type Job, Queue, QueueEvents } from 'bullmq';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { errorOfRun } from '../../plan/run-error.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -367,7 +368,8 @@ function runsOf(
   runs: Extract<AnswerContent, { kind: 'runs' }>['runs'],
   firstIndex: number,
 ): PoolRun[] {
-  if (runs.length !== plans.length) throw new Error(`a worker answered ${runs.length} runs of ${plans.length}`);
+  if (runs.length !== plans.length)
+    throw new Error(`a worker answered ${countText(runs.length, 'run')} of ${plans.length}`);
   return runs.map(({ hash, result, plan: rewritten, ...rest }, i) => {
     const plan = plans[i]!;
     if (hashOf(plan) !== hash)

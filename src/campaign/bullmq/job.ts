@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { z } from 'zod';
+import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import type { RangeJob } from '../engine.ts';
@@ -177,7 +178,7 @@ export function readJob(data: JobData): RangeJob {
   if (source.kind === 'seeds') return { ...rest, source };
   const plans = unpack(source.packed);
   if (!Array.isArray(plans) || plans.length !== rest.count)
-    throw new Error(`a job of ${rest.count} runs has other plans`);
+    throw new Error(`a job of ${countText(rest.count, 'run')} has other plans`);
   return { ...rest, source: { kind: 'plans', plans: plans.map(planOf) } };
 }
 

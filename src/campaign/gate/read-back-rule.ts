@@ -1,4 +1,5 @@
 /** The rule of a gate about the members from which its runs have read the data back. */
+import { countText } from '../../plan/count-text.ts';
 import { EXCUSES, isNoMember, readBackText } from '../../plan/read-back.ts';
 import type { GateEvidence } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
@@ -39,7 +40,7 @@ export function readBackReasons({ read_back: wanted }: GatePolicy, { runs }: Gat
     ({ item, node }) => item === 'dump' && unread.some((each) => each.node === node),
   );
   const facts = [
-    `${short.length} of ${ended.length} ${ended.every(({ verdict }) => verdict === 'passed') ? 'passed' : 'finished'} runs did not read back from ${wanted.members} members`,
+    `${short.length} of ${countText(ended.length, ended.every(({ verdict }) => verdict === 'passed') ? 'passed run' : 'finished run')} did not read back from ${wanted.members} ${wanted.members === 1 ? 'member' : 'members'}`,
     `${run.scenario} seed ${run.seed} ${readBackText(run.readBack!)}`,
     ...[...dumps, ...unread].map(({ node, excuse }) => `${node} ${EXCUSES[excuse]} (${excuse})`),
     ...(unread.some(({ excuse }) => excuse === 'not-asked') ? [ASK_EACH_NODE] : []),

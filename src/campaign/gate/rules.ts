@@ -1,5 +1,6 @@
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import { runName } from '../../plan/run-name.ts';
+import { countText } from '../../plan/count-text.ts';
+import { runName, runTitle } from '../../plan/run-name.ts';
 import { shardText } from '../../plan/shard.ts';
 import { hasMissedAim } from '../../plan/tried.ts';
 import { covers } from '../signature.ts';
@@ -97,6 +98,7 @@ function reason(rule: GateRule, text: string, replay: string | null = null): Gat
 }
 
 function name({ scenario, variant, profile, seed, derived }: GateRun): string {
+  if (variant === 'swarm' && profile === 'intended') return runTitle({ scenario, variant, seed, derived });
   return `${scenario} ${variant}${profile === 'intended' ? '' : ` ${profile}`} ${runName({ seed, derived })}`;
 }
 
@@ -144,16 +146,18 @@ function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[
   return [
     ...[...failures].map(([what, list]) => {
       const { seed, derived, again, placed } = list[0]!;
-      const text = `${what} (${runCount(list.length)}, first ${runName({ seed, derived })})`;
+      const text = `${what} (${countText(list.length, 'run')}, first ${runName({ seed, derived })})`;
       return reason('unexpected-failure', placed === undefined ? text + whyOf(list[0]!) : `${text}: ${placed}`, again);
     }),
     ...[...passes].map(([what, list]) =>
-      reason('unexpected-pass', `${what} is expected to fail and passed (${runCount(list.length)})`, list[0]!.again),
+      reason(
+        'unexpected-pass',
+        `${what} is expected to fail and passed (${countText(list.length, 'run')})`,
+        list[0]!.again,
+      ),
     ),
   ];
 }
-
-const runCount = (count: number): string => `${count} ${count === 1 ? 'run' : 'runs'}`;
 
 function add(lists: Map<string, GateRun[]>, key: string, run: GateRun): void {
   const list = lists.get(key);
@@ -172,7 +176,7 @@ function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason
     const why =
       own.length === 0
         ? 'did not run'
-        : `${runCount(own.length)}, all inconclusive (${own[0]!.reason})${whyOf(own[0]!)}`;
+        : `${countText(own.length, 'run')}, all inconclusive (${own[0]!.reason})${whyOf(own[0]!)}`;
     return [reason('required-run-missing', `${scenario} ${variant} ${profile}: ${why}`, own[0]?.again ?? null)];
   });
 }
@@ -225,7 +229,7 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
     const runs = [seeds, all].find((each) => waivedOf(each).length > policy.waived_max * each.length);
     if (runs === undefined) return [];
     const waived = waivedOf(runs);
-    const share = `${waived.length} of ${runCount(runs.length)} of ${what} ended in an accepted failure`;
+    const share = `${waived.length} of ${countText(runs.length, 'run')} of ${what} ended in an accepted failure`;
     const limit = `which may hide others; the limit (waived_max) is ${percent(policy.waived_max)}`;
     return [reason('too-many-waived', `${share}, ${limit}`, waived[0]!.again)];
   };
@@ -243,12 +247,12 @@ function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, evidence
   const reasons = [...refused].map(([why, list]) =>
     reason(
       'verdict-not-allowed',
-      `${runCount(list.length)} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}${whyOf(list[0]!)}`,
+      `${countText(list.length, 'run')} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}${whyOf(list[0]!)}`,
       list[0]!.again,
     ),
   );
   if (vague.length <= max * runs.length) return reasons;
-  const share = `${vague.length} of ${runs.length} runs are inconclusive, and the limit is ${percent(max)}`;
+  const share = `${vague.length} of ${countText(runs.length, 'run is', 'runs are')} inconclusive, and the limit is ${percent(max)}`;
   return [
     ...reasons,
     reason(
@@ -279,7 +283,7 @@ function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidenc
         : [
             reason(
               'recovery-too-slow',
-              `${runCount(slow.length)} of severity ${severity} recovered later than ${seconds(recovery!)}; ${name(worst)} took ${seconds(worst.recoveryUs)}`,
+              `${countText(slow.length, 'run')} of severity ${severity} recovered later than ${seconds(recovery!)}; ${name(worst)} took ${seconds(worst.recoveryUs)}`,
               worst.again,
             ),
           ]),
@@ -288,7 +292,7 @@ function lateRuns({ bounds = [] }: GatePolicy, { runs, severities }: GateEvidenc
         : [
             reason(
               'alert-too-late',
-              `${late.length} alerts of severity ${severity} fired later than ${seconds(alert!)}; ${latest.each.id} in ${name(latest.run)} after ${seconds(latest.each.afterUs)}`,
+              `${countText(late.length, 'alert')} of severity ${severity} fired later than ${seconds(alert!)}; ${latest.each.id} in ${name(latest.run)} after ${seconds(latest.each.afterUs)}`,
               latest.run.again,
             ),
           ]),

@@ -1,4 +1,5 @@
 /** The rules of a gate about what its runs rest on: there was work, and faults took effect. */
+import { countText } from '../../plan/count-text.ts';
 import type { GatedSystem, GateEvidence } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
 
@@ -19,7 +20,10 @@ export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEviden
     ),
     ...calm.map(
       ({ id, runs }) =>
-        ({ rule: 'no-fault', text: `no fault took effect in the ${runs} runs of ${id}; ${NO_FAULT}` }) as const,
+        ({
+          rule: 'no-fault',
+          text: `no fault took effect in the ${countText(runs, 'run')} of ${id}; ${NO_FAULT}`,
+        }) as const,
     ),
     ...(faults === 'none' ? [] : unchecked).map(
       ({ id }) => ({ rule: 'no-fault', text: `no run of ${id} got to its last checks after a fault` }) as const,

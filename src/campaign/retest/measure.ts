@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { systemOf } from '../../engine/systems/known.ts';
+import { countText } from '../../plan/count-text.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -85,7 +86,7 @@ async function improve(given: RunPlan, sampling: Sampling): Promise<RunPlan> {
   const trial = async (plan: RunPlan, words: string) => {
     const { results, failing, passed } = await sample(plan, numbers, sampling, isClear);
     if (results.length > 0)
-      runner.say?.(`trying the plan ${words}: ${failing.length} of ${results.length} variations fail`);
+      runner.say?.(`trying the plan ${words}: ${failing.length} of ${countText(results.length, 'variation')} fail`);
     const isMostlyValid = 2 * (failing.length + passed) > results.length;
     return { plan, rate: failing.length / Math.max(1, results.length), isMostlyValid };
   };

@@ -59,7 +59,7 @@ export async function accept(options: AcceptOptions, out: CommandOutput, engine:
   if (width !== undefined) out.stderr(`firedrill: warning: the entry is not specific: it covers ${width.covers}\n`);
   if (faults > FEW_FAULTS && key.needs !== undefined && key.files === undefined)
     out.stderr(
-      `This run has ${faults} faults, so its entry may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,
+      `This run has ${countText(faults, 'fault')}, so its entry may miss most other runs of the bug. Accept a shrunk bundle instead.\n`,
     );
   if (others > 0)
     out.stderr(`This run has ${countText(others, 'further failure')}. Each \`accept\` of its bundle adds one.\n`);

@@ -1,4 +1,5 @@
 /** Compares what the same plans cost in two projects, each with its own definition and its own release of firedrill. */
+
 import { type ChildProcess, fork } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -6,6 +7,7 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findConfig } from '../../campaign/config.ts';
 import { workerFlags } from '../../campaign/worker-flags.ts';
+import { countText } from '../../plan/count-text.ts';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -112,7 +114,7 @@ export async function comparePaired(pairing: Pairing, report: (line: string) => 
       for (const side of index % 2 === 0 ? sides : sides.toReversed()) side.costs.push(await side.ask<Cost>({ plan }));
       const [here, there] = sides.map(({ costs }) => {
         const { cpuSeconds, faults, verdict } = costs.at(-1)!;
-        return `${cpuSeconds.toFixed(1)} CPU s with ${faults} faults (${verdict})`;
+        return `${cpuSeconds.toFixed(1)} CPU s with ${countText(faults, 'fault')} (${verdict})`;
       });
       report(`plan ${index + 1} of ${plans.length}: ${here} here, and ${there} in ${folder}`);
     }

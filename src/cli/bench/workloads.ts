@@ -5,6 +5,7 @@ import { systemOf } from '../../cluster/registry/registry.ts';
 import { runDrawn } from '../../engine/drawn-run.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { Workload } from '../../engine/workload.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
 import { HOUR } from '../../sim/time.ts';
@@ -174,7 +175,7 @@ const rateOf = (rate: number): number => (rate < 10 ? Math.round(rate * 10) / 10
 export function runWorkload(workload: Workload, report: (text: string) => void): BenchResult {
   const { name, measures } = workload;
   const raw = rawRate();
-  report(`${name}: the event queue alone makes ${Math.round(raw)} events a second of CPU; warming up ...`);
+  report(`${name}: the event queue alone makes ${countText(Math.round(raw), 'event')} a second of CPU; warming up ...`);
   if (measures === 'day') return day(name, workload.plans()[0]!, raw);
   const pass = (): Sample => (measures === 'load' ? load(workload.plans()[0]!) : runs(workload));
   const cold = Array.from({ length: WARM_UP_PASSES }, pass);
@@ -183,6 +184,6 @@ export function runWorkload(workload: Workload, report: (text: string) => void):
   const warmUp = Math.max(0, coldCpuSeconds - WARM_UP_PASSES * steady.cpuSeconds);
   const whole = measures === 'runs' && { runsPerCpuSecond: rateOf(workload.plans().length / steady.cpuSeconds) };
   const result = { ...line(name, steady, raw), ...whole, warmUpCpuSeconds: Math.round(warmUp * 1_000) / 1_000 };
-  report(`${name}: ${result.eventsPerSecond} events/s, ${result.eventsPerCommit} events a commit`);
+  report(`${name}: ${result.eventsPerSecond} events/s, ${countText(result.eventsPerCommit, 'event')} a commit`);
   return result;
 }

@@ -1,10 +1,12 @@
 /** What `bisect` needs to know of a user's repository, and how sure its answer is there. */
+
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { UsersProject } from '../../campaign/bisect/project.ts';
 import type { TestedCommit } from '../../campaign/bisect/users-step.ts';
 import { findConfig } from '../../campaign/config.ts';
 import { MISS_CHANCE_MAX, missChance } from '../../campaign/retest/chance.ts';
+import { countText } from '../../plan/count-text.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 /** `init` writes this script for the workflows of CI. */
@@ -63,7 +65,7 @@ export function certaintyLines({ isSure, missChance: chance, tested }: Certainty
   const percent = chance < 0.01 ? 'below 1 %' : `about ${Math.round(chance * 100)} %`;
   const advice = chance > MISS_CHANCE_MAX ? ' Raise --runs.' : '';
   return [
-    `At the bad revision ${failing.length} of ${runs} runs had the failure. Each good commit passed at least ${fewestPasses(tested)} runs.`,
+    `At the bad revision ${failing.length} of ${countText(runs, 'run')} had the failure. Each good commit passed at least ${countText(fewestPasses(tested), 'run')}.`,
     `A commit that fails as often would pass those with a probability of ${percent}.`,
     ...doubted(tested).map(
       ({ commit, doubt }) => `${commit.slice(0, 12)} was taken as good, but its retest is ${doubt}.`,

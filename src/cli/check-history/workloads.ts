@@ -1,5 +1,6 @@
 import { checkWorkload } from '../../engine/histories/workloads/check.ts';
 import { attemptText } from '../../engine/histories/workloads/words.ts';
+import { countText } from '../../plan/count-text.ts';
 import { readWorkloadHistory } from '../../replicated/history-file.ts';
 import type { TextOutput } from '../../report/text-output.ts';
 
@@ -14,7 +15,10 @@ export function checkWorkloadFile(file: string, lines: Iterable<string>, json: b
   const seesLosses = workload.kind === 'lock' || attempts.some(({ isFinal }) => isFinal);
   const caveat = seesLosses ? '' : '; no read is `final`, so lost writes may go unnoticed';
   if (found === null)
-    say({ valid: true }, `no anomaly in ${attempts.length} operations of the workload ${workload.kind}${caveat}`);
+    say(
+      { valid: true },
+      `no anomaly in ${countText(attempts.length, 'operation')} of the workload ${workload.kind}${caveat}`,
+    );
   else if (found === 'too-large') say({ valid: 'unknown' }, 'inconclusive: the history is too large to check');
   else {
     const shown = found.attempts.map((each, at) => `#${at + 1} client ${each.client}: ${attemptText(each)}`);

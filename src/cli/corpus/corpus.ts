@@ -23,6 +23,7 @@ import { siteOf } from '../../campaign/signature.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
@@ -90,7 +91,7 @@ function stateLines({ expect, measured }: CorpusEntry, { verdict, reason }: RunR
     const { failing, runs } = measured;
     return [
       verdict === 'failed' ? stillFails : 'the plan itself does not fail in this build, but a variation of it does',
-      `${failing.length} of ${runs} variations fail in this build`,
+      `${failing.length} of ${countText(runs, 'variation')} fail in this build`,
       ...(failing.length === 0 ? [TOO_RARE] : []),
     ];
   }

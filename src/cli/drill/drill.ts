@@ -6,6 +6,7 @@ import { Pool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
@@ -148,7 +149,7 @@ class Session {
       runs += plans.length;
       if (performance.now() - toldMs > SILENT_MS_MAX) {
         toldMs = performance.now();
-        out.stderr(`drilling ${entry.id}: ${runs} runs\n`);
+        out.stderr(`drilling ${entry.id}: ${countText(runs, 'run')}\n`);
       }
       return (await this.pool.run(plans, untilMs)).map(({ result }) => result);
     };

@@ -118,7 +118,12 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
       explored.passed === 0 && explored.accepted > 0 ? ['no seed passed, so an accepted failure may hide others'] : [];
     const hasSeeds = explored.races === undefined || explored.events > 0;
     const lines = hasSeeds
-      ? [`${explored.passed} seeds passed${idle}${known}`, ...doubt, ...derived, ...explored.exercised.lines]
+      ? [
+          `${countText(explored.passed, 'seed')} passed${idle}${known}`,
+          ...doubt,
+          ...derived,
+          ...explored.exercised.lines,
+        ]
       : [`passed${explored.accepted === 0 ? '' : `, with ${explored.accepted} accepted`}; no seed was run`];
     return { system, verdict: 'passed', message: lines.join('\n  '), ...explored };
   } catch (error) {

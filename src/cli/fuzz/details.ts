@@ -9,6 +9,7 @@ import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { FuzzReport, ReportedOdd } from '../../fuzz/report.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
 import { durationText } from '../../report/duration.ts';
@@ -16,7 +17,7 @@ import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
-import { countText, paceText } from './progress-text.ts';
+import { paceText, roundedText } from './progress-text.ts';
 
 /** All counts of a campaign, for `--verbose`. */
 export function detailLines(report: FuzzReport, paint: Painter, columns: number): string[] {
@@ -90,7 +91,7 @@ function stateText({ campaign }: FuzzReport): string {
 function totalsLines(report: FuzzReport, paint: Painter): string[] {
   const { summary, bound, features } = report;
   const { runs, passed, failed, inconclusive, unexpected, accepted = 0, bars, byReason } = summary;
-  const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${unexpected} runs did not end as expected)`}`;
+  const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${countText(unexpected, 'run')} did not end as expected)`}`;
   const barred = new Set(bars.map(({ reason }) => reason));
   const others = Object.entries(byReason).filter(([reason]) => !barred.has(reason));
   const shares = [
@@ -108,7 +109,7 @@ function totalsLines(report: FuzzReport, paint: Painter): string[] {
     ...others.map(([reason, count]) => `${count} ${reason}`),
   ];
   return [
-    `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
+    `${countText(runs, 'run')}: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
     ...report.accepted.lines.map(plainText),
     ...unfinishedLines(report),
     ...(summary.derived > 0
@@ -136,10 +137,10 @@ function sizeLines({ summary, campaign }: FuzzReport, paint: Painter): string[] 
   if (summary.runs === 0) return [];
   // The ranges were chosen for that system, whose events are many and small.
   const drawn = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM_ID;
-  const text = summary.sizes.map(
-    ({ name, median }) =>
-      `${median} ${name === 'events' ? name : name.replace('acknowledged', 'acknowledged operations')}`,
-  );
+  const text = summary.sizes.map(({ name, median }) => {
+    const several = name === 'acknowledged' ? 'acknowledged operations' : name;
+    return countText(median, several.replace(/s\b/, ''), several);
+  });
   const warnings = summary.sizes
     .filter(({ within }) => drawn && !within)
     .map(({ name, median, min, max }) => {
@@ -156,7 +157,7 @@ function sessionLine({ session, campaign }: FuzzReport): string {
   return [
     `${campaign.shards === undefined ? 'this session' : 'all shards'}: ${runs} ${runs === 1 ? 'run' : 'runs'} in ${durationText(wallMs * 1_000)} ${campaign.engine === 'local' ? `with ${workers}` : `over ${campaign.engine}`}`,
     paceText(runsPerSecond),
-    `${countText(eventsPerSecond)} events/s`,
+    `${roundedText(eventsPerSecond)} events/s`,
     `${durationText(virtualUsPerSecond)} of simulated time a second`,
   ].join(', ');
 }
@@ -204,7 +205,7 @@ function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): s
 function differenceText(detail: string): string {
   const { first, second, calls = [] } = JSON.parse(detail);
   const outcome = ({ verdict, traceHash, events }: RunResult): string =>
-    `${verdict} (hash ${traceHash}, ${events} events)`;
+    `${verdict} (hash ${traceHash}, ${countText(events, 'event')})`;
   return [`- the first run ended as ${outcome(first)}, and the second as ${outcome(second)}`, ...calls]
     .map(plainText)
     .join('\n    ');
@@ -232,7 +233,7 @@ export function markLines({ rareMarks, summary }: FuzzReport, columns: number): 
     lines.push(fittedTable(head, rows, columns));
   } else
     lines.push(
-      `every coverage point that runs with random faults can reach was reached in at least 0.1 % of the ${summary.runs} runs`,
+      `every coverage point that runs with random faults can reach was reached in at least 0.1 % of the ${countText(summary.runs, 'run')}`,
     );
   // Why each cannot be reached stands in the system's table of marks and in the JSON; here only what contradicts it.
   if (elsewhere.length > 0)
@@ -240,7 +241,7 @@ export function markLines({ rareMarks, summary }: FuzzReport, columns: number): 
       `${elsewhere.length} coverage points belong to scenarios: runs with random faults cannot reach them (--json has the reasons)`,
     );
   for (const { mark, runs, onlyElsewhere } of elsewhere) {
-    if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${runs} runs all the same`);
+    if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${countText(runs, 'run')} all the same`);
   }
   return lines;
 }
@@ -254,7 +255,7 @@ export function percent(share: number): string {
 export function strategyText({ strategy, runs, shard, shards }: Omit<CampaignSpec, 'campaignSeed'>): string {
   return [
     strategy === DEFAULT_STRATEGY ? 'random faults' : strategy,
-    ...(runs === undefined ? [] : [`at most ${runs} runs`]),
+    ...(runs === undefined ? [] : [`at most ${countText(runs, 'run')}`]),
     ...(shard === undefined ? [] : [`shard ${shard}`]),
     ...(shards === undefined ? [] : [`merged from ${shards} ${shards === 1 ? 'shard' : 'shards'}`]),
   ].join(', ');

@@ -1,4 +1,5 @@
 import type { FuzzProgressState } from '../../fuzz/meter.ts';
+import { countText } from '../../plan/count-text.ts';
 import { triedText } from '../../report/crash-points.ts';
 import { durationText } from '../../report/duration.ts';
 import { barText } from '../terminal/progress-text.ts';
@@ -14,7 +15,7 @@ export function progressLine(state: FuzzProgressState): string {
   const failuresText = `${failures} ${failures === 1 ? 'failure' : 'failures'}`;
   const signaturesText = `${state.signatures.length} ${state.signatures.length === 1 ? 'signature' : 'signatures'}`;
   const parts = [
-    `${state.runs}${state.total < 0 ? '' : `/${state.total}`} runs`,
+    state.total < 0 ? countText(state.runs, 'run') : `${state.runs}/${countText(state.total, 'run')}`,
     ...(state.runs === 0 ? [] : speedParts(state)),
     ...(state.features > 0 ? [`${state.features} features`] : []),
     ...crashPointTexts(state),
@@ -56,7 +57,7 @@ const isConfirming = ({ printedSignatures = [], signatures }: FuzzProgressState)
 function speedParts({ runsPerSecond, eventsPerSecond, virtualPerSecond }: FuzzProgressState): string[] {
   return [
     paceText(runsPerSecond),
-    `${countText(eventsPerSecond)} events/s`,
+    `${roundedText(eventsPerSecond)} events/s`,
     `${durationText(Math.round(virtualPerSecond * 1_000_000))} of simulated time a second`,
   ];
 }
@@ -71,7 +72,7 @@ function leftText({ secondsLeft }: FuzzProgressState): string {
 }
 
 /** A large count in few characters: `950`, `12.3k`, `1.25M`. */
-export function countText(count: number): string {
+export function roundedText(count: number): string {
   if (count < 1_000) return String(Math.round(count));
   if (count < 1_000_000) return `${(count / 1_000).toFixed(1)}k`;
   return `${(count / 1_000_000).toFixed(2)}M`;

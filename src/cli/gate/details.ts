@@ -8,6 +8,7 @@ import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
 import { canaryLines, foundText } from '../../gate/canaries.ts';
 import { failsFor } from '../../gate/news.ts';
+import { countText } from '../../plan/count-text.ts';
 import { briefCoverageLines } from '../../report/binary-coverage.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { ReportModel } from '../../report/model.ts';
@@ -43,13 +44,13 @@ export function detailLines(attestation: Attested, model: ReportModel, written: 
     `${outcomesText(totals)}; ` +
       (isOfModels && canaries.length > 0 ? `${foundText(canaries)}; ` : '') +
       `seeds from ${seeds.from}, of commit ${seeds.commit}` +
-      (seeds.shards ? `, in ${seeds.shards} shards` : ''),
+      (seeds.shards ? `, in ${countText(seeds.shards, 'shard')}` : ''),
     ...(attestation.basis ?? []),
     ...(attestation.notSimulated ?? []),
     ...(bySystem.length > 1 ? [`runs by system: ${bySystem.join(', ')}`] : []),
     ...(seeds.repeated
       ? [
-          `${seeds.repeated} more plans equal one of these, and were ${seeds.shards ? 'not' : 'neither run nor'} counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
+          `${countText(seeds.repeated, 'more plan equals', 'more plans equal')} one of these, and ${seeds.repeated === 1 ? 'was' : 'were'} ${seeds.shards ? 'not' : 'neither run nor'} counted; strategies that ran: ${seeds.strategies.join(', ') || 'none'}`,
         ]
       : []),
     ...(isOfModels ? [] : canaryLines(canaries)),

@@ -2,6 +2,7 @@ import { drawnId } from '../../cluster/registry/drawn.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystem, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
@@ -26,7 +27,7 @@ function footerLines(own: readonly ScenarioEntry[], hidden: number): string[] {
   return [
     ...new Set(own.map(({ system }) => `all scenarios of ${system}: firedrill run --system ${system}`)),
     random,
-    `${hidden} scenarios of the built-in models: firedrill list --no-config`,
+    `${countText(hidden, 'scenario')} of the built-in models: firedrill list --no-config`,
   ];
 }
 

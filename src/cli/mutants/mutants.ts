@@ -6,6 +6,7 @@ import type { Execute } from '../../campaign/selfcheck/hunt.ts';
 import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
 import { MODEL_STRATEGIES, strategyInAnySystem } from '../../campaign/strategy.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -72,7 +73,7 @@ export async function mutants(
         { ids, repetitions: starts, eventsMax: compareEvents, batch },
         execute,
         ({ mutant, strategy, killed, trials, medianRuns }) => {
-          const median = medianRuns < 0 ? '' : `, median ${medianRuns} runs`;
+          const median = medianRuns < 0 ? '' : `, median ${countText(medianRuns, 'run')}`;
           out.stderr(`${mutant} by ${strategy}: ${killed} of ${trials.length}${median}\n`);
         },
       );
@@ -110,7 +111,7 @@ function huntAll(options: MutantOptions, execute: Execute, out: CommandOutput): 
 }
 
 function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
-  return `${id}: ${status}${medianSeeds < 0 ? '' : `, median ${medianSeeds} seeds`}, ${runs} runs\n`;
+  return `${id}: ${status}${medianSeeds < 0 ? '' : `, median ${countText(medianSeeds, 'seed')}`}, ${countText(runs, 'run')}\n`;
 }
 
 /** The first bug takes its time. */

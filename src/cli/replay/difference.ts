@@ -2,6 +2,7 @@
 
 import { differenceInReruns, differingLineOf } from '../../campaign/differing-call.ts';
 import type { RunOptions } from '../../engine/run.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { plainText } from '../../report/plain-text.ts';
 import { withoutData } from '../../report/recording/calls.ts';
@@ -36,7 +37,7 @@ export function packLines(
   const headline = reproduced ? saved?.summary.account.explanation.headline : undefined;
   return [
     reproduced
-      ? `reproduced with the bundle's own programs: hash ${traceHash}, ${events} events. --pack shows that run.`
+      ? `reproduced with the bundle's own programs: hash ${traceHash}, ${countText(events, 'event')}. --pack shows that run.`
       : `With the bundle's own programs, the run differs from the bundle's: it ends as ${verdict}, with the hash ${traceHash}.`,
     ...(headline === undefined ? [] : [`  ${headline}`]),
     'Now the plan runs on the programs of this machine.',

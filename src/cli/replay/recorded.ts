@@ -2,6 +2,7 @@
 
 import type { BundleContent } from '../../campaign/bundle-form.ts';
 import { readIntact } from '../../campaign/bundles/bundle.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Account, isAccount } from '../../report/account.ts';
 import { runWords } from '../../report/failure.ts';
@@ -69,8 +70,8 @@ export function showRecording(saved: SavedRun, options: ReplayOptions, out: Comm
   const { hash, events } = saved.bundle.expected;
   const otherBuild = otherBuildOf(saved.bundle, engine.versions);
   const ending = isView(options)
-    ? `recorded: hash ${hash}, ${events} events. Nothing was run: this is ${path}, and --rerun runs the plan${options.strace ? ' and shows the data of the calls' : ''}.`
-    : `NOT RUN HERE: the plan cannot run, so this is its recording ${path} (hash ${hash}, ${events} events).`;
+    ? `recorded: hash ${hash}, ${countText(events, 'event')}. Nothing was run: this is ${path}, and --rerun runs the plan${options.strace ? ' and shows the data of the calls' : ''}.`
+    : `NOT RUN HERE: the plan cannot run, so this is its recording ${path} (hash ${hash}, ${countText(events, 'event')}).`;
   if (options.json) {
     const document = {
       ...documentOf(saved.bundle, saved.summary.account, options, engine),

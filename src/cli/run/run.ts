@@ -7,6 +7,7 @@ import { signatureOf } from '../../campaign/signature.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
@@ -112,7 +113,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   if (!options.json) for (const line of loggedLines(runs, options, engine)) out.stdout(`${line}\n`);
   if (isBrief) {
     const { writeOwnReport } = await import('../../results/of-runs.ts');
-    const about = { name: 'run', title: `runs of ${scenarios.size} scenarios`, source: 'firedrill run' };
+    const about = { name: 'run', title: `runs of ${countText(scenarios.size, 'scenario')}`, source: 'firedrill run' };
     out.stdout(
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
     );

@@ -20,6 +20,7 @@ import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { hostsText } from '../../faults/fault-line.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
@@ -166,7 +167,7 @@ async function search(
       cancelled: () => interrupt.signal.aborted,
       breathe: () => new Promise((resolve) => setImmediate(resolve)),
       onPass: ({ pass, runs, counts: { faults, decisions, operations } }) => {
-        const latest = `${pass}: ${faults} faults, ${decisions} decisions, ${operations} operations`;
+        const latest = `${pass}: ${countText(faults, 'fault')}, ${countText(decisions, 'decision')}, ${countText(operations, 'operation')}`;
         progress.show({ label: 'shrinking, runs', total: options.runsMax, done: runs, latest });
       },
     });

@@ -9,6 +9,7 @@ import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { Finding } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -141,5 +142,8 @@ function curveLines({ points, jumps, untilUs }: Odds, runs: number): string[] {
     const jump = jumps.find(({ to }) => to.atUs === point.atUs);
     return `${time.padStart(15)}  ${bar}  ${oddsText(point)}${jump === undefined ? '' : `  <- ${jump.what}`}`;
   });
-  return [`${'run kept up to'.padStart(15)}  same failure by ${secondsText(untilUs)} (${runs} runs)`, ...rows];
+  return [
+    `${'run kept up to'.padStart(15)}  same failure by ${secondsText(untilUs)} (${countText(runs, 'run')})`,
+    ...rows,
+  ];
 }

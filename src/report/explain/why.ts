@@ -1,6 +1,7 @@
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { SECOND } from '../../sim/time.ts';
@@ -75,7 +76,7 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
     const from = points[index] as OddsPoint;
     return isJump(from, to) ? [{ from, to, what: whatHappened(run, suspects, from, to) }] : [];
   });
-  const doubt = discarded === 0 ? '' : ` ${discarded} runs differed before their time and were not counted.`;
+  const doubt = discarded === 0 ? '' : ` Not counted: ${countText(discarded, 'run')} that differed too early.`;
   // A race is often decided in several small steps, none of which is significant alone.
   const [from, to] = (searched.isDone && jumps.length === 0 && narrowestRise(points)) || [];
   if (from !== undefined && to !== undefined) {

@@ -1,6 +1,8 @@
 /** How the explanation of a workload's failure shows and names its faults, among which are actions and changes of load. */
+
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
+import { countText } from '../../plan/count-text.ts';
 import type { FaultMoment } from './fault-moments.ts';
 import { listText } from './words.ts';
 
@@ -41,7 +43,7 @@ export function neededPhrases(
     const action = kind.replace(/^action\./, '');
     if (same.length === 1) return faults.some(({ during }) => during === action) ? [] : same[0]!.cause!;
     if (same[0]!.traits.ordinary)
-      return action === kind ? same.at(-1)!.cause! : `${same.length} runs of the action ${action}`;
+      return action === kind ? same.at(-1)!.cause! : `${countText(same.length, 'run')} of the action ${action}`;
     const within = [...new Set(same.flatMap(({ during }) => during ?? []))];
     return `${same.length} ${kind} faults${within.length > 0 ? ` (hitting ${listText(within)})` : ''}`;
   });

@@ -1,3 +1,4 @@
+import { countText } from '../../plan/count-text.ts';
 import { runName, runTitle } from '../../plan/run-name.ts';
 import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
@@ -54,7 +55,7 @@ function signatureAnnotations({ signatures }: ReportModel): Annotation[] {
       title: signature,
       message: [
         ...(detail?.explanation === undefined ? [] : [...explanationLines(detail.explanation), '']),
-        `${count} failures in ${scenarios.join(', ')}, first ${derived ?? `seed ${seeds[0] ?? '?'}`}: ${meaning}`,
+        `${countText(count, 'failure')} in ${scenarios.join(', ')}, first ${derived ?? `seed ${seeds[0] ?? '?'}`}: ${meaning}`,
         ...(note === '' ? [] : [`triage: ${note}`]),
         ...(replay === null ? [] : [`replay: ${replay}`]),
         ...(shrink === null ? [] : [`shrink: ${shrink}`]),

@@ -1,3 +1,4 @@
+import { countText } from '../../plan/count-text.ts';
 import { runName } from '../../plan/run-name.ts';
 import { exercisedLines } from '../exercised.ts';
 import { type Explanation, explanationLines } from '../explanation.ts';
@@ -82,7 +83,7 @@ function groupCases(model: ReportModel, group: ReportGroup, runs: readonly Repor
     cases.push(testCase(scenario, name, time, [...marks, element('system-out', {}, [out])]));
   }
   if (vague.length > 0) {
-    const message = `${inconclusive} of ${group.runs} runs prove nothing`;
+    const message = `${inconclusive} of ${countText(group.runs, 'run proves', 'runs prove')} nothing`;
     const out = element('system-out', {}, [linesOf(vague).join('\n')]);
     cases.push(testCase(scenario, `${name} (inconclusive)`, '0.000', [element('skipped', { message }), out]));
   }
@@ -104,7 +105,7 @@ function failureOf(
   const [explained, name] = explanationOf(model, unexpected) ?? [];
   const words = name === runName(first) ? explained?.headline : undefined;
   const what = passedInstead ? `passed, although it is expected to fail ${declared}` : (words ?? first.explanation);
-  const message = `${unexpected.length} of ${runs} runs did not end as expected; ${runName(first)}: ${what}`;
+  const message = `${unexpected.length} of ${countText(runs, 'run')} did not end as expected; ${runName(first)}: ${what}`;
   const type = passedInstead ? 'unexpected-pass' : first.property;
   const steps = explained === undefined ? [] : [`${name}:`, ...explanationLines(explained), ''];
   return [element('failure', { message, type }, [[...steps, ...linesOf(unexpected)].join('\n')])];
@@ -122,14 +123,14 @@ function explanationOf(
 function errorOf(lost: readonly ReportRun[]): XmlElement[] {
   const [first] = lost;
   if (first === undefined) return [];
-  const message = `${lost.length} runs say nothing about the system; ${runName(first)}: ${first.reason}`;
+  const message = `${countText(lost.length, 'run says', 'runs say')} nothing about the system; ${runName(first)}: ${first.reason}`;
   return [element('error', { message, type: first.reason }, [linesOf(lost).join('\n')])];
 }
 
 function countsText(group: ReportGroup): string {
   const { runs, seedFrom, seedTo, passed, failed, inconclusive, unexpected, declared } = group;
   const as = declared === '' ? '' : `; expected to fail ${declared}`;
-  return `${runs} runs, seeds ${seedFrom}..${seedTo}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} unexpected${as}`;
+  return `${countText(runs, 'run')}, seeds ${seedFrom}..${seedTo}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} unexpected${as}`;
 }
 
 function linesOf(runs: readonly ReportRun[]): string[] {

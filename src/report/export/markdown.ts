@@ -1,3 +1,4 @@
+import { countText } from '../../plan/count-text.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import { type BriefStep, comparisonLines, type Explanation, secondsText } from '../explanation.ts';
@@ -105,7 +106,7 @@ function headPart(model: ReportModel): string {
     ...(gate?.basis ? [...gate.basis.map((line) => `- ${safe(line)}`), ''] : []),
     safe(subject),
     '',
-    `${runs} runs: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +
+    `${countText(runs, 'run')}: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +
       `${gate === null && failed > 0 && unexpected === 0 ? ', and every failure is accepted or expected' : ''}` +
       `${gate === null || unexpected === 0 ? '' : `, ${unexpected} not as expected${gate.verdict === 'passed' ? ' but allowed by the policy' : ''}`}; ` +
       `commit ${code(made.commit)}${made.dirty ? ' with changed files' : ''}, firedrill ${safe(made.firedrill)}, Node ${safe(made.node)}`,

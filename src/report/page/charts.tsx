@@ -1,7 +1,7 @@
 import * as Plot from '@observablehq/plot';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { ReportCoverage, ReportTiming } from '../model.ts';
-import { durationOf } from './words.ts';
+import { countOf, durationOf } from './words.ts';
 
 /** Wider, a chart of so little says no more. */
 const WIDEST = 640;
@@ -67,5 +67,5 @@ export function CoverageChart({ coverage, unit = 'features' }: { coverage: Repor
       y: { label: unit, grid: true, zero: true, tickFormat: wholeOnly },
       marks: [Plot.lineY(points, { x: 'runs', y: 'features', className: 'growth' }), Plot.ruleY([0])],
     });
-  return <Chart make={make} label={`${coverage.features} ${unit} after ${points.at(-1)?.runs ?? 0} runs`} />;
+  return <Chart make={make} label={`${coverage.features} ${unit} after ${countOf(points.at(-1)?.runs ?? 0, 'run')}`} />;
 }

@@ -5,7 +5,7 @@ import type { TraceModel, TraceSpan } from '../trace-model.ts';
 import { type Cursor, failedUsOf } from './cursor.ts';
 import { Names, useSideways } from './sideways.tsx';
 import { type Bar, type Fold, foldedScale, LETTER, lanesOf } from './timeline-layout.ts';
-import { durationOf, momentOf } from './words.ts';
+import { countOf, durationOf, momentOf } from './words.ts';
 
 export const ROW = 18;
 const WIDTH = 900;
@@ -118,7 +118,7 @@ function Curve({ odds: { points }, place, top }: { odds: Odds; place: Place; top
       <polyline points={corners.join(' ')} />
       {points.map(({ atUs, runs, failures }) => (
         <circle key={atUs} cx={place(atUs)} cy={yOf(failures / runs)} r="3">
-          <title>{`kept up to ${momentOf(Math.max(0, atUs))}: the same failure in ${failures} of ${runs} runs`}</title>
+          <title>{`kept up to ${momentOf(Math.max(0, atUs))}: the same failure in ${failures} of ${countOf(runs, 'run')}`}</title>
         </circle>
       ))}
       <text x={place(0) + 4} y={yOf(1) + 8}>

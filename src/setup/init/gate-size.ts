@@ -1,7 +1,9 @@
 /** How many runs the first policy of a cluster demands. The number is stored, so every machine then does the same work. */
+
 import { readConfig } from '../../campaign/config.ts';
 import { windowFor } from '../../campaign/search/window.ts';
 import { systemOf } from '../../explore/seeds.ts';
+import { countText } from '../../plan/count-text.ts';
 import { runOn } from '../../system/prepare/system.ts';
 import { POLICY } from './templates.ts';
 
@@ -25,7 +27,7 @@ export function gateSize(runMs: number | undefined, jobs: number): { readonly ru
   const fitting = runMs === undefined ? 0 : 10 * Math.floor((AIM_MS * jobs) / runMs / 10);
   const runs = Math.min(RUNS_MAX, Math.max(RUNS_MIN, fitting));
   const note = [
-    `The policy demands four standard scenarios once each, and ${runs} runs with random faults.`,
+    `The policy demands four standard scenarios once each, and ${countText(runs, 'run')} with random faults.`,
     runMs === undefined ? 'No run could be timed yet.' : timeText(runs, runMs, Math.min(jobs, windowFor(runs))),
     `Raise both in ${POLICY} for a release.`,
   ];

@@ -1,4 +1,5 @@
 /** What `record` says at its end. */
+import { countText } from '../../plan/count-text.ts';
 import { aboutRaw, type RecordReport } from './record.ts';
 
 const ENDINGS: Readonly<Record<Exclude<RecordReport['outcome'], 'written'>, string>> = {
@@ -8,8 +9,6 @@ const ENDINGS: Readonly<Record<Exclude<RecordReport['outcome'], 'written'>, stri
   interrupted: 'Interrupted. Nothing was written.',
 };
 
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 export function summaryOf(report: RecordReport): string {
   const { outcome, commandFailure, journeys, covered, uncovered, config, raw } = report;
   const width = Math.max(0, ...uncovered.map(({ route }) => route.length));
@@ -18,7 +17,7 @@ export function summaryOf(report: RecordReport): string {
   const next = `Next: npx firedrill explore${config?.startsWith('firedrill.config.') ? '' : ` --config ${config}`}`;
   const sections = [
     journeys.flatMap(({ file, requests, routes }) => [
-      `${file} (${counted(requests, 'request')})`,
+      `${file} (${countText(requests, 'request')})`,
       ...routes.map((route) => `  ${route}`),
     ]),
     uncovered.length === 0
@@ -28,7 +27,7 @@ export function summaryOf(report: RecordReport): string {
     [...report.notes, ...(commandFailure === null ? [] : [`The command failed with ${commandFailure}.${used}`])],
     outcome === 'written'
       ? [
-          `The journeys cover ${counted(covered.length, 'writing route')}, and each was verified in the simulation. Routes that the command never requested are not listed.`,
+          `The journeys cover ${countText(covered.length, 'writing route')}, and each was verified in the simulation. Routes that the command never requested are not listed.`,
         ]
       : [ENDINGS[outcome]],
     raw === null ? [] : [aboutRaw(raw)],
@@ -42,7 +41,7 @@ export function summaryOf(report: RecordReport): string {
 
 function secretLines({ secrets: { replaced, kept, file } }: RecordReport): string[] {
   return [
-    `Secrets and personal data: ${counted(replaced, 'value')} replaced with dummies. They are recognised by name and form, so read the files before you commit them.`,
+    `Secrets and personal data: ${countText(replaced, 'value')} replaced with dummies. They are recognised by name and form, so read the files before you commit them.`,
     ...(file === null
       ? []
       : [

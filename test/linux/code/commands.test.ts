@@ -27,7 +27,7 @@ it('coverage follows exec, fork and libraries, survives crashes, and does not ch
     /reached 4 of 8 functions and \d+ of \d+ lines of \S+\/ledger\.\n.*\n {2}snapshots +install_snapshot /,
   );
   expect(err).not.toContain('another copy');
-  expect(out).toMatch(/reached 1 of 1 functions .*libchecksum\.so/);
+  expect(out).toMatch(/reached 1 of 1 function .*libchecksum\.so/);
   expect(out).toMatch(/No functions of \S+\/stripped are known\. It has no symbols/);
   expect(readFileSync(join(folder, 'reports/lcov.info'), 'utf8').split('\n')).toEqual(
     expect.arrayContaining(['FNDA:1,announce', 'FNDA:1,in_child', `DA:${line('sync')},1`, `DA:${line('never')},0`]),

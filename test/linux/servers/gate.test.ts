@@ -60,7 +60,7 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
   const { code, out, err } = await gateIn(folder);
   expect(code, out + err).toBe(0);
   expect(out).toMatch(
-    /\n2 runs: 2 passed.*\nChecked: .*\nTried: .*\nCanaries: buggy was found.*\nTurned off.*\n2 more plans equal.*\n1 of 1 canaries found in log\n {2}buggy: .*crash at/,
+    /\n2 runs: 2 passed.*\nChecked: .*\nTried: .*\nCanaries: buggy was found.*\nTurned off.*\n2 more plans equal.*\n1 of 1 canary found in log\n {2}buggy: .*crash at/,
   );
   const verify = () => inProject(folder, 'gate', '--verify', join(folder, 'reports/attestation.json'), '--json');
   expect(JSON.parse((await verify()).out)).toMatchObject({ holds: true, covered: ['log'], notCovered: ['other'] });
@@ -177,7 +177,7 @@ it("a gate fails with a surviving canary or a failed run without faults, and set
   const { code, out } = await gateIn(folder);
   expect(out).toContain('canary-survived: the release sound was not found');
   expect(canaryLines([{ id: 'ack-before-sync', system: 'kimberlite', killed: true, status: 'killed' }])).toEqual([
-    '1 of 1 canaries found in the built-in model kimberlite, which says nothing about your system',
+    '1 of 1 canary found in the built-in model kimberlite, which says nothing about your system',
   ]);
   expect(out).toMatch(
     /Without any injected fault[\s\S]*unexpected-failure: .*only without faults.*\n +npx firedrill replay/,
