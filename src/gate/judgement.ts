@@ -149,13 +149,8 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     ...uses.warning().filter((line) => !notSimulated.includes(line)),
     ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`),
   ];
-  return {
-    attestation,
-    scope: scopeOf(work),
-    code,
-    warnings,
-    report: () => reportOf(judging, attestation, ledger, canaries),
-  };
+  const report = (): Promise<ReportModel> => reportOf(judging, attestation, ledger, canaries);
+  return { attestation, scope: scopeOf(work), code, warnings, report };
 }
 
 function seedsOf(

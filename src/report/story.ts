@@ -1,9 +1,9 @@
 import Table from 'cli-table3';
+import { countText } from '../plan/count-text.ts';
 import type { PlanDecision } from '../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
 import { durationText } from './duration.ts';
-import { countText } from './explain/words.ts';
 import type { Explanation } from './explanation.ts';
 import { plainText } from './plain-text.ts';
 import { row } from './screen/parts.ts';

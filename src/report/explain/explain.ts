@@ -223,7 +223,7 @@ export function momentsOf(system: System, { result, decisions = [] }: Recorded, 
   const all: Moment[] = [
     ...allFaultMoments(run, system.faults).filter(({ weight }) => weight > 0),
     ...commandMoments(run, result),
-    ...worldMoments(run),
+    ...worldMoments(run, result.alerts),
     ...mutantMoments(run, system.mutants),
     ...decisionMoments(run, run.plan.decisions === undefined ? [] : decisions),
     ...(system.narrator?.moments(run) ?? []),

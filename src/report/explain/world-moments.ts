@@ -2,6 +2,7 @@ import { MUTANT_FIRED } from '../../engine/marks.ts';
 import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import type { PlantedBug } from '../../engine/planted-bug.ts';
 import { isOfType } from '../../engine/recorded-events.ts';
+import type { AlertRecord } from '../../plan/result.ts';
 import type { TakenDecision } from '../../sim/decisions.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { secondsText } from '../explanation.ts';
@@ -18,7 +19,7 @@ const ENDINGS: Readonly<Record<string, string>> = {
 };
 
 /** What any system shows: processes that end or start again, alerts, and the phases of firedrill's own checks. */
-export function worldMoments({ records, finding }: FailedRun): Moment[] {
+export function worldMoments({ records, finding }: FailedRun, alerts: readonly AlertRecord[] = []): Moment[] {
   // A process that ends at the instant of a fault or a phase is already explained by it.
   const explained = new Set(
     records
@@ -35,7 +36,9 @@ export function worldMoments({ records, finding }: FailedRun): Moment[] {
     } else if (kind === RECORD.mark && text.startsWith(ALERT_MARK)) {
       const id = text.slice(ALERT_MARK.length);
       const isNamed = Object.values(finding.args).some((value) => String(value).split(' ').includes(id));
-      moments.push({ place, host, kind: 'alert', text: `alert ${id} fires`, weight: isNamed ? 10 : alertWeight });
+      // A finding names an alert by its id, and `run` by its name.
+      const name = isNamed ? id : (alerts.find((alert) => alert.id === id)?.name ?? id);
+      moments.push({ place, host, kind: 'alert', text: `alert ${name} fires`, weight: isNamed ? 10 : alertWeight });
     } else if (isOfType(event, 'phase', 'healing')) {
       const weight = event.type === 'phase' || finding.site.startsWith('not-converged') ? 6 : 1;
       moments.push({ place, host, kind: 'check', text: event.words, weight });

@@ -1,5 +1,5 @@
 /** A failure on the terminal: the block that all commands show. */
-import { countText } from '../explain/words.ts';
+import { countText } from '../../plan/count-text.ts';
 import { type BriefStep, explanationLines, secondsText, toneOf } from '../explanation.ts';
 import type { FailureDocument } from '../failure.ts';
 import { widthOf } from '../fitted-table.ts';

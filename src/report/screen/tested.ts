@@ -1,6 +1,7 @@
 /** What many runs have tested and what limits their meaning, in the few words that `fuzz` and `gate` have room for. */
+
+import { countText } from '../../plan/count-text.ts';
 import type { Exercised } from '../exercised.ts';
-import { countText } from '../explain/words.ts';
 import type { ReportTotals } from '../model.ts';
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
