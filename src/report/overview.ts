@@ -24,8 +24,9 @@ export interface PageModel extends ReportModel {
   readonly verdict: Verdict | null;
   /** One for each signature, in their order. */
   readonly failures: readonly ListedFailure[];
-  /** What the runs have exercised, without the lists of what they have not. */
+  /** What the runs have exercised, in short and at length. */
   readonly tested: readonly string[];
+  readonly counts: readonly string[];
   readonly roundRows: readonly RoundRow[];
   /** The name that people know for each group, in their order. */
   readonly groupNames: readonly string[];

@@ -1,13 +1,14 @@
 import { gateExit } from '../campaign/gate/exit-code.ts';
 import { EXIT } from '../plan/exit-codes.ts';
-import { triedText } from '../report/crash-points.ts';
 import { type Exercised, exercisedLines } from '../report/exercised.ts';
 import { countText } from '../report/explain/words.ts';
-import { failureOf, scenarioWords } from '../report/failure.ts';
+import { failedRunOf } from '../report/failed-run.ts';
+import { failureOf, scenarioWords, unexplained } from '../report/failure.ts';
 import type { ReportModel, ReportSignature } from '../report/model.ts';
 import type { ListedFailure, PageModel, Verdict } from '../report/overview.ts';
 import { plainTexts } from '../report/plain-text.ts';
 import { roundRows } from '../report/round-table.ts';
+import { ignoredItems, limitItems, readBackItems, workItems } from '../report/screen/tested.ts';
 
 const NAMED_MAX = 3;
 
@@ -18,7 +19,8 @@ export function pageModel(model: ReportModel): PageModel {
     ...model,
     verdict: gateVerdict(model) ?? campaignVerdict(model, failures),
     failures,
-    tested: model.exercised === undefined ? [] : testedLines(model.exercised, model.gate?.basis !== undefined),
+    tested: testedLines(model),
+    counts: model.exercised === undefined ? [] : countLines(model.exercised),
     roundRows: model.exercised?.rounds === undefined ? [] : roundRows(model.exercised.rounds),
     groupNames: model.groups.map((group) => (group.variant === 'swarm' ? scenarioWords(group) : group.scenario)),
   });
@@ -30,16 +32,20 @@ function listed(signature: ReportSignature, model: ReportModel): ListedFailure {
   const meaning = site === '' ? signature.meaning : `${signature.meaning} (${site})`;
   const status = statusOf(signature, model);
   const run = detail?.run ?? model.runs.find((each) => each.signature === signature.signature);
-  if (run === undefined) return { id: '', run: '', symptom: meaning, facts: [], steps: [], otherFaults: 0, status };
+  if (run === undefined) return { ...unexplained(meaning), status };
   const { explanation: _inTheDetail, ...failure } = failureOf(run, detail?.explanation ?? meaning);
   return { ...failure, status };
 }
 
-function statusOf({ unexpected, known }: ReportSignature, { kind, gate }: ReportModel): ListedFailure['status'] {
+function statusOf({ signature, unexpected, known }: ReportSignature, model: ReportModel): ListedFailure['status'] {
   if (!unexpected) return known ? 'accepted' : 'expected';
-  if (kind !== 'campaign' && kind !== 'gate') return 'unexpected';
-  if (gate?.verdict === 'passed') return 'accepted';
-  return known ? 'known' : 'new';
+  if (model.kind !== 'campaign' && model.kind !== 'gate') return 'unexpected';
+  if (!known && model.gate?.verdict !== 'passed') return 'new';
+  // A gate also calls a failure known if its policy accepts it. Then each of its reasons is about something else.
+  const isAccepted = model.gate?.reasons.every((reason) => {
+    return reason.rule !== 'unexpected-failure' || (failedRunOf(reason, model)?.signature ?? signature) !== signature;
+  });
+  return isAccepted ? 'accepted' : 'known';
 }
 
 function outcomeOf(exitCode: number): Verdict['outcome'] {
@@ -47,11 +53,13 @@ function outcomeOf(exitCode: number): Verdict['outcome'] {
   return exitCode === EXIT.inconclusive ? 'inconclusive' : 'failed';
 }
 
-function gateVerdict({ gate, title, signatures }: ReportModel): Verdict | null {
+function gateVerdict(model: ReportModel): Verdict | null {
+  const { gate, title, signatures } = model;
   if (gate === null) return null;
-  const isListed = ({ rule, replay }: (typeof gate.reasons)[number]): boolean =>
-    rule === 'unexpected-failure' && replay !== null && signatures.some((each) => each.replay === replay);
-  const reasons = gate.reasons.filter((reason) => !isListed(reason));
+  // The same signature in another scenario may be another bug, so it stays among the reasons.
+  const reasons = gate.reasons.filter(
+    (reason) => !failedRunOf(reason, model) || !signatures.some(({ replay }) => replay === reason.replay),
+  );
   return { outcome: outcomeOf(gateExit(gate.reasons)), heading: title, reasons };
 }
 
@@ -69,13 +77,18 @@ function campaignVerdict({ conclusion }: ReportModel, failures: readonly ListedF
   return { outcome, heading: `fuzz ${outcome}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`, reasons };
 }
 
-/** The basis of a gate has the crash points already. */
-function testedLines(
-  { crashPoints, excusedLines: _foldedAway, rounds: _inTheirTable, ...rest }: Exercised,
-  hasBasis: boolean,
-): string[] {
-  return [
-    ...exercisedLines(rest, NAMED_MAX),
-    ...(crashPoints === undefined || hasBasis ? [] : [`Files: ${triedText(crashPoints)}`]),
-  ];
+/** In the words of the terminal. The basis of a gate says what was read back already. */
+function testedLines({ exercised, gate }: ReportModel): string[] {
+  const rows = {
+    Work: workItems(exercised),
+    Data: gate?.basis === undefined ? readBackItems(exercised) : [],
+    Ignored: ignoredItems(exercised),
+    Limits: limitItems(exercised),
+  };
+  return Object.entries(rows).flatMap(([label, items]) => (items.length === 0 ? [] : `${label}: ${items.join('; ')}`));
+}
+
+/** What has a table of its own is left out. */
+function countLines({ crashPoints: _points, excusedLines: _exits, rounds: _rounds, ...rest }: Exercised): string[] {
+  return exercisedLines(rest, NAMED_MAX);
 }

@@ -9,8 +9,9 @@ import type { GateScope } from '../../gate/basis.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
 import { countText, listText } from '../../report/explain/words.ts';
+import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf } from '../../report/failure.ts';
-import type { ReportModel, ReportRun, ReportTotals } from '../../report/model.ts';
+import type { ReportModel, ReportTotals } from '../../report/model.ts';
 import type { ShownFailure } from '../../report/screen/block.ts';
 import { command, type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
@@ -47,11 +48,6 @@ export function gateText(gate: EndedGate, style: ScreenStyle): string {
     linesMax: attestation.verdict === 'passed' ? LINES_MAX.passedGate : LINES_MAX.search,
   };
   return screenText(screen, style);
-}
-
-function failedRunOf({ rule, replay }: GateReason, { signatures, runs }: ReportModel): ReportRun | undefined {
-  if (rule !== 'unexpected-failure') return undefined;
-  return [...signatures.flatMap(({ detail }) => detail?.run ?? []), ...runs].find((run) => run.replay === replay);
 }
 
 /** A failure that several scenarios have is shown once. */

@@ -4,15 +4,23 @@ import type { PageModel } from '../overview.ts';
 import { Folded, Section, Table } from './parts.tsx';
 import { countOf, grouped } from './words.ts';
 
+export function Lines({ lines }: { lines: readonly string[] }) {
+  return (
+    <ul>
+      {lines.map((line) => (
+        <li key={line} class={line.startsWith(' ') ? 'detail' : undefined}>
+          {line}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
 export function LinesPart({ title, lines }: { title: string; lines: readonly string[] | undefined }) {
   if (lines === undefined) return null;
   return (
     <Section title={title}>
-      <ul>
-        {lines.map((line) => (
-          <li key={line}>{line}</li>
-        ))}
-      </ul>
+      <Lines lines={lines} />
     </Section>
   );
 }
@@ -29,13 +37,7 @@ export function Tested({
   if (lines.length + firstRunErrors.length === 0) return null;
   return (
     <Section title="What was tested">
-      <ul>
-        {lines.map((line) => (
-          <li key={line} class={line.startsWith(' ') ? 'detail' : undefined}>
-            {line}
-          </li>
-        ))}
-      </ul>
+      <Lines lines={lines} />
       {firstRunErrors.length === 0 ? null : (
         <>
           <p>The run without faults had errors:</p>
@@ -74,7 +76,7 @@ export function ExercisedDetails({
         </Folded>
       )}
       {excusedLines.length === 0 ? null : (
-        <Folded title="Exits that an injected fault explains">
+        <Folded title="Exits that a fault or the config allows">
           <Table heads={['exits', 'reason', 'last line of the program']}>
             {excusedLines.map(({ count, reason, line }, place) => (
               <tr key={place}>

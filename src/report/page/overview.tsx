@@ -1,6 +1,6 @@
 import type { ReportGroup } from '../model.ts';
 import type { PageModel } from '../overview.ts';
-import { ExercisedDetails, LinesPart, Logged, Tested } from './exercised.tsx';
+import { ExercisedDetails, Lines, LinesPart, Logged, Tested } from './exercised.tsx';
 import { FirstFailures } from './failures.tsx';
 import { useKept } from './kept.ts';
 import { Figures, Folded, Search, Section, ShellLine, Table } from './parts.tsx';
@@ -36,6 +36,11 @@ export function Overview({ model }: { model: PageModel }) {
       {rounds && <UntestedPairs count={rounds} />}
       <Logged lines={model.exercised?.loggedErrors} />
       {model.exercised && <ExercisedDetails exercised={model.exercised} />}
+      {model.counts.length > 0 && (
+        <Folded title="More counts">
+          <Lines lines={model.counts} />
+        </Folded>
+      )}
       <Last title="Runs by scenario">
         <Groups model={model} />
       </Last>

@@ -84,6 +84,13 @@ it('a gate names a failure once, and is inconclusive where it exits with 2', () 
   expect(verdict).toMatchObject({ outcome: 'inconclusive', reasons });
 });
 
+it('a known failure of a gate counts as accepted only if the gate has not failed for it', () => {
+  const failed: ReportModel = readJson(STORED, 'gate-failed/report.json');
+  const first = { ...failed.signatures[0]!, known: true };
+  const { failures } = pageModel({ ...failed, signatures: [first, { ...first, signature: 'other', detail: null }] });
+  expect(failures.map(({ status }) => status)).toEqual(['known', 'accepted']);
+});
+
 describe('in Chromium', () => {
   const opened = inChromium();
 
