@@ -115,6 +115,11 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
       ),
     );
   }
+  return [...mistakes, ...missingRuns(policy)];
+}
+
+function missingRuns(policy: GatePolicy): Mistake[] {
+  const mistakes: Mistake[] = [];
   if (policy.rehearsals === undefined && policy.drawn === undefined && policy.upgrade === undefined) {
     mistakes.push(mistake([], 'requires nothing to run', 'add the key scenarios, the key random, or both'));
   }
