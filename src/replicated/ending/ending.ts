@@ -66,7 +66,9 @@ export class Ending {
     // A change of members may still take effect, and leave a node with older data.
     if (members.unsettled.length > 0) return;
     const from = clients!.history.length;
-    this.collect(this.dumpDuties(this.beginScene()!).map((duty) => untilHit(duty, isHit)));
+    const dumps = this.dumpDuties(this.beginScene()!);
+    // A node that only lags must not be reported as having other data.
+    if (dumps.length > 0) this.collect([...this.stateDuties(), ...dumps].map((duty) => untilHit(duty, isHit)));
     // Later dumps must not be compared with these.
     if (this.run.engine.running) for (const attempt of clients!.history.slice(from)) attempt.isFinal = false;
   }

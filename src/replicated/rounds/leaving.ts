@@ -12,17 +12,19 @@ import type { Round, RoundParams, Waiting } from './round.ts';
 
 /** Each unanswered write makes the history harder to check. */
 const TAIL_MAX = 150;
+const STEP = 'clock.step';
 const DIRECTIONS: Readonly<Record<string, string>> = { cut: 'both', deaf: 'in', mute: 'out' };
 /** A node may keep up with the others in spite of these. */
 const PARTIAL: readonly RoundParams['away'][] = ['crash-point', 'disk', 'network', 'slow'];
 
 export interface Absence {
   readonly node: Machine;
-  /** The faults that keep the node away. */
-  readonly labels: readonly string[];
+  /** The label of the fault of its level `away`, and of the one that keeps it away, which may be the same. */
+  readonly fault: string;
+  readonly keeper: string;
 }
 
-export const isAway = (round: Round, { labels }: Absence): boolean => labels.some((label) => round.isInForce(label));
+export const isAway = (round: Round, { keeper }: Absence): boolean => round.isInForce(keeper);
 
 export function* chooseNode(round: Round): Waiting<Machine> {
   const { who, action, actionName } = round.params;
@@ -54,28 +56,27 @@ export function* leave(round: Round, node: Machine): Waiting<Absence> {
   }
   if (request === 'in-flight') round.reach('request', yield* writeInFlight(round, node, startAction()));
   else yield* startAction();
-  const labels = yield* takeAway(round, node);
+  const absence = yield* takeAway(round, node);
   round.absent.add(node);
   if (action === 'while-away') round.reach('action', yield* beginAction(round, name, node));
-  return { node, labels };
+  return absence;
 }
 
-/** Returns the labels of the faults that keep the node away. */
-function* takeAway(round: Round, node: Machine): Waiting<string[]> {
-  const { away } = round.params;
+function* takeAway(round: Round, node: Machine): Waiting<Absence> {
+  const { away, traffic } = round.params;
   const tail = tailOf(round);
   const [leads, startedUs] = [node === round.leader, node.startedUs];
   const stopsAtOnce = ['pause', 'kill', 'power', 'shutdown'].includes(away);
   // A leader gets its tail while it still runs.
   let fault = tail > 0 && stopsAtOnce ? undefined : injectFault(round, node);
-  const needsCut = (tail > 0 && !(away in DIRECTIONS)) || away === 'clock';
-  const cuts = needsCut ? [round.cut(node)] : [];
+  const needsCut = tail > 0 || away === 'clock' || (leads && stopsAtOnce && traffic === 'reads');
+  let keeper = needsCut && !(away in DIRECTIONS) ? keepAway(round, node) : '';
   if (tail > 0) round.reach('who', (yield* flood(round, node, tail)) && leads);
   fault ??= injectFault(round, node);
   if (PARTIAL.includes(away) && tail === 0) yield* writeUntilHit(round, fault);
   if (away === 'shutdown') yield* round.until(() => !node.isUp, round.timings.writesUs(1));
   round.reach('away', round.hasHit(fault));
-  if (!needsCut && (PARTIAL.includes(away) || !round.isInForce(fault))) cuts.push(keepAway(round, node));
+  if (PARTIAL.includes(away) || !round.isInForce(fault)) keeper ||= keepAway(round, node);
   if (away === 'crash-point') round.end(fault);
   // Only a power loss shows what an error has left in the page cache.
   const mayHaveCache = (away === 'crash-point' || away === 'disk') && node.isUp && node.startedUs === startedUs;
@@ -83,7 +84,7 @@ function* takeAway(round: Round, node: Machine): Waiting<string[]> {
     round.end(fault);
     round.losePower([node]);
   }
-  return cuts.some((label) => round.hasHit(label)) ? cuts : [fault];
+  return { node, fault, keeper: round.hasHit(keeper) ? keeper : fault };
 }
 
 /** A long tail reaches beyond the snapshot that the others make meanwhile. */
@@ -108,7 +109,7 @@ function* writeUntilHit(round: Round, fault: string): Waiting {
 
 function injectFault(round: Round, node: Machine): string {
   const { draw, params, timings } = round;
-  if (params.away === 'crash-point') return round.armCrashPoint(node, draw.pick([8, 32, 64]));
+  if (params.away === 'crash-point') return round.armCrashPoint(node, params.who.endsWith('tail') ? 8 : draw.pick([8, 32, 64]));
   const kinds = kindsOfWay(round.kinds, params.away);
   const kind = kinds.includes(params.awayFault) ? params.awayFault : round.pick(kinds);
   if (kind === undefined) return '';
@@ -116,8 +117,9 @@ function injectFault(round: Round, node: Machine): string {
   // No supervisor restarts a process that has exited.
   if (kind === KILL) return round.inject(kind, [node], { cause: 'exit' });
   if (kind === POWER_LOSS) return round.losePower([node], Infinity);
-  // A lease must also end if its holder's clock is set back.
-  if (kind === 'clock.step') return round.inject(kind, [node], { ms: -Math.ceil(timings.faultUs / MS) }, 0);
+  // A lease must also end if its holder's clock is set back. A drift alone hardly adds up within one round.
+  const step = kinds.includes(STEP) ? round.inject(STEP, [node], { ms: -Math.ceil(timings.faultUs / MS) }, 0) : '';
+  if (kind === STEP) return step;
   const recipe = draw.pick(recipesOf([kind]));
   const usual = paramsOf(draw, recipe, round.cluster.nodes.length);
   const chosen = draw.chance(2, 3) ? (STRONG_PARAMS[kind] ?? usual) : usual;

@@ -5,11 +5,11 @@ import { ADD, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
 import { burstMaxOf } from '../load.ts';
 import { act, canAct, canSpareVoter, learners, outsiders, tidyingActions } from './actions.ts';
 import { type Absence, isAway } from './leaving.ts';
-import { write } from './requests.ts';
+import { keepReading, write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
 
 /** An old leader may step down soon after its successor has begun, so the states are read so many times as often. */
-const HASTE = 8;
+const HASTE = 4;
 
 export function* miss(round: Round, absence: Absence): Waiting {
   const { who, leader, members } = round.params;
@@ -44,10 +44,18 @@ function* takeOver(round: Round, absence: Absence): Waiting {
   // The followers of a leader that only hears nothing may never elect another.
   if (params.away === 'deaf' && !(yield* round.until(() => states.leader !== absence.node.id, timings.electionUs / 4)))
     round.cut(absence.node, 'out');
-  if (params.traffic === 'reads') states.haste = HASTE;
+  // A tail is at its most dangerous if the successor writes nothing.
+  const staysQuiet = params.who.endsWith('tail') && params.traffic !== 'reads' && params.away !== 'clock';
+  if (staysQuiet) return yield* round.awaitLeader();
+  const reading = { reads: 0, isOver: false };
+  states.haste = HASTE;
   yield* round.awaitLeader();
   states.haste = 1;
-  if (params.traffic === 'reads') yield* write(round, 1);
+  yield* write(round, 1);
+  // The old leader may still believe that it leads.
+  keepReading(round, reading, () => absence.node, 60);
+  yield* round.sleep(timings.writesUs(1));
+  reading.isOver = true;
 }
 
 function* changeLeader(round: Round): Waiting<boolean> {
