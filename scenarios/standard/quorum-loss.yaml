@@ -16,5 +16,12 @@ inject:
     on: {mark: cluster-healthy, after_fault: followers-down, after: "{100..700 ms}"}
     for: "{3..5 s}"
     params: {shape: isolate-each}
+  # A leader without a quorum takes writes that it cannot commit. It comes back just as its successor is lost.
+  - label: old-leader-returns
+    fault: cluster.round
+    target: all-replicas
+    on: {mark: cluster-healthy, after_fault: all-apart}
+    params: {who: short-tail, back: election}
+    only_with: [net.partition]
 must_reach: [every-fault-took-effect, write-tried-without-quorum]
 properties: [INV-WRITE-NEEDS-QUORUM]

@@ -69,10 +69,13 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   });
 
   it.each([
-    ['returns', 'vote-by-length sessions-not-in-snapshot lease-on-wall-clock'],
+    ['returns', 'vote-by-length sessions-not-in-snapshot lease-on-wall-clock read-before-first-commit'],
     ['copies', 'recovered-log-not-synced sync-error-ignored short-write-ignored'],
-    ['takeover', 'vote-not-saved newer-term-ignored read-before-first-commit'],
+    ['takeover', 'vote-not-saved newer-term-ignored'],
   ])('the strategy %s stops %s', REPETITION, (strategy, bugs) => {
-    expect(benchmark(`${bugs} --strategy ${strategy} --runs 8 --incidents=`)[3]).toContain('3 were stopped');
+    const { length } = bugs.split(' ');
+    expect(benchmark(`${bugs} --strategy ${strategy} --runs 8 --incidents=`)[length]).toContain(
+      `${length} were stopped`,
+    );
   });
 });

@@ -40,7 +40,7 @@ const smallCluster = () =>
     }),
   );
 
-it.each([40, 400])('a search of %i runs begins with the scripted rounds, on any number of workers', async (runs) => {
+it.each([40, 400])('a search of %i runs begins with rounds and scripts, on any number of workers', async (runs) => {
   const system = await smallCluster();
   const namesWith = (workers: number): string[] => {
     const order = new CampaignOrder([{ scenario: 'swarm', variant: 'swarm' }], 1, Infinity);
@@ -61,7 +61,8 @@ it.each([40, 400])('a search of %i runs begins with the scripted rounds, on any 
   };
   const names = namesWith(1);
   const sources = names.slice(0, 12).map((name) => name.split(' ')[0]);
-  expect(sources).toEqual(expect.arrayContaining(['storm', 'walk', 'takeover', 'returns', 'copies']));
+  expect(sources).toEqual(expect.arrayContaining(['storm', 'takeover', 'copies']));
+  expect(sources.slice(0, 2)).toEqual([SEED, 'round']);
   expect(namesWith(16)).toEqual(names);
 });
 

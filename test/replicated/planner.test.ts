@@ -97,7 +97,8 @@ it.each<[NonNullable<SystemDefinition['faults']>]>([
     expect(draw(7)).toEqual(draw(7));
     for (const fault of seeds(60).flatMap((seed) => draw(seed).faults)) {
       expect(validateFault(fault, system.faults)).toBeNull();
-      if (!fault.kind.startsWith('load.'))
+      if (fault.kind === 'cluster.round') expect([...faults, undefined]).toContain(fault.params['awayFault']);
+      else if (!fault.kind.startsWith('load.'))
         expect([...faults, 'host.crash-points']).toContain(ALLOWED_BY[fault.kind] ?? fault.kind);
       expect(fault.durationUs).toBeLessThanOrEqual(700_000);
     }
@@ -176,15 +177,15 @@ it('a run chooses new hits for only ten seconds after its other faults', async (
   expect(lastUs).toBeLessThan(12e6);
 });
 
-it('a search takes the situations in turn, and none of them takes a spare for a member', async () => {
-  const services = { a: entry, b: entry, c: entry, spare: entry };
+it('a search without rounds takes the situations in turn, and none of them takes a spare for a member', async () => {
+  const services = { a: entry, b: entry, spare: entry };
   const faults = ['process.crash', 'host.power-loss', 'net.partition'] as const;
   const system = await store('none', { services, faults, spares: ['spare'] });
   const source = alone(system.derivers!().find(({ kind }) => kind === 'storm')!);
   const plans = seeds(4).flatMap((count) => source.derive('storm', count) ?? []);
   const planned = plans.flatMap((plan) => plan.faults);
   expect(planned.filter(({ params }) => params['only'] === 'unfinished-sync')).toHaveLength(1);
-  expect(planned.flatMap(({ target }) => target.hosts ?? [])).not.toContain(3);
+  expect(planned.flatMap(({ target }) => target.hosts ?? [])).not.toContain(2);
 });
 
 it('storm has plans where none of its situations is possible', async () => {

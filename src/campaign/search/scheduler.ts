@@ -39,9 +39,12 @@ export class Scheduler {
   /** Undefined if the seeds come before all of these. */
   choose(derivers: readonly Deriver[]): Deriver | undefined {
     for (const deriver of derivers) this.wake(deriver);
+    const ready = derivers.filter(({ needsNoResults }) => needsNoResults);
+    // However small its weight, each of these finds bugs that no other source does, so a short search has them all.
+    const unused = ready.find(({ kind }) => this.accounts.get(kind)!.runs + this.accounts.get(kind)!.underWay === 0);
+    if (unused !== undefined) return unused;
     if (this.seeds.runs > 0) return this.leastUsed(derivers, (account) => this.usageOf(account));
     // No cost is known yet, so each run counts the same.
-    const ready = derivers.filter(({ needsNoResults }) => needsNoResults);
     return this.leastUsed(ready, ({ underWay, weight }) => underWay / weight);
   }
 

@@ -18,7 +18,7 @@ export const SEED_WEIGHT = 32;
 export const OF_CLUSTERS = {
   round: { weight: 112, from: 3, every: 1, opens: true },
   crash: { weight: 40, from: 3, every: 1 },
-  walk: { weight: 12, from: 4, every: 1 },
+  storm: { weight: 12, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },
@@ -26,6 +26,9 @@ export const OF_CLUSTERS = {
   maintenance: { weight: 16, from: 6, every: 1 },
   around: { weight: 12, from: 4, every: 1 },
 } as const satisfies Record<string, Share>;
+
+/** Where rounds are not possible, as on one node, the source `storm` stands in for them. */
+export const STORM_WITHOUT_ROUNDS: Share = { ...OF_CLUSTERS.storm, weight: 40 };
 
 /** The sources of the other systems. */
 export const OF_OTHERS = {

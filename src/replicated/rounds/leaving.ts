@@ -109,7 +109,8 @@ function* writeUntilHit(round: Round, fault: string): Waiting {
 
 function injectFault(round: Round, node: Machine): string {
   const { draw, params, timings } = round;
-  if (params.away === 'crash-point') return round.armCrashPoint(node, params.who.endsWith('tail') ? 8 : draw.pick([8, 32, 64]));
+  if (params.away === 'crash-point')
+    return round.armCrashPoint(node, params.who.endsWith('tail') ? 8 : draw.pick([8, 32, 64]));
   const kinds = kindsOfWay(round.kinds, params.away);
   const kind = kinds.includes(params.awayFault) ? params.awayFault : round.pick(kinds);
   if (kind === undefined) return '';

@@ -1,6 +1,6 @@
 /** The third step of a round: the node comes back and catches up, which further faults disturb. */
 import type { Machine } from '../../sim/host/machine.ts';
-import { MS, type Us } from '../../sim/time.ts';
+import { MS } from '../../sim/time.ts';
 import { hasData } from '../ending/wire.ts';
 import { admit, outsiders } from './actions.ts';
 import { type Absence, isAway } from './leaving.ts';
@@ -113,15 +113,17 @@ function* disturb(round: Round, node: Machine, isThere: () => boolean): Waiting<
   return (back === 'cut' || back === 'kill') && (yield* breakTransfers(round, node, isThere));
 }
 
-/** Waits until the node sends data to a peer, so that the faults meet its catch-up and not its start. */
-function* firstContact(round: Round, node: Machine, forUs: Us): Waiting<boolean> {
+/** Waits until data passes between the node and a peer, so that the faults meet its catch-up and not its start. */
+function* firstContact(round: Round, node: Machine, onContact?: () => void): Waiting<boolean> {
   let hasSpoken = false;
   round.onPacket = (event, from, to, message) => {
-    if (event !== 'sent' || from !== node.id || to === from || !round.isNode(to) || !hasData(message)) return;
+    const [own, peer] = event === 'sent' ? [from, to] : [to, from];
+    if (own !== node.id || own === peer || !node.isUp || !round.isNode(peer) || !hasData(message)) return;
+    if (!hasSpoken) onContact?.();
     hasSpoken = true;
     round.wake();
   };
-  yield* round.until(() => hasSpoken, forUs);
+  yield* round.until(() => hasSpoken, round.timings.recoveryUs);
   round.onPacket = undefined;
   return hasSpoken;
 }
@@ -130,8 +132,12 @@ function* hitCrashPoints(round: Round, node: Machine, isThere: () => boolean): W
   const { timings } = round;
   const stride = round.params.writes === 'many' ? round.draw.pick(STRIDES) : STRIDES[0]!;
   let hits = 0;
-  while (hits < HITS_MAX && (yield* firstContact(round, node, timings.recoveryUs))) {
-    const point = round.armCrashPoint(node, stride, hits * stride);
+  let point = '';
+  // A node may store what it gets in the very event in which that arrives.
+  const arm = (): void => {
+    point = round.armCrashPoint(node, stride, hits * stride);
+  };
+  while (hits < HITS_MAX && (yield* firstContact(round, node, arm))) {
     yield* round.until(() => round.hasHit(point) || isThere(), timings.electionUs);
     round.end(point);
     if (!round.hasHit(point)) break;
@@ -147,7 +153,7 @@ function* breakTransfers(round: Round, node: Machine, isThere: () => boolean): W
   const leastBytes = params.writes === 'many' ? 2 * timings.heartbeatBytes : 0;
   let packets = draw.pick([1, 1, 2, 3]);
   let hasHit = false;
-  while (open.size > 0 && (yield* firstContact(round, node, timings.recoveryUs))) {
+  while (open.size > 0 && (yield* firstContact(round, node))) {
     let isDue = false;
     round.onPacket = (event, from, to, message) => {
       if (isDue || event !== 'sent' || to !== node.id || from === to || !round.isNode(from)) return;

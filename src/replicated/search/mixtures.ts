@@ -12,7 +12,7 @@ import { type Mixture, writeRounds } from './rounds.ts';
 const NONE = [''];
 
 /** The rows of `series` get their faults from the search's table of crash points. */
-export type RowsName = 'maintenance' | 'rounds' | 'ordeal' | 'storm' | 'series';
+export type RowsName = 'maintenance' | 'rounds' | 'ordeal' | 'storm' | 'syncs' | 'series';
 
 /** A strategy for each row of this name. */
 export function strategiesOf(name: RowsName, repertoire: Repertoire): Strategy[] {
@@ -48,9 +48,10 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
   const upkeep = actions.length > 0 ? actions : [BURSTING];
   const anything = [...actions, action(REMOVE), BURSTING, CATCHING_UP, CATCHING_UP, ELECTING, RESTARTING];
   const far = row(catchUps(4), [CATCHING_UP], [NONE, crashPoint], { loads: ['heavy'], mayKeepMemory: true });
+  const syncs = row(1, [SYNCING], [NONE]);
   const situations = [
     ...far,
-    ...row(1, [SYNCING], [NONE]),
+    ...syncs,
     ...row(4, [CATCHING_UP], [NONE], { loads: ['quiet'], nodes: [inLine(0)] }),
     ...far,
   ];
@@ -71,6 +72,7 @@ function mixturesOf(repertoire: Repertoire): Record<RowsName, Mixture[]> {
     }),
     // Where no situation is possible, as on one node without files, the strategy still needs plans.
     storm: situations.length > 0 ? situations : rounds,
+    syncs,
     series: [
       ...row(catchUps(10), [CATCHING_UP], [NONE], { loads: ['heavy'] }),
       ...row(24, actions, [NONE], { loads: ['quiet', 'quiet', 'usual'] }),

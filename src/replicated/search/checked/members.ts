@@ -44,12 +44,6 @@ const strandedLeader: Trouble = (script, repertoire, start, action, name) => {
   script.cut(begins, LEADER, within(repertoire, PAUSE_US_MAX), lags ? 'out' : 'both');
 };
 
-/** A member hears of the change only from those that have gone on without it. */
-const absentMember: Trouble = (script, repertoire, start, action, name) => {
-  if (repertoire.absences.length === 0) return anyFault(script, repertoire, start, action, name);
-  repertoire.hit(script, repertoire.absences, start, inLine(script.draw.int(1, 2)), STEP_US);
-};
-
 /** Each node ends somewhere between the files that record the change. */
 const crashPoints: Trouble = (script, repertoire, start, action, name) => {
   if (repertoire.crashPoint.length === 0) return anyFault(script, repertoire, start, action, name);
@@ -58,7 +52,7 @@ const crashPoints: Trouble = (script, repertoire, start, action, name) => {
     repertoire.crashSoon(script, next(actionMarks(name).begins, action), inLine(place), 32);
 };
 
-const TROUBLES: readonly Trouble[] = [anyFault, strandedLeader, strandedLeader, absentMember, crashPoints];
+const TROUBLES: readonly Trouble[] = [anyFault, strandedLeader, strandedLeader, crashPoints];
 
 function change(script: Script, repertoire: Repertoire, name: string, start: Trigger, node: Target): string {
   const action = repertoire.act(script, name, delayed(start, LEAD_US), node);

@@ -18,8 +18,6 @@ export interface CheckedRound {
   /** It is left out unless the definition allows these kinds of faults, and has so many voters. */
   readonly needs: readonly string[];
   readonly votersMin: number;
-  /** Lagging nodes must catch up after it without a new write. */
-  readonly withholdsWrites?: true;
   /** Returns the moment at which it is over, which must come whatever the nodes do. */
   write(script: Script, repertoire: Repertoire, start: Trigger, check: Check): Trigger;
 }
@@ -55,12 +53,12 @@ export function checkedStrategy(
     ({ needs, votersMin }) => voterCount >= votersMin && needs.every((kind) => allowed.includes(kind)),
   );
   const write = (script: Script): void => {
-    const quiet = (trigger: Trigger, writes: string): string => script.setting(QUIET, trigger, inLine(0), { writes });
+    const quiet = (trigger: Trigger): string => script.setting(QUIET, trigger, inLine(0), { writes: 'sent' });
     const after = (stretch: string): Trigger => endOf(stretch, script.draw.int(10, 400) * MS);
-    let stretch = quiet(moves.after(0), 'sent');
+    let stretch = quiet(moves.after(0));
     for (const round of script.draw.shuffle(rounds)) {
-      const over = round.write(script, repertoire, after(stretch), (from) => after(quiet(from, 'sent')));
-      stretch = quiet(over, round.withholdsWrites ? 'withheld' : 'sent');
+      const over = round.write(script, repertoire, after(stretch), (from) => after(quiet(from)));
+      stretch = quiet(over);
     }
   };
   const settings = {

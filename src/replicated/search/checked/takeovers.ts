@@ -1,4 +1,4 @@
-/** Rounds around a change of the leader, and around the return of a node. */
+/** Rounds with faults inside an election. */
 import { delayed, endOf, following, inLine, type Moment, next, REACHER } from '../../../faults/script.ts';
 import type { Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
@@ -6,7 +6,6 @@ import { MOMENTS } from '../../../system/definition/roles.ts';
 import type { Script } from '../../../system/planner/moves.ts';
 import { ELECTION_STEPS } from '../../between/election-steps.ts';
 import { FIREWALL } from '../../between/firewall.ts';
-import { READER } from '../../between/stale-reader.ts';
 import type { Repertoire } from '../repertoire.ts';
 import {
   type CheckedRound,
@@ -74,38 +73,11 @@ const LATE_ANSWERS = roundWith(['net.degrade'], (script, repertoire, start) => {
   return endOf(old, 2 * SECOND);
 });
 
-/** The successor has just restarted, and needs a follower that is behind and far away. A client reads from it at once. */
-const WEAK_SUCCESSOR = roundWith([KILL, 'net.degrade'], (script, repertoire, start) => {
-  const { moves, voterCount } = repertoire;
-  const lagUs = within(repertoire, script.draw.int(600, 1_500) * MS);
-  const behind = Array.from({ length: voterCount >> 1 }, (_, at) =>
-    script.cut(start, inLine(voterCount - 1 - at), moves.longestUs),
-  );
-  const old = script.cut(silence(script, repertoire, delayed(start, lagUs)), LEADER, moves.longestUs);
-  script.end(behind, following(old));
-  restart(script, repertoire, KILL, following(old), inLine(1));
-  const won = next(getsVote, old, 0, voterCount >> 1);
-  const delay = { links: 'peers', direction: 'out', latencyUsMin: 100 * MS, latencyUsMean: 110 * MS };
-  script.add('net.degrade', won, REACHER, delay, within(repertoire, SECOND));
-  script.setting(READER, delayed(won, 5 * MS), REACHER, {});
-  script.end([old], delayed(won, SECOND));
-  return endOf(old);
-});
-
 const BEHIND_FIREWALL = roundWith([], (script, { moves }, start) => {
   const isLeader = script.draw.chance(2, 3);
   const wall = script.add(FIREWALL.kind, start, inLine(isLeader ? 0 : 1), {}, moves.longestUs);
   script.end([wall], next(MOMENTS.acknowledgement, wall, isLeader ? 0 : 2 * SECOND, 8));
   return endOf(wall);
-});
-
-/** A follower misses some writes, and comes back to an idle cluster. */
-const IDLE_CATCH_UP = roundWith([], (script, repertoire, start) => {
-  const { absences, burstMax } = repertoire;
-  const away = repertoire.hit(script, absences, start, inLine(1), PAUSE_US_MAX);
-  repertoire.idle(script, start, PAUSE_US_MAX);
-  repertoire.burst(script, following(away), Math.max(1, Math.min(burstMax, script.draw.pick([3, 100]))));
-  return endOf(away);
 });
 
 export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
@@ -115,7 +87,5 @@ export const TAKEOVER_ROUNDS: readonly CheckedRound[] = [
   TWO_CANDIDATES,
   LOST_CANDIDATE,
   LATE_ANSWERS,
-  WEAK_SUCCESSOR,
   BEHIND_FIREWALL,
-  { ...IDLE_CATCH_UP, withholdsWrites: true },
 ];

@@ -1,0 +1,156 @@
+import { describe, expect, it } from 'vitest';
+import { strategyOf } from '../../src/campaign/strategy.ts';
+import { systemOf } from '../../src/explore/seeds.ts';
+import { Targets } from '../../src/faults/search/targets.ts';
+import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
+import { RoundSum } from '../../src/plan/round-sum.ts';
+import { combinationsOf, keysOf, PLAIN, ROUND, roundMark, roundsIn, storyOf } from '../../src/plan/rounds.ts';
+import { kindsOfWay, possibleLevels } from '../../src/replicated/rounds/levels.ts';
+import { CoveringArray } from '../../src/replicated/search/covering-array.ts';
+import { KnownFailures } from '../../src/replicated/search/known-failures.ts';
+import { stream } from '../../src/sim/random.ts';
+import { runOn } from '../../src/system/prepare/system.ts';
+import { alone, handOn } from '../campaign/searches.ts';
+import { definition } from '../fixtures/incidents/config.ts';
+import { sketched } from './members-store.ts';
+
+const SEEN = { hasLeader: true, hasCrashPoints: true, hasTransfer: false };
+const KINDS = [...USUAL_FAULTS, ...DISK_ERRORS];
+const ALL = possibleLevels({ workload: { kind: 'log' }, faults: [...KINDS, 'action.add', 'action.remove'] }, SEEN);
+
+const runWith = (rounds, more = {}) => ({
+  verdict: 'passed',
+  reached: [roundMark('levels', ALL), ...rounds.map((each) => roundMark('round', each))].map((mark) => [mark, 1]),
+  ...more,
+});
+
+/** A plan of the strategy, with these rounds in place of its own. */
+function planWith(system, ...rounds) {
+  const plan = strategyOf('returns', { system })(1);
+  return { ...plan, faults: rounds.map((params, at) => ({ ...plan.faults[at], params })) };
+}
+
+const resultOf = async (system, plan) => (await runOn(system, plan, { recording: false })).result;
+const kindsIn = ({ reached }) => reached.flatMap(([mark]) => /^fault:(.*)/.exec(mark)?.[1] ?? []);
+
+describe('the levels', () => {
+  it('make each allowed fault a way to be away', () => {
+    expect(new Set(ALL.away.flatMap((way) => kindsOfWay(KINDS, way)))).toEqual(new Set(KINDS));
+  });
+
+  it('are only those that the config allows', () => {
+    const nothing = { hasLeader: false, hasCrashPoints: false, hasTransfer: false };
+    const levels = possibleLevels({ workload: { kind: 'lock', burstMax: 0 }, faults: ['process.pause'] }, nothing);
+    const unusual = keysOf(levels).filter((key) => !keysOf(PLAIN).includes(key));
+    expect(unusual).toEqual(['away=pause', 'request=in-flight', 'traffic=usual']);
+  });
+
+  it('give the story in one sentence', () => {
+    expect(storyOf({})).toBe('a follower is cut off and comes back');
+    expect(storyOf({ who: 'leader', writes: 'many', back: 'kill' })).toBe(
+      'the leader is cut off, misses many writes, comes back and is killed as it catches up',
+    );
+  });
+
+  it('of a run without a verdict do not count', () => {
+    const sum = new RoundSum();
+    sum.add(runWith([PLAIN], { verdict: 'inconclusive' }));
+    sum.add(runWith([{ who: 'leader', away: 'kill', writes: 'many' }]));
+    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 882 }, triples: { tested: 1 } });
+  });
+
+  it('of the failed round alone are left out for a known failure', () => {
+    const known = new KnownFailures([]);
+    for (const back of ['cut', 'kill']) {
+      const run = runWith([{ link: 'slow' }], { verdict: 'failed', signature: 'stall' });
+      run.reached.push([roundMark('open-round', { ...PLAIN, who: 'long-tail', back }), 1]);
+      known.learn(run);
+    }
+    expect(known.avoided().map(({ words }) => words)).toEqual(['rounds with who=long-tail']);
+  });
+});
+
+describe('the covering array', () => {
+  function roundsOf(count, targets = new Targets()) {
+    const [array, draw] = [new CoveringArray(), stream(1, 'test')];
+    return Array.from({ length: count }, () => array.next(ALL, draw, targets));
+  }
+
+  it('has nine of ten pairs after 36 rounds', () => {
+    const sum = new RoundSum();
+    sum.add(runWith(roundsOf(36)));
+    expect(sum.result().pairs.tested).toBeGreaterThan(0.9 * sum.result().pairs.possible);
+  });
+
+  it('gives a shard its own pairs first', () => {
+    const targets = new Targets({ index: 1, count: 2 });
+    const pairs = roundsOf(3, targets).flatMap((round) => combinationsOf(keysOf(round), 2));
+    expect(pairs.filter((pair) => targets.isOwn(pair)).length).toBeGreaterThan(0.6 * pairs.length);
+  });
+
+  it('goes on from the last night', async () => {
+    const system = await systemOf(sketched({ more: { faults: USUAL_FAULTS.slice(0, 9) } }));
+    const [first, fresh, second] = [1, 2, 3].map(() => alone(system.derivers().find(({ kind }) => kind === 'round')));
+    const levelsIn = (night) => night.derive('round-1').faults.map(({ params }) => ({ ...PLAIN, ...params }));
+    const tried = levelsIn(first);
+    first.learn(runWith(tried, { derived: 'round-1' }));
+    handOn(first.targets, second.targets);
+    expect(levelsIn(fresh)).toEqual(tried);
+    for (const round of levelsIn(second)) expect(tried).not.toContainEqual(round);
+  });
+});
+
+describe('a round', () => {
+  const faults = ['net.partition', 'process.crash'];
+
+  it('counts no level that has not taken effect, and injects only allowed faults', async () => {
+    const system = await systemOf(sketched({ more: { faults } }));
+    const result = await resultOf(system, planWith(system, { who: 'leader', link: 'slow', restart: 'yes' }));
+    expect(roundsIn(result, 'round')).toEqual([expect.arrayContaining(['away=cut', 'restart=yes'])]);
+    expect(roundsIn(result, 'round').join()).not.toMatch(/who=|link=/);
+    expect([result.verdict, kindsIn(result)]).toEqual(['passed', [ROUND, ...faults]]);
+  });
+
+  it('that injects nothing proves nothing', async () => {
+    const system = await systemOf(sketched({ more: { faults: ['process.crash'] } }));
+    expect((await resultOf(system, planWith(system, {}))).reason).toBe('vacuous');
+  });
+
+  it('is followed by a comparison of the dumps, before the next one begins', async () => {
+    const answer = ({ op }, { hasRestarted }) => (op === 'dump' && hasRestarted ? { entries: 'none' } : undefined);
+    const more = { faults, finalRestart: false };
+    const system = await systemOf(sketched({ workload: { kind: 'log', dump: true }, answer, more }));
+    const result = await resultOf(system, planWith(system, {}, { away: 'kill' }, {}));
+    expect(result.findings[0].site).toBe('replicas differ');
+    expect(result.faultsFired.filter((label) => !label.includes('/'))).toEqual(['round-1', 'round-2']);
+    expect(roundsIn(result, 'open-round')).toEqual([expect.arrayContaining(['away=kill'])]);
+  });
+
+  const groups = {
+    voters: { nodes: ['n1', 'n2', 'n3'], quorum: true, clients: false },
+    brokers: { nodes: ['n4', 'n5'] },
+  };
+  it.each([
+    ['five voters', {}, 'proof=quorum'],
+    ['groups', { groups }, 'proof=quorum'],
+    ['a learner', { learners: ['n5'], faults: [...faults, 'action.promote'] }, 'who=newcomer'],
+    ['remove without add', { faults: [...faults, 'action.remove'] }, 'who=removed'],
+  ])('works with %s', async (_name, more, level) => {
+    const workload = { kind: 'key-value', cas: false, burstMax: 12 };
+    const system = await systemOf(sketched({ size: 5, workload, more: { faults, ...more } }));
+    const results = [];
+    for (const seed of [1, 2]) results.push(await resultOf(system, strategyOf('returns', { system })(seed)));
+    expect(results.map(({ verdict }) => verdict)).toEqual(['passed', 'passed']);
+    expect(results.flatMap((result) => roundsIn(result, 'round').flat())).toContain(level);
+  });
+
+  it('has all its levels on a real log, and replays with its crash points', async () => {
+    const system = await systemOf(defineSystem(definition));
+    const params = { who: 'short-tail', away: 'kill', request: 'in-flight', back: 'crash-points', proof: 'quorum' };
+    const plan = planWith(system, params);
+    const result = await resultOf(system, plan);
+    expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
+    expect([result.verdict, result.plan]).toEqual(['passed', plan]);
+    expect((await resultOf(system, result.plan)).traceHash).toBe(result.traceHash);
+  });
+});
