@@ -6,6 +6,8 @@ import { cachedScript } from './cached-scripts.ts';
 
 /** The build writes this file. When firedrill runs from its sources, the guest is bundled at each start. */
 const PREBUILT = new URL('./guest.txt', import.meta.url);
+/** The tests start hundreds of processes from the sources, and bundle the guest once for all of them. */
+const LENT = process.env['FIREDRILL_PREBUILT_GUEST'];
 
 async function bundle(): Promise<string> {
   const { build } = await import('esbuild');
@@ -23,15 +25,17 @@ async function bundle(): Promise<string> {
 }
 
 /** @public */
-export async function prebuildGuest(): Promise<void> {
-  writeFileSync(PREBUILT, await bundle());
+export async function prebuildGuest(to: URL | string = PREBUILT): Promise<void> {
+  writeFileSync(to, await bundle());
 }
 
 let script: Promise<Script> | undefined;
 
 /** All that runs inside a realm beside Node's library and the program, as one script. */
 export function loadGuest(): Promise<Script> {
-  const compile = async (): Promise<Script> =>
-    cachedScript(existsSync(PREBUILT) ? readFileSync(PREBUILT, 'utf8') : await bundle(), 'node:firedrill');
+  const compile = async (): Promise<Script> => {
+    const file = existsSync(PREBUILT) ? PREBUILT : LENT;
+    return cachedScript(file ? readFileSync(file, 'utf8') : await bundle(), 'node:firedrill');
+  };
   return (script ??= compile());
 }
