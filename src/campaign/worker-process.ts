@@ -122,7 +122,7 @@ export class Worker {
   }
 }
 
-function judge(answer: RunAnswer, plan: RunPlan): Try {
+export function judge(answer: RunAnswer, plan: RunPlan): Try {
   if (answer.kind === 'done' && answer.fileUses) findSystem(plan.system)?.realFiles?.add(answer.fileUses);
   if (answer.kind === 'done')
     return {

@@ -93,7 +93,7 @@ export function serveRuns(load: () => Promise<RunPlanFunction>): void {
   process.on('SIGINT', () => {});
 }
 
-async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
+export async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
   const { planJson, coverage, slim, stopAt, filesOf, endsAtMs } = request;
   const mustStop = endsAtMs === undefined ? undefined : () => Date.now() >= endsAtMs;
   const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };

@@ -13,7 +13,7 @@ import { gateSeed } from '../../src/gate/runs.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
@@ -246,19 +246,19 @@ it('says early how long the rest will take, and does not say so at every run', (
   expect(estimate.add(6_000, 2)).toBeUndefined();
 });
 
-it("finds the project's policy, and says when there is none", () => {
+it("finds the project's policy, and says when there is none", async () => {
   const folder = userProject();
-  expect(firedrillIn(folder, 'gate')).toMatchObject({
+  expect(await inProcess(folder, 'gate')).toMatchObject({
     code: 64,
     err: expect.stringContaining('examples/ci/gate.yaml is one to start from'),
   });
   writeFileSync(join(folder, 'firedrill.gate.yaml'), 'version: 1\nname: found\ndrawn: {seeds: 1}\n');
-  expect(firedrillIn(folder, 'gate', '--verbose', '--jobs', '1').out).toContain('found (firedrill.gate.yaml)');
+  expect((await inProcess(folder, 'gate', '--verbose', '--jobs', '1')).out).toContain('found (firedrill.gate.yaml)');
 });
 
-it('does not count the second run of a plan as progress', () => {
+it('does not count the second run of a plan as progress', async () => {
   const policy =
     'version: 1\nname: two\nrehearsals: {scenarios: [scn1-a-systemd], variants: [safe]}\ndrawn: {seeds: 1}\n';
-  const { err } = firedrillIn(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
+  const { err } = await inProcess(userProject({ 'firedrill.gate.yaml': policy }), 'gate', '--jobs', '1');
   expect(err.match(/(?<=runs [12]\/2: )[^,]+/g)!.sort()).toEqual(['random faults', 'scenario scn1-a-systemd']);
 });

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { firedrill as commandWith, variablesOf } from '../../src/campaign/project.ts';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
 const MAIN = join(import.meta.dirname, '../../src/cli/main.ts');
@@ -30,8 +30,8 @@ it('a summary has the commit, the headline, what is new and a command that works
   const cwd = userProject({ 'server.mjs': SERVER, 'firedrill.config.mjs': CONFIG });
   const read = (path: string): string => readFileSync(join(cwd, path), 'utf8');
   const git = (...words: string[]): string => execFileSync('git', words, { cwd, encoding: 'utf8' }).trim();
-  const { PATH, FIREDRILL_PREBUILT, NODE_COMPILE_CACHE } = process.env;
-  const env = { PATH, FIREDRILL_PREBUILT, NODE_COMPILE_CACHE, API_KEY: 'Zq81xKp02LmWv77' };
+  const { PATH, FIREDRILL_PREBUILT, FIREDRILL_PREBUILT_GUEST, NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH, FIREDRILL_PREBUILT, FIREDRILL_PREBUILT_GUEST, NODE_COMPILE_CACHE, API_KEY: 'Zq81xKp02LmWv77' };
   const shell = (line: string): string =>
     spawnSync('sh', ['-c', `${line.replace('npx firedrill', `${process.execPath} ${MAIN}`)} 2>&1`], {
       cwd,
@@ -63,7 +63,7 @@ it('a summary has the commit, the headline, what is new and a command that works
   expect(first + summary + read(path)).not.toContain(env.API_KEY);
 });
 
-it('the reports of a night that an error has stopped have that error', () => {
+it('the reports of a night that an error has stopped have that error', async () => {
   const cwd = userProject({
     'firedrill.config.mjs': `import { defineProtocol } from 'firedrill';
       const node = (host) => {
@@ -73,12 +73,12 @@ it('the reports of a night that an error has stopped have that error', () => {
       export default defineProtocol({ services: { a: node }, faults: ['process.crash'], finalRestart: false, durationMs: 2_000,
         state: ({ life }) => ({ role: life > 1 ? 'snapshotting' : 'leader' }) });`,
   });
-  const night = firedrillIn(cwd, 'fuzz', '--seeds', '20', '--jobs', '1');
+  const night = await inProcess(cwd, 'fuzz', '--seeds', '20', '--jobs', '1');
   expect([night.code, night.err]).toEqual([64, expect.stringContaining('translate each role of your server')]);
-  const report = (format) => firedrillIn(cwd, 'report', 'reports/campaigns.db', '--format', format).out;
-  expect(report('markdown')).toMatch(/^# Stopped by an error.*snapshotting/s);
-  expect(report('github')).toMatch(/^::error .*snapshotting/);
-  expect(report('junit')).toMatch(/<error message="STOPPED BY AN ERROR.*snapshotting/);
+  const report = async (format) => (await inProcess(cwd, 'report', 'reports/campaigns.db', '--format', format)).out;
+  expect(await report('markdown')).toMatch(/^# Stopped by an error.*snapshotting/s);
+  expect(await report('github')).toMatch(/^::error .*snapshotting/);
+  expect(await report('junit')).toMatch(/<error message="STOPPED BY AN ERROR.*snapshotting/);
 });
 
 it('a printed command has the variables of the config and its own files, but no secret and no other variable', () => {

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { type ComposeOptions, compose } from '../../src/library/node.ts';
 import { masked } from '../../src/plan/secrets/masking.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -200,18 +201,21 @@ it.each([
 ])('reports an error in the file (%#)', (text, problem) => expect(() => read(text)).toThrow(problem));
 
 describe('init', () => {
-  it('writes the config in which a refusal can be settled, and asks for a workload that is turned off', () => {
+  it('writes the config in which a refusal can be settled, and asks for a workload that is turned off', async () => {
     const folder = userProject({ 'compose.yaml': two('mem_limit: 1g').replaceAll('store', './img') });
-    expect(firedrillIn(folder, 'init')).toMatchObject({
+    expect(await inProcess(folder, 'init')).toMatchObject({
       code: 64,
       err: expect.stringContaining('services.a.mem_limit: mem_limit is not simulated (likewise in b)'),
     });
-    expect(firedrillIn(folder, 'init').err).toMatch(/^(firedrill: )?compose.yaml:2:21: services.a.mem_limit/m);
+    expect((await inProcess(folder, 'init')).err).toMatch(/^(firedrill: )?compose.yaml:2:21: services.a.mem_limit/m);
     const config = join(folder, 'firedrill.config.mjs');
     const text = readFileSync(config, 'utf8');
     expect(text).toMatch(/^ +workload: /m);
     writeFileSync(config, text.replace('ignore: []', "ignore: ['mem_limit']").replace('workload: ', '// $&'));
-    expect(firedrillIn(folder, 'init')).toMatchObject({ code: 64, err: expect.stringContaining('no workload yet') });
+    expect(await inProcess(folder, 'init')).toMatchObject({
+      code: 64,
+      err: expect.stringContaining('no workload yet'),
+    });
   });
 
   it('keeps secret variables out of the config', () => {
@@ -221,8 +225,8 @@ describe('init', () => {
     expect(readFileSync(join(folder, 'firedrill.config.mjs'), 'utf8')).toContain('env: {"TAG":"7"},');
   });
 
-  it("does not take a Go project's database for its cluster", () => {
+  it("does not take a Go project's database for its cluster", async () => {
     const folder = scratch({ 'go.mod': '', 'compose.yaml': one('') });
-    expect(JSON.parse(firedrillIn(folder, 'init', '--json').out).found).toEqual({ language: 'go' });
+    expect(JSON.parse((await inProcess(folder, 'init', '--json')).out).found).toEqual({ language: 'go' });
   });
 });

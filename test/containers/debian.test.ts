@@ -5,6 +5,7 @@ import { defineSystem, type ImageProgram, replay, type SystemDefinition } from '
 import { projectOf } from '../linux/code/kit.ts';
 import { IDLE, needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
@@ -131,7 +132,7 @@ describe('the first start', () => {
   ])('says that %s', (problem, services) => expect(run({ services, timeoutMs: 2_000 })).rejects.toThrow(problem));
 });
 
-it('a runbook sees the volumes of a container, and deploys a release that is another image', () => {
+it('a runbook sees the volumes of a container, and deploys a release that is another image', async () => {
   const volumes = [{ target: '/data' }, { target: '/etc/store.conf', source: 'store.conf' }];
   const text = 'echo $(head -c4 /etc/issue) $(cat /etc/store.conf) >>/data/starts; sleep infinity';
   const folder = projectOf(
@@ -146,7 +147,7 @@ it('a runbook sees the volumes of a container, and deploys a release that is ano
     'sed -i s/db:v1/db:v2/ compose.yaml; docker compose up -d >/dev/null 2>&1; sleep 1',
     'echo; docker compose exec db cat /data/starts',
   ];
-  const { out, err } = firedrillIn(folder, 'shell', '--command', steps.join('\n'));
+  const { out, err } = await inProcess(folder, 'shell', '--command', steps.join('\n'));
   expect(out, err).toBe('old\nDebi old\nnext new\n');
 });
 
@@ -165,9 +166,9 @@ describe('etcd from a Compose file', () => {
     return folder;
   }
 
-  it('boots after init', () => {
+  it('boots after init', async () => {
     const folder = project();
-    expect(firedrillIn(folder, 'init').out).toMatch(/nodes +n1, n2, n3\njobs +cluster_init/);
+    expect((await inProcess(folder, 'init')).out).toMatch(/nodes +n1, n2, n3\njobs +cluster_init/);
     const { code, out, err } = firedrillIn(folder, 'boot');
     expect([code, out], err).toEqual([0, expect.stringContaining('cluster-init | OK')]);
   });

@@ -8,6 +8,7 @@ import { masked } from '../../src/plan/secrets/masking.ts';
 import { explanationOf, projectOf } from '../linux/code/kit.ts';
 import { IDLE, needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';
 import { everyNth, REPETITION } from '../support/sweep.ts';
 import {
@@ -144,15 +145,15 @@ it.each(
     [{}, '/data on db: changed'],
     [{ other: '' }, '/data/starts on db: new'],
   ]),
-)('an attestation does not hold once a mounted folder has a file that was looked for (%#)', (files, change) => {
+)('an attestation does not hold once a mounted folder has a file that was looked for (%#)', async (files, change) => {
   const source = scratch(files);
   const db = { image: layout, volumes: [{ target: '/data', source }] };
   const folder = projectOf(definitionOf(db), { 'policy.yaml': 'version: 1\nname: test\ndrawn: {seeds: 2}\n' });
-  expect(firedrillIn(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1').code).toBe(0);
-  const verify = () => firedrillIn(folder, 'gate', '--verify', 'reports/gate/attestation.json');
-  expect(verify()).toMatchObject({ code: 0 });
+  expect((await inProcess(folder, 'gate', '--policy', 'policy.yaml', '--jobs', '1')).code).toBe(0);
+  const verify = () => inProcess(folder, 'gate', '--verify', 'reports/gate/attestation.json');
+  expect(await verify()).toMatchObject({ code: 0 });
   writeFileSync(join(source, 'starts'), '');
-  expect(verify()).toMatchObject({ code: 1, out: expect.stringContaining(change) });
+  expect(await verify()).toMatchObject({ code: 1, out: expect.stringContaining(change) });
 });
 
 describe('images of umoci and skopeo', REPETITION, () => {

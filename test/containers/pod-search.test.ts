@@ -8,6 +8,7 @@ import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import type { DefinedSystem } from '../../src/library/firedrill.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 import { FIXTURES, layerOf, workFolder, writeLayout } from './kit.ts';
 import { claim, mount, service, statefulSet, textOf } from './manifests.ts';
@@ -75,7 +76,7 @@ async function searchIn(folder: string) {
 it('a store that resolves its peers once fails, and its steps name the old address', { timeout }, async () => {
   const folder = projectOf({ resolves: 'once' });
   const { inTurn } = await searchIn(folder);
-  const { code } = firedrillIn(folder, 'run', 'pods-swarm', '--seed', `${inTurn}`, '--jobs', '1');
+  const { code } = await inProcess(folder, 'run', 'pods-swarm', '--seed', `${inTurn}`, '--jobs', '1');
   const bundle = readFileSync(globSync(join(folder, 'reports/runs/*.json'))[0]!, 'utf8');
   expect([code, bundle]).toEqual([1, expect.stringMatching(/still sends to 10\.0\.0\.\d, the old address of log-\d/)]);
 });
@@ -94,13 +95,13 @@ it('a store on an emptyDir loses its data', { timeout }, async () => {
   expect((await run(together)).result.findings[0]?.site).toBe('lost');
 });
 
-it('a pass lists what was not simulated, and --verify notices a change in it', { timeout }, () => {
+it('a pass lists what was not simulated, and --verify notices a change in it', { timeout }, async () => {
   const folder = projectOf({ hasClaim: false });
   writeFileSync(
     join(folder, 'gate.yaml'),
     'version: 1\nname: small\nrehearsals: {scenarios: [clock-skew], seeds: 1}\n',
   );
-  const { code, out } = firedrillIn(
+  const { code, out } = await inProcess(
     folder,
     'gate',
     '--verbose',

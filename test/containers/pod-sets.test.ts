@@ -6,7 +6,7 @@ import { register } from '../../src/cluster/registry/registry.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { needs } from '../linux/kit.ts';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { resultOf } from '../support/on-call.ts';
 import { scratch } from '../support/scratch.ts';
 import { userProject } from '../support/user-project.ts';
@@ -29,9 +29,9 @@ const SET = statefulSet(
   { replicas: 3, podManagementPolicy: 'Parallel', volumeClaimTemplates: [claim('data', '2Gi')] },
 );
 
-function shellOf(definition: string, script: string): string {
+async function shellOf(definition: string, script: string): Promise<string> {
   const config = `import { defineSystem, kubernetes } from 'firedrill/node';\nexport default defineSystem(${definition});`;
-  const { out, err } = firedrillIn(
+  const { out, err } = await inProcess(
     userProject({ 'log.yaml': textOf([SET]), 'firedrill.config.mjs': config }),
     'shell',
     '-c',
@@ -40,20 +40,20 @@ function shellOf(definition: string, script: string): string {
   return out + err;
 }
 
-it('kubectl sees one set, which rolls from the highest ordinal down', { timeout }, () => {
+it('kubectl sees one set, which rolls from the highest ordinal down', { timeout }, async () => {
   const definition = `{ ...kubernetes('log.yaml', { images: { store: '${imageOf('one')}' } }), operations: { releases: { v2: '${imageOf('two')}' } } }`;
   const script = `kubectl get sts,pvc; kubectl set image sts/log store=store:v2; kubectl rollout status sts/log
     for i in 0 1 2; do echo "$i $(kubectl logs log-$i | tail -n 1)"; done`;
-  const out = shellOf(definition, script);
+  const out = await shellOf(definition, script);
   expect(out).toMatch(/log +3\/3[\s\S]*data-log-2 +Bound +\S+ +2Gi/);
   const [last = 0, second = 0, first = 0] = [...out.matchAll(/^\d two at (\d+)$/gm)].map(([, time]) => Number(time));
   expect([first > 0, second - first >= 2, last - second >= 2], out).toEqual([true, true, true]);
 });
 
-it.each(['StatefulSet', 'Deployment'])('a pod of a %s has its own name as host name', { timeout }, (workload) => {
+it.each(['StatefulSet', 'Deployment'])('a pod of a %s has its own name as host name', { timeout }, async (workload) => {
   const operations = `{ platform: 'kubernetes', services: { log: { replicas: 2, container: { workload: '${workload}' } } } }`;
   const definition = `{ services: { log: { command: ['sh', '-c', 'uname -n; exec sleep 999'] } }, operations: ${operations} }`;
-  const out = shellOf(
+  const out = await shellOf(
     definition,
     'for pod in $(kubectl get pods -o name); do echo "$pod pod/$(kubectl logs $pod)"; done',
   );

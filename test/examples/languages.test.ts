@@ -8,6 +8,7 @@ import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import type { DefinedSystem } from '../../src/library/firedrill.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -95,7 +96,7 @@ describe.each([
   it('writes a config and an adapter that find lost data', { timeout: COLD_BUILD_MS }, async ({ skip }) => {
     skip(language === 'rust' && !isFetched('rust-log', 'cargo fetch'), 'run cargo fetch in examples/rust-log');
     const folder = userProject({ [sign]: text });
-    const { code, out } = firedrillIn(folder, 'init', '--json');
+    const { code, out } = await inProcess(folder, 'init', '--json');
     expect([code, JSON.parse(out).found]).toEqual([2, { language }]);
     const filledIn = fillIn(folder);
     writeFileSync(join(folder, 'log.mjs'), filledIn.replace("'key-value', cas: false", "'log'"));
@@ -150,29 +151,29 @@ it('boot tries the adapter once it is edited, and init then writes the policy', 
   expect(listed).not.toContain('aitbc');
 });
 
-it('init gives a cluster of Linux programs a short gate, and says so', () => {
+it('init gives a cluster of Linux programs a short gate, and says so', async () => {
   const folder = userProject({
     'adapter.mjs': 'export const add = () => {}, list = () => [];',
     'firedrill.config.mjs': `import { defineSystem } from 'firedrill/node';
       export default defineSystem({ services: { a: { command: ['sleep', '999'] } }, durationMs: 300, timeoutMs: 1000,
         workload: { kind: 'set', adapter: new URL('./adapter.mjs', import.meta.url) } });`,
   });
-  expect(firedrillIn(folder, 'init', '--ci', 'none').out).toContain('40 runs with random faults');
+  expect((await inProcess(folder, 'init', '--ci', 'none')).out).toContain('40 runs with random faults');
   expect(readFileSync(join(folder, 'firedrill.gate.yaml'), 'utf8')).toMatch(/runs: 40\n.*seeds: 1\n/s);
 });
 
-it('init writes the config of a log, and lets git ignore the built adapter', () => {
+it('init writes the config of a log, and lets git ignore the built adapter', async () => {
   const folder = userProject();
-  firedrillIn(folder, 'init', '--workload', 'log', '--language', 'go');
+  await inProcess(folder, 'init', '--workload', 'log', '--language', 'go');
   expect(readFileSync(join(folder, 'firedrill.config.mjs'), 'utf8')).toContain("workload: { kind: 'log', adapter:");
   expect(readFileSync(join(folder, 'firedrill-adapter/.gitignore'), 'utf8')).toBe('/adapter\n');
 });
 
-it('init keeps an adapter that has been edited', () => {
+it('init keeps an adapter that has been edited', async () => {
   const folder = userProject({ 'firedrill-adapter/adapter.py': 'mine' });
-  expect(firedrillIn(folder, 'init', '--language', 'python').out).toMatch(/kept +firedrill-adapter\/adapter.py/);
+  expect((await inProcess(folder, 'init', '--language', 'python')).out).toMatch(/kept +firedrill-adapter\/adapter.py/);
   expect(readFileSync(join(folder, 'firedrill-adapter/adapter.py'), 'utf8')).toBe('mine');
-  const { out } = firedrillIn(folder, 'init', '--language', 'python');
+  const { out } = await inProcess(folder, 'init', '--language', 'python');
   expect(out).toContain('Leave --language out');
   expect(out).not.toContain('must have adapter');
 });

@@ -2,15 +2,13 @@ import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import type { FuzzReport } from '../../src/fuzz/report.ts';
-import { kvStore } from '../linux/kv-store.ts';
+import { lightKvStore } from '../linux/kv-store.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 
 /** A project with its own copy of a build of kv.c. In a command line, `@/` stands for its folder. */
-export function storeProject(root: string, binary: string, changes: object = {}) {
-  const store = kvStore(root, 'kv');
-  const workload = { ...store.workload, clients: 1, burstMax: 3, everyMs: 500 };
-  const definition = JSON.stringify({ ...store, workload, faultMsMax: 100, ...changes });
+export function storeProject(root: string, binary: string, changes: object = {}, command = firedrill) {
+  const definition = JSON.stringify({ ...lightKvStore(root, 'kv'), ...changes });
   const folder = userProject({
     'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
       export default defineSystem({ ...${definition}, root: import.meta.dirname });`,
@@ -18,7 +16,7 @@ export function storeProject(root: string, binary: string, changes: object = {})
   copyFileSync(join(root, binary), join(folder, 'kv'));
   copyFileSync(join(root, 'adapter'), join(folder, 'adapter'));
   const run = (line: string) =>
-    firedrill(...`${line} --config @/firedrill.config.js`.split(' ').map((word) => word.replace(/^@/, folder)));
+    command(...`${line} --config @/firedrill.config.js`.split(' ').map((word) => word.replace(/^@/, folder)));
   const fuzz = async (line: string, jobs = 1): Promise<FuzzReport & { readonly err: string }> => {
     const { out, err } = await run(`fuzz ${line} --jobs ${jobs} --json`);
     if (out === '') throw new Error(err);

@@ -6,6 +6,7 @@ import { memoryIn } from '../../src/campaign/earlier-memory.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { mergedMemory } from '../../src/fuzz/merged-memory.ts';
 import { compiled } from '../linux/kit.ts';
+import { inProcess } from '../support/in-process.ts';
 import { storedOf, storeProject } from './kit.ts';
 
 afterAll(() => register());
@@ -59,8 +60,10 @@ describe('shards of a real store', () => {
     unsynced: ['-g', '-DSKIPS=8', 'kv.c'],
   });
 
+  const projectWith = (binary: string) => storeProject(root, binary, {}, (...words) => inProcess('.', ...words));
+
   it('give one campaign in any order, from which the next night goes on', async () => {
-    const [home, other] = [storeProject(root, 'sound'), storeProject(root, 'sound')];
+    const [home, other] = [projectWith('sound'), projectWith('sound')];
     const shards = [
       await home.fuzz('--seed 4294967294 --runs 9 --shard 1/2 --reports @/one'),
       await other.fuzz(`--seed 4294967294 --runs 9 --shard 2/2 --reports ${home.folder}/two`),
@@ -78,12 +81,12 @@ describe('shards of a real store', () => {
     const next = await home.fuzz('--seed 9 --runs 2 --shard 2/2 --reports @/all');
     expect(storedOf(next).memory.atStart).toBe(storedOf(merged).memory.atEnd);
     await expect(home.fuzz('--merge @/one @/all')).rejects.toThrow('made with other seeds');
-    const rebuilt = storeProject(root, 'unsynced');
+    const rebuilt = projectWith('unsynced');
     await expect(rebuilt.fuzz(`--merge ${home.folder}/one ${home.folder}/two`)).rejects.toThrow('another build');
   });
 
   it('bring their failures along, and are refused unless all are there once and whole', async () => {
-    const { folder, fuzz, run } = storeProject(root, 'unsynced');
+    const { folder, fuzz, run } = projectWith('unsynced');
     for (const shard of [1, 2]) await fuzz(`--seed 1 --runs 2 --shard ${shard}/2 --reports @/s/${shard} --db @/all.db`);
     const { exitCode, signatures } = await fuzz('--merge @/s --reports @/all --db @/all.db');
     const { bundle, triage } = signatures[0]!;

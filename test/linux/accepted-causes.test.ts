@@ -8,7 +8,7 @@ import { defineSystem } from '../../src/library/node.ts';
 import { explain } from '../../src/report/explain/explain.ts';
 import { withNeededFiles } from '../../src/report/explain/needed-files.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { compiled } from './kit.ts';
@@ -83,20 +83,20 @@ it('a lost write is tied to the file that a run must be spared, and the headline
   expect([await verdictWith(['*.log']), await verdictWith(['LOG'])]).toEqual(['passed', 'failed']);
 });
 
-it('accept refuses an entry that nothing distinguishes, and the gate warns if the user insists', () => {
+it('accept refuses an entry that nothing distinguishes, and the gate warns if the user insists', async () => {
   const definition = { services: { db: { command: ['sh', '-c', 'kill -ABRT $$'] } }, ...SHORT };
   const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
   const cwd = userProject({ 'firedrill.config.js': config });
   writeFileSync(join(cwd, 'gate.yaml'), 'version: 1\nname: x\ndrawn: { seeds: 1 }\n');
-  const bundle = /firedrill replay (\S+)/.exec(firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').out)![1]!;
-  expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x')).toMatchObject({
+  const bundle = /firedrill replay (\S+)/.exec((await inProcess(cwd, 'fuzz', '--seeds', '1', '--jobs', '1')).out)![1]!;
+  expect(await inProcess(cwd, 'accept', bundle, '--reason', 'x')).toMatchObject({
     code: 64,
     out: expect.stringMatching(/The entry covers every failure .*It covers \d+ of \d+ failures? in campaign 1/s),
     err: expect.stringContaining('not specific'),
   });
   expect(() => readFileSync(join(cwd, 'firedrill.accepted.yaml'))).toThrow('ENOENT');
-  expect(firedrillIn(cwd, 'accept', bundle, '--reason', 'x', '--force').code).toBe(0);
-  const gate = firedrillIn(cwd, 'gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
+  expect((await inProcess(cwd, 'accept', bundle, '--reason', 'x', '--force')).code).toBe(0);
+  const gate = await inProcess(cwd, 'gate', '--verbose', '--policy', 'gate.yaml', '--commit', 'a', '--jobs', '1');
   expect(gate.out).toMatch(/warning: the entry .* is not specific/s);
 });
 
@@ -110,15 +110,19 @@ function exitingProject() {
     const config = `import { defineSystem } from 'firedrill/node';\nexport default defineSystem(${JSON.stringify(definition)});`;
     writeFileSync(join(cwd, 'firedrill.config.js'), config);
   };
-  return { cwd, exitWith, fuzz: () => firedrillIn(cwd, 'fuzz', '--verbose', '--seeds', '1', '--jobs', '1').out };
+  return {
+    cwd,
+    exitWith,
+    fuzz: async () => (await inProcess(cwd, 'fuzz', '--verbose', '--seeds', '1', '--jobs', '1')).out,
+  };
 }
 
 const bundleIn = (out: string): string => /firedrill replay (\S+)/.exec(out)![1]!;
 
-it('accept refuses an entry that covers another failure of the campaign', () => {
+it('accept refuses an entry that covers another failure of the campaign', async () => {
   const { cwd, exitWith, fuzz } = exitingProject();
   exitWith('FATAL the store cannot go on', 'ERROR the checksum of the log is wrong\\nFATAL the store cannot go on');
-  expect(firedrillIn(cwd, 'accept', bundleIn(fuzz()), '--reason', 'x')).toMatchObject({
+  expect(await inProcess(cwd, 'accept', bundleIn(await fuzz()), '--reason', 'x')).toMatchObject({
     code: 64,
     out: expect.stringMatching(/also covered: .*the checksum of the log is wrong/),
     err: expect.stringContaining('it covers other failures of the search'),
@@ -126,11 +130,12 @@ it('accept refuses an entry that covers another failure of the campaign', () => 
   expect(existsSync(join(cwd, 'firedrill.accepted.yaml'))).toBe(false);
 });
 
-it('a failure is not known from an earlier campaign that had only its signature', () => {
+it('a failure is not known from an earlier campaign that had only its signature', async () => {
   const { exitWith, fuzz } = exitingProject();
-  const triage = ['metrics', 'journal', ...sweep([], ['journal'])].map((part) => {
+  const triage: (string | undefined)[] = [];
+  for (const part of ['metrics', 'journal', ...sweep([], ['journal'])]) {
     exitWith(`FATAL the ${part} cannot be opened`);
-    return /^(new|known from campaign \d+): /m.exec(fuzz())?.[1];
-  });
+    triage.push(/^(new|known from campaign \d+): /m.exec(await fuzz())?.[1]);
+  }
   expect(triage).toEqual(['new', 'new', ...sweep([], ['known from campaign 2'])]);
 });

@@ -6,6 +6,7 @@ import { defineSystem, explore, replay, type World } from '../../src/library/nod
 import { runOn } from '../../src/system/prepare/system.ts';
 import { searchOf } from '../campaign/searches.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { scratch } from '../support/scratch.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
@@ -169,7 +170,7 @@ describe('after a disk error', () => {
     expect(exercised.lines).toContain('  2 after a disk error: panic: cannot save');
   });
 
-  it('a campaign lists and saves each panic of a library once, whatever its thread', () => {
+  it('a campaign lists and saves each panic of a library once, whatever its thread', async () => {
     const file =
       '/home/ci/.cargo/registry/src/index.crates.io-1949cf8c6b5b557f/paxos-0.2.4/src/node/roles/voter/log.rs';
     const service = (thread: number, verb: string) => {
@@ -183,7 +184,7 @@ describe('after a disk error', () => {
     const config = `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`;
     const folder = userProject({ 'firedrill.config.js': config });
     const { exercised, excusedBundles } = JSON.parse(
-      firedrillIn(folder, 'fuzz', '--seeds', '1', '--jobs', '1', '--json').out,
+      (await inProcess(folder, 'fuzz', '--seeds', '1', '--jobs', '1', '--json')).out,
     );
     expect(exercised.excusedLines).toMatchObject([
       { count: 2, line: expect.stringMatching(/ at paxos-0.2.4\/src.*cannot append.* (no|room) \.\.\.$/) },
@@ -216,7 +217,7 @@ describe('a refused system call', () => {
   it.each([
     ['run', 'db-swarm', '--seed', '1'],
     ['gate', '--commit', 'a'],
-  ])('is named by %s', (...words) => {
+  ])('is named by %s', async (...words) => {
     const db = { command: ['sh', '-c', './cases unknown_calls; sleep 999'] };
     const definition = {
       name: 'db',
@@ -230,7 +231,9 @@ describe('a refused system call', () => {
       'firedrill.config.js': `import { defineSystem } from 'firedrill/node'; export default defineSystem(${JSON.stringify(definition)});`,
       'firedrill.gate.yaml': '{version: 1, name: test, drawn: {seeds: 1}}',
     });
-    expect(firedrillIn(folder, ...words, '--jobs', '1').err).toContain('got an error for these calls and went on');
+    expect((await inProcess(folder, ...words, '--jobs', '1')).err).toContain(
+      'got an error for these calls and went on',
+    );
   });
 
   it('is blamed if the program names its error', async () => {

@@ -11,3 +11,9 @@ export function kvStore(root: string, binary: string) {
     timeoutMs: 10_000,
   } as const;
 }
+
+/** The same with few operations and short faults, for tests that make many runs. */
+export function lightKvStore(root: string, binary: string) {
+  const store = kvStore(root, binary);
+  return { ...store, workload: { ...store.workload, clients: 1, burstMax: 3, everyMs: 500 }, faultMsMax: 100 };
+}

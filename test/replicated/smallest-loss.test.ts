@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { FaultSurface } from '../../src/faults/surface.ts';
 import { resolveTargets } from '../../src/faults/targets.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -31,11 +31,11 @@ export default defineSystem({
 
 it.each(sweep([4], [2, 3, 4, 5, 6, 7]))(
   'quorum-loss finds a leader of %i that commits with a vote too few',
-  (count) => {
+  async (count) => {
     const names = Array.from({ length: count }, (_, at) => `n${at + 1}`);
     const cwd = userProject({ 'firedrill.config.ts': configOf(names) }, 'raft');
-    const run = () => firedrillIn(cwd, 'run', '--verbose', 'quorum-loss', '--seeds', '2', '--jobs', '1');
-    if (sweep(false, true)) expect(run().code).toBe(0);
+    const run = () => inProcess(cwd, 'run', '--verbose', 'quorum-loss', '--seeds', '2', '--jobs', '1');
+    if (sweep(false, true)) expect((await run()).code).toBe(0);
     const raft = join(cwd, 'raft.ts');
     const tooFew = `peers + (this.role === 'leader' ? 2 : 1)`;
     // With up to three nodes such a leader needs no answer at all, so it must also commit when none comes.
@@ -44,6 +44,6 @@ it.each(sweep([4], [2, 3, 4, 5, 6, 7]))(
       .replace('2 * (peers + 1) >', `2 * (${tooFew}) >`)
       .replace('if (this.ticks % ', alone);
     writeFileSync(raft, buggy);
-    expect(run().out).toContain('INV-WRITE-NEEDS-QUORUM: ');
+    expect((await run()).out).toContain('INV-WRITE-NEEDS-QUORUM: ');
   },
 );

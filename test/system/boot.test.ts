@@ -13,6 +13,7 @@ import { lastErrorIn } from '../../src/system/explain/last-error.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { needs } from '../linux/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
 const root = new URL('../fixtures/boot/', import.meta.url);
@@ -159,30 +160,33 @@ describe('with Linux programs', () => {
     expect((await runOf({ ...definition, startTime: startTime! }, 1)).result.verdict).toBe('passed');
   });
 
-  it('boot streams the output, and exits with 1 for a node that does not stay up', () => {
-    const { code, out } = firedrillIn(userProject(configOf('echo error: no licence; exit 3')), 'boot');
+  it('boot streams the output, and exits with 1 for a node that does not stay up', async () => {
+    const { code, out } = await inProcess(userProject(configOf('echo error: no licence; exit 3')), 'boot');
     expect(out).toMatch(
       /^ +0\.\d{3} n1 \| error: no licence\n.*\n {2}printed: error: no licence\napp did not come up/s,
     );
     expect(code).toBe(1);
   });
 
-  it('boot exits with 64 for a malformed line of the adapter, and for a timeout of 0', () => {
+  it('boot exits with 64 for a malformed line of the adapter, and for a timeout of 0', async () => {
     const workload = "workload: { kind: 'set', adapter: { command: ['sh', '-c', 'echo hello; sleep 99'] } }";
     const folder = userProject(configOf('exec sleep 99', workload));
-    expect(firedrillIn(folder, 'boot')).toMatchObject({ code: 64, out: expect.stringMatching(/not JSON.*: hello/) });
-    const { code, err } = firedrillIn(folder, 'boot', '--timeout', '0s');
+    expect(await inProcess(folder, 'boot')).toMatchObject({
+      code: 64,
+      out: expect.stringMatching(/not JSON.*: hello/),
+    });
+    const { code, err } = await inProcess(folder, 'boot', '--timeout', '0s');
     expect([code, err]).toEqual([64, expect.stringContaining('--timeout must be more than 0')]);
   });
 
-  it('boot says how a library is found, and that the adapter is still the template', () => {
+  it('boot says how a library is found, and that the adapter is still the template', async () => {
     const workload =
       "workload: { kind: 'set', adapter: { command: ['sh', '-c', 'sleep 99', 'firedrill-adapter.adapter'] } }";
     const folder = userProject({
       ...configOf('echo error while loading shared libraries >&2; exit 127', workload),
       ...Object.fromEntries(adapterTemplate('python').texts),
     });
-    const { out, err } = firedrillIn(folder, 'boot');
+    const { out, err } = await inProcess(folder, 'boot');
     expect(out).toContain('LD_LIBRARY_PATH');
     expect(err).toContain('adapter.py is still as init wrote it, so it may not reach');
   });

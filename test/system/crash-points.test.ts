@@ -21,6 +21,7 @@ import { logWith } from '../fixtures/linux/storage/system.mjs';
 import { compiled } from '../linux/kit.ts';
 import { program } from '../node/programs.ts';
 import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -312,8 +313,8 @@ describe('the commands', { timeout }, () => {
       'firedrill.gate.yaml': `{version: 1, name: test, inconclusive_max: 50%, drawn: {seeds: 6}, coverage: {crash_points: 70%}}`,
     });
 
-  it('run crash-points ends when all are tried', () => {
-    const { code, out, err } = firedrillIn(
+  it('run crash-points ends when all are tried', async () => {
+    const { code, out, err } = await inProcess(
       project(),
       'run',
       '--verbose',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LoggedErrorSum } from '../../src/campaign/logged-errors.ts';
 import { LoggedErrors } from '../../src/system/run/logged-errors.ts';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { userProject } from '../support/user-project.ts';
 
 function passedWith(text: string) {
@@ -40,13 +40,15 @@ it('leaves out common error lines, and the lines of failed runs', () => {
   expect(listOf(common, common, failed)).toEqual(['  programming error, 2 in 2 runs: TypeError: odd']);
 });
 
-it('a campaign saves a run that shows the line', () => {
+it('a campaign saves a run that shows the line', async () => {
   const cwd = userProject({
     'server.js': 'try { null.head; } catch (error) { console.log(error.stack); } setInterval(() => {}, 1000);',
     'firedrill.config.js': `import { defineSystem } from 'firedrill/node';
 export default defineSystem({ services: { n1: new URL('./server.js', import.meta.url) }, faults: [], durationMs: 100 });`,
   });
-  const { exercised } = JSON.parse(firedrillIn(cwd, 'fuzz', '--seeds', '2', '--jobs', '1', '--json').out);
+  const { exercised } = JSON.parse((await inProcess(cwd, 'fuzz', '--seeds', '2', '--jobs', '1', '--json')).out);
   expect(exercised.loggedErrors).toMatchObject([{ runs: 2, line: expect.stringMatching(/^TypeError.*server.js:1/) }]);
-  expect(firedrillIn(cwd, 'replay', exercised.loggedErrors[0].bundle, '--logs').out).toMatch(/TypeError.*reproduced/s);
+  expect((await inProcess(cwd, 'replay', exercised.loggedErrors[0].bundle, '--logs')).out).toMatch(
+    /TypeError.*reproduced/s,
+  );
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { inProcess } from '../../support/in-process.ts';
 import { scratch } from '../../support/scratch.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { IDLE, needs } from '../kit.ts';
@@ -57,7 +58,7 @@ it('a policy can demand functions', REPETITION, () => {
   });
 });
 
-it('a function counts only if a run that reached it was not cut short', () => {
+it('a function counts only if a run that reached it was not cut short', async () => {
   const script =
     'if [ -e started ]; then ./ledger install x & sleep 0.1; kill -SEGV $$; fi; : > started; exec ./ledger append';
   const db = { command: ['bash', '-c', script], tools: ['./ledger', 'sleep'] };
@@ -71,7 +72,7 @@ it('a function counts only if a run that reached it was not cut short', () => {
     join(folder, 'policy.yaml'),
     'version: 1\nname: test\ndrawn: {seeds: 1}\ncoverage: {functions: [install_snapshot]}\n',
   );
-  const { out, err } = firedrillIn(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
+  const { out, err } = await inProcess(folder, 'gate', '--verbose', '--policy', 'policy.yaml', '--jobs', '1');
   expect(out, err).toContain('coverage-too-low: install_snapshot was reached only in runs that failed before');
 });
 
@@ -90,19 +91,19 @@ it('a scenario triggers a fault at a call, and rejects an unknown function', REP
 describe('a core file', () => {
   needs('gdb');
 
-  it('shows gdb all threads and the variables', () => {
+  it('shows gdb all threads and the variables', async () => {
     const folder = project({
       services: { idle: IDLE },
       clients: { user: { command: ['./ledger', 'deadlock'] } },
       faults: [],
     });
-    firedrillIn(folder, 'explore', '--reports', 'reports', '--shrink-for', '1s');
-    const dump = (...more: string[]) => firedrillIn(folder, 'replay', '--node', 'user', '--core', 'core', ...more);
-    expect(dump('--until', '1ms')).toMatchObject({
+    await inProcess(folder, 'explore', '--reports', 'reports', '--shrink-for', '1s');
+    const dump = (...more: string[]) => inProcess(folder, 'replay', '--node', 'user', '--core', 'core', ...more);
+    expect(await dump('--until', '1ms')).toMatchObject({
       code: 64,
       err: expect.stringContaining('no Linux program runs on user'),
     });
-    const { out, err } = dump();
+    const { out, err } = await dump();
     expect(out, err).toContain('with 2 threads to core');
     const commands = ['-nx', '-batch', '-ex', 'thread apply all bt', '-ex', 'print entries'];
     const { stdout } = spawnSync('gdb', [...commands, join(root, 'ledger'), 'core'], { cwd: folder, encoding: 'utf8' });

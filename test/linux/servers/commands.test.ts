@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { CALL_NUMBERS } from '../../../src/linux/tracing/call-names.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
+import { inProcess } from '../../support/in-process.ts';
 import { sweep } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
 import { compiled } from '../kit.ts';
@@ -24,7 +25,7 @@ function project(server: string, more = ''): string {
   return folder;
 }
 
-it('a replay prints system calls, exports files at a moment, and names a changed executable', () => {
+it('a replay prints system calls, exports files at a moment, and names a changed executable', async () => {
   const folder = project(
     'cat changing >copy; echo $2 >pin; echo early >data; sleep 1; echo late >data',
     "faults: [], atEnd: ({ fail }) => fail('always', { got: 48213377 })",
@@ -38,13 +39,15 @@ it('a replay prints system calls, exports files at a moment, and names a changed
   expect(found.out + out).not.toContain('48213377');
   expect(out.match(/\S+(?= holds a secret)/g)).toEqual(['reports/files/db/app/pin']);
   expect(readFileSync(join(folder, 'reports/files/db/app/data'), 'utf8')).toBe('early\n');
-  expect(firedrillIn(folder, 'replay', '--export', 'reports/files').code).toBe(64);
+  expect((await inProcess(folder, 'replay', '--export', 'reports/files')).code).toBe(64);
   appendFileSync(join(folder, 'changing'), '1');
-  expect(firedrillIn(folder, 'replay').err).toContain(
+  expect((await inProcess(folder, 'replay')).err).toContain(
     "/app/changing, which the bundle's run has read, has other contents",
   );
   appendFileSync(join(folder, 'server.sh'), '# changed\n');
-  expect(firedrillIn(folder, 'replay').err).toMatch(/\/app\/server\.sh differs from the bundle's: it was sha256:/);
+  expect((await inProcess(folder, 'replay')).err).toMatch(
+    /\/app\/server\.sh differs from the bundle's: it was sha256:/,
+  );
 });
 
 it('a failure that does not replay exits with 3, and shows the first differing call', () => {

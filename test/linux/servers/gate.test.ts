@@ -6,6 +6,7 @@ import { entryText } from '../../../src/campaign/corpus.ts';
 import { missChance } from '../../../src/campaign/retest/chance.ts';
 import { canaryLines } from '../../../src/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
+import { inProcess } from '../../support/in-process.ts';
 import { samplePlan } from '../../support/sample-plan.ts';
 import { scratch } from '../../support/scratch.ts';
 import { REPETITION } from '../../support/sweep.ts';
@@ -15,21 +16,15 @@ import { needs } from '../kit.ts';
 needs('git');
 
 const inProject = (folder: string, ...words: string[]) =>
+  inProcess('.', ...words, '--config', join(folder, 'firedrill.config.js'));
+/** For the tests in which a worker must tell the gate what a run has read. */
+const withWorkers = (folder: string, ...words: string[]) =>
   firedrill(...words, '--config', join(folder, 'firedrill.config.js'));
-const gateIn = (folder: string) =>
-  inProject(
-    folder,
-    'gate',
-    '--verbose',
-    '--policy',
-    join(folder, 'gate.yaml'),
-    '--out',
-    join(folder, 'reports'),
-    '--commit',
-    'a',
-    '--jobs',
-    '1',
-  );
+
+function gateIn(folder: string, run = inProject) {
+  const places = ['--policy', join(folder, 'gate.yaml'), '--out', join(folder, 'reports')];
+  return run(folder, 'gate', '--verbose', ...places, '--commit', 'a', '--jobs', '1');
+}
 
 /** Only a node that has crashed reads recover.sh, so the run without faults does not. */
 const SERVER = '[ -e once ] && . ./recover.sh; : >once; exec sleep 999\n';
@@ -57,12 +52,12 @@ it('a gate counts each plan once, finds its own canary, and attests the files of
   const folder = gatedProject(
     'drawn: {system: log, seeds: 2, strategies: [portfolio, guided]}\ncanaries: {releases: [buggy]}',
   );
-  const { code, out, err } = await gateIn(folder);
+  const { code, out, err } = await gateIn(folder, withWorkers);
   expect(code, out + err).toBe(0);
   expect(out).toMatch(
     /\n2 runs: 2 passed.*\nChecked: .*\nTried: .*\nCanaries: buggy was found.*\nTurned off.*\n2 more plans equal.*\n1 of 1 canary found in log\n {2}buggy: .*crash at/,
   );
-  const verify = () => inProject(folder, 'gate', '--verify', join(folder, 'reports/attestation.json'), '--json');
+  const verify = () => withWorkers(folder, 'gate', '--verify', join(folder, 'reports/attestation.json'), '--json');
   expect(JSON.parse((await verify()).out)).toMatchObject({ holds: true, covered: ['log'], notCovered: ['other'] });
   for (const file of ['a/recover.sh', 'b/server.sh']) appendFileSync(join(folder, file), '# changed\n');
   const changed = await verify();
@@ -139,7 +134,7 @@ describe.each([
 
   it('includes what it has looked for and listed, but no output of the job', options, async () => {
     const folder = projectWith(['safe', 'gate.log']);
-    expect((await gateIn(folder)).code).toBe(0);
+    expect((await gateIn(folder, withWorkers)).code).toBe(0);
     const problemsWith = async (...names: string[]) => {
       const { out } = await inProject(
         projectWith(names),
@@ -161,7 +156,8 @@ describe.each([
 
   it('does not pass if it changes while the gate runs', options, async () => {
     const change = `appendFileSync(new URL('${file}', import.meta.url), ' ')`;
-    const { code, out } = await gateIn(projectWith([], `atEnd: ({ touched }) => void (touched('a') && ${change})`));
+    const folder = projectWith([], `atEnd: ({ touched }) => void (touched('a') && ${change})`);
+    const { code, out } = await gateIn(folder, withWorkers);
     expect([code, out]).toEqual([
       2,
       expect.stringMatching(`\n  build-changed: /app/${file} changed[^]*gate INCONCLUSIVE`),

@@ -13,7 +13,7 @@ import { firstView, type View } from '../../../src/report/tui/view.ts';
 import { htmlReport } from '../../../src/results/html.ts';
 import { recordedModel } from '../../../src/results/recorded.ts';
 import { needs } from '../../linux/kit.ts';
-import { firedrillIn } from '../../support/firedrill.ts';
+import { inProcess } from '../../support/in-process.ts';
 import { REPETITION } from '../../support/sweep.ts';
 import { userProject } from '../../support/user-project.ts';
 import { HOSTILE } from '../export-model.ts';
@@ -27,14 +27,16 @@ function savedIn(folder: string): SavedRun {
   return new SavedRun(globSync(join(folder, 'runs/*.recording'))[0]!.replace(/recording$/, 'json'));
 }
 
-function failureOf(bug: string): SavedRun {
+async function failureOf(bug: string): Promise<SavedRun> {
   const cwd = userProject();
   cpSync(join(FIXTURES, 'linux/regressions'), cwd, { recursive: true });
   execFileSync('sh', ['firedrill.build.sh'], { cwd });
   vi.stubEnv('BUG', bug);
-  const fails = (seed: string) =>
-    firedrillIn(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1').code === 1;
-  expect(['1', '2', '3', '4'].some(fails)).toBe(true);
+  const fails = async (seed: string) =>
+    (await inProcess(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1')).code === 1;
+  let hasFailed = false;
+  for (const seed of ['1', '2', '3', '4']) hasFailed ||= await fails(seed);
+  expect(hasFailed).toBe(true);
   return savedIn(join(cwd, 'reports'));
 }
 
@@ -57,7 +59,7 @@ describe.skipIf(!needs())('the history of a failure', { timeout: 600_000 }, () =
   const opened = inChromium();
 
   it('shows a lost write with its faults and leaders, also in the terminal', async () => {
-    const saved = failureOf('ack-before-sync');
+    const saved = await failureOf('ack-before-sync');
     const { page, heard } = await opened(await modelOf(saved));
     const bars = page.locator('.operation.contradicts');
     expect(await bars.first().textContent()).toMatch(/^#1 append v\d+ on n\dacknowledged with offset \d+$/);
@@ -78,14 +80,14 @@ describe.skipIf(!needs())('the history of a failure', { timeout: 600_000 }, () =
   });
 
   it('shows a stale read after the write that it misses', REPETITION, async () => {
-    const { page } = await opened(await modelOf(failureOf('lease-on-wall-clock')));
+    const { page } = await opened(await modelOf(await failureOf('lease-on-wall-clock')));
     const boxOf = (hasText: string) => page.locator('.contradicts', { hasText }).last().locator('rect').boundingBox();
     const [write, read] = [(await boxOf(' put '))!, (await boxOf(' get '))!];
     expect(read.x).toBeGreaterThan(write.x + write.width);
   });
 
   it('begins a stall with the plots, in which one node stays behind', REPETITION, async () => {
-    const { page } = await opened(await modelOf(failureOf('newer-term-ignored')));
+    const { page } = await opened(await modelOf(await failureOf('newer-term-ignored')));
     expect(await page.locator('.history h2').first().textContent()).toBe('Answers and latency');
     expect(await page.locator('.commits path').count()).toBe(3);
     expect(await page.locator('.answers text', { hasText: /^n\d at \d+$/ }).count()).toBe(1);
