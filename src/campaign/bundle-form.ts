@@ -71,3 +71,6 @@ export function bundlePath(reports: string, { plan, traceHash }: Pick<RunResult,
     plan.trial === undefined ? `${plan.scenario}-${plan.variant}` : plan.scenario.replace(/(-swarm)?$/, '-races');
   return join(reports, 'runs', `${name}-${plan.derived ?? plan.seed}-${traceHash.slice(0, 8)}.json`);
 }
+
+/** A shrunk plan can have the hash of its original, whose bundle it must not replace. */
+export const shrunkPath = (path: string): string => path.replace(/\.json$/, '-shrunk.json');

@@ -3,7 +3,8 @@ import type { Accepted } from './accepted.ts';
 import { failuresOfRow } from './accepted-runs.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
 import type { CampaignStore } from './store/campaign-store.ts';
-import type { SignatureRow } from './store/rows.ts';
+import type { RunRow, SignatureRow } from './store/rows.ts';
+import { Symptoms, symptomOfRow } from './symptoms.ts';
 import { type KeyedFailure, narrowSignatureAt, waives } from './waivers.ts';
 
 /** Whether failures that look like these had been met before, and where. */
@@ -78,6 +79,24 @@ export class Triage {
   /** The index of the first run whose failure is new, although earlier campaigns have its signature. */
   firstNew(signature: string): number | undefined {
     return this.compare(signature).find(({ knownFrom }) => knownFrom === undefined)?.index;
+  }
+
+  /** The symptoms of a signature's failures that are not accepted, apart from that of the run which stands for it. */
+  otherSymptoms(row: TriagedSignature, shownIndex: number): TriagedSignature[] {
+    const { signature } = row;
+    if (!this.hasKeys) return [];
+    const symptoms = new Symptoms();
+    const runAt = (index: number): RunRow => this.store.runs(this.id, index, index)[0]!;
+    const open = this.ownRuns(signature).filter((run) => this.openFailuresOf(run).length > 0);
+    const groups = Map.groupBy(open, ({ index }) => symptoms.numberOf(signature, symptomOfRow(runAt(index))));
+    const compared = row.triage.seen === 'new' ? this.compare(signature) : [];
+    const others = [...groups.values()].filter((runs) => !runs.some(({ index }) => index === shownIndex));
+    return others.map((runs) => {
+      const { index, seed } = runAt(runs[0]!.index);
+      const campaign = compared.find((each) => each.index === index)?.knownFrom;
+      const triage: Seen = campaign === undefined ? row.triage : { seen: 'earlier', campaign };
+      return { ...row, count: runs.length, firstIndex: index, firstSeed: seed, known: triage.seen !== 'new', triage };
+    });
   }
 
   /**

@@ -21,6 +21,8 @@ export interface PoolRun {
   readonly code?: SentNews;
   /** The answer to `RunRequest.explain`. */
   readonly explained?: unknown;
+  /** Of a failed run. */
+  readonly faultsInForce?: readonly string[];
   readonly calls?: PackedCalls;
 }
 
@@ -133,6 +135,7 @@ export function judge(answer: RunAnswer, plan: RunPlan): Try {
         wallMs: answer.wallMs,
         ...(answer.files && { files: answer.files }),
         ...(answer.explained !== undefined && { explained: answer.explained }),
+        ...(answer.faultsInForce && { faultsInForce: answer.faultsInForce }),
         ...(answer.code && { code: answer.code }),
         ...(answer.calls && { calls: answer.calls }),
       },

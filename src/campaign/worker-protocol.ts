@@ -42,12 +42,17 @@ export interface ExplainRequest {
   /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
   readonly allowedMs: number;
   readonly endsAtMs?: number;
+  /** Asks to shrink a confirmed failure, and to explain the result. The plan runs first unless its run is given. */
+  readonly shrink?: {
+    readonly wallMs: number;
+    readonly first?: Pick<RunOutcome, 'result' | 'faultsInForce'> | undefined;
+  };
 }
 
 type Explainer = (
   plan: RunPlan,
   request: ExplainRequest,
-) => Promise<Pick<RunOutcome, 'result' | 'calls'> & { explained?: unknown }>;
+) => Promise<Pick<RunOutcome, 'result' | 'calls' | 'faultsInForce'> & { explained?: unknown }>;
 
 let explainer: Explainer | undefined;
 
@@ -70,6 +75,7 @@ export type RunAnswer =
       readonly files?: FilesRead;
       readonly code?: SentNews | undefined;
       readonly explained?: unknown;
+      readonly faultsInForce?: RunOutcome['faultsInForce'];
       readonly calls?: PackedCalls;
       /** What this run has done with real files that no earlier run of the worker has. */
       readonly fileUses?: readonly FileUse[];
@@ -103,7 +109,7 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
     const takeReached = collectFor(request.reachedFor);
     const startedMs = performance.now();
     const how = { recording: false, coverage: coverage ?? false, mustStop, ...until };
-    const { result, explained, calls }: Awaited<ReturnType<Explainer>> =
+    const { result, explained, calls, faultsInForce }: Awaited<ReturnType<Explainer>> =
       request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
     const wallMs = Math.round(performance.now() - startedMs);
     const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
@@ -116,6 +122,7 @@ export async function answer(loaded: Promise<RunPlanFunction>, request: RunReque
       ...read,
       code: takeReached?.(result),
       explained,
+      ...(result.verdict === 'failed' && { faultsInForce }),
       ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan.system).realFiles?.takeNew() ?? [] }),
     };
   } catch (error) {

@@ -46,6 +46,8 @@ export interface RunOutcome {
   readonly calls?: { readonly results: CallResults; readonly hosts: readonly string[] };
   /** Operations that clients began. */
   readonly invoked?: number;
+  /** The labels of the faults that lasted, or were armed, when the run ended. */
+  readonly faultsInForce?: readonly string[] | undefined;
   /** The run had to begin again, so an observer has heard its beginning twice. The next run of the plan will not. */
   readonly wasRepeated?: boolean;
 }
@@ -79,6 +81,7 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     records: engine.world.trace.records,
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,
+    faultsInForce: engine.nemesis.activeLabels,
     ...callsOf(engine),
   });
   return { subject: engine.subject, outcome: () => withoutSecrets(outcome()) };

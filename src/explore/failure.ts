@@ -2,7 +2,6 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { differenceInReruns } from '../campaign/differing-call.ts';
-import { failureAt } from '../campaign/shrink/failure.ts';
 import type { Attempt } from '../campaign/shrink/search.ts';
 import { type Shrunk, shrink } from '../campaign/shrink/shrink.ts';
 import { cutOffAt, RECORDING_FACTOR } from '../campaign/time-limit.ts';
@@ -13,8 +12,10 @@ import { ignoreOutOfTime } from '../plan/out-of-time.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { runName } from '../plan/run-name.ts';
+import { failureAt } from '../plan/same-failure.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
-import { type Run, runUntil } from '../report/explain/changed-runs.ts';
+import { Variations } from '../plan/variations.ts';
+import type { Run } from '../report/explain/changed-runs.ts';
 import { explain } from '../report/explain/explain.ts';
 import { checkFaults } from '../report/explain/needed-faults.ts';
 import { withNeededFiles } from '../report/explain/needed-files.ts';
@@ -173,7 +174,7 @@ function runBefore(endsMs: number, runPlan: Run, { signal }: Watcher): Run {
     if (signal !== undefined) await setImmediate();
     return runPlan(plan, how);
   };
-  return runUntil(run, () => signal?.aborted === true || performance.now() >= endsMs);
+  return new Variations(run).until(() => signal?.aborted === true || performance.now() >= endsMs);
 }
 
 async function notRepeatable(system: System, { plan }: RunResult, who: string): Promise<NotRepeatable> {

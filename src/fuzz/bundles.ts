@@ -1,13 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type BundleContent,
-  bundleOf,
-  bundlePath,
-  planPath,
-  writeBundle,
-  writePlan,
-} from '../campaign/bundles/bundle.ts';
+import { shrunkPath } from '../campaign/bundle-form.ts';
+import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/bundles/bundle.ts';
 import type { Versions } from '../campaign/bundles/versions.ts';
 import type { CampaignEngine } from '../campaign/engine.ts';
 import type { PoolRun } from '../campaign/pool.ts';
@@ -18,6 +12,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { workMark } from '../plan/work-marks.ts';
+import type { HandedOver } from '../results/handed-over.ts';
 
 const EXCUSED_LINE = workMark('excused-line', '');
 /** Lines with random words would otherwise give a bundle for every run. */
@@ -58,10 +53,9 @@ export class FuzzBundles {
     return this.write(bundlePath(this.reports, result), (path) => writeBundle(path, bundleOf(result, this.versions)));
   }
 
-  keep(bundle: BundleContent, recording?: Uint8Array): void {
-    this.write(bundlePath(this.reports, { plan: bundle.plan, traceHash: bundle.expected.hash }), (path) =>
-      writeBundle(path, bundle, recording),
-    );
+  keep({ bundle, shrunk }: HandedOver, recording?: Uint8Array): string | null {
+    const usual = bundlePath(this.reports, { plan: bundle.plan, traceHash: bundle.expected.hash });
+    return this.write(shrunk ? shrunkPath(usual) : usual, (path) => writeBundle(path, bundle, recording));
   }
 
   /** The bundle of a stored failure; a run that has none yet is made again. Null where it cannot be had. */

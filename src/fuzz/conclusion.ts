@@ -62,10 +62,12 @@ export async function conclude(
   const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
   const { session } = ending;
   const beganMs = performance.now();
-  const signatures = await reportedSignatures(store, id, triageOf(record, context), summary, again, session.wallMs);
+  const signatures = await reportedSignatures(store, id, triageOf(record, context), summary, again);
+  const afterMs = Math.round(performance.now() - beganMs);
   const spentMs = session.spentMs && {
     ...session.spentMs,
-    further: session.spentMs.further + Math.round(performance.now() - beganMs),
+    further: session.spentMs.further + afterMs,
+    explaining: (session.spentMs.explaining ?? 0) + afterMs,
   };
   return fuzzReport({
     ...ending,

@@ -82,6 +82,7 @@ function mergedEnding(endings: readonly Ending[], reports: string): Ending {
           start: sum(({ session }) => session.spentMs!.start),
           search: sum(({ session }) => session.spentMs!.search),
           further: sum(({ session }) => session.spentMs!.further),
+          explaining: sum(({ session }) => session.spentMs!.explaining ?? 0),
         },
       }),
     },

@@ -58,6 +58,8 @@ interface SpentTime {
   readonly search: number;
   /** Runs that repeat, record or explain an earlier run, or look behind its accepted failure. */
   readonly further: number;
+  /** The part of `further` that went into shrinking, recording and explaining. Missing in earlier releases. */
+  readonly explaining?: number;
 }
 
 const CURVE_POINTS = 24;

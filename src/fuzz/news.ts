@@ -1,4 +1,4 @@
-/** What happens to a new failure while a campaign goes on: it is printed and saved, and then explained by its second run. */
+/** What happens to a new failure while a campaign goes on: it is printed and saved, and then recorded by its second run. */
 
 import type { Accepted } from '../campaign/accepted.ts';
 import { bundleOf } from '../campaign/bundles/bundle.ts';
@@ -6,14 +6,20 @@ import type { Versions } from '../campaign/bundles/versions.ts';
 import type { FailureNews } from '../campaign/coordinator.ts';
 import type { PoolRun } from '../campaign/pool.ts';
 import type { CampaignStore } from '../campaign/store/campaign-store.ts';
+import type { RunRow } from '../campaign/store/rows.ts';
+import { symptomOf } from '../campaign/symptoms.ts';
+import { GRACE_MS } from '../campaign/time-limit.ts';
 import { failuresOf, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { ExplainRequest } from '../campaign/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../engine/systems/known.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
+import { DETAILS_MAX } from '../report/model.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import { ExplainRequests } from '../results/explain-requests.ts';
+import { EXPLAINING_SHARE, explainingMs } from '../results/explaining-time.ts';
 import { foundText } from '../results/found-failure.ts';
+import { SHRINKING_RUNS_MAX } from '../results/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 interface Setting {
@@ -24,22 +30,45 @@ interface Setting {
   readonly versions: Versions;
   /** When the limit of time ends the campaign, by `performance.now()`. */
   readonly endsMs: number;
+  readonly beganMs: number;
+  readonly jobs: number;
 }
 
 export class FuzzNews implements FailureNews {
   private readonly setting: Setting;
   private readonly id: number;
-  private readonly runsPerJob: number;
   private readonly printed = new Set<string>();
-  private readonly requests: ExplainRequests;
-  private readonly beganMs = performance.now();
+  readonly requests: ExplainRequests;
+  /** The runs from which shrinking may begin, by their hashes. */
+  private readonly firsts = new Map<string, Pick<PoolRun, 'result' | 'faultsInForce'>>();
+  /** By symptom: the time that its hand-over can use. */
+  private readonly wantedMs = new Map<string, number>();
 
-  /** `runsPerJob` lets a campaign without a limit of time guess how long it will take. */
-  constructor(setting: Setting, id: number, runsPerJob: number) {
+  constructor(setting: Setting, id: number) {
     this.setting = setting;
     this.id = id;
     this.requests = new ExplainRequests(setting.versions);
-    this.runsPerJob = runsPerJob;
+  }
+
+  /** A search with a limit of time ends early enough to shrink the failures that it has found. */
+  get searchEndsMs(): number {
+    const { beganMs, endsMs, jobs } = this.setting;
+    const wanted = [...this.wantedMs.values()];
+    const wantedMs = Math.max(...wanted, wanted.reduce((sum, each) => sum + each, 0) / jobs);
+    const leftMs = EXPLAINING_SHARE * (endsMs - beganMs) - this.requests.usedMs / jobs;
+    return endsMs - Math.max(0, Math.min(wantedMs, leftMs));
+  }
+
+  /** The end of a hand-over that begins now. */
+  get handOverEndsMs(): number {
+    const { beganMs, endsMs, jobs } = this.setting;
+    const nowMs = performance.now();
+    return Math.min(endsMs + GRACE_MS / 2, nowMs + explainingMs(nowMs - beganMs, this.requests.usedMs / jobs));
+  }
+
+  shrinkRequest({ planJson, traceHash, wallMs }: RunRow, allowedMs: number): ExplainRequest {
+    const request = this.requests.within({ plan: JSON.parse(planJson), traceHash }, allowedMs);
+    return { ...request, endsAtMs: Date.now() + allowedMs, shrink: { wallMs, first: this.firsts.get(traceHash) } };
   }
 
   get printedSignatures(): string[] {
@@ -56,26 +85,29 @@ export class FuzzNews implements FailureNews {
   }
 
   found(run: PoolRun): ExplainRequest | undefined {
-    const { result, wallMs } = run;
-    const { bundles, endsMs } = this.setting;
+    const { result, wallMs, faultsInForce = [] } = run;
+    const { bundles, beganMs, endsMs, jobs } = this.setting;
     const name = narrowSignatureOf(result);
     const isOpen = this.isOpen(result);
     // The report shows the run with the lowest index, which may end later. There may be no time to make it again.
     if (isOpen && this.printed.has(name) && (Number.isFinite(endsMs) || !isBuiltIn(result.plan.system)))
       bundles.save(result);
     this.tell(result);
-    const isTimed = Number.isFinite(endsMs);
-    const request = this.requests.of(run, isTimed ? endsMs - this.beganMs : wallMs * this.runsPerJob);
-    const endsAtMs = Date.now() + endsMs - performance.now();
-    return request && { ...request, ...(!isOpen && { allowedMs: 0 }), ...(isTimed && { endsAtMs }) };
+    if (isOpen && !isBuiltIn(result.plan.system) && this.wantedMs.size < DETAILS_MAX) {
+      this.firsts.set(result.traceHash, { result, faultsInForce });
+      this.wantedMs.set(name + symptomOf(result), SHRINKING_RUNS_MAX * wallMs);
+    }
+    const request = this.requests.of(run, jobs * (performance.now() - beganMs));
+    // The checks come after shrinking, so that the search does not wait for them.
+    return request && { ...request, allowedMs: 0 };
   }
 
   explained(index: number, first: PoolRun, sent: unknown): void {
-    const { detail, account, recording } = this.requests.answered(sent);
+    const { detail, account, recording } = this.requests.answered(sent, first);
     const bundle = { ...bundleOf(first.result, this.setting.versions), account };
     this.setting.store.setExplained(this.id, index, { detail, bundle });
     if (this.isOpen(first.result))
-      this.setting.bundles.keep(bundle, recording ? Buffer.from(recording, 'base64') : undefined);
+      this.setting.bundles.keep({ bundle }, recording ? Buffer.from(recording, 'base64') : undefined);
   }
 
   private isOpen(result: RunResult): boolean {

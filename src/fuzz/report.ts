@@ -8,6 +8,7 @@ import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { Exercised } from '../report/exercised.ts';
 import { subjectOf } from '../report/subject.ts';
 import { conclusionOf } from '../results/campaign-conclusion.ts';
+import type { FurtherWork, Shrinkage } from '../results/handed-over.ts';
 import type { ScenarioEntry } from '../scenarios/selection/scenario-source.ts';
 import { hasSearched } from '../system/explain/race-summary.ts';
 import type { RaceSearch } from '../system/results.ts';
@@ -25,7 +26,20 @@ export type ReportedSignature = TriagedSignature & {
   readonly shrink: string | null;
   /** The command that makes the bundle's recording, if that is missing. */
   readonly record?: string;
+  /** With this, `bundle`, `headline` and the commands are those of the shrunk run. `original` is the bundle of the first one. */
+  readonly shrunk?: Shrinkage & { readonly original: string | null };
+  /** The work that did not fit into its share of the time, and the command that does all of it. */
+  readonly putOff?: { readonly work: readonly FurtherWork[]; readonly command: string };
+  /** Failures with this signature and another message, stack or exit code. `count` includes their runs. */
+  readonly otherSymptoms?: readonly ReportedSignature[];
 };
+
+/** One entry for each symptom, with the count of its own runs. */
+export const listedFailures = (signatures: readonly ReportedSignature[]): ReportedSignature[] =>
+  signatures.flatMap(({ otherSymptoms = [], ...first }) => [
+    { ...first, count: otherSymptoms.reduce((left, { count }) => left - count, first.count) },
+    ...otherSymptoms,
+  ]);
 
 /** A crashed, hung or nondeterministic run, with the line that makes it again. */
 export interface ReportedOdd extends OddRun {

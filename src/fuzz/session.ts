@@ -8,6 +8,7 @@ import { rowOf } from '../campaign/run-row.ts';
 import type { Search } from '../campaign/search/search.ts';
 import { widerWindow } from '../campaign/search/window.ts';
 import { type CampaignStore, FIRST_INDEX } from '../campaign/store/campaign-store.ts';
+import type { RunRow } from '../campaign/store/rows.ts';
 import { cutOffAt, searchEndsMs } from '../campaign/time-limit.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import type { System } from '../engine/system.ts';
@@ -23,6 +24,8 @@ import type { RaceSearch } from '../system/results.ts';
 import { FuzzBundles } from './bundles.ts';
 import type { OpenCampaign } from './campaign.ts';
 import { conclude, type Ending, type FuzzContext, triageOf } from './conclusion.ts';
+import { engineOf } from './engine.ts';
+import { type HandOver, handOver } from './hand-over.ts';
 import { FuzzMeter, type FuzzProgress } from './meter.ts';
 import { FuzzNews } from './news.ts';
 import { searchFirst } from './races.ts';
@@ -63,14 +66,29 @@ export async function runSession(
       failedFast,
       engine: workers.name,
       jobs,
-      session: { ...meter.session(performance.now()), spentMs: { start, ...end.spentMs } },
+      session: {
+        ...meter.session(performance.now()),
+        spentMs: { start, ...end.spentMs, explaining: Math.round(session.news.requests.usedMs) },
+      },
       owed: end.owed,
       excusedBundles: bundles.excused,
       ...(races && { races }),
       nothingTested: whyNoRun(end),
     };
     const left = interrupted || end.isCutOff ? null : workers;
-    const again = { bundles, engine: left, campaign: campaignName(record), own: engine, endsMs };
+    const untilMs = session.news.handOverEndsMs;
+    const shrink = (rows: readonly RunRow[]): Promise<void> =>
+      shrinkLocally(rows, workers, { ...session, id: record.id, untilMs });
+    const again = {
+      bundles,
+      engine: left,
+      campaign: campaignName(record),
+      own: engine,
+      endsMs,
+      untilMs,
+      signal,
+      shrink,
+    };
     return await conclude(record, context, ending, again, session.logged);
   } catch (error) {
     // What ended it is told by the caller; the campaign can be resumed when that is mended.
@@ -79,9 +97,30 @@ export async function runSession(
   }
 }
 
+/** The workers of a queue only run plans. */
+async function shrinkLocally(
+  rows: readonly RunRow[],
+  given: CampaignEngine,
+  session: Session & Pick<HandOver, 'id' | 'untilMs'>,
+): Promise<void> {
+  const { engine, jobs, out, news, options } = session;
+  const workers =
+    options.engine === 'local' ? given : await engineOf({ engine: 'local', redis: null }, jobs, engine, out);
+  try {
+    await handOver(rows, {
+      ...session,
+      workers,
+      versions: engine.versions,
+      requestFor: (row, ms) => news.shrinkRequest(row, ms),
+    });
+  } finally {
+    if (workers !== given) await workers.close();
+  }
+}
+
 function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionContext): Session {
-  const { options, store, engine, jobs } = context;
-  const { versions } = engine;
+  const { options, store, engine } = context;
+  const { versions, beganMs = performance.now() } = engine;
   const seen = store.signatures(record.id).map(({ signature }) => signature);
   const bundles = new FuzzBundles(options.reports, versions, seen);
   const endsMs = searchEndsMs(options.forMs ?? Infinity, engine.beganMs);
@@ -93,11 +132,7 @@ function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionCon
     { seeds, runsMax, endsMs },
     performance.now(),
   );
-  const news = new FuzzNews(
-    { ...context, bundles, endsMs, versions },
-    record.id,
-    Math.min(order.total, runsMax) / jobs,
-  );
+  const news = new FuzzNews({ ...context, bundles, beganMs, endsMs, versions }, record.id);
   return { ...context, bundles, endsMs, meter, news, logged: new LoggedErrorSum() };
 }
 
@@ -183,7 +218,7 @@ async function run(
       plans,
       // The first seed begins even if the preparation has used up the time.
       isOver: () =>
-        (performance.now() >= endsMs && search.count > 0) ||
+        (performance.now() >= session.news.searchEndsMs && search.count > 0) ||
         hasFailedFast(session) ||
         options.only === 'races' ||
         system?.firstRun?.isFutile === true,
@@ -194,6 +229,7 @@ async function run(
       onRun: (row, found) => {
         meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);
+        session.news.requests.heard(found);
         session.logged.offer(found.result);
       },
     });

@@ -9,7 +9,7 @@ import { attempt } from '../plan/attempt.ts';
 import { makeFolder, sameFile, writeUnmasked } from '../plan/input/write-file.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 
-const BUNDLE = /-[\da-f]{8}\.json$|^excused\/[^.]*\.json$/;
+const BUNDLE = /-[\da-f]{8}(-shrunk)?\.json$|^excused\/[^.]*\.json$/;
 const PACKED = /\/[\da-f]{64}$/;
 
 function filesIn(folder: string, below: string): string[] {

@@ -17,7 +17,7 @@ import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
 import { requireSystem } from '../scenarios/format/plan-names.ts';
 import { versionsOf } from './campaign.ts';
 import type { Ending, FuzzContext } from './conclusion.ts';
-import type { FuzzReport } from './report.ts';
+import { type FuzzReport, listedFailures } from './report.ts';
 import { checkedBundleFiles } from './shard-bundles.ts';
 
 const MANIFEST = /^campaign-\d+-of-\d+\.json$/;
@@ -102,7 +102,7 @@ export function writeShard({ id, spec }: CampaignRecord, report: FuzzReport, con
     only,
     accepted: acceptedDigest(context),
     ending: { state, engine, jobs, session, owed, failedFast, nothingTested, excusedBundles, ...(races && { races }) },
-    bundles: signatures.flatMap(({ bundle }) => (bundle === null ? [] : relative(reports, bundle))),
+    bundles: listedFailures(signatures).flatMap(({ bundle }) => (bundle === null ? [] : relative(reports, bundle))),
   });
   const path = manifestPath(reports, spec.shard);
   writing(path, () => {

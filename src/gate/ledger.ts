@@ -9,6 +9,7 @@ import { wideWaivers } from '../campaign/gate/wide-waivers.ts';
 import { LoggedErrorSum } from '../campaign/logged-errors.ts';
 import { firedrill } from '../campaign/project.ts';
 import { NONDETERMINISM } from '../campaign/run-row.ts';
+import { Symptoms, symptomOf } from '../campaign/symptoms.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { failuresOf, keyText, type Waiver } from '../campaign/waivers.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
@@ -73,6 +74,7 @@ export class GateLedger {
   private readonly bundled: Set<string>;
   private readonly explained: GateRecords['explained'];
   private readonly searchedMs: number;
+  private readonly symptoms = new Symptoms();
   private checksEndMs: number | undefined;
   private counted: ReportTotals | null;
 
@@ -123,7 +125,9 @@ export class GateLedger {
     const { length } = result.faultsSuppressed;
     if (length > 0) this.suppressed.runs++;
     this.suppressed.faults += length;
-    const { bundle, again } = this.keep(gated);
+    const isOpen = run.verdict === 'failed' && !run.expected && !isWaived(this.waivers, run);
+    const symptom = isOpen ? this.symptoms.numberOf(run.signature, symptomOf(result)) : 0;
+    const { bundle, again } = this.keep(gated, symptom);
     this.runs.push({ ...run, again, readBack: readBackIn(result.reached) });
     const accepted = this.acceptedBy(run);
     const shown = runOfResult(result, { expected: run.expected || accepted !== undefined, wallMs, bundle, again });
@@ -135,7 +139,7 @@ export class GateLedger {
     };
     if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
-    this.assembly.add(row);
+    this.assembly.add(row, undefined, symptom);
   }
 
   private notePass({ plan, restsOn = [] }: RunResult): void {
@@ -159,7 +163,10 @@ export class GateLedger {
    * that no command line draws. A folder that takes none costs the bundle, not the gate. Beside it the line that does so,
    * '' for none.
    */
-  private keep({ result, replayed = result, run }: GatedRun): {
+  private keep(
+    { result, replayed = result, run }: GatedRun,
+    symptom: number,
+  ): {
     readonly bundle: string | null;
     readonly again: string;
   } {
@@ -167,7 +174,7 @@ export class GateLedger {
     const named = isNamed(result.plan);
     const without = { bundle: null, again: named ? againOf(result.plan, this.context.entries) : '' };
     const key = failed
-      ? `${run.scenario} ${run.signature} ${isWaived(this.waivers, run)}`
+      ? `${run.scenario} ${run.signature} ${symptom} ${isWaived(this.waivers, run)}`
       : `${run.scenario} ${run.variant} ${run.profile} ${run.verdict} ${run.reason}`;
     if ((named && !failed) || this.bundled.has(key) || this.bundled.size >= BUNDLES_MAX) return without;
     this.bundled.add(key);

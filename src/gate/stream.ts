@@ -91,6 +91,7 @@ export class RunStream {
     const run = runs[0]!;
     builds.add(plan.system, run.files);
     if (run.code !== undefined) records.code.push(run.code);
+    this.setting.explaining?.requests.heard(run);
     onRun(run);
     return run;
   }
@@ -167,13 +168,14 @@ export class RunStream {
   private async again({ run, result }: FirstRun, isNew: boolean): Promise<PoolRun> {
     const { records, explaining } = this.setting;
     const plan = serialisedPlan(result.plan);
-    const searchMs = (run.wallMs * (explaining?.plans ?? 0)) / Math.max(1, this.workers);
+    const searchMs =
+      ((explaining?.requests.usualMs ?? run.wallMs) * (explaining?.plans ?? 0)) / Math.max(1, this.workers);
     const explain = isNew ? explaining?.requests.of({ ...run, result }, searchMs) : undefined;
     const second = explain && (await this.run(plan, { isUrgent: true, explain }));
     // A recorded run needs more memory, and its loss must not cost the failure.
     if (second === undefined || isLost(second.result)) return this.run(plan, { isUrgent: true });
     if (second.explained !== undefined)
-      records.explained[result.traceHash] = explaining!.requests.answered(second.explained);
+      records.explained[result.traceHash] = explaining!.requests.answered(second.explained, run);
     return second;
   }
 

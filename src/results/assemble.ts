@@ -40,7 +40,8 @@ export class ReportAssembly {
     this.declared = new Map();
   }
 
-  add(run: ReportRun, classified?: LiteralFinding): void {
+  /** `symptom` is the number that tells the failures of one signature apart. */
+  add(run: ReportRun, classified?: LiteralFinding, symptom = 0): void {
     if (classified !== undefined) this.scenarios.classes.set(run.scenario, classified);
     const key = `${run.scenario} ${run.variant}`;
     const declared = this.declared.get(key) ?? declaredProperty(this.context, run);
@@ -48,7 +49,7 @@ export class ReportAssembly {
     this.ran.set(`${run.system} ${run.profile}`, run);
     this.sums.add(run, declared);
     this.scenarios.add(run, run.verdict === 'failed' && run.expected && declared !== '');
-    this.signatures.add(run);
+    this.signatures.add(run, symptom);
   }
 
   /** Names a system in the subject, even if it gets no run. */

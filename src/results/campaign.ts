@@ -4,6 +4,7 @@ import { Accepted } from '../campaign/accepted.ts';
 import { owedRuns } from '../campaign/accepted-later.ts';
 import { waiverNote, waiverOfRow, wasAccepted } from '../campaign/accepted-runs.ts';
 import { activeConfig } from '../campaign/active-config.ts';
+import { shrunkPath } from '../campaign/bundle-form.ts';
 import { builtBy, isOtherBuild } from '../campaign/bundles/built-by.ts';
 import { bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
 import { hasRecording } from '../campaign/bundles/recording-file.ts';
@@ -16,6 +17,7 @@ import { CampaignStore } from '../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../campaign/store/rows.ts';
 import { DEFAULT_NAMES } from '../campaign/strategy.ts';
 import { summarise } from '../campaign/summary.ts';
+import { Symptoms, symptomOfRow } from '../campaign/symptoms.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { seenText, Triage } from '../campaign/triage.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
@@ -45,6 +47,7 @@ import { ReportAssembly } from './assemble.ts';
 import { conclusionOf } from './campaign-conclusion.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from './explained.ts';
+import type { HandedOver } from './handed-over.ts';
 import { otherBuildOf } from './other-build.ts';
 import { runId } from './run.ts';
 import { trendOf } from './trend.ts';
@@ -87,7 +90,7 @@ async function modelOf(
   const indexOf = new Map<string, number>();
   const notes = new Map<string, string>();
   const [exercised, lastChecks] = [new ExerciseSum(), new LastChecks(record.spec.unrestricted)];
-  const logged = new LoggedErrorSum();
+  const [logged, symptoms] = [new LoggedErrorSum(), new Symptoms()];
   const races = store.racesOf(record.id);
   const last = lastIndex(store, record.id);
   const isAccepted = (row: RunRow): boolean => {
@@ -100,7 +103,7 @@ async function modelOf(
     if (run.signature !== '') indexOf.set(run.id, row.index);
     exercised.add(logged.add(row));
     if (!isRaceFinding(row, races)) lastChecks.add(row);
-    assembly.add(run);
+    assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
   });
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
   const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
@@ -144,7 +147,7 @@ const storedSubject = ({ spec }: CampaignRecord): string =>
 
 interface CampaignContext extends ReportContext {
   /** Where a run's bundle is, or else where it is to be written. */
-  bundleOf(run: Parameters<typeof bundlePath>[1]): string;
+  bundleOf(run: Parameters<typeof bundlePath>[1], isShrunk?: boolean): string;
 }
 
 function contextOf(record: CampaignRecord, db: string, present: ReportContext): CampaignContext {
@@ -152,8 +155,9 @@ function contextOf(record: CampaignRecord, db: string, present: ReportContext): 
     ...withProject(present, record.spec.project),
     // A built-in scenario may have the name of one of the user's.
     ...(!isLoaded(record) && { entries: new Map(), pages: { ...present.pages, page: () => null } }),
-    bundleOf(run) {
-      const paths = [present.reports, dirname(db)].map((folder) => bundlePath(folder, run));
+    bundleOf(run, isShrunk) {
+      const usual = [present.reports, dirname(db)].map((folder) => bundlePath(folder, run));
+      const paths = isShrunk ? usual.map(shrunkPath) : usual;
       return paths.find(hasRecording) ?? paths.find(existsSync) ?? paths[0]!;
     },
   };
@@ -289,7 +293,7 @@ async function detailOfRow(
   store: CampaignStore,
   record: CampaignRecord,
   index: number,
-  run: ReportRun,
+  found: ReportRun,
   context: CampaignContext,
   problems: string[],
   untilMs: number,
@@ -297,9 +301,12 @@ async function detailOfRow(
   const { id } = record;
   const [row] = store.runs(id, index, index);
   if (row === undefined || row.planJson === '' || row.verdict !== 'failed') return null;
-  const plan = JSON.parse(row.planJson) as RunPlan;
-  const bundle = context.bundleOf({ plan, traceHash: row.traceHash });
-  const stored = store.explained<Explained>(id, index) ?? recordedBeside(bundle);
+  const handed = store.explained<HandedOver>(id, index);
+  const plan = handed?.shrunk ? handed.bundle.plan : (JSON.parse(row.planJson) as RunPlan);
+  const { events, virtualUs } = handed?.shrunk?.after ?? found;
+  const run = { ...found, events, virtualUs, traceHash: handed?.shrunk ? handed.bundle.expected.hash : row.traceHash };
+  const bundle = context.bundleOf({ plan, traceHash: run.traceHash }, handed?.shrunk !== undefined);
+  const stored = handed?.detail ? { ...handed, detail: handed.detail } : recordedBeside(bundle);
   if (stored === undefined && !isLoaded(record)) {
     problems.push(
       `The campaign has not explained the failure ${run.traceHash.slice(0, 8)}, and that needs the config and the programs`,

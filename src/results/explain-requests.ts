@@ -1,50 +1,78 @@
 /** Asks a worker to record and explain a new failure in the run that repeats it. `fuzz` and `gate` share this. */
+
 import type { Versions } from '../campaign/bundles/versions.ts';
 import type { PoolRun } from '../campaign/pool.ts';
-import { RECORDING_FACTOR } from '../campaign/time-limit.ts';
+import { costOf } from '../campaign/search/cost.ts';
+import { symptomOf } from '../campaign/symptoms.ts';
 import { narrowSignatureOf } from '../campaign/waivers.ts';
 import type { ExplainRequest } from '../campaign/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../engine/systems/known.ts';
+import type { RunResult } from '../plan/result.ts';
 import { DETAILS_MAX } from '../report/model.ts';
-import { checksEndMs } from './explained.ts';
 import type { SentExplanation } from './explaining-run.ts';
+import { EXPLAINING_MS_MIN, explainingMs } from './explaining-time.ts';
+
+/** A failure that costs so many times more than the average passed run is usually a stall or a livelock. */
+const COSTLY_FACTOR = 4;
+/** What a recording usually adds to the time of a run. */
+const RECORDING_SURCHARGE = 0.5;
 
 export class ExplainRequests {
+  /** The time of all workers that recordings and checks have taken, beyond that of repeating the runs. */
+  usedMs = 0;
+  private checksMs = 0;
   private readonly versions: Versions;
   private readonly asked = new Set<string>();
-  private checksMs = 0;
-  private recordingsMs = 0;
+  private readonly passed = { runs: 0, cost: 0, wallMs: 0 };
 
   constructor(versions: Versions) {
     this.versions = versions;
   }
 
-  /**
-   * All explanations get a share of `searchMs`, which is how long the whole search is expected to take. Every failure is
-   * recorded, and its checks get what is left.
-   */
-  of({ result, wallMs }: PoolRun, searchMs: number): ExplainRequest | undefined {
-    const name = narrowSignatureOf(result);
+  /** The time of an average passed run; undefined before the first. */
+  get usualMs(): number | undefined {
+    return this.passed.runs === 0 ? undefined : this.passed.wallMs / this.passed.runs;
+  }
+
+  heard({ result, wallMs }: PoolRun): void {
+    if (result.verdict !== 'passed') return;
+    this.passed.runs++;
+    this.passed.cost += costOf(result);
+    this.passed.wallMs += wallMs;
+  }
+
+  /** Undefined if a plain run is to confirm the failure. All explanations get a share of `searchMs`. */
+  of(run: PoolRun, searchMs: number): ExplainRequest | undefined {
+    const { result, wallMs } = run;
     // A model's run takes milliseconds, so it is explained at the end.
-    if (isBuiltIn(result.plan.system) || (!this.asked.has(name) && this.asked.size >= DETAILS_MAX)) return undefined;
+    if (isBuiltIn(result.plan.system)) return undefined;
+    const name = narrowSignatureOf(result) + symptomOf(result);
+    if (!this.asked.has(name) && this.asked.size >= DETAILS_MAX) return undefined;
+    const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN - this.checksMs);
+    if (this.isCostly(run) || RECORDING_SURCHARGE * wallMs > leftMs) return undefined;
     this.asked.add(name);
-    const endMs = Math.max(checksEndMs(searchMs) - this.recordingsMs, checksEndMs(0));
-    const checksMs = endMs - performance.now() - this.checksMs;
-    const { digest, environment, heads, firstRun } = systemOf(result.plan.system);
+    return this.within(result, wallMs + leftMs);
+  }
+
+  within({ plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>, allowedMs: number): ExplainRequest {
+    const { digest, environment, heads, firstRun } = systemOf(plan.system);
     const shown = {
       ...(digest && { digest }),
       ...(environment && { environment }),
       ...(heads && { heads }),
       ...(firstRun && { firstRun }),
     };
-    const allowedMs = RECORDING_FACTOR * wallMs + checksMs;
-    return { traceHash: result.traceHash, versions: this.versions, shown, allowedMs };
+    return { traceHash, versions: this.versions, shown, allowedMs };
   }
 
-  answered(sent: unknown): SentExplanation {
+  answered(sent: unknown, first: PoolRun): SentExplanation {
     const explanation = sent as SentExplanation;
     this.checksMs += explanation.checksMs;
-    this.recordingsMs += explanation.recordingMs;
+    this.usedMs += explanation.checksMs + Math.max(0, explanation.recordingMs - first.wallMs);
     return explanation;
+  }
+
+  private isCostly({ result, wallMs }: PoolRun): boolean {
+    return wallMs > EXPLAINING_MS_MIN && costOf(result) * this.passed.runs > COSTLY_FACTOR * this.passed.cost;
   }
 }

@@ -3,13 +3,14 @@ import { withOpenFirst } from '../campaign/accepted-runs.ts';
 import { activeConfig } from '../campaign/active-config.ts';
 import { type BundleContent, bundleOf, writeBundle } from '../campaign/bundles/bundle.ts';
 import { announceWait } from '../campaign/run-progress.ts';
+import type { PlanVariations } from '../campaign/shrink/search.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { runTitle } from '../plan/run-name.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
+import { Variations } from '../plan/variations.ts';
 import type { Account } from '../report/account.ts';
-import { type Run, runUntil } from '../report/explain/changed-runs.ts';
 import type { Recorded } from '../report/explain/explain.ts';
 import { explainChecked } from '../report/explain/needless.ts';
 import type { Explanation, Odds } from '../report/explanation.ts';
@@ -21,6 +22,7 @@ import { accountOf } from '../system/explain/account.ts';
 import { outputOf } from '../system/explain/output.ts';
 import { detailOf } from './detail.ts';
 import type { Engine } from './engine.ts';
+import { explainingMs } from './explaining-time.ts';
 
 /** All that reports show of a failure. A campaign stores this, so that they need no run. */
 export interface Explained {
@@ -33,12 +35,8 @@ export interface ExplainedNow extends Explained {
   readonly recording?: Uint8Array | undefined;
 }
 
-/** Further runs show which faults a headline needs. Together they get a share of the time that a command has searched. */
-const CHECKS_SHARE = 0.1;
-const CHECKS_MS_MIN = 5_000;
-
-export const checksEndMs = (searchedMs: number): number =>
-  performance.now() + Math.max(CHECKS_MS_MIN, searchedMs * CHECKS_SHARE);
+/** When the further runs of explanations end, after a command has searched for so long. */
+export const checksEndMs = (searchedMs: number): number => performance.now() + explainingMs(searchedMs);
 
 function uncheckedNote(plan: RunPlan): string {
   const command = isRecorded(plan) ? 'report --rerun' : 'replay';
@@ -49,7 +47,7 @@ function uncheckedNote(plan: RunPlan): string {
 /** The explanation, with the checks that end before `untilMs`. It says so if others were left out. */
 export async function explainWithin(
   recorded: Recorded,
-  run: Run,
+  variations: PlanVariations,
   untilMs: number,
   odds?: Odds,
 ): Promise<Explanation | null> {
@@ -61,7 +59,7 @@ export async function explainWithin(
   const explanation = await explainChecked(
     systemOf(recorded.result.plan.system),
     recorded,
-    runUntil(run, isOver),
+    variations.until(isOver),
     odds,
   );
   if (explanation === null || !isCut) return explanation;
@@ -94,15 +92,20 @@ export async function explainAgain(
   const runPlan = await engine.runPlan();
   const traced = await traceRun(plan, runPlan);
   if (traced.result.traceHash !== traceHash) return null;
-  const system = systemOf(plan.system);
+  return explainTraced(traced, new Variations(runPlan), engine, untilMs, savedOdds(bundle, traceHash));
+}
+
+export async function explainTraced(
+  traced: TracedRun,
+  variations: PlanVariations,
+  engine: Engine,
+  untilMs: number,
+  odds?: Odds,
+): Promise<ExplainedNow> {
+  const system = systemOf(traced.result.plan.system);
   const accepted = await Accepted.read(activeConfig()?.file);
   const result = withOpenFirst(traced.recorded.result, (each) => accepted.waiverOf(each) !== undefined);
-  const explanation = await explainWithin(
-    { ...traced.recorded, result },
-    runPlan,
-    untilMs,
-    savedOdds(bundle, traceHash),
-  );
+  const explanation = await explainWithin({ ...traced.recorded, result }, variations, untilMs, odds);
   const account = accountOf(system, traced.recorded, explanation);
   return {
     detail: maskedData(detailOf(traced, explanation)),

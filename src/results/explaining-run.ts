@@ -11,6 +11,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import { runPlan } from '../scenarios/run.ts';
 import { engineWith } from './engine-parts.ts';
 import { type Explained, explainAgain } from './explained.ts';
+import { type SentShrunk, shrinkingRun } from './shrinking-run.ts';
 
 /** It travels as JSON, so the recording is in base64. */
 export interface SentExplanation extends Pick<Explained, 'detail'>, Pick<Explained['bundle'], 'account'> {
@@ -22,8 +23,8 @@ export interface SentExplanation extends Pick<Explained, 'detail'>, Pick<Explain
 
 export async function explainingRun(
   plan: RunPlan,
-  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity }: ExplainRequest,
-): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation }> {
+  { traceHash, versions, shown, allowedMs, endsAtMs = Infinity, shrink }: ExplainRequest,
+): Promise<Pick<RunOutcome, 'result' | 'calls'> & { readonly explained?: SentExplanation | SentShrunk }> {
   await needSystem(plan.system);
   register(...addedSystems().map((each) => (each.id === plan.system ? { ...each, ...shown } : each)));
   const file = process.env['FIREDRILL_CONFIG'];
@@ -40,6 +41,7 @@ export async function explainingRun(
     return outcome;
   };
   const engine = { ...engineWith(workerEntry(), versions), runPlan: async () => run };
+  if (shrink !== undefined) return shrinkingRun(plan, { ...shrink, traceHash }, engine, untilMs);
   const explained = await explainAgain(plan, { traceHash, bundle: null }, engine, untilMs);
   if (explained === null) return second!;
   const recording = explained.recording && Buffer.from(explained.recording).toString('base64');

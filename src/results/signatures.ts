@@ -13,7 +13,7 @@ interface Sum {
   unexpected: ReportRun | null;
 }
 
-/** Failures by signature, from single runs. */
+/** Failures by signature and symptom, from single runs. */
 export class SignatureSums {
   private readonly sums: Map<string, Sum>;
 
@@ -21,16 +21,17 @@ export class SignatureSums {
     this.sums = new Map();
   }
 
-  add(run: ReportRun): void {
+  add(run: ReportRun, symptom = 0): void {
     if (run.signature === '') return;
-    const sum = this.sums.get(run.signature) ?? {
+    const name = `${symptom} ${run.signature}`;
+    const sum = this.sums.get(name) ?? {
       first: run,
       count: 0,
       seeds: new Set(),
       scenarios: new Set(),
       unexpected: null,
     };
-    this.sums.set(run.signature, sum);
+    this.sums.set(name, sum);
     sum.count++;
     if (run.derived === undefined && sum.seeds.size < SEEDS_MAX) sum.seeds.add(run.seed);
     sum.scenarios.add(run.scenario);
@@ -39,9 +40,9 @@ export class SignatureSums {
 
   /** Worst first, with the run that a detail should show: the first undeclared one, else the first. */
   worstFirst(): { readonly signature: ReportSignature; readonly shown: ReportRun }[] {
-    const rows = [...this.sums].map(([signature, sum]) => {
+    const rows = [...this.sums.values()].map((sum) => {
       const shown = sum.unexpected ?? sum.first;
-      return { signature: signatureRow(signature, sum, shown), shown };
+      return { signature: signatureRow(shown.signature, sum, shown), shown };
     });
     return rows.sort((one, other) => worseFirst(one.signature, other.signature));
   }

@@ -1,30 +1,30 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
 import { ExplainRequests } from '../../src/results/explain-requests.ts';
-import { failedResult, samplePlan } from '../support/sample-plan.ts';
+import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 
-const SEARCH_MS = 600_000;
-
-/** How long a run of one second may take again with its checks, after explanations that took the given times. */
-function allowedMsAfter(...answers: { recordingMs: number; checksMs: number }[]) {
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  onTestFinished(() => clock.mockRestore());
+function requestsOfUser() {
   register({ ...systemOf('kimberlite'), id: 'own' });
   const requests = new ExplainRequests({});
-  for (const answer of answers) requests.answered(answer);
-  const result = failedResult(['INV-DURABLE-ACK'], { plan: samplePlan({ system: 'own' }) });
-  return requests.of({ result, wallMs: 1_000 }, SEARCH_MS).allowedMs;
+  const failed = (wallMs: number, events = 100) => ({
+    result: failedResult(['INV-DURABLE-ACK'], { plan: samplePlan({ system: 'own' }), events }),
+    wallMs,
+  });
+  return { requests, failed };
 }
 
-it('the first failure gets the time for its recording and a tenth of the search', () => {
-  expect(allowedMsAfter()).toBe(2_000 + 60_000);
+it('recordings and checks get a quarter of the whole time, beside the run that confirms', () => {
+  const { requests, failed } = requestsOfUser();
+  expect(requests.of(failed(1_000), 299_000).allowedMs).toBe(1_000 + 100_000);
+  requests.answered({ recordingMs: 11_000, checksMs: 20_000 }, failed(1_000));
+  expect(requests.of(failed(1_000), 329_000).allowedMs).toBe(1_000 + 70_000);
+  requests.answered({ recordingMs: 1_000, checksMs: 70_000 }, failed(1_000));
+  expect(requests.of(failed(1_000), 399_000)).toBeUndefined();
 });
 
-it('earlier recordings and checks both take from that tenth', () => {
-  const answer = { recordingMs: 10_000, checksMs: 4_000 };
-  expect(allowedMsAfter(answer, answer)).toBe(2_000 + 32_000);
-});
-
-it('long recordings leave the checks five seconds', () => {
-  expect(allowedMsAfter({ recordingMs: SEARCH_MS, checksMs: 0 })).toBe(2_000 + 5_000);
+it('a failure that costs many usual runs is confirmed without a recording', () => {
+  const { requests, failed } = requestsOfUser();
+  requests.heard({ result: sampleResult({ events: 100 }), wallMs: 9_000 });
+  expect(requests.of(failed(90_000, 1_000), 3_600_000)).toBeUndefined();
+  expect(requests.of(failed(90_000, 200), 3_600_000)).toBeDefined();
 });

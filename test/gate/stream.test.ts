@@ -21,7 +21,7 @@ it('a gate goes on while one run confirms and explains a failure, and it waits f
     records,
     builds: { candidateOf() {}, add() {} },
     waivers: [],
-    explaining: { requests: { of: () => 'please', answered: (sent) => sent }, plans: 1 },
+    explaining: { requests: { heard() {}, of: () => 'please', answered: (sent) => sent }, plans: 1 },
     onFailure() {},
     onRun() {},
   } as never);

@@ -88,7 +88,7 @@ describe('the episodes of a cluster', () => {
     const { minimal } = (await shrink(plan, run, { ...budget, onPass, hasSlowRuns: true }))!;
     const labels = minimal.plan.faults.filter(({ kind }) => kind !== 'load.episode').map(({ label }) => label);
     expect(labels).toEqual(needed);
-    expect(left.get('episodes')).toBe(needed.length === 1 ? 1 : 5);
+    expect(left.get('episodes') ?? left.get('last faults')).toBe(needed.length === 1 ? 1 : 5);
   });
 
   it('are not added to checked rounds', async () => {

@@ -15,7 +15,7 @@ import { defineProtocol, type Host } from '../../src/library/firedrill.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { isUnderFunctionsOf } from '../../src/plan/site-words.ts';
-import { runUntil } from '../../src/report/explain/changed-runs.ts';
+import { Variations } from '../../src/plan/variations.ts';
 import { runOn } from '../../src/system/prepare/system.ts';
 import { adapter, keyValue, REFUSED, serverOf, storeSystem } from './stores.ts';
 
@@ -197,7 +197,9 @@ describe('a time limit', () => {
     const { runPlan, endings, nowMs, plan } = await timed(() => true);
     const shrunk = await shrink(plan, runPlan, { ...BUDGET, wallMs: 3_000, nowMs, hasSlowRuns: true });
     expect([shrunk!.ended, shrunk!.minimal.plan]).toEqual(['time', plan]);
-    await expect(runUntil(runPlan, () => nowMs() > 2_500)(plan, { recording: false })).rejects.toThrow('no time');
+    await expect(new Variations(runPlan).until(() => nowMs() > 2_500)(plan, { recording: false })).rejects.toThrow(
+      'no time',
+    );
     expect(endings).toEqual(['failed', 'out-of-budget', 'out-of-budget']);
   });
 });

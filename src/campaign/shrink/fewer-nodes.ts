@@ -1,4 +1,5 @@
 /** A finding must not say that all nodes have to fail, if one is enough. */
+import { ROUND } from '../../plan/rounds.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { partOf } from '../../faults/kind.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
@@ -32,12 +33,12 @@ async function narrow(search: Search, fault: FaultPlan): Promise<void> {
 }
 
 /** Tries each fault of a user's system on one of its nodes, and else without each of them. A scenario keeps its incident. */
-export async function reduceTargets(search: Search): Promise<void> {
-  const { system, variant, faults } = search.best.plan;
+export async function reduceTargets(search: Search, faults = search.best.plan.faults): Promise<void> {
+  const { system, variant } = search.best.plan;
   if (isBuiltIn(system) || variant !== 'swarm') return;
   for (const fault of faults) {
-    // The hosts of a partition are one of its sides, so fewer are not milder.
+    // The hosts of a partition are one of its sides, so fewer are not milder. A round chooses its own node.
     const hitsEach = !isAtSite(fault) && !('shape' in fault.params) && partOf(fault.kind) !== 'load';
-    if (hitsEach) await narrow(search, fault);
+    if (hitsEach && fault.kind !== ROUND) await narrow(search, fault);
   }
 }

@@ -1,5 +1,5 @@
 import type { OperatorStep, RunPlan } from '../../plan/plan.ts';
-import { findingOf } from './failure.ts';
+import { findingOf } from '../../plan/same-failure.ts';
 import type { Search } from './search.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { findingOf } from '../../plan/same-failure.ts';
 import { faultMoments } from '../../scenarios/rehearsal/moments.ts';
-import { findingOf } from './failure.ts';
 import type { Search } from './search.ts';
 
 /** What is changed about the minimal plan. */

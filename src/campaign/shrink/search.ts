@@ -1,8 +1,11 @@
+import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
+import { type Failure, findingOf } from '../../plan/same-failure.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
+import { Variations } from '../../plan/variations.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
-import { type Failure, findingOf } from './failure.ts';
 
 /** How long a search may go on; the first bound that is reached ends it. */
 export interface ShrinkBudget {
@@ -13,6 +16,18 @@ export interface ShrinkBudget {
   readonly cancelled: () => boolean;
   /** Lets signals and screens have their turn; called between runs. */
   readonly breathe: () => Promise<void>;
+}
+
+/** The runner that a search leaves to the explanation of its result. */
+export type PlanVariations = Variations<RunOptions, RunOutcome>;
+
+export interface SearchRules extends ShrinkBudget {
+  /** Candidates run to their ends. That costs more, but one that passes then shows what the failure needs. */
+  readonly runsToEnd?: boolean;
+  /** A further demand on a candidate that fails alike. */
+  readonly keeps?: (attempt: Attempt) => boolean;
+  /** The part of `wallMs` that the caller needs afterwards, if this plan stays the best. */
+  readonly reservedMs?: (best: Attempt) => number;
 }
 
 export type Ended = 'done' | 'runs' | 'time' | 'cancelled';
@@ -38,6 +53,7 @@ export interface Attempt {
   readonly finding: Finding;
   readonly result: RunResult;
   readonly taken: Taken;
+  readonly faultsInForce: readonly string[];
   readonly counts: Counts;
 }
 
@@ -55,19 +71,21 @@ export class Search {
   runs: number;
   /** Steps of the operator that every candidate must still run, by id. */
   keptSteps: ReadonlySet<string> = new Set();
+  readonly variations: PlanVariations;
   private readonly runPlan: RunPlanFunction;
   readonly failure: Failure;
-  private readonly budget: ShrinkBudget;
+  private readonly budget: SearchRules;
   private readonly startMs: number;
   private readonly rejected: Set<string>;
   private runsMax: number;
   private wallMs: number;
 
-  constructor(first: Attempt, failure: Failure, runPlan: RunPlanFunction, budget: ShrinkBudget, startMs: number) {
+  constructor(first: Attempt, failure: Failure, runPlan: RunPlanFunction, budget: SearchRules, startMs: number) {
     this.best = first;
     this.runs = 1;
     this.failure = failure;
-    this.runPlan = (plan, how) => runPlan(plan, { ...how, mustStop: () => this.isLate });
+    this.variations = new Variations(runPlan);
+    this.runPlan = this.variations.until(() => this.isLate);
     this.budget = budget;
     this.startMs = startMs;
     this.rejected = new Set();
@@ -83,7 +101,7 @@ export class Search {
   }
 
   private get isLate(): boolean {
-    return this.budget.nowMs() - this.startMs >= this.wallMs;
+    return this.budget.nowMs() - this.startMs >= this.wallMs - (this.budget.reservedMs?.(this.best) ?? 0);
   }
 
   /** Leaves only a share (0 to 1) of the budget as a whole to what follows; 1 gives it all free. */
@@ -119,8 +137,7 @@ export class Search {
     this.runs++;
     await this.budget.breathe();
     try {
-      const outcome = await this.runPlan(plan, { recording, recordDecisions: true });
-      return this.isLate ? null : outcome;
+      return await this.runPlan(plan, { recording, recordDecisions: true });
     } catch {
       return null;
     }
@@ -138,6 +155,7 @@ export class Search {
     if (
       attempt === null ||
       !takes(attempt.counts) ||
+      this.budget.keeps?.(attempt) === false ||
       !this.runsKeptSteps(attempt) ||
       !(await this.honestPasses(attempt)) ||
       this.isLate
@@ -153,10 +171,11 @@ export class Search {
     this.runs++;
     await this.budget.breathe();
     const { finding, counts } = this.best;
+    const latestUs = this.budget.runsToEnd ? untilUs : Math.floor((finding.atUs * 5) / 4) + SLACK_US;
     const limits = {
       ...candidate.limits,
       eventsMax: Math.min(candidate.limits.eventsMax, counts.events * 3 + EVENTS_SLACK),
-      virtualUsMax: Math.min(candidate.limits.virtualUsMax, Math.floor((finding.atUs * 5) / 4) + SLACK_US, untilUs),
+      virtualUsMax: Math.min(candidate.limits.virtualUsMax, latestUs, untilUs),
     };
     return attemptOf(candidate, limits, this.failure, this.runPlan);
   }
@@ -172,8 +191,8 @@ export class Search {
     if (plan.mutant === null) return true;
     this.runs++;
     const limits = { ...plan.limits, virtualUsMax: Math.min(plan.limits.virtualUsMax, finding.atUs + SLACK_US) };
-    const { result } = await this.runPlan({ ...plan, mutant: null, limits }, { recording: false });
-    return result.verdict !== 'failed';
+    const honest = await this.runPlan({ ...plan, mutant: null, limits }, { recording: false }).catch(ignoreUserError);
+    return honest !== undefined && honest.result.verdict !== 'failed';
   }
 }
 
@@ -200,7 +219,7 @@ export function attemptIn(
   candidate: RunPlan,
   failure: Failure,
 ): Attempt | null {
-  const { result, decisions: taken = [], invoked = 0 } = outcome;
+  const { result, decisions: taken = [], invoked = 0, faultsInForce = [] } = outcome;
   const finding = findingOf(result, failure);
   if (finding === null) return null;
   // Decisions that nothing asked for before the failure play no role.
@@ -215,7 +234,7 @@ export function attemptIn(
     replicas: plan.cluster.replicaCount,
     events: result.events,
   };
-  return { plan, finding, result, taken, counts };
+  return { plan, finding, result, taken, faultsInForce, counts };
 }
 
 /** Below 0 when `left` is the shorter story. Events do not count: they vary with every breath. */

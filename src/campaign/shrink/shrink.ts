@@ -1,11 +1,15 @@
+import { systemOf } from '../../engine/systems/known.ts';
 import { episodesIn } from '../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { Failure } from '../../plan/same-failure.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
+import { resetChoices } from './choices.ts';
 import { moveToEarlierOperations } from './earlier.ts';
-import { type Failure, failureOf } from './failure.ts';
+import { failureOf } from './failure.ts';
 import { reduceTargets } from './fewer-nodes.ts';
 import { guiltySteps } from './guilty-steps.ts';
 import { keepLastHits } from './hits.ts';
+import { keepLastFaults } from './last-faults.ts';
 import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
 import { reduceOperations, reduceReplicas, tighten } from './load.ts';
 import { softenFaults } from './milder.ts';
@@ -20,6 +24,7 @@ import {
   type Counts,
   compare,
   type Ended,
+  type PlanVariations,
   Search,
   type ShrinkBudget,
 } from './search.ts';
@@ -58,6 +63,8 @@ export interface Shrunk {
   /** False when the run with its chance decisions listed did not fail alike: a finding about the simulator. */
   readonly materialised: boolean;
   readonly neighbours: readonly Neighbour[];
+  /** Knows the runs of the search, which an explanation need not repeat. */
+  readonly variations: PlanVariations;
 }
 
 /** Share of the budget; the neighbours get the rest. */
@@ -99,7 +106,8 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   await dropBriefFaults(search);
   const neighbours =
     search.over === 'cancelled' || search.over === 'time' || options.isQuick ? [] : await nearestPassing(search);
-  return { failure, original: first.counts, minimal: search.best, runs: search.runs, ended, materialised, neighbours };
+  const { best: minimal, runs, variations } = search;
+  return { failure, original: first.counts, minimal, runs, ended, materialised, neighbours, variations };
 }
 
 async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Promise<boolean> {
@@ -117,6 +125,8 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     });
   if (options.enough !== undefined && options.enough.length < plan.faults.length)
     await search.improve({ ...plan, faults: options.enough });
+  const isCluster = options.hasSlowRuns || systemOf(plan.system).hasWorkload;
+  if (isCluster) await pass('last faults', () => keepLastFaults(search));
   await pass('what never happened', () => dropUnfired(search));
   if (episodesIn(search.best.plan).length > 1) await pass('episodes', () => tighten(search));
   await keepLastHits(search);
@@ -125,6 +135,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     materialised = await materialise(search);
   });
   if (options.hasSlowRuns) await pass('faults', () => reduceFaults(search));
+  if (options.hasSlowRuns) await pass('levels', () => resetChoices(search));
   if (options.hasSlowRuns) await pass('milder faults', () => softenFaults(search));
   if (options.hasSlowRuns) await pass('nodes', () => reduceTargets(search));
   for (let round = 0; round < ROUNDS_MAX && search.over === ''; round++) {
@@ -133,6 +144,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     if (round > 0) await pass('order of hosts', () => calmScheduling(search));
     await pass('decisions', () => reduceDecisions(search, partsMax));
     await pass('faults', () => reduceFaults(search));
+    if (isCluster) await resetChoices(search);
     await softenFaults(search);
     await reduceTargets(search);
     await pass('steps', () => reduceSteps(search));

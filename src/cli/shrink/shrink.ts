@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { shrunkPath } from '../../campaign/bundle-form.ts';
 import { changedSince, environmentOf, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import {
   type BundleContent,
@@ -121,7 +122,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     throw error instanceof OutOfTime ? keepUnrecorded(plan, options) : error;
   });
   const untilMs = shrunk.ended === 'cancelled' ? 0 : endsMs;
-  const account = accountOf(systemOf(plan.system), final, await explainWithin(final, runPlan, untilMs));
+  const account = accountOf(systemOf(plan.system), final, await explainWithin(final, shrunk.variations, untilMs));
   const recording = await recordingFor(traced, account, engine);
   report(options, bundle, shrunk, final, keep(options, final, { account, recording }, shrunk, engine), out);
   return EXIT.expected;
@@ -190,7 +191,7 @@ function keep(
   shrunk: Shrunk,
   engine: Engine,
 ): Kept {
-  const bundle = options.out ?? bundlePath(options.reports, result).replace(/\.json$/, '-shrunk.json');
+  const bundle = options.out ?? shrunkPath(bundlePath(options.reports, result));
   writeBundle(bundle, { ...bundleOf(result, engine.versions), account }, recording);
   const path = options.saveScenario;
   if (path === null) return { bundle, scenario: null, account };

@@ -5,7 +5,6 @@ import { readBundle, writeRecording } from '../../campaign/bundles/bundle.ts';
 import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { hasRecording } from '../../campaign/bundles/recording-file.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
@@ -13,7 +12,9 @@ import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { Finding } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
+import { failureAt, findingOf } from '../../plan/same-failure.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { Variations } from '../../plan/variations.ts';
 import { mainFinding, type Recorded } from '../../report/explain/explain.ts';
 import { shareOf } from '../../report/explain/odds.ts';
 import { findOdds } from '../../report/explain/why.ts';
@@ -68,7 +69,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   const { odds, runs } = await search(recorded, finding, given, out, engine);
   const untilMs = (engine.beganMs ?? performance.now()) + given.secondsMax * 1_000;
   const saved = save(path, result.traceHash, odds, out);
-  const explanation = (await explainWithin(recorded, await engine.runPlan(), untilMs, odds))!;
+  const explanation = (await explainWithin(recorded, new Variations(await engine.runPlan()), untilMs, odds))!;
   if (saved !== null && parted.length === 0 && hasRecording(path)) {
     // The views read the recording, so the odds have to get into it.
     const recording = await recordingFor(traced, accountOf(system, recorded, explanation), engine);

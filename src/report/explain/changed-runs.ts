@@ -1,37 +1,14 @@
-/** Runs a failed plan with one thing changed, and says what that shows. */
+/** Changes one thing in a failed plan, for the checks of its explanation. */
+
 import type { FailedRun } from '../../engine/narrator.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
-import { UserError } from '../../plan/user-error.ts';
+import type { Shown } from '../../plan/same-failure.ts';
+import type { VariationRun } from '../../plan/variations.ts';
 import type { FaultMoment } from './fault-moments.ts';
-import { isLike } from './needed-files.ts';
 
-export type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result' | 'records' | 'decisions'>>;
-
-/** Refuses every run that has not ended when the time is over. The checks of an explanation take it as one that shows nothing. */
-export function runUntil(run: Run, isOver: () => boolean): Run {
-  return async (plan, options) => {
-    const outcome = isOver() ? undefined : await run(plan, { ...options, mustStop: isOver });
-    if (outcome === undefined || isOver()) throw new UserError('no time is left for further runs', 'allow more time');
-    return outcome;
-  };
-}
-
-export type Shown = 'same' | 'gone' | 'unclear';
-
-/** The same symptom in other circumstances may be another bug, and so proves nothing. Nor does a run that ended too early. */
-export function shownBy(result: RunResult | undefined, finding: Finding): Shown {
-  if (result === undefined) return 'unclear';
-  const { findings, verdict, reason, virtualUs } = result;
-  const found = findings.find((each) => isLike(each, finding));
-  if (found !== undefined) return found.args['circumstance'] === finding.args['circumstance'] ? 'same' : 'unclear';
-  if (findings.some(({ property }) => property === finding.property)) return 'unclear';
-  return verdict === 'passed' || reason === 'vacuous' || (verdict === 'failed' && virtualUs >= finding.atUs)
-    ? 'gone'
-    : 'unclear';
-}
+export type Run = VariationRun<RunOptions, Pick<RunOutcome, 'result' | 'records' | 'decisions'>>;
 
 /** The plan with these faults only. One that waited for a dropped fault comes at the time at which it came. */
 export function withOnly({ records }: FailedRun, plan: RunPlan, kept: readonly FaultMoment[]): RunPlan {

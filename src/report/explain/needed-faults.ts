@@ -1,14 +1,16 @@
 /** Finds out which faults the failure of a workload needs. Its plans have too many faults to try each one. */
+
+import { ROUND } from '../../plan/rounds.ts';
 import { type FailedRun, lastRestartIn } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
+import { findingAtCheck, type Shown, shownBy } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
-import { type Run, type Shown, shortestPrefix, shownBy, withOnly } from './changed-runs.ts';
+import { type Run, shortestPrefix, withOnly } from './changed-runs.ts';
 import { type FaultCheck, failedRun, momentsOf, type Recorded } from './explain.ts';
 import { type FaultMoment, faultList, faultMoments } from './fault-moments.ts';
-import { isLike } from './needed-files.ts';
 import { checkLosses } from './needed-losses.ts';
 import { neededSplit } from './needed-splits.ts';
 import { countText } from './words.ts';
@@ -19,7 +21,9 @@ const OTHER_SEEDS = 2;
 const FEW = 4;
 const NOTES_MAX = 2;
 
-const isLoad = ({ traits }: FaultMoment): boolean => traits.ordinary === 'load';
+/** A round stands for the faults that it injects, which can only be left out with it. */
+const isOrdinary = ({ fault, traits }: FaultMoment): boolean => traits.ordinary !== undefined && fault.kind !== ROUND;
+const isLoad = (moment: FaultMoment): boolean => isOrdinary(moment) && moment.traits.ordinary === 'load';
 const labelsOf = (faults: readonly FaultMoment[]): Set<string> => new Set(faults.map(({ fault }) => fault.label));
 
 /** The runs without some faults. Whenever one fails in the same way, the next ones begin from it. */
@@ -62,7 +66,7 @@ class Omissions {
 
   async tryUnaided(): Promise<void> {
     const { decisions: _listed, ...undecided } = this.plan;
-    const ordinary = this.kept.filter(({ traits }) => traits.ordinary);
+    const ordinary = this.kept.filter(isOrdinary);
     if (ordinary.length === this.kept.length) return;
     let shown = await this.tryWith(ordinary);
     if (this.failed.finding.property !== 'INV-WORKLOAD' || undecided.alerts !== null) return;
@@ -89,7 +93,9 @@ class Omissions {
     const { failed, run } = this;
     const dropped = this.kept.filter((each) => !faults.includes(each));
     const first = dropped.find((each) => !isLoad(each)) ?? dropped[0]!;
-    const recording = faults.filter((each) => !isLoad(each)).length <= FEW;
+    // A run that shrinking has made is not repeated only for its trace.
+    const recording =
+      shownBy(run.known?.(plan), failed.finding) !== 'gone' && faults.filter((each) => !isLoad(each)).length <= FEW;
     const outcome = await run(plan, { recording }).catch(ignoreUserError);
     const shown = shownBy(outcome?.result, failed.finding);
     if (outcome === undefined) return shown;
@@ -106,10 +112,10 @@ class Omissions {
       );
       return 'unclear';
     }
-    const finding = findings.find((each) => isLike(each, failed.finding));
-    if (finding === undefined && verdict === 'failed')
+    const finding = findingAtCheck(outcome.result, failed.finding);
+    if (finding === null && verdict === 'failed')
       this.notes.set(first, `${without}, the run fails in another way: ${findings[0]?.site}.`);
-    if (finding === undefined) return shown;
+    if (finding === null) return shown;
     const earlier = dropped.filter(({ place }) => place <= this.symptomPlace);
     if (earlier.length > 0 && lastRestartIn(failed) < 0) {
       const recorded = recording ? outcome : await run(plan, { recording: true }).catch(ignoreUserError);
@@ -151,7 +157,7 @@ export async function checkFaults(
   const untested = runs.suspects.length > FEW ? runs.suspects.length - runs.needed.length : 0;
   if (runs.suspects.length <= FEW) await runs.tryEach();
   const { kept, passing, smaller } = runs;
-  const isUnaided = kept.every(({ traits }) => traits.ordinary);
+  const isUnaided = kept.every(isOrdinary);
   const split = await neededSplit({ ...failed, plan }, symptomPlace, isUnaided, run);
   const rest = `${countText(untested, 'other fault')} may be needed. \`firedrill shrink\` tests them.`;
   return {

@@ -1,8 +1,10 @@
 /** A power loss takes many writes that nobody misses, such as those of a debug log. Further runs show which ones a failure needs. */
+
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { causesOf, listIn, SPARES, sparing } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
+import { findingAtCheck } from '../../plan/same-failure.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 
@@ -28,11 +30,8 @@ async function passes(spared: RunResult, { plan, faultsFired }: Failed, finding:
   if (faultsFired.every((label) => spared.faultsFired.includes(label))) return true;
   const faults = plan.faults.filter(({ label }) => spared.faultsFired.includes(label));
   const control = await run({ ...plan, faults }, { recording: false }).catch(ignoreUserError);
-  return control?.result.verdict === 'failed' && control.result.findings.some((each) => isLike(each, finding));
+  return control?.result.verdict === 'failed' && findingAtCheck(control.result, finding) !== null;
 }
-
-export const isLike = (one: Finding, other: Finding): boolean =>
-  one.property === other.property && one.site === other.site;
 
 /**
  * Returns the finding with `files`, the kinds of files that a run must be spared to pass, and with `needs` that name only

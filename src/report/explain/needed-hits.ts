@@ -1,10 +1,12 @@
 /** A long run hits crash points that have nothing to do with its failure. A further run shows whether those of a finding are such. */
+
 import { isAtSite, pointsOf } from '../../plan/crash-points.ts';
 import { listIn } from '../../plan/losses.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
+import { findingAtCheck } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
-import { isLike, type Run } from './needed-files.ts';
+import type { Run } from './needed-files.ts';
 
 const HIT = /^(?:a crash|an error) at the (.*)/;
 
@@ -24,5 +26,5 @@ export async function withoutNeedlessHits(failed: RunResult, finding: Finding, r
   const faults = plan.faults.filter((fault) => !isNamed(fault));
   if (faults.length === plan.faults.length) return finding;
   const control = await run({ ...plan, faults }, { recording: false }).catch(ignoreUserError);
-  return control?.result.findings.some((each) => isLike(each, finding)) ? { ...finding, args } : finding;
+  return control && findingAtCheck(control.result, finding) ? { ...finding, args } : finding;
 }

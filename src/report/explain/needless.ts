@@ -1,5 +1,6 @@
 import type { System } from '../../engine/system.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { findingAtCheck } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Explanation, Odds } from '../explanation.ts';
 import type { Run } from './changed-runs.ts';
@@ -35,7 +36,7 @@ async function explainWithNeededFaults(
   }
   const failsWith = async (isKept: (fault: FaultPlan) => boolean): Promise<boolean> => {
     const { result } = await run({ ...plan, faults: plan.faults.filter(isKept) }, { recording: false });
-    return result.findings.some(({ property, site }) => property === finding.property && site === finding.site);
+    return findingAtCheck(result, finding) !== null;
   };
   const fired = { ...plan, faults: plan.faults.filter(({ label }) => recorded.result.faultsFired.includes(label)) };
   const ofLosses = await checkLosses(

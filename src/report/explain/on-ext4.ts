@@ -1,6 +1,7 @@
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
+import { findingAtCheck } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
@@ -37,9 +38,8 @@ export async function notesOnExt4(
   for (const each of plans) {
     const outcome = await run(each, { recording: false }).catch(ignoreUserError);
     if (outcome === undefined) return [];
-    const { findings } = outcome.result;
     if (faultsFired.some((label) => !outcome.result.faultsFired.includes(label))) incomplete++;
-    if (findings.some(({ property, site }) => property === finding.property && site === finding.site))
+    if (findingAtCheck(outcome.result, finding) !== null)
       return ['The same failure also comes on ext4 in its default mode.'];
   }
   const runs = plans.length === 1 ? 'a run' : `${plans.length} runs`;

@@ -1,0 +1,69 @@
+/** Whether a changed run has the same failure. Shrinking, the checks of an explanation and `why` all ask here. */
+import { readCircumstance } from './circumstance.ts';
+import type { Finding, RunResult } from './result.ts';
+
+/** What a smaller plan must show again: the property, and the place in our source that found it violated. */
+export interface Failure {
+  readonly property: string;
+  readonly site: string;
+  /** One check can fail for many reasons, such as "node# is down" or "# voters, not #". Absent where it gives none. */
+  readonly reason?: string;
+}
+
+/** The arguments in which a finding says what is wrong, rather than where or with which data. */
+const REASONS: readonly string[] = [
+  'pending',
+  'problem',
+  'error',
+  'step',
+  'alert',
+  'alerts',
+  'outage',
+  'command',
+  'gate',
+  'figure',
+];
+
+export function failureAt(finding: Finding): Failure {
+  const reason = reasonOf(finding);
+  return { property: finding.property, site: finding.site, ...(reason === '' ? {} : { reason }) };
+}
+
+/** The finding by which a run fails alike, or null. */
+export function findingOf(result: RunResult, { property, site, reason }: Failure): Finding | null {
+  const isAlike = (finding: Finding): boolean =>
+    finding.property === property && finding.site === site && (reason === undefined || reasonOf(finding) === reason);
+  return result.findings.find(isAlike) ?? null;
+}
+
+/** Numbers and quoted data are left out, because they change while the plan gets smaller. */
+function reasonOf({ property, args }: Finding): string {
+  // Without its restart a failure may be that of another bug. The restart may become a milder one.
+  const across = readCircumstance(args['circumstance']?.toString())?.restart ?? 'none';
+  const restart = across === 'none' ? [] : ['across a restart'];
+  // The site of a workload's finding names the anomaly. Its words only tell which operations have shown it.
+  const names = property === 'INV-WORKLOAD' ? [] : REASONS;
+  const said = [...restart, ...names.flatMap((name) => args[name] ?? [])].join('; ');
+  return said
+    .replace(/"[^"]*"|'[^']*'/g, '""')
+    .replace(/\d+([.,\s-]+\d+)*/g, '#')
+    .slice(0, 120);
+}
+
+/** The finding of the same check, for whatever reason. A run that has one does not show that the failure is gone. */
+export const findingAtCheck = (result: RunResult, { property, site }: Finding): Finding | null =>
+  findingOf(result, { property, site });
+
+export type Shown = 'same' | 'gone' | 'unclear';
+
+/** The same symptom in other circumstances may be another bug, and so proves nothing. Nor does a run that ended too early. */
+export function shownBy(result: RunResult | undefined, finding: Finding): Shown {
+  if (result === undefined) return 'unclear';
+  const { findings, verdict, reason, virtualUs } = result;
+  const found = findingOf(result, failureAt(finding));
+  if (found !== null && found.args['circumstance'] === finding.args['circumstance']) return 'same';
+  if (findings.some(({ property }) => property === finding.property)) return 'unclear';
+  return verdict === 'passed' || reason === 'vacuous' || (verdict === 'failed' && virtualUs >= finding.atUs)
+    ? 'gone'
+    : 'unclear';
+}
