@@ -1,11 +1,12 @@
 /** How a campaign shrinks, on runs that a function stands in for. */
-import { ROUND } from '../../src/plan/rounds.ts';
+
 import { afterAll, expect, it } from 'vitest';
 import { shrinkFaults } from '../../src/campaign/shrink/faults-only.ts';
 import { attemptIn, Search } from '../../src/campaign/shrink/search.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
 import { choice } from '../../src/faults/kind.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import { ROUND } from '../../src/plan/rounds.ts';
 import { failureAt } from '../../src/plan/same-failure.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 
@@ -32,7 +33,10 @@ async function shrunk(fails: (begun: FaultPlan[]) => boolean, rules = {}) {
     const count = plan.faults.findIndex((_, at) => fails(plan.faults.slice(0, at + 1))) + 1;
     const faultsFired = plan.faults.slice(0, count || undefined).map(({ label }) => label);
     const faultsInForce = plan.faults.slice(count - 1).map(({ label }) => label);
-    return { faultsInForce, result: count > 0 ? failedResult(['P'], { plan, faultsFired }) : sampleResult({ plan, faultsFired }) };
+    return {
+      faultsInForce,
+      result: count > 0 ? failedResult(['P'], { plan, faultsFired }) : sampleResult({ plan, faultsFired }),
+    };
   };
   const tried: string[] = [];
   const run = async (plan: RunPlan) => {

@@ -1,9 +1,10 @@
 /** A finding must not say that all nodes have to fail, if one is enough. */
-import { ROUND } from '../../plan/rounds.ts';
+
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { partOf } from '../../faults/kind.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import type { Search } from './search.ts';
 
 /** The nodes that a fault on several may hit. Who is in a majority is known only in the run. */

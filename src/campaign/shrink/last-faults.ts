@@ -1,10 +1,11 @@
 /** The variations that are likely to remove most faults, for a search that can afford few runs. */
-import { ROUND } from '../../plan/rounds.ts';
+
 import { systemOf } from '../../engine/systems/known.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { ENDED_MARK, STRUCK_MARK } from '../../faults/triggers.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import { atItsTime } from './hits.ts';
 import type { Attempt, Search } from './search.ts';
 

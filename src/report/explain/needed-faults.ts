@@ -1,10 +1,10 @@
 /** Finds out which faults the failure of a workload needs. Its plans have too many faults to try each one. */
 
-import { ROUND } from '../../plan/rounds.ts';
 import { type FailedRun, lastRestartIn } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import { findingAtCheck, type Shown, shownBy } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
