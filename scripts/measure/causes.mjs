@@ -69,19 +69,21 @@ async function check(bug, file) {
   const explanation = await explainChecked(system, recorded, runPlan);
   if (explanation === null) return { blamed: [], problems: ['the plan does not fail'] };
   if (values.texts) writeFileSync(join(values.texts, `${bug}.txt`), `${explanationLines(explanation).join('\n')}\n`);
-  const { headline, steps, tested } = explanation;
+  const { headline, steps, tested, brief } = explanation;
   const [finding] = recorded.result.findings;
   const fails = async (plan) =>
     (await runPlan(plan, { recording: false })).result.findings.some(({ site }) => site === finding.site);
   const problems = [];
   const firstUs = symptomUs(recorded.records, finding);
-  const firstFault = steps.find(({ kind }) => kind === 'fault') ?? steps[0];
-  if (firstFault.atUs > firstUs) problems.push(`the steps or their faults begin after the symptom at ${firstUs} µs`);
+  if (brief === undefined) problems.push('it has no short form');
+  for (const each of [steps, brief?.steps ?? steps]) {
+    const firstFault = each.find(({ kind }) => kind === 'fault') ?? each[0];
+    if (firstFault.atUs > firstUs) problems.push(`the steps or their faults begin after the symptom at ${firstUs} µs`);
+  }
   const plan = { ...recorded.result.plan, faults: tested.faults };
   const controls = controlsOf(explanation, plan);
   // The restart at the end of a run could stand in for a crash that is left out, so it comes only if the failed run had it.
-  if (!recorded.records.some(({ text }) => text.startsWith('at the end all services')))
-    await use(bug, { finalRestart: false });
+  if (!recorded.records.some(({ event }) => event?.type === 'last-restart')) await use(bug, { finalRestart: false });
   if (controls.length > 0 && !(await fails(plan)))
     problems.push('it does not fail without the faults that are called needless');
   for (const [what, control] of controls) if (await fails(control)) problems.push(`it also fails without ${what}`);

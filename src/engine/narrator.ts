@@ -3,6 +3,7 @@ import type { Finding } from '../plan/result.ts';
 import type { OperationEvent } from '../sim/events.ts';
 import { RECORD, type TraceRecord } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
+import type { Chain } from './chain.ts';
 
 /** A system's own words for the explanation of a failure. `src/report/explain` adds faults, commands and alerts, and chooses. */
 export interface Narrator {
@@ -17,6 +18,8 @@ export interface Narrator {
   weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
   /** The operations of clients that contradict each other, in the order of their numbers in the steps. */
   contradiction?(run: FailedRun): readonly OperationEvent[];
+  /** For a cluster: what leads to the first symptom. `moments` are this narrator's own. */
+  chain?(run: FailedRun, moments: readonly Moment[]): Chain | undefined;
   /** Its servers keep copies of one log and elect a leader, so views call them replicas and show their terms. */
   readonly isReplicated?: true;
   /** The text of a file that the `source` of a moment on this host names. */
@@ -65,6 +68,8 @@ export interface Moment {
   /** Moments with the same topic are repeats of each other. By default it is the text without its numbers. */
   readonly topic?: string;
   readonly details?: readonly string[];
+  /** Of a call that may have harmed the data: what is wrong with it, in a few words. */
+  readonly mark?: string;
   /** Who acts, where that is no host. */
   readonly actor?: string;
   /** Of one of the operations that contradict each other. */

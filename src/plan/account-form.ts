@@ -2,11 +2,27 @@ import { z } from 'zod';
 
 const lines = z.array(z.string());
 const step = z.object({ atUs: z.number(), actor: z.string(), text: z.string(), details: lines });
+const briefStep = step
+  .omit({ details: true })
+  .extend({ source: z.string().optional(), mark: z.string().optional(), stack: lines.optional() });
+const brief = z.object({
+  symptom: z.string(),
+  facts: lines,
+  steps: z.array(briefStep),
+  otherFaults: z.number(),
+  faults: lines.optional(),
+});
 const tested = z.object({ faults: z.array(z.unknown()) });
 
 /** The parts of a bundle's account on which a report relies. */
 export const accountForm = z.object({
-  explanation: z.object({ headline: z.string(), steps: z.array(step), notes: lines, tested: tested.optional() }),
+  explanation: z.object({
+    headline: z.string(),
+    steps: z.array(step),
+    notes: lines,
+    brief: brief.optional(),
+    tested: tested.optional(),
+  }),
   signature: z.string(),
   isExpected: z.boolean(),
   virtualUs: z.number(),

@@ -53,7 +53,7 @@ it('ends at the first fatal line, and blames a fault and a file only after runs 
   const faults = [burst(100, 30), fault('host.power-loss', 700), fault('process.crash', 2_700, { target: ALL })];
   const { system, run, recorded, text } = await failure('snapshot-not-synced', faults);
   expect(text).toMatch(
-    /^n1 first failed at \S+ s \(FATAL the snapshot is corrupt\)\. In the end, .*`firedrill shrink`/,
+    /^n1 first failed at \S+ s \(FATAL the snapshot is corrupt\)\. In the end, .* It failed in load_snapshot/,
   );
   expect(text).toMatch(/snapshot.tmp, and no sync.*save_snapshot.*fault host.power-loss.*FATAL.*such exits followed/s);
   expect(text).not.toContain('process.crash');

@@ -136,7 +136,7 @@ describe('the standard incidents', { timeout }, () => {
     const faults = [...plan.faults, { ...burst, trigger: plan.faults[0]!.trigger, params: { writes: 2 } }];
     const { headline, steps } = (await explained({ ...plan, faults }))!;
     expect(steps.map(({ text }) => text)).toContain('the clients begin a burst of 2 writes');
-    expect(headline).toMatch(/^In this run, .* run `firedrill shrink`/);
+    expect(headline).toMatch(/^In this run, (?!.*(fault|burst|shrink))/);
   });
 });
 

@@ -15,6 +15,7 @@ import {
   secondsText,
   type Tested,
 } from '../explanation.ts';
+import { briefOf } from './brief.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
 import { allFaultMoments, type FaultMoment, faultList } from './fault-moments.ts';
@@ -68,8 +69,6 @@ const WORKLOAD_STEPS_MAX = 14;
 const NEEDED_NOTE =
   'The failure vanished when any fault in the headline was left out. One may matter only by its effect on timing.';
 
-const FINDS_CAUSE = 'To find its cause, run `firedrill shrink`.';
-
 /** A loss or a split read is a cause only if a changed run has shown that. */
 function withProof(
   { records, nameOf }: FailedRun,
@@ -102,6 +101,7 @@ function chosenOf(system: System, recorded: Recorded, finding: Finding, check: P
   return {
     run,
     moments,
+    possible: all.filter((moment) => !dropped.includes(moment as FaultMoment)),
     dropped,
     chosen: choose(
       run,
@@ -133,15 +133,12 @@ export function explain(
 ): Explanation {
   const given = givenExplanation(recorded.records);
   if (given !== undefined) return given;
-  const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check ?? {}, odds);
+  const { run, moments, possible, dropped, chosen } = chosenOf(system, recorded, finding, check ?? {}, odds);
   const leading = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
   const needsProof = system.hasWorkload || check?.needed !== undefined;
   const faults = needsProof ? neededPhrases(run, moments, check?.needed) : leading;
-  const { symptom, place: symptomPlace = Infinity } = moments.find((moment) => moment.symptom) ?? {};
-  const isOpen = ({ fault, traits, place }: FaultMoment): boolean =>
-    place <= symptomPlace && !traits.ordinary && !check?.needless?.has(fault.label);
+  const { symptom } = moments.find((moment) => moment.symptom) ?? {};
   const hasCause = faults.length > 0 || chosen.some(({ moment }) => moment.kind === 'check' && moment.cause);
-  const lacksCause = needsProof && !hasCause && moments.filter(isFault).some(isOpen);
   const [sentence, facts] = violationOf(system, withoutOldError(run, symptom?.sinceUs), run.nameOf);
   const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
   const named = finding.args['replica'] ?? finding.args['host'] ?? on;
@@ -159,8 +156,11 @@ export function explain(
     ...moments.flatMap(({ opening }) => opening ?? []),
     headlineOf(withoutClientError(system, run, sentence, moments), moments, chosen, faults, dropped.length > 0),
   ].join(' ');
+  const chain = system.hasWorkload ? system.narrator?.chain?.(run, possible) : undefined;
+  const brief = chain && briefOf(run, chain, possible, sentence, check?.needed);
   return {
-    headline: lacksCause ? `${headline} ${FINDS_CAUSE}` : headline,
+    headline: [headline, ...(hasCause ? [] : (brief?.facts ?? []))].join(' '),
+    ...(brief && { brief }),
     ...(check?.faults && {
       tested: { faults: check.faults, needed: [...(check.needed ?? [])], ...(check.loss && { loss: check.loss }) },
     }),

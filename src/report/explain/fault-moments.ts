@@ -5,6 +5,7 @@ import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
+import { plannedLabel } from '../../plan/rounds.ts';
 import type { FaultEvent } from '../../sim/events.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -19,8 +20,12 @@ export interface FaultMoment extends Moment {
   readonly fault: FaultPlan;
   /** Its own label, or that of the fault of the plan that has injected it. */
   readonly plannedAs: string;
+  /** What it does, without its kind and its duration. */
+  readonly words: string;
   readonly traits: FaultTraits;
   readonly hosts: readonly number[];
+  /** When each of them next starts. */
+  readonly backUs: readonly number[];
   /** Infinity while it lasts at the failure. */
   readonly endUs: number;
   /** The action of a workload's adapter that was under way, or just answered, on a host that it hit. */
@@ -40,7 +45,7 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   return allFaultMoments(run, ownKinds).filter(({ fault }) => run.plan.faults.includes(fault));
 }
 
-/** With the faults that other faults have injected. Their labels have the form `PLANNED/NUMBER`. */
+/** With the faults that other faults have injected. */
 export function allFaultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
   const { plan, records, finding } = run;
   // The label in an event may be masked, because it can have a word in it that is also a password.
@@ -75,7 +80,9 @@ export function allFaultMoments(run: FailedRun, ownKinds: readonly FaultKind[] =
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
       cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,
       fault,
-      plannedAs: planned.has(key) ? fault.label : label.replace(/\/\d+$/, ''),
+      plannedAs: planned.has(key) ? fault.label : plannedLabel(label),
+      words,
+      backUs,
       traits,
       hosts,
       endUs,

@@ -107,6 +107,7 @@ export function shortWrites(run: FailedRun, lines: readonly ProgramLine[]): Mome
       {
         ...stepOf(line, ', and its next call on that file does not write the rest', details),
         weight: 14,
+        mark: 'not resumed',
         followsFault: true,
       },
     ];
@@ -141,7 +142,12 @@ export function failedSyncs(run: FailedRun, lines: readonly ProgramLine[], value
     if (later.some(endsFile)) return [];
     const details = later.slice(0, 3).map((call) => callText(run, call));
     return [
-      { ...stepOf(line, '; the lines below show what the node does next', details), weight: 14, followsFault: true },
+      {
+        ...stepOf(line, '; the lines below show what the node does next', details),
+        weight: 14,
+        mark: 'disk error',
+        followsFault: true,
+      },
     ];
   });
   return moments.slice(-DAMAGES_SHOWN);
@@ -173,6 +179,6 @@ export function discardedFiles(run: FailedRun, lines: readonly ProgramLine[]): M
     told.add(host);
     const names = listText(paths.length > 3 ? [...paths.slice(0, 2), `${paths.length - 2} more files`] : paths);
     const text = `loses ${names} with its container, because ${paths.length > 1 ? 'they are' : 'it is'} in no volume that is kept`;
-    return [{ place, host, kind: 'event', text, weight: 15 }];
+    return [{ place, host, kind: 'event', text, weight: 15, mark: 'in no volume' }];
   });
 }

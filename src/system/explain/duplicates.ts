@@ -34,6 +34,7 @@ function repeats(run: FailedRun, lines: readonly ProgramLine[], value: string): 
       text: `sends ${value} in ${countText(sends.length, 'request')}`,
       details,
       weight: 17,
+      ...(sends.length > 1 && { mark: 'retried' }),
     },
   ];
 }
@@ -56,6 +57,9 @@ export function duplicateMoments(
   if (own === undefined) return [];
   return [
     ...repeats(run, lines, own.value),
-    stepOf(own.line, `, with a duplicate of ${own.value} that no such write of another node has had`),
+    {
+      ...stepOf(own.line, `, with a duplicate of ${own.value} that no such write of another node has had`),
+      mark: `has ${own.value} twice`,
+    },
   ];
 }

@@ -59,7 +59,7 @@ function firstUnsyncedWrite(before: readonly ProgramLine[], finalPath: string): 
 function lostRename({ before, atUs }: Restart, path: string): Moment[] {
   const rename = before.findLast(({ event }) => event?.type === 'rename' && event.to === path);
   if (rename === undefined) return [];
-  const undone = stepOf(rename, `, which is still not durable at ${secondsText(atUs)}`);
+  const undone = { ...stepOf(rename, `, which is still not durable at ${secondsText(atUs)}`), mark: 'not synced' };
   const onOld = before.filter(
     ({ place, event }) => place > rename.place && event && 'formerPath' in event && event.formerPath === path,
   );
@@ -67,7 +67,7 @@ function lostRename({ before, atUs }: Restart, path: string): Moment[] {
   const writes = onOld.filter(({ place, event }) => event?.type === 'write' && place < (sync?.place ?? 0));
   if (writes.length === 0) return [undone];
   const detail = `The power loss gives this old file its name back, with the ${countText(writes.length, 'write')} that it got after the rename.`;
-  return [undone, stepOf(writes[0]!, ', and syncs it', [detail])];
+  return [undone, { ...stepOf(writes[0]!, ', and syncs it', [detail]), mark: 'the replaced file' }];
 }
 
 function lostWrite(run: FailedRun, { before, atUs }: Restart, path: string, losses: readonly Loss[]): Moment[] {
@@ -82,9 +82,13 @@ function lostWrite(run: FailedRun, { before, atUs }: Restart, path: string, loss
     (line) => line.event?.type === 'remove' && isNear(line) && !isUndone(line) && valuesOf(line).length > 0,
   );
   const unsynced = stepOf(write, `, and no sync of that file ends before the power loss at ${secondsText(atUs)}`);
-  if (removal === undefined) return [unsynced];
+  if (removal === undefined) return [{ ...unsynced, mark: 'not synced' }];
   const held = countText(valuesOf(removal).length, 'acknowledged value');
-  return [unsynced, stepOf(removal, `, which holds ${held}; the power loss does not undo this`)];
+  const removed = stepOf(removal, `, which holds ${held}; the power loss does not undo this`);
+  return [
+    { ...unsynced, mark: 'not synced' },
+    { ...removed, mark: 'stays removed' },
+  ];
 }
 
 /** The calls behind the likeliest loss of a power loss. `all` is sorted by that likelihood. */
@@ -117,10 +121,8 @@ export function discardedMoments(run: FailedRun, { before, after }: Restart, lin
   );
   if (cut === undefined) return [];
   const gone = goneIn(cut);
-  const discarded = stepOf(
-    cut,
-    `, which discards ${countText(gone.length, 'acknowledged value')} (${valuesText(gone)})`,
-  );
+  const what = `, which discards ${countText(gone.length, 'acknowledged value')} (${valuesText(gone)})`;
+  const discarded = { ...stepOf(cut, what), mark: `discards ${gone[0]}` };
   const copies = writesIn(before).filter(
     (line) => pathOf(line) !== pathOf(cut) && valuesOf(line).some((value) => gone.includes(value)),
   );

@@ -4,6 +4,7 @@ import { type Finding, shownArgs } from '../../plan/result.ts';
 import type { TraceEvent } from '../../sim/events.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { POD_ADDRESSES } from '../planner/pod-plans.ts';
+import { chainOf } from './chain/chain.ts';
 import { withCode } from './code-moments.ts';
 import { discardedFiles, failedSyncs, shortWrites } from './damage.ts';
 import { earlierFatal, leadToExit } from './fatal.ts';
@@ -38,6 +39,7 @@ export function narratorWith(
 ): Narrator {
   return {
     moments: (run) => withCode(run, moments(run, replication, source, fixedAddresses)),
+    chain: chainOf,
     violations: VIOLATIONS,
     contradiction: contradictionOf,
     ...(source && { source }),

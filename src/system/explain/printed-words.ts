@@ -6,3 +6,9 @@ export const ABOUT_PEERS =
 export const ABOUT_DATA = /snapshot|compact|restor|recover|truncat|corrupt|repair|checksum|mismatch|discard/i;
 export const CRASH = /^(panic:|fatal error:|thread .* panicked|Exception in thread|Traceback)/;
 export const COMPLAINT = /\b(error|fatal|invalid|unknown|not defined)\b/i;
+export const GRANTS_VOTE =
+  /\b(cast\w* (a |its )?(Msg)?vote|vot(ed|ing) for|grant(ed|ing|s)? (a |the )?vote|vote granted)\b/i;
+export const COUNTS_VOTES = /\b\d+ (\w+ )?votes\b|\btally\b/i;
+export const BECOMES_LEADER =
+  /\b(bec[ao]m(e|es|ing)|entering|elected( as)?|is now) (the )?(new )?(leader|primary)\b|^leading\b/i;
+export const ABOUT_RECOVERY = /recover|restor|repair|\btorn\b|truncat/i;

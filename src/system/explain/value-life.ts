@@ -12,7 +12,7 @@ import type { ProgramLine } from './story.ts';
 
 const WEIGHT = 17;
 
-interface Life {
+export interface Life {
   readonly value: string;
   readonly write: Pick<OperationEvent, 'client' | 'node' | 'callUs' | 'returnUs'>;
   readonly copies: readonly DurableCopy[];
@@ -28,7 +28,7 @@ function momentAt({ records }: FailedRun, atUs: number, host: number, text: stri
 }
 
 /** Of the last acknowledged write before the operation that contradicts it, or else of the first value that the finding names. */
-function lifeIn(run: FailedRun): Life | undefined {
+export function lifeIn(run: FailedRun): Life | undefined {
   const { records, finding } = run;
   const earlier = contradictionOf(run)
     .slice(0, -1)

@@ -1,0 +1,117 @@
+/** The faults that belong to the chain of a failure, in a few words each. */
+
+import { type Chain, type Link, RANK } from '../../engine/chain.ts';
+import type { FailedRun } from '../../engine/narrator.ts';
+import { partOf } from '../../faults/kind.ts';
+import { ROUND } from '../../plan/rounds.ts';
+import { durationText } from '../duration.ts';
+import { secondsText } from '../explanation.ts';
+import type { FaultMoment } from './fault-moments.ts';
+import { listText } from './words.ts';
+
+export interface FaultLink extends Link {
+  readonly fault: FaultMoment;
+}
+
+/** So many faults are shown only because they were in effect on the nodes concerned. */
+const NEARBY_MAX = 2;
+/** Longer words lose their parameters. */
+const WORDS_MAX = 56;
+/** A fault that was over for longer than this is not what a step follows from. */
+const AFTERMATH_US = 3_000_000;
+
+/** These shapes of a partition also cut links between hosts that are not its targets. */
+const SPLITS_ALL: readonly unknown[] = ['majority-minority', 'bridge', 'ring'];
+
+export function withAllHosts({ plan }: FailedRun, moment: FaultMoment): FaultMoment {
+  const hosts = [...Array(plan.cluster.replicaCount).keys()];
+  return SPLITS_ALL.includes(moment.fault.params['shape']) ? { ...moment, hosts } : moment;
+}
+
+/** Load breaks nothing, and a round acts through other faults. */
+export const isHarmful = ({ fault, traits }: FaultMoment): boolean =>
+  traits.ordinary !== 'load' && fault.kind !== ROUND;
+
+function wordsOf({ fault: { kind, params }, traits, words, during }: FaultMoment): string {
+  if (traits.ordinary === 'action') return `the action ${kind.slice('action.'.length)} is requested`;
+  const { shape, direction = 'both' } = params;
+  if (shape === 'one-way' || (shape === 'isolate-one' && direction !== 'both'))
+    return `cannot ${direction === 'in' ? 'hear' : 'reach'} the other servers`;
+  if (SPLITS_ALL.includes(shape)) return `the network is partitioned (${shape})`;
+  if (!traits.stops) return words.length > WORDS_MAX ? words.replace(/ \(.*\)$/, '') : words;
+  const call = params['site'] ? ` at its ${params['call'] ?? 'write'}` : '';
+  return `${traits.stops === 'host' ? 'power loss' : 'killed'}${call}${during ? ` around the action ${during}` : ''}`;
+}
+
+function textOf(nameOf: FailedRun['nameOf'], fault: FaultMoment, atUs: number, symptomUs: number): string {
+  const { endUs, traits, hosts, backUs } = fault;
+  const words = wordsOf(fault);
+  if (traits.ordinary || secondsText(endUs) === secondsText(atUs)) return words;
+  if (!traits.stops) return `${words}, ${endUs > symptomUs ? 'from now on' : `for ${durationText(endUs - atUs)}`}`;
+  if (endUs <= symptomUs) return `${words}; back ${hosts.length > 1 ? 'by' : 'at'} ${secondsText(endUs)}`;
+  const down = hosts.filter((_, at) => backUs[at]! > symptomUs).map(nameOf);
+  return `${words}; ${listText(down)} ${down.length > 1 ? 'stay' : 'stays'} down`;
+}
+
+/** `needed` are the labels of the faults without which a further run did not fail so. */
+export function faultLinks(
+  { records, nameOf }: FailedRun,
+  chain: Chain,
+  all: readonly FaultMoment[],
+  needed: ReadonlySet<string> | undefined,
+): FaultLink[] {
+  const timeOf = ({ place }: FaultMoment): number => records[place]!.atUs;
+  // A thread has a step of its own, with its line of code.
+  const faults = all.filter(({ fault }) => partOf(fault.kind) !== 'thread');
+  // The effects of disk errors are steps of their own, and clocks and slow disks seldom matter.
+  const strong = faults.filter(
+    ({ traits }) =>
+      traits.stops ||
+      traits.restarts ||
+      (!chain.isLocal && !traits.isMild && traits.disturbs && traits.disturbs !== 'clock'),
+  );
+  const ranks = new Map<FaultMoment, number>();
+  const add = (fault: FaultMoment | undefined, rank: number): void => {
+    if (fault !== undefined) ranks.set(fault, Math.min(rank, ranks.get(fault) ?? rank));
+  };
+  for (const { atUs, host, rank, afterFaultOn = -1, beforeStop } of [chain.end, ...chain.links]) {
+    const earlier = strong.filter((each) => each.hosts.includes(afterFaultOn) && timeOf(each) <= atUs);
+    const recent = earlier.filter(({ endUs }) => endUs >= Math.min(chain.sinceUs, atUs - AFTERMATH_US));
+    add(recent.findLast(({ endUs }) => endUs >= atUs) ?? recent.at(-1), Math.max(rank, RANK.evidence));
+    const stops = strong.filter(
+      (each) => beforeStop && each.traits.stops && each.hosts.includes(host) && timeOf(each) >= atUs,
+    );
+    add(stops.find(({ traits }) => traits.stops === 'host') ?? stops[0], rank);
+  }
+  for (const each of faults.toReversed()) if (needed?.has(each.fault.label)) add(each, RANK.evidence);
+  const isNear = (each: FaultMoment): boolean =>
+    each.endUs >= chain.sinceUs && each.hosts.some((host) => chain.hosts.includes(host));
+  // Slow or lossy links are in effect for much of a run, so that alone says little.
+  const near = strong.filter((each) => isNear(each) && each.fault.kind !== 'net.degrade');
+  for (const each of near.slice(0, NEARBY_MAX)) add(each, each === near[0] ? RANK.context : RANK.detail);
+  add(
+    faults.findLast(({ traits, endUs }) => traits.ordinary === 'action' && endUs >= chain.sinceUs - AFTERMATH_US),
+    RANK.detail,
+  );
+  if (chain.hosts.length === 1 && !chain.isLocal)
+    add(
+      faults.findLast(
+        (each) => each.traits.disturbs === 'clock' && isNear({ ...each, endUs: each.endUs + AFTERMATH_US }),
+      ),
+      RANK.detail,
+    );
+  if (ranks.size === 0) add(faults.findLast(isNear), RANK.detail);
+  return [...ranks].map(([fault, rank]) => {
+    const { place, host } = fault;
+    const mark = needed?.has(fault.fault.label) ? 'needed' : undefined;
+    return {
+      atUs: timeOf(fault),
+      place,
+      host,
+      text: textOf(nameOf, fault, timeOf(fault), chain.end.atUs),
+      rank,
+      mark,
+      fault,
+    };
+  });
+}

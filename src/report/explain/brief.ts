@@ -1,0 +1,130 @@
+/** Cuts the chain of a failure and its faults to what fits one screen. */
+
+import { type Chain, type Link, RANK } from '../../engine/chain.ts';
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import { eventsOf } from '../../engine/recorded-events.ts';
+import { plantedIn, plantedText } from '../../plan/planted.ts';
+import { ROUND, storyOf } from '../../plan/rounds.ts';
+import { bareName } from '../../plan/site-words.ts';
+import { type Brief, type BriefStep, STEPS_MAX, secondsText } from '../explanation.ts';
+import { type FaultLink, faultLinks, isHarmful, withAllHosts } from './brief-faults.ts';
+import { cut } from './words.ts';
+import { CAUSE_WEIGHT, isFault } from './workload-faults.ts';
+
+/** The columns that the time and the node leave of 100, and those that stand before a source and a mark. */
+const [WIDTH, BEFORE_SOURCE, BEFORE_MARK] = [78, 2, 5];
+const FACTS_MAX = 3;
+const ACTOR_MAX = 8;
+
+type Candidate = Link & Partial<FaultLink> & Partial<Pick<BriefStep, 'actor' | 'kind'>>;
+
+/** What the operator and firedrill did, and what a further run has shown to be needed. */
+function outsideLinks(run: FailedRun, moments: readonly Moment[]): Candidate[] {
+  const linkOf = ({ place, host, text, kind }: Moment, rank: number): Candidate => ({
+    atUs: run.records[place]!.atUs,
+    place,
+    host,
+    text,
+    kind,
+    rank,
+  });
+  const commands = moments.filter(({ kind, cause }) => kind === 'command' && cause).slice(-2);
+  const reads = moments.filter(
+    ({ place, weight }) => weight === CAUSE_WEIGHT && run.records[place]?.event?.type === 'split-read',
+  );
+  const restarts = eventsOf(run, 'last-restart').map(({ event, ...at }): Candidate => {
+    const text = `${event.losesPower ? 'power loss' : 'killed'} and restart, as at the end of every run`;
+    return { ...at, text, actor: 'all', kind: 'fault', rank: RANK.evidence };
+  });
+  return [
+    ...restarts,
+    ...reads.map((each) => ({ ...linkOf(each, RANK.evidence), mark: 'needed' })),
+    ...commands.map((each) => ({ ...linkOf(each, RANK.context), actor: 'operator' })),
+  ];
+}
+
+/** What changes the meaning of a failure, so that it must not wait for the notes of the long explanation. */
+function caveatsOf(run: FailedRun): string[] {
+  const bug = plantedIn(run.plan);
+  if (bug !== '') return [`firedrill has planted a bug in this run: ${plantedText(bug)}.`];
+  const { fileSystem, metadata } = run.plan.settings ?? {};
+  const isWeak = (fileSystem === 'posix' || metadata === 'unordered') && eventsOf(run, 'loss').length > 0;
+  return isWeak ? ['The power losses of this run followed weaker rules than those of ext4.'] : [];
+}
+
+function actorOf({ plan, nameOf }: FailedRun, same: readonly Candidate[]): string {
+  const { replicaCount } = plan.cluster;
+  const hosts = [...new Set(same.flatMap(({ fault, host }) => fault?.hosts ?? host))].sort((one, other) => one - other);
+  const nodes = hosts.filter((host) => host >= 0 && host < replicaCount);
+  if (nodes.length === 0) return hosts.some((host) => host >= 0) ? 'client' : 'check';
+  if (nodes.length === replicaCount && replicaCount > 1) return 'all';
+  const names = nodes.map(nameOf).join(' ');
+  return nodes.length === 1 || names.length <= ACTOR_MAX ? names : `${nodes.length} nodes`;
+}
+
+function stepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
+  const {
+    atUs,
+    text,
+    mark,
+    frame,
+    stack = [],
+    fault,
+    rank,
+    actor = actorOf(run, same),
+    kind = fault ? 'fault' : 'event',
+  } = same[0]!;
+  const source = frame?.source;
+  const room = WIDTH - (source ? source.length + BEFORE_SOURCE : 0) - (mark ? mark.length + BEFORE_MARK : 0);
+  const located = frame?.name ? `${text}, in ${bareName(frame.name)}` : text;
+  return {
+    atUs,
+    actor,
+    kind: rank === RANK.symptom ? 'violation' : kind,
+    text: located.length <= room ? located : cut(text, Math.max(room, WIDTH / 3)),
+    ...(source && { source }),
+    ...(mark && { mark }),
+    ...(stack.length > 0 && { stack: stack.map(({ name, source: at }) => (at ? `${name} (${at})` : name)) }),
+  };
+}
+
+/** `moments` lack the faults that further runs have ruled out. `sentence` is that of the finding. */
+export function briefOf(
+  run: FailedRun,
+  chain: Chain,
+  moments: readonly Moment[],
+  sentence: string,
+  needed?: ReadonlySet<string>,
+): Brief {
+  const end = { ...chain.end, rank: RANK.symptom };
+  const faults = moments
+    .filter(isFault)
+    .filter((each) => isHarmful(each) && run.records[each.place]!.atUs <= end.atUs)
+    .map((each) => withAllHosts(run, each));
+  const all: Candidate[] = [...outsideLinks(run, moments), ...chain.links, ...faultLinks(run, chain, faults, needed)];
+  const ranked = all.filter(({ atUs }) => atUs <= end.atUs).sort((one, other) => one.rank - other.rank);
+  // Several rules may find one call, and several nodes may do the same at once.
+  const distinct = ranked.filter(
+    (link, at) => link.place >= run.records.length || ranked.findIndex(({ place }) => place === link.place) === at,
+  );
+  const groups = [...Map.groupBy(distinct, ({ atUs, text }) => `${secondsText(atUs)} ${text}`).values()];
+  const shown = groups
+    .slice(0, STEPS_MAX - 1)
+    .sort(([one], [other]) => one!.atUs - other!.atUs || one!.place - other!.place);
+  const rounds = moments
+    .filter(isFault)
+    .filter(({ fault, place }) => fault.kind === ROUND && run.records[place]!.atUs <= end.atUs);
+  const caveats = caveatsOf(run);
+  const proved = moments.flatMap(({ loss, cause }) =>
+    loss && cause ? `The failure went away in a run whose power losses spared ${loss.kind}.` : [],
+  );
+  return {
+    ...(rounds.length > 0 && { faults: [storyOf(rounds.at(-1)!.fault.params)] }),
+    symptom: (chain.symptom ?? sentence).replace(/\.?$/, '.'),
+    facts: [...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
+    steps: [...shown, [end]].map((same) => stepOf(run, same)),
+    otherFaults: faults.filter(
+      (fault) => !needed?.has(fault.plannedAs) && !shown.flat().some((link) => link.fault === fault),
+    ).length,
+  };
+}

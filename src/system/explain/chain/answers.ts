@@ -1,0 +1,139 @@
+/** The chains of answers that contradict each other, and of replicas that differ. */
+
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { durationText } from '../../../report/duration.ts';
+import { secondsText } from '../../../report/explanation.ts';
+import type { OperationEvent } from '../../../sim/events.ts';
+import { contradictionOf, courseMoments, notesOfFinding } from '../notes.ts';
+import { namedHosts } from '../restart.ts';
+import { lifeIn } from '../value-life.ts';
+import { callLink } from './calls.ts';
+import { electionsUntil, wonUs } from './elections.ts';
+import { markedCalls } from './files.ts';
+import { fateOf } from './lost-write.ts';
+import { recoveryLines, unusualLines } from './printed.ts';
+import type { Part, Scene } from './scene.ts';
+
+const OPERATIONS_SHOWN = 3;
+
+const isDuplicate = ({ run }: Scene): boolean => notesOfFinding(run, 'duplicate').length > 0;
+const endOf = ({ callUs, returnUs }: OperationEvent): number => returnUs ?? callUs;
+
+/** What the node knew that has given a wrong answer. */
+function standingOf(scene: Scene, host: number, wrong: OperationEvent, answeredUs: number): string[] {
+  const name = scene.names(host);
+  const elections = scene.all('election').filter((each) => wonUs(scene, each) <= answeredUs);
+  const newest = elections.toSorted((one, other) => (one.event.term ?? 0) - (other.event.term ?? 0)).at(-1);
+  const { role, term, commit } = scene.stateOf(host, answeredUs) ?? {};
+  const facts: string[] = [];
+  if (newest !== undefined) {
+    const age = durationText(answeredUs - wonUs(scene, newest));
+    const as = `${role ?? 'a node'}${term === undefined ? '' : ` of term ${term}`}`;
+    if (newest.host === host) facts.push(`${name} answered ${age} after it had reported its own election.`);
+    else if (role !== undefined)
+      facts.push(
+        `${name} answered as ${as}, ${age} after ${scene.names(newest.host)} was seen to lead${newest.event.term === undefined ? '' : ` in term ${newest.event.term}`}.`,
+      );
+  }
+  if (scene.nodes.length > 1 && scene.heardBy(host, wrong.callUs, answeredUs).length === 0)
+    facts.push(`No packet of another node reached ${name} between the request and its answer.`);
+  const highest = scene
+    .all('state')
+    .reduce((most, { atUs, event }) => (atUs <= wrong.callUs ? Math.max(most, event.commit ?? 0) : most), 0);
+  if (commit !== undefined && commit < highest)
+    facts.push(`${name} had last reported commit ${commit}, and the cluster had reached ${highest}.`);
+  return facts;
+}
+
+/** The value was on enough disks, or that is not known, so the chain is about the node that has answered without it. */
+function aroundAnswer(scene: Scene, host: number, wrong: OperationEvent, sinceUs: number): Part {
+  const toUs = endOf(wrong);
+  const answer = scene.answerTo(wrong.client, wrong.callUs, toUs);
+  // A node that takes itself for the leader is told from the election that has replaced it.
+  const own = scene.stateOf(host, toUs)?.role === 'leader' ? scene.on(host, 0, toUs, 'election').at(-1) : undefined;
+  const elections = electionsUntil(scene, Math.min(sinceUs, (own?.atUs ?? Infinity) + 1), toUs);
+  const standing = isDuplicate(scene) ? [] : standingOf(scene, host, wrong, answer?.atUs ?? toUs);
+  return {
+    facts: [...elections.facts, ...standing],
+    links: [
+      ...elections.links,
+      ...(answer && standing.length > 0 ? [callLink(scene, answer, RANK.context, 'answers the client')] : []),
+      ...recoveryLines(scene, host, sinceUs, toUs),
+      ...unusualLines(scene, [host], sinceUs, toUs, 2),
+    ],
+  };
+}
+
+/** Where the disks already say why the value was lost, other suspects would only mislead. */
+function ofLoss(scene: Scene, fate: Part, sinceUs: number, end: Link): Chain {
+  const { site, args } = scene.run.finding;
+  const elections = electionsUntil(scene, sinceUs, end.atUs);
+  const hasReason = fate.facts.length > 1;
+  return {
+    symptom: site === 'lost' ? `An acknowledged write was lost: ${args['problem']}` : undefined,
+    facts: [...fate.facts, ...(hasReason ? [] : elections.facts)],
+    links: [...fate.links, ...(hasReason ? [] : markedCalls(scene, scene.nodes, RANK.context)), ...elections.links],
+    end,
+    sinceUs,
+    hosts: scene.nodes,
+  };
+}
+
+export function ofWrongAnswer(scene: Scene): Chain | undefined {
+  const { run, nodes } = scene;
+  const operations = contradictionOf(run).toSorted((one, other) => endOf(one) - endOf(other));
+  const wrong = operations.pop();
+  if (wrong === undefined || run.finding.property !== 'INV-WORKLOAD') return undefined;
+  const linkOf = (each: OperationEvent): Link => scene.linkAt(endOf(each), each.client, each.words, RANK.evidence);
+  const life = isDuplicate(scene) ? undefined : lifeIn(run);
+  const fate = life && fateOf(scene, life, endOf(wrong));
+  if (life && fate?.isLost) return ofLoss(scene, fate, life.write.callUs, linkOf(wrong));
+
+  const host = scene.answerTo(wrong.client, wrong.callUs, endOf(wrong))?.host ?? scene.hostOf(wrong.node);
+  if (host === undefined) return undefined;
+  const isNews = (each: OperationEvent): boolean =>
+    !life || (each.value !== life.value && endOf(each) > life.write.callUs);
+  const others = operations.filter(isNews).slice(-OPERATIONS_SHOWN);
+  const hosts = fate ? [host] : nodes;
+  const marked = markedCalls(scene, hosts, fate ? RANK.detail : RANK.context);
+  const timesUs = [...others, wrong].map(({ callUs }) => callUs);
+  const sinceUs = life?.write.callUs ?? Math.min(...timesUs, ...marked.map(({ atUs }) => atUs));
+  const around = aroundAnswer(scene, host, wrong, sinceUs);
+  return {
+    facts: [...around.facts, ...(fate?.facts ?? [])],
+    links: [...(fate?.links ?? []), ...others.map(linkOf), ...marked, ...around.links],
+    end: { ...linkOf(wrong), afterFaultOn: host },
+    sinceUs,
+    hosts,
+  };
+}
+
+/** Dumps show a difference only at the end, so the chain has what the two nodes did since they were last known to agree. */
+export function ofDifference(scene: Scene): Chain | undefined {
+  const [shown, ...earlier] = courseMoments(scene.run).map(({ atUs, text }) =>
+    scene.linkAt(atUs!, -1, text, RANK.evidence),
+  );
+  if (shown === undefined) return undefined;
+  const hosts = namedHosts(scene.run);
+  const sinceUs = earlier[0]?.atUs ?? 0;
+  const elections = electionsUntil(scene, sinceUs, shown.atUs);
+  const restarted = hosts.filter((host) => scene.on(host, sinceUs, shown.atUs, 'stop', 'exit').length > 0);
+  const commits = new Set(hosts.map((host) => scene.stateOf(host, shown.atUs)?.commit));
+  return {
+    facts: [
+      ...elections.facts,
+      ...(commits.size === 1 && !commits.has(undefined) ? [`Both nodes reported commit ${[...commits][0]}.`] : []),
+      `${scene.names(...restarted) || 'Neither'} had restarted between ${secondsText(sinceUs)} and the comparison.`,
+    ],
+    links: [
+      ...earlier,
+      ...markedCalls(scene, hosts, RANK.context),
+      ...elections.links,
+      ...restarted.flatMap((host) => recoveryLines(scene, host, sinceUs, shown.atUs)),
+      ...unusualLines(scene, hosts, sinceUs, shown.atUs, 3),
+    ],
+    end: shown,
+    sinceUs,
+    hosts,
+  };
+}

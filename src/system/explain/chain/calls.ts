@@ -1,0 +1,85 @@
+/** The calls of programs as short steps, each with the line of code that says most about it. */
+import { posix } from 'node:path';
+import type { Link } from '../../../engine/chain.ts';
+import { isOfType, type Placed } from '../../../engine/recorded-events.ts';
+import { addressOf } from '../../../kernel/packet.ts';
+import { sentenceOf } from '../../../linux/steps.ts';
+import { durationText } from '../../../report/duration.ts';
+import type { CodeStack, TraceEvent } from '../../../sim/events.ts';
+import type { Scene } from './scene.ts';
+
+type Call = Placed<TraceEvent>;
+
+const NAME_MAX = 22;
+
+/** The same for all segments of a log. */
+export function kindOfName(path: string): string {
+  return posix.basename(path).replace(/[\dA-F]*\d[\dA-F]*/gi, '#');
+}
+
+export function fileName(path: string): string {
+  const name = posix.basename(path);
+  return name.length <= NAME_MAX ? name : `${name.slice(0, 9)}...${name.slice(-10)}`;
+}
+
+/** The byte after a value may happen to be a digit. */
+export const holds = ({ event }: Call, value: string): boolean =>
+  'values' in event && event.values.some((each) => each.startsWith(value));
+
+const stackOf = ({ event }: Call): CodeStack => ('stack' in event && event.stack) || [];
+
+function wordsOf(scene: Scene, { event }: Call): string | undefined {
+  if (isOfType(event, 'send', 'answer')) {
+    const peer = scene.nodes.find((node) => addressOf(node) === event.address);
+    return peer === undefined ? undefined : `sends to ${scene.names(peer)}`;
+  }
+  if (event.type === 'hold') return `a thread is held for ${durationText(event.us)}`;
+  if (isOfType(event, 'sleep', 'wake')) return event.type === 'sleep' ? 'a thread falls asleep' : 'the thread wakes up';
+  if (event.type === 'failpoint') return sentenceOf(event);
+  if (!('path' in event)) return undefined;
+  const path = fileName(event.formerPath ?? event.path);
+  if (event.type === 'write') return `writes ${path}`;
+  if (event.type === 'truncate') return `truncates ${path}`;
+  if (event.type === 'short-write') return `stores ${event.storedBytes} of ${event.bytes} bytes in ${path}`;
+  return sentenceOf({ ...event, path, formerPath: undefined, ...('to' in event && { to: fileName(event.to) }) });
+}
+
+/** A line that handles several kinds of files belongs to a helper, and its caller says more. */
+function tellingFrame(scene: Scene, call: Call): CodeStack[number] | undefined {
+  const kindOf = ({ event }: Call): string => ('path' in event ? kindOfName(event.path) : '');
+  const stack = stackOf(call);
+  const kind = kindOf(call);
+  const changes = kind === '' ? [] : scene.all('write', 'sync-begin', 'rename', 'remove', 'truncate', 'create');
+  const shared = new Set(
+    changes.filter((each) => kindOf(each) !== kind).flatMap((each) => stackOf(each).map(({ source }) => source)),
+  );
+  return stack.find(({ source }) => !shared.has(source)) ?? stack[0];
+}
+
+export function callLink(scene: Scene, call: Call, rank: number, otherwise = ''): Link {
+  const { atUs, place, host, event } = call;
+  // A short write is noted when it returns, and its stack when it begins.
+  const begun =
+    (event.type === 'short-write' &&
+      scene.on(host, 0, atUs, 'write').findLast((each) => each.place < place && each.event.path === event.path)) ||
+    call;
+  return {
+    atUs,
+    place,
+    host,
+    rank,
+    text: wordsOf(scene, call) ?? otherwise,
+    stack: stackOf(begun),
+    frame: tellingFrame(scene, begun),
+  };
+}
+
+/** Where the order of some calls matters, they are shown in the function that makes them all. */
+export function callLinks(scene: Scene, calls: readonly Call[], rank: number): Link[] {
+  const stacks = calls.map(stackOf).filter(({ length }) => length > 0);
+  const common = stacks[1]?.find(({ name }) => stacks.every((stack) => stack.some((frame) => frame.name === name)));
+  return calls.map((call) => {
+    const link = callLink(scene, call, rank);
+    return { ...link, frame: stackOf(call).find(({ name }) => name === common?.name) ?? link.frame };
+  });
+}

@@ -1,0 +1,207 @@
+/** What became of an acknowledged value, on the disks of the voters. */
+
+import { type Link, RANK } from '../../../engine/chain.ts';
+import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { durationText } from '../../../report/duration.ts';
+import { countText } from '../../../report/explain/words.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { programLines } from '../story.ts';
+import type { Life } from '../value-life.ts';
+import { callLink, callLinks, fileName, holds } from './calls.ts';
+import { wonUs } from './elections.ts';
+import type { Part, Scene } from './scene.ts';
+
+const LONE_US = SECOND / 2;
+
+interface Fate extends Part {
+  /** Too few disks had the value, at its acknowledgement or later. */
+  readonly isLost: boolean;
+}
+
+function holdersAt({ nodes }: Scene, { copies }: Life, atUs: number): number[] {
+  return nodes.filter((node) =>
+    copies.some(({ host, fromUs, untilUs = Infinity }) => host === node && fromUs <= atUs && untilUs > atUs),
+  );
+}
+
+/** A node that had written the value without a durable copy. `leader` may rightly send an entry before it syncs it. */
+function unsyncedOn(
+  scene: Scene,
+  write: Placed<EventOf<'write'>>,
+  value: string,
+  answeredUs: number,
+  leader: number | undefined,
+): Part {
+  const { host, atUs, place, event } = write;
+  const name = scene.names(host);
+  const stoppedUs = scene.on(host, atUs, Infinity, 'stop')[0]?.atUs ?? Infinity;
+  const later = scene
+    .on(host, atUs, stoppedUs, 'sync-begin', 'sync-end', 'failure', 'short-write')
+    .filter((each) => each.place > place && each.event.path === event.path);
+  const end = later.find((each) => each.atUs <= answeredUs && each.event.type !== 'sync-begin');
+  const sync = later.find((each) => each.event.type === 'sync-begin');
+  const sent =
+    host === leader
+      ? undefined
+      : scene.messages(host, scene.nodes, atUs, answeredUs).find((each) => each.place > place);
+  const written = { text: `writes ${value} to ${fileName(event.path)}`, beforeStop: true };
+  if (end !== undefined && end.event.type !== 'sync-end')
+    return {
+      facts: [
+        `${name} had written it, but with a ${end.event.type === 'failure' ? `failed ${end.event.call}` : 'short write'}.`,
+      ],
+      links: [{ ...callLink(scene, write, RANK.evidence), ...written }, callLink(scene, end, RANK.evidence)],
+    };
+  const calls = [write, sent, sync].filter((each) => each !== undefined);
+  const [first, ...rest] = callLinks(scene, calls, RANK.evidence);
+  const links = [{ ...first!, ...written }, ...rest];
+  if (end !== undefined) return { facts: [], links };
+  if (sent === undefined) return { facts: [`${name} had written it, but no sync of that write had ended.`], links };
+  const mark = sync !== undefined && sync.place < sent.place ? 'during the sync' : 'before the sync';
+  return {
+    facts: [`${name} had written it, and sent to a peer before any sync of that write had ended.`],
+    links: links.with(1, { ...links[1]!, mark }),
+  };
+}
+
+/** Voters of which no write had the value. One that has talked to the leader meanwhile may have been counted all the same. */
+function unwrittenOn(scene: Scene, hosts: readonly number[], { value, write }: Life, answeredUs: number): Part {
+  const host = hosts.find((each) => scene.messages(each, scene.nodes, write.callUs, answeredUs).length > 0);
+  if (host === undefined) return { facts: [], links: [] };
+  const sent = scene.messages(host, scene.nodes, write.callUs, answeredUs).at(-1)!;
+  const stoppedUs = scene.on(host, answeredUs, Infinity, 'stop')[0]?.atUs ?? Infinity;
+  const late = scene.on(host, answeredUs, stoppedUs, 'write').find((each) => holds(each, value));
+  const name = scene.names(host);
+  const links: Link[] = [{ ...callLink(scene, sent, RANK.evidence), mark: `${value} not written`, beforeStop: true }];
+  if (late !== undefined) {
+    links.push({ ...callLink(scene, late, RANK.evidence), text: `writes ${value}` });
+    return { facts: [`${name} sent to a peer meanwhile, and wrote it only after the acknowledgement.`], links };
+  }
+  const facts = [
+    `${name} sent to a peer meanwhile, but wrote ${value} to no file${stoppedUs < Infinity ? ' before it stopped' : ''}.`,
+  ];
+  const tail = scene.on(host, 0, write.callUs, 'write').findLast((each) => loneValueIn(scene, each));
+  if (tail === undefined) return { facts, links };
+  const lone = loneValueIn(scene, tail);
+  return {
+    facts: [
+      ...facts,
+      `Earlier ${name} had written ${lone}, which no other node had written ${durationText(LONE_US)} later.`,
+    ],
+    links: [
+      ...links,
+      {
+        ...callLink(scene, tail, RANK.evidence),
+        text: `writes ${lone}`,
+        mark: 'on this node alone',
+        afterFaultOn: host,
+      },
+    ],
+  };
+}
+
+/** A value that one node writes alone is in a tail of its log, which a later leader has to replace. */
+function loneValueIn(scene: Scene, { host, atUs, event }: Placed<EventOf<'write'>>): string | undefined {
+  const last = event.values.at(-1);
+  const value =
+    last && scene.all('outcome').findLast((each) => each.event.value && last.startsWith(each.event.value))?.event.value;
+  const isShared = (other: Placed<EventOf<'write'>>): boolean =>
+    other.host !== host && other.atUs <= atUs + LONE_US && holds(other, value!);
+  return value && !scene.all('write').some(isShared) ? value : undefined;
+}
+
+/** The trace of a Node program has the beginning of what it writes, and its line of code. */
+function ofNodePrograms(scene: Scene, { value, write }: Life, lacking: readonly number[], answeredUs: number): Part {
+  const links = lacking.flatMap((host): Link[] => {
+    const writes = scene.on(host, write.callUs, answeredUs, 'file-call').filter(({ event }) => event.quoted);
+    const own = writes.find(({ event }) => event.quoted!.includes(value));
+    const call = own ?? writes.at(-1);
+    if (call === undefined) return [];
+    const { atUs, place, event } = call;
+    const frame = { name: '', source: programLines([scene.run.records[place]!])[0]!.site };
+    const text = `writes ${own ? `${value} ` : ''}to ${fileName(event.file)}`;
+    return [
+      { atUs, place, host, text, frame, rank: RANK.evidence, mark: own && 'not durable in time', beforeStop: true },
+    ];
+  });
+  return { facts: [], links: links.slice(0, 2) };
+}
+
+/** Why the voters without a copy had none. The node whose reply may have been counted is told. */
+function shortfall(scene: Scene, life: Life, lacking: readonly number[], answeredUs: number): Part {
+  if (scene.all('write').length === 0) return ofNodePrograms(scene, life, lacking, answeredUs);
+  const leader = scene.all('election').findLast((each) => wonUs(scene, each) <= answeredUs)?.host;
+  const writes = lacking.flatMap(
+    (host) => scene.on(host, 0, answeredUs, 'write').findLast((each) => holds(each, life.value)) ?? [],
+  );
+  const parts = writes.map((write) => unsyncedOn(scene, write, life.value, answeredUs, leader));
+  const unwritten = lacking.filter((host) => !writes.some((write) => write.host === host));
+  const early = parts.find(({ links }) => links.some(({ mark }) => mark));
+  return (
+    early ??
+    parts[writes.findIndex(({ host }) => host === leader)] ??
+    parts[0] ??
+    unwrittenOn(scene, unwritten, life, answeredUs)
+  );
+}
+
+/** The first node that had a durable copy and has none at the failure. */
+function endOfCopy(scene: Scene, life: Life, failedUs: number): Link[] {
+  const left = holdersAt(scene, life, failedUs);
+  const ended = life.copies.filter(({ host, untilUs = Infinity }) => untilUs <= failedUs && !left.includes(host));
+  const [first] = [...new Map(ended.map((copy) => [copy.host, copy])).values()].sort(
+    (one, other) => one.untilUs! - other.untilUs!,
+  );
+  if (first === undefined) return [];
+  const { host, path, untilUs = 0, endedBy } = first;
+  const calls = scene.on(
+    host,
+    untilUs - SECOND,
+    untilUs,
+    endedBy === 'overwrite' ? 'write' : 'truncate',
+    'remove',
+    'rename',
+  );
+  const call = calls.findLast(({ event }) => ('to' in event ? event.to : event.path) === path);
+  const link = call
+    ? callLink(scene, call, RANK.evidence)
+    : scene.linkAt(untilUs, host, `${fileName(path)} changes`, RANK.evidence);
+  return [{ ...link, mark: `drops ${life.value}` }];
+}
+
+export function fateOf(scene: Scene, life: Life, failedUs: number): Fate {
+  const { value, write } = life;
+  const host = scene.hostOf(write.node) ?? write.client;
+  const answer = scene.answerTo(write.client, write.callUs, write.returnUs!);
+  const answeredUs = answer?.atUs ?? write.returnUs!;
+  const voters = scene.votersAt(answeredUs);
+  const [holders = [], left = []] = [answeredUs, failedUs].map((atUs) =>
+    holdersAt(scene, life, atUs).filter((node) => voters.includes(node)),
+  );
+  const share = `${holders.length} of ${countText(voters.length, 'disk')}`;
+  const link = answer ? callLink(scene, answer, RANK.evidence) : scene.linkAt(answeredUs, host, '', RANK.evidence);
+  const acknowledged = { ...link, text: `acknowledges ${value}` };
+  const durable = `${value} was durable on ${share}${holders.length > 0 ? ` (${scene.names(...holders)})` : ''} when it was acknowledged`;
+  if (2 * holders.length > voters.length) {
+    // A compaction may rightly rewrite the value of a key, in a form that cannot be recognised.
+    const mayBeCompacted =
+      scene.run.finding.site === 'not linearizable' && life.copies.every(({ endedBy }) => endedBy !== 'truncation');
+    const isLost = !mayBeCompacted && 2 * left.length <= voters.length;
+    return {
+      isLost,
+      facts: [isLost ? `${durable}, and later on ${left.length}.` : `${durable}.`],
+      links: [acknowledged, ...(isLost ? endOfCopy(scene, life, failedUs) : [])],
+    };
+  }
+  const why = shortfall(
+    scene,
+    life,
+    voters.filter((node) => !holders.includes(node)),
+    answeredUs,
+  );
+  return {
+    isLost: true,
+    facts: [`${durable}.`, ...why.facts],
+    links: [{ ...acknowledged, mark: `on ${share}` }, ...why.links],
+  };
+}

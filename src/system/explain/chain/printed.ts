@@ -1,0 +1,71 @@
+import { type Link, RANK } from '../../../engine/chain.ts';
+import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
+import { kindOfLine, levelOf, withoutTime } from '../../../plan/line-kinds.ts';
+import { withoutColours } from '../../../plan/log-line.ts';
+import { firstDisturbance } from '../new-lines.ts';
+import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY } from '../printed-words.ts';
+import type { Scene } from './scene.ts';
+
+type Print = Placed<EventOf<'print'>>;
+
+const LEVEL = /^\W?([A-Z] \||(INFO?|WARN(ING)?|WRN|DEBUG|NOTICE|info|warn)\b\W?)\s*/;
+const LOGGER = /^(?!panic|error|fatal)[a-z][\w./-]*: /;
+/** Zeros that pad an id, and the end of a long hexadecimal one, take the room of the message. */
+const PADDING = /(?<=\b[a-z])0{2,}(?=\d)|(?<=\b(?=\d*[a-f])[\da-f]{4})[\da-f]{12}\b/g;
+const ID = /\[[\d:.-]+\] /g;
+
+/** Without what a logger puts before each message. */
+export function messageIn(line: string): string {
+  const timeless = withoutTime(withoutColours(line));
+  const message = LEVEL.test(timeless) ? timeless.replace(LEVEL, '').replace(LOGGER, '') : timeless;
+  return message.replace(ID, '').replace(PADDING, '').replace(/\s+/g, ' ').trim();
+}
+
+export function printLink({ atUs, place, host, event }: Print, rank: number): Link {
+  return { atUs, place, host, rank, text: `"${messageIn(event.line)}"` };
+}
+
+function weightOf({ event: { line } }: Print): number {
+  const weight = { error: 3, warning: 1, other: 0 }[levelOf(line)] + (ABOUT_DATA.test(line) ? 2 : 0);
+  return ABOUT_PEERS.test(line) ? weight - 3 : weight;
+}
+
+/**
+ * Warnings and lines about the data, the weightiest and latest first. A kind is left out if a node printed it before the
+ * first fault, or if another node prints it in the same time.
+ */
+export function unusualLines(
+  scene: Scene,
+  hosts: readonly number[],
+  fromUs: number,
+  toUs: number,
+  count: number,
+): Link[] {
+  const calmUntil = firstDisturbance(scene.run);
+  const kindOf = ({ event }: Print): string => kindOfLine(event.line);
+  const usual = new Set(
+    scene
+      .all('print')
+      .filter(({ place, host, atUs }) => place < calmUntil || (!hosts.includes(host) && atUs >= fromUs && atUs <= toUs))
+      .map(kindOf),
+  );
+  const lines = hosts
+    .flatMap((host) => scene.on(host, fromUs, toUs, 'print'))
+    .filter((line) => /^\S/.test(line.event.line) && weightOf(line) > 0 && !usual.has(kindOf(line)));
+  return [...Map.groupBy(lines, kindOf).values()]
+    .map((same) => same.filter(({ host }) => host === same[0]!.host))
+    .map((same) => ({ last: same.at(-1)!, times: same.length }))
+    .sort((one, other) => weightOf(other.last) - weightOf(one.last) || other.last.place - one.last.place)
+    .slice(0, count)
+    .map(({ last, times }) => ({
+      ...printLink(last, RANK.detail),
+      mark: times > 2 ? `${times} such lines` : undefined,
+    }));
+}
+
+/** What a node has first said about its data after its last restart between two times. */
+export function recoveryLines(scene: Scene, host: number, fromUs: number, toUs: number): Link[] {
+  const startedUs = scene.on(host, fromUs, toUs, 'restart').at(-1)?.atUs ?? Infinity;
+  const lines = scene.on(host, startedUs, toUs, 'print').filter(({ event }) => ABOUT_RECOVERY.test(event.line));
+  return lines.slice(0, 1).map((line) => ({ ...printLink(line, RANK.context), afterFaultOn: host }));
+}

@@ -1,0 +1,161 @@
+/** The chains of a cluster that acknowledges no writes, and of a node that stays behind. */
+
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { durationText } from '../../../report/duration.ts';
+import { countText } from '../../../report/explain/words.ts';
+import { secondsText } from '../../../report/explanation.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { READY } from '../../definition/cluster.ts';
+import { outageBegin } from '../outage.ts';
+import { namedHosts } from '../restart.ts';
+import { electionsUntil, wonUs } from './elections.ts';
+import { unusualLines } from './printed.ts';
+import type { Scene } from './scene.ts';
+
+/** Threads that wait for a lock at the end. Idle ones say nothing. */
+function lockLinks(scene: Scene, hosts: readonly number[]): Link[] {
+  const links = scene.all('waits').flatMap(({ atUs, place, host, event }) =>
+    event.waiters
+      .filter(({ isAtLock }) => isAtLock && hosts.includes(host))
+      .map(
+        ({ stack }): Link => ({
+          atUs,
+          place,
+          host,
+          stack,
+          frame: stack[0],
+          text: 'waits for a lock',
+          rank: RANK.evidence,
+        }),
+      ),
+  );
+  return [...new Map(links.map((link) => [link.frame?.source, link])).values()].slice(0, 3);
+}
+
+/** The sizes tell heartbeats from entries and snapshots, in any protocol. */
+function trafficText(scene: Scene, from: number, to: number, fromUs: number): string {
+  const sizes = scene.messages(from, [to], fromUs, Infinity).map(({ event }) => event.bytes);
+  const largest = sizes.reduce((most, bytes) => Math.max(most, bytes), 0);
+  return sizes.length === 0 ? 'nothing' : `${countText(sizes.length, 'message')} of at most ${largest} bytes`;
+}
+
+/** What passes between the leader and the node behind it once nothing disturbs them, beside a node that keeps up. */
+function trafficFacts(scene: Scene, leader: number, host: number, calmUs: number): string[] {
+  if (!scene.seesMessages) return [];
+  const [from, to] = [scene.names(leader), scene.names(host)];
+  const peer = scene.votersAt(Infinity).find((each) => each !== leader && each !== host);
+  const writes = scene.on(host, calmUs, Infinity, 'write').length;
+  return [
+    `From ${secondsText(calmUs)} on, ${from} sent to ${to} ${trafficText(scene, leader, host, calmUs)}.`,
+    `${to} sent back ${trafficText(scene, host, leader, calmUs)}, and made ${writes === 0 ? 'no write' : countText(writes, 'write')} to its files.`,
+    ...(peer === undefined
+      ? []
+      : [`Meanwhile ${from} sent to ${scene.names(peer)} ${trafficText(scene, leader, peer, calmUs)}.`]),
+  ];
+}
+
+function stateText(scene: Scene, host: number): string {
+  const { role, term, commit, op } = scene.stateOf(host, Infinity) ?? {};
+  const numbers = Object.entries({ term, 'log up to': op, commit }).filter(([, value]) => value !== undefined);
+  return [...(role ? [role] : []), ...numbers.map((pair) => pair.join(' '))].join(', ') || 'no state';
+}
+
+const leaderAtEnd = (scene: Scene): number | undefined =>
+  scene.all('election').findLast(({ host }) => scene.stateOf(host, Infinity)?.role === 'leader')?.host;
+
+export function ofLag(scene: Scene): Chain | undefined {
+  const { property, site, atUs: toUs } = scene.run.finding;
+  const commitOf = (host: number): number => scene.stateOf(host, toUs)?.commit ?? -1;
+  const [host] = namedHosts(scene.run).sort((one, other) => commitOf(one) - commitOf(other));
+  if (property !== 'INV-RECOVERS' || site === 'needless-election' || host === undefined) return undefined;
+  const leader = leaderAtEnd(scene) ?? host;
+  const states = scene.on(host, 0, toUs, 'state');
+  const stuckUs =
+    states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1]?.atUs ?? 0;
+  const isBehind = site !== READY.voters && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
+  const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
+  const sinceUs = isBehind ? stuckUs : hitUs;
+  const hits = scene
+    .all('fault', 'fault-end')
+    .filter(({ event }) => event.hosts.includes(host) || event.hosts.includes(leader));
+  const settledUs = Math.max(sinceUs, hits.at(-1)?.atUs ?? 0, scene.all('election', 'restart').at(-1)?.atUs ?? 0);
+  const elections = electionsUntil(scene, sinceUs, toUs);
+  const stops = {
+    ...scene.linkAt(sinceUs, host, `reaches commit ${commitOf(host)}`, RANK.evidence),
+    mark: 'and gets no further',
+    afterFaultOn: host,
+  };
+  const hosts = [...new Set([host, leader])];
+  return {
+    symptom: isBehind
+      ? `${scene.names(host)} did not catch up: it stayed at commit ${commitOf(host)}, while the leader ${scene.names(leader)} reached ${commitOf(leader)}`
+      : undefined,
+    facts: [
+      ...elections.facts,
+      ...(isBehind ? trafficFacts(scene, leader, host, Math.min(settledUs + SECOND, (settledUs + toUs) / 2)) : []),
+    ],
+    links: [
+      ...(isBehind ? [stops] : []),
+      ...lockLinks(scene, hosts),
+      ...elections.links,
+      ...hosts.flatMap((each) => unusualLines(scene, [each], sinceUs, toUs, 2)),
+    ],
+    end: {
+      ...scene.linkAt(toUs, host, `reports at the end: ${stateText(scene, host)}`, RANK.symptom),
+      afterFaultOn: host,
+    },
+    sinceUs,
+    hosts,
+  };
+}
+
+export function ofOutage(scene: Scene): Chain | undefined {
+  const { run, nodes } = scene;
+  const begin = outageBegin(run);
+  const last = scene.all('outcome').find(({ place }) => place === begin);
+  if (last === undefined) return undefined;
+  const toUs = run.finding.atUs;
+  const leader = leaderAtEnd(scene);
+  const voters = scene.votersAt(toUs);
+  const elections = electionsUntil(scene, last.atUs, toUs, true);
+  const states = [...Map.groupBy(voters, (host) => stateText(scene, host))].map(
+    ([state, hosts]) => `${scene.names(...hosts)} ${state}`,
+  );
+  const facts = [...elections.facts, ...(scene.all('state').length > 0 ? [`At the end: ${states.join('; ')}.`] : [])];
+  if (leader !== undefined && nodes.length > 1) {
+    const ledUs = toUs - wonUs(scene, scene.on(leader, 0, toUs, 'election').at(-1)!);
+    const heard = scene.names(...scene.heardBy(leader, toUs - 2 * SECOND, toUs));
+    facts.push(
+      `${scene.names(leader)} had led for ${durationText(ledUs)}, and ${heard ? `still got packets from ${heard}` : 'got no packets from its peers'}.`,
+    );
+  }
+  const failed = scene.all('outcome').filter(({ place, event }) => place > last.place && !event.isOk);
+  const acknowledged = {
+    ...scene.linkAt(last.atUs, last.host, last.event.label.join(': '), RANK.evidence),
+    mark: 'the last write',
+  };
+  const said = unusualLines(
+    scene,
+    leader === undefined ? voters : [leader, ...voters.filter((each) => each !== leader)],
+    scene.all('fault', 'fault-end').at(-1)?.atUs ?? last.atUs,
+    toUs,
+    2,
+  );
+  return {
+    // The sentence of a failed health check would only quote the last error of a client.
+    symptom:
+      run.finding.site === 'not-healthy' && namedHosts(run).length === 0
+        ? `No write was acknowledged in the last ${durationText(toUs - last.atUs)} of the run`
+        : undefined,
+    facts,
+    links: [acknowledged, ...lockLinks(scene, voters), ...elections.links, ...said],
+    end: scene.linkAt(
+      toUs,
+      last.host,
+      `${countText(failed.length, 'operation')} failed since the last write`,
+      RANK.symptom,
+    ),
+    sinceUs: last.atUs,
+    hosts: voters,
+  };
+}

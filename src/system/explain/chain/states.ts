@@ -1,0 +1,88 @@
+/** The chain of states that cannot be right, such as two leaders in one term. */
+
+import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { countText } from '../../../report/explain/words.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { READY } from '../../definition/cluster.ts';
+import { callLink } from './calls.ts';
+import { electionLink, electionsUntil, voteLinks, wonUs } from './elections.ts';
+import { lossLinks } from './files.ts';
+import { unusualLines } from './printed.ts';
+import type { Scene } from './scene.ts';
+
+const ACTS_SHOWN = 3;
+
+/** A node that has restarted may have forgotten something. The order of its last messages and file calls shows how. */
+function beforeRestart(scene: Scene, host: number, fromUs: number, toUs: number): Link[] {
+  const [stop] = scene.on(host, fromUs, toUs, 'stop');
+  if (stop === undefined) return [];
+  const changes = scene.on(host, fromUs, stop.atUs, 'write', 'sync-begin', 'rename', 'create');
+  const acts = [
+    ...scene.messages(host, scene.nodes, fromUs, stop.atUs).slice(0, 1),
+    ...changes.slice(0, ACTS_SHOWN - 1),
+  ];
+  const paths = changes.map(({ event }) => ('to' in event ? event.to : event.path));
+  const synced = scene.on(host, fromUs, stop.atUs, 'sync-end')[0]?.place ?? Infinity;
+  const links = acts.map((act): Link => {
+    const isEarly = 'address' in act.event && act.place < synced;
+    return {
+      ...callLink(scene, act, isEarly ? RANK.evidence : RANK.context),
+      mark: isEarly ? 'before any sync' : undefined,
+      beforeStop: true,
+    };
+  });
+  return [...links, ...lossLinks(scene, host, paths, stop.atUs, stop.atUs)];
+}
+
+function ofTwoLeaders(scene: Scene): Chain | undefined {
+  const { term } = scene.run.finding.args;
+  const both = scene
+    .all('election')
+    .filter(({ event }) => event.term === term)
+    .slice(-2)
+    .sort((one, other) => wonUs(scene, one) - wonUs(scene, other));
+  if (both.length < 2) return undefined;
+  const [firstUs = 0, toUs = 0] = both.map((each) => wonUs(scene, each));
+  const sinceUs = firstUs - SECOND;
+  const leaders = both.map(({ host }) => host);
+  const votes = both.flatMap((each) => voteLinks(scene, each, RANK.evidence, 'vote'));
+  const restarted = scene.nodes.filter((host) => scene.on(host, votes[0]?.atUs ?? sinceUs, toUs, 'stop').length > 0);
+  const voter = restarted.find((host) => host === votes[0]?.host) ?? restarted.find((host) => host !== leaders[0]);
+  const reaches = both.map((each) => {
+    const voters = scene.votersAt(each.atUs);
+    const heard = scene.heardBy(each.host, wonUs(scene, each) - SECOND / 2, wonUs(scene, each));
+    return `${scene.names(each.host)} had ${countText(voters.length, 'voter')}, and in the 500 ms before its election got packets from ${scene.names(...heard) || 'no peer'}.`;
+  });
+  const [first, second] = both.map((each) => electionLink(scene, each, RANK.evidence));
+  const lead =
+    voter === undefined
+      ? both.flatMap((each) => voteLinks(scene, each, RANK.evidence, 'count'))
+      : [...votes, ...beforeRestart(scene, voter, votes[0]?.atUs ?? sinceUs, toUs)];
+  return {
+    symptom: `${scene.names(...leaders)} both led in term ${term}`,
+    facts: [`${scene.names(...restarted) || 'No node'} stopped during the two elections.`, ...reaches],
+    links: [{ ...first!, afterFaultOn: undefined }, ...lead],
+    end: { ...second!, mark: 'the second leader' },
+    sinceUs,
+    hosts: scene.nodes,
+  };
+}
+
+export function ofWrongState(scene: Scene): Chain | undefined {
+  const { site, args, atUs } = scene.run.finding;
+  const host = scene.hostOf(args['on']);
+  if (site === READY.oneLeader) return ofTwoLeaders(scene);
+  const [before, now] = scene
+    .on(host ?? -1, 0, atUs, 'state')
+    .slice(-2)
+    .map((each) => scene.linkAt(each.atUs, each.host, scene.run.records[each.place]!.text, RANK.evidence));
+  if (!Object.values<string>(READY).includes(site) || before === undefined || now === undefined) return undefined;
+  const { facts, links } = electionsUntil(scene, before.atUs, atUs);
+  return {
+    facts,
+    links: [before, ...links, ...unusualLines(scene, [now.host], before.atUs, atUs, 3)],
+    end: { ...now, afterFaultOn: host },
+    sinceUs: before.atUs,
+    hosts: [now.host],
+  };
+}

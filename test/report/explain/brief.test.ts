@@ -1,0 +1,228 @@
+/** The short explanation of each kind of symptom, from traces whose records have events and no words. */
+import { expect, it } from 'vitest';
+import { addressOf } from '../../../src/kernel/packet.ts';
+import { clusterMoments } from '../../../src/replicated/moments.ts';
+import { explainRun } from '../../../src/report/explain/explain.ts';
+import { RECORD } from '../../../src/sim/trace.ts';
+import { narratorWith } from '../../../src/system/explain/narrator.ts';
+
+type Row = [ms: number, host: number, event: { type: string; [field: string]: unknown }];
+
+const [N1, N2, N3, N4, CLIENT] = [0, 1, 2, 3, 4];
+const KINDS: Record<string, number> = {
+  fault: RECORD.fault,
+  'fault-end': RECORD.fault,
+  packet: RECORD.deliver,
+  start: RECORD.start,
+};
+const system = {
+  hosts: () => ['n1', 'n2', 'n3', 'n4', 'workload-1'].map((name) => ({ name })),
+  meanings: {},
+  mutants: [],
+  hasWorkload: true,
+  narrator: narratorWith({ moments: clusterMoments }),
+};
+
+function explained(property: string, site: string, args: object, rows: Row[]): string {
+  const records = rows
+    .toSorted(([one], [other]) => one - other)
+    .map(([ms, host, event], index) => {
+      const kind = KINDS[event.type] ?? RECORD.log;
+      return { index, atUs: ms * 1_000, kind, host, a: event['from'] ?? 0, b: 0, c: 0, text: 'store: ', event };
+    });
+  // The plan has none of the faults, like that of a round.
+  const plan = {
+    cluster: { replicaCount: 4, clientCount: 1 },
+    faults: [],
+    guardsOff: [],
+    alerts: null,
+    operator: null,
+    expectedFailure: null,
+  };
+  const findings = [{ property, site, args, atUs: records.at(-1)!.atUs }];
+  const result = { plan, findings, property, verdict: 'failed', commands: [], alerts: [] };
+  const { headline, brief } = explainRun(system as never, { result, records } as never)!;
+  const { symptom, facts, steps, otherFaults } = brief!;
+  const lines = steps.map(({ text, source, mark }) => [text, source, mark && `<- ${mark}`].filter(Boolean).join('  '));
+  expect(lines.length).toBeLessThanOrEqual(10);
+  expect(lines.filter(({ length }) => length > 78)).toEqual([]);
+  expect(headline).toContain(facts.join(' '));
+  const timed = steps.map(({ atUs, actor }, at) => `${atUs / 1_000} ${actor}: ${lines[at]}`);
+  return [symptom, ...facts, ...timed, `other faults: ${otherFaults}`].join('\n');
+}
+
+const at = (name: string, line: number) => ({ name, source: `store.c:${line}` });
+const state = (ms: number, host: number, role: string, term: number, commit: number, more = {}): Row => [
+  ms,
+  host,
+  { type: 'state', role, term, commit, ...more },
+];
+const leads = (ms: number, host: number, term: number, more = {}): Row[] => [
+  state(ms, host, 'leader', term, 5, more),
+  [ms, host, { type: 'election', term, voters: [N1, N2, N3] }],
+];
+const fault = (ms: number, host: number, kind: string, params = {}): Row => [
+  ms,
+  host,
+  { type: 'fault', hosts: [host], fault: { label: `round/${ms}`, kind, durationUs: 0, params } },
+];
+const restarts = (ms: number, host: number): Row[] => [
+  [ms, host, { type: 'stop', cause: 'power-loss' }],
+  fault(ms, host, 'host.power-loss'),
+  [ms + 50, host, { type: 'start' }],
+  [ms + 50, host, { type: 'restart' }],
+];
+const prints = (ms: number, host: number, line: string): Row => [ms, host, { type: 'print', line }];
+const sends = (ms: number, host: number, to: number, bytes = 40, stack: object[] = []): Row => [
+  ms,
+  host,
+  { type: 'send', address: addressOf(to), bytes, excerpt: '', stack },
+];
+const writes = (ms: number, host: number, value: string, stack: object[] = []): Row => [
+  ms,
+  host,
+  { type: 'write', path: '/data/wal', values: [value], stack },
+];
+const outcome = (ms: number, value: string, isOk: boolean): Row => [
+  ms,
+  CLIENT,
+  {
+    type: 'outcome',
+    op: 'put',
+    value,
+    isOk,
+    isProgress: isOk,
+    callUs: (ms - 10) * 1_000,
+    label: [`put ${value}`, 'done'],
+  },
+];
+
+/** v101 is acknowledged by n1 at 1,010 ms, and a read of n2 at 3,000 ms does not have it. */
+function contradiction(...holders: number[]): Row[] {
+  const operation = { type: 'operation', client: CLIENT };
+  const copies = holders.map((host) => ({ host, path: '/data/wal', fromUs: 1_005_000 }));
+  return [
+    ...holders.map((host) => writes(1_001, host, 'v101')),
+    outcome(1_010, 'v101', true),
+    [3_000, CLIENT, { ...operation, node: 'n1', callUs: 1e6, returnUs: 1_010_000, isWrite: true, value: 'v101' }],
+    [3_000, CLIENT, { ...operation, node: 'n2', callUs: 2_990_000, returnUs: 3e6, words: 'get on n2 returns v100' }],
+    [3_000, -1, { type: 'value-life', value: 'v101', node: 'n1', copies }],
+  ];
+}
+
+it('a lost write has its disks, and the reply before the sync in the function that orders them', () => {
+  const rows: Row[] = [
+    ...leads(100, N1, 1),
+    fault(200, N3, 'clock.step'),
+    writes(1_002, N2, 'v101', [at('write_all', 9), at('turn', 21)]),
+    sends(1_003, N2, N1, 40, [at('flush', 5), at('turn', 22)]),
+    [1_004, N2, { type: 'sync-begin', path: '/data/wal', stack: [at('turn', 23)] }],
+    ...restarts(1_011, N2),
+    ...contradiction(N1),
+  ];
+  expect(explained('INV-WORKLOAD', 'lost', { problem: 'v101 is gone' }, rows)).toMatchSnapshot();
+});
+
+it('a write that a voter never stored has the tail that this voter wrote alone', () => {
+  const rows = [
+    ...leads(50, N2, 1),
+    writes(100, N2, 'v100'),
+    outcome(600, 'v100', false),
+    ...leads(900, N1, 2),
+    sends(1_003, N2, N1),
+    ...restarts(2_000, N2),
+    ...contradiction(N1),
+  ];
+  expect(explained('INV-WORKLOAD', 'not linearizable', { problem: 'v101 is gone' }, rows)).toMatchSnapshot();
+});
+
+it('a leader without an acknowledged value has the vote that elected it', () => {
+  const rows = [
+    ...leads(100, N1, 1),
+    prints(1_990, N3, 'INFO voted for n2 in term 2'),
+    ...leads(2_000, N2, 2),
+    ...contradiction(N1, N3),
+  ];
+  expect(explained('INV-WORKLOAD', 'not linearizable', { problem: 'v101 is gone' }, rows)).toMatchSnapshot();
+});
+
+it('a stale read has what its node knew, and a sleeping thread its line', () => {
+  const rows: Row[] = [
+    ...leads(100, N2, 1),
+    fault(200, N2, 'net.partition'),
+    [300, N2, { type: 'sleep', operation: 'lock', stack: [at('renew', 70)] }],
+    ...leads(900, N1, 2),
+    ...contradiction(N1, N3),
+  ];
+  expect(explained('INV-WORKLOAD', 'not linearizable', { problem: 'v100 is stale' }, rows)).toMatchSnapshot();
+});
+
+it('replicas that differ have the recovery of one of them, and not that of a bystander', () => {
+  const rows: Row[] = [
+    ...restarts(500, N2),
+    prints(560, N2, 'INFO restored the snapshot at 20'),
+    ...restarts(600, N3),
+    [900, -1, { type: 'course', atUs: 900_000, words: 'the dumps differ' }],
+  ];
+  expect(explained('INV-WORKLOAD', 'replicas differ', { problem: 'k1 differs on n1 and n2' }, rows)).toMatchSnapshot();
+});
+
+it('two leaders have the change of members, and the nodes that each has heard', () => {
+  const voters = ['n1', 'n2', 'n3', 'n4'];
+  const rows: Row[] = [
+    ...leads(100, N1, 1, { voters: voters.slice(0, 3) }),
+    state(500, N1, 'leader', 1, 6, { voters }),
+    [1_990, N1, { type: 'packet', from: N2 }],
+    ...leads(2_000, N1, 2, { voters }),
+    [2_090, N3, { type: 'packet', from: N4 }],
+    prints(2_090, N3, 'term 2: got 2 votes'),
+    ...leads(2_100, N3, 2, { voters }),
+  ];
+  expect(explained('INV-ALWAYS', 'one leader in a term', { on: 'n3', term: 2 }, rows)).toMatchSnapshot();
+});
+
+it('a node that stays behind has what the leader still sends', () => {
+  const rows = [
+    ...leads(100, N1, 1),
+    state(200, N2, 'follower', 1, 5),
+    ...restarts(300, N2),
+    state(400, N2, 'follower', 1, 5),
+    sends(5_000, N1, N2),
+    sends(5_000, N1, N3, 900),
+    sends(5_001, N2, N1),
+    state(9_000, N1, 'leader', 1, 30),
+  ];
+  expect(explained('INV-RECOVERS', 'nodes converge', { pending: 'n2 lags' }, rows)).toMatchSnapshot();
+});
+
+it('an outage has the threads at a lock, and neither idle threads nor all of many faults', () => {
+  const waiters = [
+    { stack: [at('apply', 40)], isAtLock: true },
+    { stack: [at('main', 1)], isAtLock: false },
+  ];
+  const rows: Row[] = [
+    ...leads(100, N1, 1),
+    outcome(200, 'v100', true),
+    ...Array.from({ length: 20 }, (_, nth) => restarts(300 + 100 * nth, N2)).flat(),
+    prints(5_000, N1, `WARN the queue is full: ${'entry '.repeat(30)}`),
+    outcome(8_000, 'v101', false),
+    [9_000, N1, { type: 'waits', waiters }],
+  ];
+  expect(explained('INV-RECOVERS', 'no-progress', { waitedUs: 6e6 }, rows)).toMatchSnapshot();
+});
+
+it('a failed start has the disk error on its file, and not the errors on other files or nodes', () => {
+  const error = { type: 'failure', call: 'fsync', errno: 'EIO', stack: [at('close_file', 8), at('save', 30)] };
+  const rows: Row[] = [
+    sends(10, N1, N2),
+    [100, N1, { ...error, path: '/data/tmp/state.db' }],
+    [101, N1, { type: 'rename', path: '/data/tmp', to: '/data/7', stack: [at('save', 31)] }],
+    [105, N1, { ...error, path: '/data/metrics' }],
+    [106, N2, { ...error, path: '/data/tmp/state.db' }],
+    ...restarts(112, N1),
+    [163, N1, { type: 'lookup', path: '/data/7/state.db' }],
+    [164, N1, { type: 'exit' }],
+  ];
+  const args = { on: 'n1', lastWords: 'panic: bad page', crashStack: 'logger.Panicf\ncheck_page\nmain' };
+  expect(explained('INV-RECOVERS', 'service-stays-down', args, rows)).toMatchSnapshot();
+});
