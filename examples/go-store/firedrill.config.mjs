@@ -6,6 +6,7 @@ const raft = '{ "SnapshotThreshold": {{entries}}, "TrailingLogs": {{kept}}, "Max
 const { ACK = 'committed', PIPELINE = 1, READS = 'logged' } = process.env;
 const flags = [`-peers=${names.join()}`, `-raft=${raft}`, `-ack=${ACK}`, `-pipeline=${PIPELINE}`, `-reads=${READS}`];
 const packages = ['main', 'github.com/hashicorp/raft'];
+const actions = ['action.snapshot', 'action.lead', 'action.remove', 'action.add'];
 
 export default defineSystem({
   name: 'go-store',
@@ -23,7 +24,7 @@ export default defineSystem({
   },
   state: 'adapter',
   ready: 'first-write',
-  faults: [...USUAL_FAULTS, ...DISK_ERRORS, 'action.snapshot', 'action.lead', 'action.remove', 'action.add'],
+  faults: [...USUAL_FAULTS, ...DISK_ERRORS, ...actions, 'thread.sleep'],
   timeoutMs: 30_000,
   durationMs: 5_000,
 });

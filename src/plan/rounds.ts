@@ -64,10 +64,28 @@ export const levelWords = (dimension: Dimension, level: string): string | undefi
 
 export const PLAIN = Object.fromEntries(DIMENSIONS.map((name) => [name, levelsOf(name)[0]])) as Levels;
 
+/** What threads of a node can sleep through, in a round that has no further levels than `who`. */
+export const SLEPT_EVENTS = {
+  election: 'a change of leader',
+  snapshot: 'many writes and a snapshot',
+  members: 'a change of members',
+  'next-term': 'the start of its next term',
+} as const;
+
+export type SleptEvent = keyof typeof SLEPT_EVENTS;
+
+export function sleepMistake(params: FaultPlan['params']): string | null {
+  const other = DIMENSIONS.find((name) => params[name] !== PLAIN[name] && params[name] !== 'leader');
+  if (params['sleepsThrough'] === 'nothing' || other === undefined) return null;
+  return `sleepsThrough cannot be combined with ${other}: ${params[other]}; use two rounds`;
+}
+
 /** The round in one sentence, without its plain levels. */
 export function storyOf(params: FaultPlan['params']): string {
   const words = (...names: Dimension[]): string[] =>
     names.map((name) => Reflect.get(WORDS[name], params[name] ?? PLAIN[name])).filter(Boolean);
+  const event = Reflect.get(SLEPT_EVENTS, params['sleepsThrough'] ?? '');
+  if (event !== undefined) return `threads of ${words('who')} are to sleep through ${event}`;
   const missed = words('leader', 'members', 'writes');
   const parts = [
     words('who', 'away', 'request', 'action').join(' '),

@@ -6,7 +6,7 @@ const CONFIG = 'firedrill.config.mjs';
 const declared = (code) => [MAIN, 'func check(', `${code}\n\nfunc check(`];
 const atStart = (code) => [MAIN, '\tstate := &data', `${code}\n\tstate := &data`];
 
-/** A configuration for a quick check: short runs, two clients, and no actions, disk errors or last restart. */
+/** A configuration for a quick check: short runs, two clients, and no actions, disk errors, sleeps or last restart. */
 export const LIGHT_LOAD = [
   [CONFIG, 'burstMax: 50', 'burstMax: 10'],
   [CONFIG, 'inFlight: 3', 'clients: 2'],
@@ -14,7 +14,7 @@ export const LIGHT_LOAD = [
   [CONFIG, 'durationMs: 5_000', 'durationMs: 1_500, faultMsMax: 1_200, finalRestart: false'],
   [CONFIG, 'timeoutMs: 30_000', 'timeoutMs: 15_000'],
   [CONFIG, '[20, 8_192]', '[8, 20]'],
-  [CONFIG, ", ...DISK_ERRORS, 'action.snapshot', 'action.lead', 'action.remove', 'action.add'", ''],
+  [CONFIG, ", ...DISK_ERRORS, ...actions, 'thread.sleep'", ''],
   [CONFIG, ', packages }', ', packages, cores: 1 }'],
 ];
 

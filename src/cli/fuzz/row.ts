@@ -24,6 +24,7 @@ export const STRATEGY_NAMES = [
   'returns',
   'copies',
   'members',
+  'sleep',
   'replacement',
   'crash-points',
   'uniform',

@@ -4,6 +4,7 @@ import { pointsOf } from '../../plan/crash-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { combinationsOf, roundsIn } from '../../plan/rounds.ts';
 import { isInShard, type Shard, WHOLE } from '../../plan/shard.ts';
+import { sleepsOf } from '../../plan/sleeps.ts';
 import { countsAsTried, type MarkedRun } from '../../plan/tried.ts';
 import { workMark } from '../../plan/work-marks.ts';
 import { stream } from '../../sim/random.ts';
@@ -12,7 +13,7 @@ import { FAULT_EPISODE, isCoveragePoint } from '../rare-points.ts';
 const OVERLAP = workMark('overlap', '');
 
 /** A circumstance is a crash point together with what came before it, such as a kill. Only the databases of earlier releases have overlaps. */
-export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks', 'levels'] as const;
+export const SORTS = ['crash point', 'circumstance', 'overlap', 'mark', 'pair of marks', 'levels', 'sleep'] as const;
 export type Sort = (typeof SORTS)[number];
 
 /** Plans and databases hold the table, so no sort may grow without end. */
@@ -155,6 +156,7 @@ export function targetsOf(run: MarkedRun): string[] {
     ...[...tried.keys()].filter((key) => passed.has(key)),
     ...(countsAsTried(run) ? marks.filter((mark) => mark.startsWith(OVERLAP)) : []),
     ...(countsAsTried(run) ? roundsIn(run, 'round').flatMap((keys) => combinationsOf(keys, 2)) : []),
+    ...sleepsOf(run).map(([key]) => key),
     ...marks.filter((mark) => isCoveragePoint(mark) && mark !== FAULT_EPISODE),
   ];
 }

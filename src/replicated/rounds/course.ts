@@ -8,6 +8,7 @@ import { prove } from './proofs.ts';
 import { keepReading, write } from './requests.ts';
 import { comeBack } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
+import { sleepThrough } from './sleeping.ts';
 
 const MEASURED_WRITES = 4;
 /** Most systems send a heartbeat within this time. */
@@ -25,6 +26,7 @@ export function* play(round: Round, voters: number): Waiting {
   yield* round.sleep(round.draw.int(0, 100) * MS);
   yield* round.awaitLeader();
   const node = yield* chooseNode(round);
+  if (round.params.sleepsThrough !== 'nothing') return yield* sleepThrough(round, node, round.params.sleepsThrough);
 
   round.beginStep('leaving');
   const absence = yield* leave(round, node);

@@ -3,7 +3,17 @@ import { choice, type FaultKind, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { later, type Outcome, refused } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { type Choices, DIMENSIONS, levelsOf, PLAIN, ROUND, roundMark, storyOf } from '../../plan/rounds.ts';
+import {
+  type Choices,
+  DIMENSIONS,
+  levelsOf,
+  PLAIN,
+  ROUND,
+  roundMark,
+  SLEPT_EVENTS,
+  sleepMistake,
+  storyOf,
+} from '../../plan/rounds.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { POINTS_FROM } from '../../system/faults/call-kinds.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
@@ -131,7 +141,9 @@ export const ROUND_KIND: FaultKind = {
     params: [
       ...DIMENSIONS.map((name) => choice(name, levelsOf(name), PLAIN[name])),
       ...['awayFault', 'actionName', 'transfer'].map((name): ParamSpec => ({ kind: 'text', name, default: '' })),
+      choice('sleepsThrough', ['nothing', ...Object.keys(SLEPT_EVENTS)], 'nothing'),
     ],
+    mistake: sleepMistake,
     strike({ world, fault }) {
       const cluster = clusterOf(world);
       if (cluster.clients === undefined) return refused('there are no clients');

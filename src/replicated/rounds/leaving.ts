@@ -93,7 +93,7 @@ function tailOf({ params, draw, definition }: Round): number {
   return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
 }
 
-function keepAway(round: Round, node: Machine): string {
+export function keepAway(round: Round, node: Machine): string {
   const kind = [CUT, 'process.pause', 'host.down'].find((each) => round.kinds.includes(each)) ?? CUT;
   return round.inject(kind, [node], STRONG_PARAMS[kind]!);
 }

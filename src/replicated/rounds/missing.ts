@@ -70,7 +70,7 @@ function* changeLeader(round: Round): Waiting<boolean> {
 }
 
 /** A change of members after which the others can still write. */
-function changeWithQuorum(round: Round, absent: Machine): [name: string, node: Machine] | undefined {
+export function changeWithQuorum(round: Round, absent?: Machine): [name: string, node: Machine] | undefined {
   const candidates: [string, readonly Machine[]][] = [
     [ADD, outsiders(round)],
     [PROMOTE, learners(round)],

@@ -3,7 +3,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { avoids } from '../../plan/avoided.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { type Dimension, innerLabel, type Levels } from '../../plan/rounds.ts';
+import { type Dimension, innerLabel, type Levels, type SleptEvent } from '../../plan/rounds.ts';
 import type { Message } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { type Stream, stream } from '../../sim/random.ts';
@@ -23,6 +23,8 @@ export interface RoundParams extends Levels {
   readonly actionName: string;
   /** The name of an action that hands the leadership to its node. */
   readonly transfer: string;
+  /** With an event, the node stays, and only some of its threads miss that event. */
+  readonly sleepsThrough: SleptEvent | 'nothing';
 }
 
 export type PacketListener = (event: 'sent' | 'delivered', from: number, to: number, message: Message) => void;

@@ -6,6 +6,7 @@ import { awaitedLabel, relabelled } from '../../faults/triggers.ts';
 import { WATCHES_KEY } from '../../plan/avoided.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Dimension, levelKey, ROUND } from '../../plan/rounds.ts';
+import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import type { Stream } from '../../sim/random.ts';
 import { SECOND } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../../system/definition/definition.ts';
@@ -119,6 +120,9 @@ export class GoingAround implements Deriver {
   private without(faults: RunPlan['faults'], kind: string, left: readonly string[], draw: Stream): RunPlan['faults'] {
     const { repertoire } = this;
     if (!faults.some((fault) => fault.kind === kind)) return faults;
+    // Nothing waits for a sleeper, and its round has faults of its own.
+    if (kind === THREAD_SLEEP && !repertoire.moves.kinds.includes(kind))
+      return faults.filter((fault) => fault.kind !== kind);
     const group = [repertoire.endings, repertoire.absences].find((kinds) => kinds.includes(kind)) ?? [];
     const similar = left.filter((each) => group.includes(each));
     const other = kind.startsWith(ACTION) ? 'load.idle' : draw.pick(similar.length > 0 ? similar : left);
