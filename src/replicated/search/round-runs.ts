@@ -67,6 +67,8 @@ export class RoundPlans {
     return {
       ...possible,
       who: possible.who.filter((who) => (who === 'newcomer' ? mayJoin || hasLearner : who !== 'removed' || mayLeave)),
+      // An action often undoes another level, as when it removes a leader with its tail.
+      action: earlier.length % 2 === 0 ? possible.action : [PLAIN.action],
       members: mayJoin || mayLeave ? possible.members : [PLAIN.members],
       writes: mayBurst ? possible.writes : [PLAIN.writes],
     };
