@@ -78,3 +78,16 @@ export function relabelled(faults: readonly FaultPlan[], labels: ReadonlyMap<str
     ...(fault.endsOn && { endsOn: moved(fault.endsOn) }),
   }));
 }
+
+export function checkTriggerZones(
+  { label, trigger, endsOn }: FaultPlan,
+  zones: readonly { readonly name: string }[],
+): string | null {
+  const names = [...zones.map(({ name }) => name), 'any'];
+  for (const on of [trigger, endsOn]) {
+    if (on?.kind !== 'on' || !on.mark.startsWith(WRITE_MARK)) continue;
+    if (names.some((name) => on.mark === `${WRITE_MARK}${name}`)) continue;
+    return `fault ${label}: there is no zone for the mark ${on.mark}; the zones are ${names.join(', ')}`;
+  }
+  return null;
+}

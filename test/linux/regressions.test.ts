@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { firedrillIn } from '../support/firedrill.ts';
+import { inProcess } from '../support/in-process.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';
 import { needs } from './kit.ts';
@@ -50,16 +50,18 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   it.each([
     ['sync-error-ignored', /fsync of \S+ fails: EIO; the lines below show what the node does next/],
     ...sweep([], [['truncation-leaves-segments', /opens its files, whose last writes were these\n.*\.wal/]]),
-  ])('explains %s by what had happened to the files', (bug, step) => {
+  ])('explains %s by what had happened to the files', async (bug, step) => {
     const cwd = userProject();
     cpSync(STORE, cwd, { recursive: true });
     execFileSync('sh', ['firedrill.build.sh'], { cwd });
     vi.stubEnv('BUG', bug);
     onTestFinished(() => void vi.unstubAllEnvs());
-    const fails = (seed: string) =>
-      firedrillIn(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1').code === 1;
-    expect(['2', '1', '3', '4'].some(fails)).toBe(true);
-    expect(firedrillIn(cwd, 'replay', '--verbose').out).toMatch(step);
+    const fails = async (seed: string) =>
+      (await inProcess(cwd, 'run', `witnesses/w-${bug}.yaml`, '--seed', seed, '--jobs', '1')).code === 1;
+    let hasFailed = false;
+    for (const seed of ['2', '1', '3', '4']) hasFailed ||= await fails(seed);
+    expect(hasFailed).toBe(true);
+    expect((await inProcess(cwd, 'replay', '--verbose')).out).toMatch(step);
   });
 
   it('splits an even number of voters into halves', REPETITION, () => {
