@@ -44,7 +44,8 @@ export interface ExplainRequest {
   readonly endsAtMs?: number;
   /** Asks to shrink a confirmed failure, and to explain the result. The plan runs first unless its run is given. */
   readonly shrink?: {
-    readonly wallMs: number;
+    /** How long a recorded run of the whole plan is expected to take. */
+    readonly recordingMs: number;
     readonly first?: Pick<RunOutcome, 'result' | 'faultsInForce'> | undefined;
   };
 }

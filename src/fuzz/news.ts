@@ -8,7 +8,7 @@ import type { PoolRun } from '../campaign/pool.ts';
 import type { CampaignStore } from '../campaign/store/campaign-store.ts';
 import type { RunRow } from '../campaign/store/rows.ts';
 import { symptomOf } from '../campaign/symptoms.ts';
-import { GRACE_MS } from '../campaign/time-limit.ts';
+import { GRACE_MS, RECORDING_FACTOR } from '../campaign/time-limit.ts';
 import { failuresOf, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { ExplainRequest } from '../campaign/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../engine/systems/known.ts';
@@ -33,6 +33,9 @@ interface Setting {
   readonly beganMs: number;
   readonly jobs: number;
 }
+
+/** Only the first new failure may use more of the share for its original's recording. The rest is kept for shrinking. */
+const PART_OF_ORIGINALS = 1 / 3;
 
 export class FuzzNews implements FailureNews {
   private readonly setting: Setting;
@@ -68,7 +71,8 @@ export class FuzzNews implements FailureNews {
 
   shrinkRequest({ planJson, traceHash, wallMs }: RunRow, allowedMs: number): ExplainRequest {
     const request = this.requests.within({ plan: JSON.parse(planJson), traceHash }, allowedMs);
-    return { ...request, endsAtMs: Date.now() + allowedMs, shrink: { wallMs, first: this.firsts.get(traceHash) } };
+    const recordingMs = Math.max(RECORDING_FACTOR, this.requests.recordingFactor) * wallMs;
+    return { ...request, endsAtMs: Date.now() + allowedMs, shrink: { recordingMs, first: this.firsts.get(traceHash) } };
   }
 
   get printedSignatures(): string[] {
@@ -97,7 +101,8 @@ export class FuzzNews implements FailureNews {
       this.firsts.set(result.traceHash, { result, faultsInForce });
       this.wantedMs.set(name + symptomOf(result), SHRINKING_RUNS_MAX * wallMs);
     }
-    const request = this.requests.of(run, jobs * (performance.now() - beganMs));
+    const part = isOpen && this.wantedMs.size === 1 ? 1 : PART_OF_ORIGINALS;
+    const request = this.requests.of(run, part * jobs * (performance.now() - beganMs));
     // The checks come after shrinking, so that the search does not wait for them.
     return request && { ...request, allowedMs: 0 };
   }

@@ -14,13 +14,15 @@ import { EXPLAINING_MS_MIN, explainingMs } from './explaining-time.ts';
 
 /** A failure that costs so many times more than the average passed run is usually a stall or a livelock. */
 const COSTLY_FACTOR = 4;
-/** What a recording usually adds to the time of a run. */
+/** What a recording is expected to add to the time of a run, until one has been measured. */
 const RECORDING_SURCHARGE = 0.5;
 
 export class ExplainRequests {
   /** The time of all workers that recordings and checks have taken, beyond that of repeating the runs. */
   usedMs = 0;
   private checksMs = 0;
+  /** The times of the recorded runs, and of the same runs without a recording. */
+  private readonly measured = { recordedMs: 0, plainMs: 0 };
   private readonly versions: Versions;
   private readonly asked = new Set<string>();
   private readonly passed = { runs: 0, cost: 0, wallMs: 0 };
@@ -32,6 +34,12 @@ export class ExplainRequests {
   /** The time of an average passed run; undefined before the first. */
   get usualMs(): number | undefined {
     return this.passed.runs === 0 ? undefined : this.passed.wallMs / this.passed.runs;
+  }
+
+  /** How many times longer a run of this system takes when it is recorded. */
+  get recordingFactor(): number {
+    const { recordedMs, plainMs } = this.measured;
+    return Math.max(1 + RECORDING_SURCHARGE, plainMs === 0 ? 0 : recordedMs / plainMs);
   }
 
   heard({ result, wallMs }: PoolRun): void {
@@ -49,7 +57,7 @@ export class ExplainRequests {
     const name = narrowSignatureOf(result) + symptomOf(result);
     if (!this.asked.has(name) && this.asked.size >= DETAILS_MAX) return undefined;
     const leftMs = explainingMs(searchMs + wallMs, this.usedMs, EXPLAINING_MS_MIN - this.checksMs);
-    if (this.isCostly(run) || RECORDING_SURCHARGE * wallMs > leftMs) return undefined;
+    if (this.isCostly(run) || (this.recordingFactor - 1) * wallMs > leftMs) return undefined;
     this.asked.add(name);
     return this.within(result, wallMs + leftMs);
   }
@@ -67,6 +75,8 @@ export class ExplainRequests {
 
   answered(sent: unknown, first: PoolRun): SentExplanation {
     const explanation = sent as SentExplanation;
+    this.measured.recordedMs += explanation.recordingMs;
+    this.measured.plainMs += first.wallMs;
     this.checksMs += explanation.checksMs;
     this.usedMs += explanation.checksMs + Math.max(0, explanation.recordingMs - first.wallMs);
     return explanation;

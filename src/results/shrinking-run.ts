@@ -8,7 +8,6 @@ import { shrinkFaults } from '../campaign/shrink/faults-only.ts';
 import { begunFaults } from '../campaign/shrink/last-faults.ts';
 import { type Attempt, attemptIn, Search, type SearchRules } from '../campaign/shrink/search.ts';
 import { symptomOf } from '../campaign/symptoms.ts';
-import { RECORDING_FACTOR } from '../campaign/time-limit.ts';
 import { failuresOf, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { ExplainRequest } from '../campaign/worker-protocol.ts';
 import { systemOf } from '../engine/systems/known.ts';
@@ -32,7 +31,7 @@ type Request = NonNullable<ExplainRequest['shrink']> & Pick<ExplainRequest, 'tra
 /** The result is that of the smallest plan. Nothing is explained if the plan's own run was cut off, or has differed. */
 export async function shrinkingRun(
   plan: RunPlan,
-  { first, wallMs, traceHash }: Request,
+  { first, recordingMs, traceHash }: Request,
   engine: Engine,
   untilMs: number,
 ): Promise<{ readonly result: RunResult; readonly explained?: SentShrunk }> {
@@ -44,7 +43,7 @@ export async function shrinkingRun(
   const failure = failureAt(named.findings.find(({ property }) => property === named.property)!);
   const original = attemptIn({ ...whole, records: [] }, plan, failure)!;
   const rules = {
-    ...rulesUntil(untilMs, wallMs / Math.max(1, costOf(named))),
+    ...rulesUntil(untilMs, recordingMs / Math.max(1, costOf(named))),
     keeps: ({ result }: Attempt) => isSame(result),
   };
   const search = new Search(original, failure, runPlan, rules, 0);
@@ -98,7 +97,7 @@ function rulesUntil(untilMs: number, msPerCost: number): SearchRules {
     breathe: async () => {},
     runsToEnd: true,
     reservedMs(best) {
-      const recordingMs = RECORDING_FACTOR * msPerCost * costOfBest(best);
+      const recordingMs = msPerCost * costOfBest(best);
       // A plan that is too costly to record can only gain by shrinking.
       return recordingMs > allowedMs ? 0 : recordingMs;
     },

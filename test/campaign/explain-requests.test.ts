@@ -28,3 +28,10 @@ it('a failure that costs many usual runs is confirmed without a recording', () =
   expect(requests.of(failed(90_000, 1_000), 3_600_000)).toBeUndefined();
   expect(requests.of(failed(90_000, 200), 3_600_000)).toBeDefined();
 });
+
+it('a recording that has proved slow is not made again where it would not fit', () => {
+  const { requests, failed } = requestsOfUser();
+  requests.answered({ recordingMs: 30_000, checksMs: 0 }, failed(10_000));
+  expect(requests.of(failed(10_000), 110_000)).toBeUndefined();
+  expect(requests.of(failed(10_000), 140_000)).toBeDefined();
+});

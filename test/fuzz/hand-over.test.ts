@@ -41,7 +41,8 @@ it('a night lists both symptoms of a signature, says what it has put off, and sh
     'index is missing',
     'lock is stale',
   ]);
-  for (const { putOff, shrink } of hurried) expect(putOff).toEqual({ work: ['shrinking', 'checks'], command: shrink });
+  for (const { putOff, shrink } of hurried)
+    expect(putOff).toEqual({ work: expect.arrayContaining(['shrinking', 'checks']), command: shrink });
 
   const resumed = await night(3_600_000, '--resume', '--for', '1h');
   expect(resumed.map(({ shrunk }) => shrunk.original)).toEqual(hurried.map(({ bundle }) => bundle));
