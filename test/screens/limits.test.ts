@@ -91,3 +91,29 @@ it('a secret is masked before its line is broken or cut', () => {
   const parts = row('Note', [`${'x'.repeat(80)}=Zq81xKp02LmWv77Zq81 and so on`]);
   for (const count of [1, 2]) expect(fitted(parts, count).join('')).not.toContain('Zq81');
 });
+
+it('a night says what it has shrunk and put off, and lists each symptom of a signature', () => {
+  enterRecords();
+  const report = readJson('night-failed/fuzz.json');
+  const shrunk = { before: { faults: 12 }, after: { faults: 2 } };
+  const first = { ...report.signatures[0], otherSymptoms: [], count: 2, shrunk, putOff: { work: ['shrinking'] } };
+  const screenOf = (failure: object): string =>
+    fuzzText({ ...report, signatures: [failure] }, PLAIN).replace(/\s+/g, ' ');
+  expect(screenOf(first)).toMatch(
+    /from 12 faults to 2; no time was left to shrink it further.* Next npx firedrill shrink /,
+  );
+  const otherSymptoms = [{ ...first, count: 1, bundle: null, headline: 'n2 crashed' }];
+  expect(screenOf({ ...first, otherSymptoms })).toMatch(/NEW n2 crashed.*fuzz FAILED: 2 new failures/);
+});
+
+it('a gate lists each symptom of a signature', () => {
+  enterRecords();
+  const gate = storedGate('gate-failed');
+  const [first] = gate.model.signatures;
+  const other = {
+    ...first!,
+    detail: { ...first!.detail!, explanation: { headline: 'n2 crashed', steps: [], notes: [] } },
+  };
+  const model = { ...gate.model, signatures: [...gate.model.signatures, other] };
+  expect(gateText({ ...gate, model }, PLAIN)).toMatch(/^FAILED .*\nFAILED +n2 crashed\n/s);
+});

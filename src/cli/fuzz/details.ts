@@ -8,7 +8,7 @@ import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
-import type { FuzzReport, ReportedOdd } from '../../fuzz/report.ts';
+import { type FuzzReport, listedFailures, type ReportedOdd } from '../../fuzz/report.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -179,7 +179,7 @@ function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, co
     const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
     return [count, unexpected ? paint.bad(signature) : signature, seen, firstRun ?? firstSeed];
   });
-  const lines = signatures.flatMap(({ triage, replay, shrink, record, headline, unexpected }) => [
+  const lines = listedFailures(signatures).flatMap(({ triage, replay, shrink, record, headline, unexpected }) => [
     ...(headline && unexpected ? [plainText(`${seenText(triage)}: ${headline}`)] : []),
     // An accepted failure has no other line here, so its entry would seem to belong to the failure above it.
     ...(triage.seen === 'corpus' && (unexpected || replay !== null) ? [`  ${triage.entry}: ${triage.note}`] : []),

@@ -6,7 +6,7 @@ import { targetWords } from '../../campaign/target-words.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { hasExpired } from '../../campaign/waivers.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
-import type { FuzzReport, ReportedSignature } from '../../fuzz/report.ts';
+import { type FuzzReport, listedFailures, type ReportedSignature } from '../../fuzz/report.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isAccount } from '../../report/account.ts';
@@ -38,11 +38,36 @@ export function fuzzText(report: FuzzReport, style: ScreenStyle & { readonly col
     failures,
     rows: [...testedRows(report), ...limitRows(report), ...problemRows(report)],
     details: detailLines(report, painter(style.colour), style.columns ?? Infinity),
-    next: again ?? (failures.length === 1 ? failures[0]!.replay : undefined) ?? page,
+    next: again ?? nextOf(report) ?? page,
     verdict: verdictOf(report, failures),
     linesMax: LINES_MAX.search,
   };
   return screenText(screen, style);
+}
+
+const unexpectedOf = ({ signatures }: FuzzReport): ReportedSignature[] =>
+  listedFailures(signatures).filter(({ unexpected }) => unexpected);
+
+/** The command for a single failure. `shrink` does all the work that the search has put off. */
+function nextOf(report: FuzzReport): string | undefined {
+  const [only, another] = unexpectedOf(report);
+  if (!only?.bundle || another !== undefined) return undefined;
+  return commandOn(only.putOff?.work.some((work) => work !== 'checks') ? 'shrink' : 'replay', only.bundle);
+}
+
+function shrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
+  const words = {
+    shrinking: shrunk ? 'shrink it further' : 'shrink it',
+    recording: 'explain it',
+    checks: 'test its causes',
+  };
+  const measure = shrunk?.before.faults === shrunk?.after.faults ? 'event' : 'fault';
+  return [
+    ...(shrunk
+      ? [`shrunk from ${countText(shrunk.before[`${measure}s`], measure)} to ${shrunk.after[`${measure}s`]}`]
+      : []),
+    ...(putOff ? [`no time was left to ${listText(putOff.work.map((work) => words[work]))}`] : []),
+  ];
 }
 
 function documentOf({ bundle, headline, signature }: ReportedSignature): FailureDocument {
@@ -56,20 +81,21 @@ function documentOf({ bundle, headline, signature }: ReportedSignature): Failure
 }
 
 /** The new ones come first. A failure that looks like a fixed one is new. */
-function failuresOf({ signatures, summary }: FuzzReport): ShownFailure[] {
+function failuresOf(report: FuzzReport): ShownFailure[] {
   const shown = (each: ReportedSignature): ShownFailure => {
     const { triage, count, bundle } = each;
     return {
       label: triage.seen === 'new' || triage.seen === 'corpus' ? 'NEW' : 'KNOWN',
       document: documentOf(each),
       remarks: [
-        `seen in ${count} of ${countText(summary.runs, 'run')}`,
+        `seen in ${count} of ${countText(report.summary.runs, 'run')}`,
         ...(triage.seen === 'new' ? [] : [seenText(triage)]),
+        ...shrinkingRemarks(each),
       ],
       replay: bundle === null ? undefined : commandOn('replay', bundle),
     };
   };
-  const failures = signatures.filter(({ unexpected }) => unexpected).map(shown);
+  const failures = unexpectedOf(report).map(shown);
   return failures.sort((one, other) => Number(one.label === 'KNOWN') - Number(other.label === 'KNOWN'));
 }
 

@@ -11,7 +11,7 @@ import { type Shard, shardText } from '../../plan/shard.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf } from '../../report/failure.ts';
-import type { ReportModel, ReportTotals } from '../../report/model.ts';
+import type { ReportModel, ReportRun, ReportSignature, ReportTotals } from '../../report/model.ts';
 import type { ShownFailure } from '../../report/screen/block.ts';
 import { command, type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
@@ -50,25 +50,20 @@ export function gateText(gate: EndedGate, style: ScreenStyle): string {
   return screenText(screen, style);
 }
 
-/** A failure that several scenarios have is shown once. */
+/** Each symptom is shown once, however many scenarios have it. */
 function failuresOf({ attestation: { reasons, totals }, model }: EndedGate): ShownFailure[] {
+  const shown = (run: ReportRun, row?: ReportSignature): ShownFailure => ({
+    label: 'FAILED',
+    document: failureOf(run, row?.detail?.explanation ?? run.explanation),
+    remarks: row ? [`seen in ${row.count} of ${countText(totals.runs, 'run')}`, ...(row.known ? [row.note] : [])] : [],
+    replay: run.bundle === null ? run.replay : commandOn('replay', run.bundle),
+  });
   const failed = reasons.flatMap((reason) => failedRunOf(reason, model) ?? []);
-  return [...Map.groupBy(failed, ({ signature }) => signature)].map(([signature, runs]) => {
-    const {
-      detail,
-      count = runs.length,
-      known,
-      note = '',
-    } = model.signatures.find((each) => each.signature === signature) ?? {};
-    // The run that the report explains may be one with an accepted failure of the same signature.
-    const explained = detail && runs.includes(detail.run) ? detail : undefined;
-    const run = explained?.run ?? runs[0]!;
-    return {
-      label: 'FAILED',
-      document: failureOf(run, explained?.explanation ?? run.explanation),
-      remarks: [`seen in ${count} of ${countText(totals.runs, 'run')}`, ...(known ? [note] : [])],
-      replay: run.bundle === null ? run.replay : commandOn('replay', run.bundle),
-    };
+  return [...Map.groupBy(failed, ({ signature }) => signature)].flatMap(([signature, runs]) => {
+    const rows = model.signatures.filter((row) => row.signature === signature && row.unexpected && row.detail);
+    // The report may explain a run whose failure has the same signature, but is waived.
+    const isExplained = rows.some(({ detail }) => detail!.run === runs[0]);
+    return isExplained ? rows.map((row) => shown(row.detail!.run, row)) : runs.map((run) => shown(run));
   });
 }
 
