@@ -84,7 +84,9 @@ export function storyEnding(
   const outcome =
     changes.length === 0 ? 'NOT SHRUNK: no smaller run was found' : `SHRUNK: ${changes.slice(0, 2).join(', ')}`;
   return {
-    rows: row('Note', [ended !== 'done' && endText(ended), neighbours.join(' ')], { rank: 'limit' }),
+    rows: row('Note', [[...(ended === 'done' ? [] : [`Shrinking was ${endText(ended)}.`]), ...neighbours].join(' ')], {
+      rank: 'limit',
+    }),
     details: [...neighbours.map(plainText), '', countsTable(story), `${countText(runs, 'run')}; ${endText(ended)}.`],
     verdict: { tone: 'doubtful', text: `${outcome}, and the run still fails` },
   };

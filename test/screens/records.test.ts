@@ -21,7 +21,7 @@ const builds = compiled({
 const POLICY = 'version: 1\nname: release\ndrawn: {runs: 2}\n';
 const KEPT = [
   'gate-*/{attestation,report}.json',
-  'gate-*/runs/*.json',
+  'gate-failed/runs/*.json',
   'night-*/{fuzz.json,campaigns.db}',
   'night-*/runs/*.{json,recording}',
 ];

@@ -16,7 +16,7 @@ import { firstView } from '../../src/report/tui/view.ts';
 import { ownEngine } from '../../src/results/own-engine.ts';
 import { listen } from '../cli/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
-import { enterRecords, readJson, storedGate } from './records.ts';
+import { enterRecords, readJson, STORED, storedGate } from './records.ts';
 
 /** Any change of the source would add a remark on the other build. test/cli/artifact.test.ts checks it. */
 const OTHER_BUILD = /^This recording is of another build.*\n/m;
@@ -38,6 +38,13 @@ describe.each([
     enterRecords();
     return expectScreen(name + suffix, fuzzText(readJson(name, 'fuzz.json'), style));
   });
+});
+
+it('night-inconclusive', () => {
+  const report = readJson(STORED, 'night-passed/fuzz.json');
+  const bars = [{ reason: 'excused', runs: 1, share: 0.5, barShare: 0.025, within: false }];
+  const summary = { ...report.summary, passed: 1, inconclusive: 1, bars };
+  return expectScreen('night-inconclusive', fuzzText({ ...report, summary, bound: null, exitCode: 2 }, listen()));
 });
 
 describe('one failure', () => {

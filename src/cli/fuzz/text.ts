@@ -52,7 +52,9 @@ const unexpectedOf = ({ signatures }: FuzzReport): ReportedSignature[] =>
 function nextOf(report: FuzzReport): string | undefined {
   const [only, another] = unexpectedOf(report);
   if (!only?.bundle || another !== undefined) return undefined;
-  return commandOn(only.putOff?.work.some((work) => work !== 'checks') ? 'shrink' : 'replay', only.bundle);
+  const work = only.putOff?.work ?? [];
+  const isLarge = work.includes('shrinking') && (only.shrunk?.after.faults ?? Infinity) > 1;
+  return commandOn(isLarge || work.includes('recording') ? 'shrink' : 'replay', only.bundle);
 }
 
 function shrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
