@@ -190,7 +190,9 @@ it('a node that stays behind has what the leader still sends', () => {
     sends(5_000, N1, N2),
     sends(5_000, N1, N3, 900),
     sends(5_001, N2, N1),
+    prints(450, N2, 'ERROR the connection to n1 was reset'),
     state(9_000, N1, 'leader', 1, 30),
+    [9_000, N1, { ...fault(0, N1, 'load.quiet')[2], type: 'fault-end' }] satisfies Row,
   ];
   expect(explained('INV-RECOVERS', 'nodes converge', { pending: 'n2 lags' }, rows)).toMatchSnapshot();
 });

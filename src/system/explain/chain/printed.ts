@@ -69,3 +69,11 @@ export function recoveryLines(scene: Scene, host: number, fromUs: number, toUs: 
   const lines = scene.on(host, startedUs, toUs, 'print').filter(({ event }) => ABOUT_RECOVERY.test(event.line));
   return lines.slice(0, 1).map((line) => ({ ...printLink(line, RANK.context), afterFaultOn: host }));
 }
+
+/** The last error of these nodes, even if it is only about a connection. A protocol may wait for ever for a lost message. */
+export function lastError(scene: Scene, hosts: readonly number[], fromUs: number): Link[] {
+  const errors = scene
+    .all('print')
+    .filter(({ host, atUs, event }) => hosts.includes(host) && atUs >= fromUs && levelOf(event.line) === 'error');
+  return errors.slice(-1).map((line) => printLink(line, RANK.context));
+}

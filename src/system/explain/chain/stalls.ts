@@ -9,7 +9,7 @@ import { READY } from '../../definition/cluster.ts';
 import { outageBegin } from '../outage.ts';
 import { namedHosts } from '../restart.ts';
 import { electionsUntil, wonUs } from './elections.ts';
-import { unusualLines } from './printed.ts';
+import { lastError, unusualLines } from './printed.ts';
 import type { Scene } from './scene.ts';
 
 /** Threads that wait for a lock at the end. Idle ones say nothing. */
@@ -75,9 +75,10 @@ export function ofLag(scene: Scene): Chain | undefined {
   const isBehind = site !== READY.voters && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
   const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
   const sinceUs = isBehind ? stuckUs : hitUs;
+  // Faults that last for the whole run end only with it.
   const hits = scene
     .all('fault', 'fault-end')
-    .filter(({ event }) => event.hosts.includes(host) || event.hosts.includes(leader));
+    .filter(({ event, atUs }) => atUs < toUs && (event.hosts.includes(host) || event.hosts.includes(leader)));
   const settledUs = Math.max(sinceUs, hits.at(-1)?.atUs ?? 0, scene.all('election', 'restart').at(-1)?.atUs ?? 0);
   const elections = electionsUntil(scene, sinceUs, toUs);
   const stops = {
@@ -85,6 +86,8 @@ export function ofLag(scene: Scene): Chain | undefined {
     mark: 'and gets no further',
     afterFaultOn: host,
   };
+  // A new leader begins anew with each follower, so earlier lines say little.
+  const ledUs = Math.max(sinceUs, ...scene.on(leader, 0, toUs, 'election').map((each) => wonUs(scene, each)));
   const hosts = [...new Set([host, leader])];
   return {
     symptom: isBehind
@@ -98,7 +101,8 @@ export function ofLag(scene: Scene): Chain | undefined {
       ...(isBehind ? [stops] : []),
       ...lockLinks(scene, hosts),
       ...elections.links,
-      ...hosts.flatMap((each) => unusualLines(scene, [each], sinceUs, toUs, 2)),
+      ...lastError(scene, hosts, ledUs),
+      ...hosts.flatMap((each) => unusualLines(scene, [each], ledUs, toUs, 2)),
     ],
     end: {
       ...scene.linkAt(toUs, host, `reports at the end: ${stateText(scene, host)}`, RANK.symptom),
