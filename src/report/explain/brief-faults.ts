@@ -53,6 +53,12 @@ function textOf(nameOf: FailedRun['nameOf'], fault: FaultMoment, atUs: number, s
   return `${words}; ${listText(down)} ${down.length > 1 ? 'stay' : 'stays'} down`;
 }
 
+/** The effects of disk errors are steps of their own, and clocks and slow disks seldom matter. */
+function isStrong({ traits }: FaultMoment, { isLocal }: Chain): boolean {
+  if (traits.stops || traits.restarts) return true;
+  return !isLocal && !traits.isMild && traits.disturbs !== undefined && traits.disturbs !== 'clock';
+}
+
 /** `needed` are the labels of the faults without which a further run did not fail so. */
 export function faultLinks(
   { records, nameOf }: FailedRun,
@@ -63,13 +69,7 @@ export function faultLinks(
   const timeOf = ({ place }: FaultMoment): number => records[place]!.atUs;
   // A thread has a step of its own, with its line of code.
   const faults = all.filter(({ fault }) => partOf(fault.kind) !== 'thread');
-  // The effects of disk errors are steps of their own, and clocks and slow disks seldom matter.
-  const strong = faults.filter(
-    ({ traits }) =>
-      traits.stops ||
-      traits.restarts ||
-      (!chain.isLocal && !traits.isMild && traits.disturbs && traits.disturbs !== 'clock'),
-  );
+  const strong = faults.filter((each) => isStrong(each, chain));
   const ranks = new Map<FaultMoment, number>();
   const add = (fault: FaultMoment | undefined, rank: number): void => {
     if (fault !== undefined) ranks.set(fault, Math.min(rank, ranks.get(fault) ?? rank));

@@ -133,7 +133,7 @@ export function noteLosses(world: World, { disk, id }: Machine): void {
 export const lossWords = (undone: Undone): string =>
   undoneText({ ...undone, path: fromHome(undone.path), ...(undone.to && { to: fromHome(undone.to) }) });
 
-export const fromHome = (path: string): string => path.replace(/^\/app\//, '');
+const fromHome = (path: string): string => path.replace(/^\/app\//, '');
 
 export interface LossNote extends Omit<Placed<unknown>, 'event'> {
   readonly change: Undone['change'];

@@ -123,6 +123,16 @@ it('a lost write has its disks, and the reply before the sync in the function th
   expect(explained('INV-WORKLOAD', 'lost', { problem: 'v101 is gone' }, rows)).toMatchSnapshot();
 });
 
+it('a lost write of a Node program has the call that wrote it', () => {
+  const call: Row = [1_002, N1, { type: 'file-call', call: 'appendFile', file: 'data/log', quoted: ' v101' }];
+  const text = explained('INV-WORKLOAD', 'lost', { problem: 'v101 is gone' }, [
+    call,
+    ...restarts(2_000, N1),
+    ...contradiction(),
+  ]);
+  expect(text).toMatch(/durable on 0 of 4 disks.*n1: writes v101 to log {2}store {2}<- not durable.*n1: power loss/s);
+});
+
 it('a write that a voter never stored has the tail that this voter wrote alone', () => {
   const rows = [
     ...leads(50, N2, 1),

@@ -80,6 +80,7 @@ export function ofLag(scene: Scene): Chain | undefined {
     .all('fault', 'fault-end')
     .filter(({ event, atUs }) => atUs < toUs && (event.hosts.includes(host) || event.hosts.includes(leader)));
   const settledUs = Math.max(sinceUs, hits.at(-1)?.atUs ?? 0, scene.all('election', 'restart').at(-1)?.atUs ?? 0);
+  const calmUs = Math.min(settledUs + SECOND, (settledUs + toUs) / 2);
   const elections = electionsUntil(scene, sinceUs, toUs);
   const stops = {
     ...scene.linkAt(sinceUs, host, `reaches commit ${commitOf(host)}`, RANK.evidence),
@@ -93,16 +94,13 @@ export function ofLag(scene: Scene): Chain | undefined {
     symptom: isBehind
       ? `${scene.names(host)} did not catch up: it stayed at commit ${commitOf(host)}, while the leader ${scene.names(leader)} reached ${commitOf(leader)}`
       : undefined,
-    facts: [
-      ...elections.facts,
-      ...(isBehind ? trafficFacts(scene, leader, host, Math.min(settledUs + SECOND, (settledUs + toUs) / 2)) : []),
-    ],
+    facts: [...elections.facts, ...(isBehind ? trafficFacts(scene, leader, host, calmUs) : [])],
     links: [
       ...(isBehind ? [stops] : []),
       ...lockLinks(scene, hosts),
       ...elections.links,
       ...lastError(scene, hosts, ledUs),
-      ...hosts.flatMap((each) => unusualLines(scene, [each], ledUs, toUs, 2)),
+      ...hosts.flatMap((each) => unusualLines(scene, [each], each === leader ? ledUs : calmUs, toUs, 2)),
     ],
     end: {
       ...scene.linkAt(toUs, host, `reports at the end: ${stateText(scene, host)}`, RANK.symptom),
