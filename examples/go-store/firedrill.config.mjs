@@ -22,7 +22,7 @@ export default defineSystem({
     inFlight: 3,
     everyMs: 400,
   },
-  state: 'adapter',
+  state: process.env.STATE === 'memory' ? { memory: 'hashicorp/raft' } : 'adapter',
   ready: 'first-write',
   faults: [...USUAL_FAULTS, ...DISK_ERRORS, ...actions, 'thread.sleep'],
   timeoutMs: 30_000,

@@ -37,6 +37,8 @@ export type {
   Damage,
   NodeGroup,
   NodeState,
+  StateInMemory,
+  StateVariables,
   StatusAnswer,
   StatusRequest,
   Workload,

@@ -26,6 +26,8 @@ interface Entry {
   mayBePromoted?: boolean;
   /** An action whose effect is not known has been directed at it since it was last added or removed. */
   wasActedOn: boolean;
+  /** An action has begun to remove or add it, which may give it a new identity and an empty disk. */
+  mayBeRenewed?: boolean;
   /** It is known to be a member, so a report that says otherwise excuses nothing. */
   mustStay: boolean;
   /** It was added after its process had ended for good, and cannot take part before its next start. */
@@ -49,7 +51,7 @@ export class Membership {
   private readonly changes: MemberChanges | undefined;
   private readonly groups: readonly (readonly Machine[])[];
   private readonly definition: Definition<unknown>;
-  private readonly hasOperator: boolean;
+  readonly hasOperator: boolean;
   private readonly entries = new Map<Machine, Entry>();
   /** By group: the most voters that it has had before a removal. */
   private readonly peaks = new Map<readonly Machine[], number>();
@@ -128,6 +130,10 @@ export class Membership {
     return this.entries.get(node)!.hasVoted === true;
   }
 
+  mayBeRenewed(node: Machine): boolean {
+    return this.entries.get(node)!.mayBeRenewed === true;
+  }
+
   isPassive({ name }: Machine): boolean {
     return this.definition.passive?.includes(name) === true;
   }
@@ -170,6 +176,7 @@ export class Membership {
     this.hasActed = true;
     this.changes?.onBegin(name, this.listedVoters);
     if (entry !== undefined && name !== ADD) entry.mustStay = false;
+    if (entry !== undefined && (name === ADD || name === REMOVE)) entry.mayBeRenewed = true;
   }
 
   onActionEnd(outcome: Attempt['outcome']): void {

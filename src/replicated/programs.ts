@@ -5,14 +5,16 @@ import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { Kernel } from '../supervisor/kernel.ts';
-import type { StatusRequest } from '../system/definition/cluster.ts';
+import type { StateInMemory, StatusRequest } from '../system/definition/cluster.ts';
 import type { Definition } from '../system/definition/definition.ts';
 import { ADMIN } from '../system/definition/hosts.ts';
+import type { ProgramFaults } from '../system/faults/program-faults.ts';
 import type { Answering } from '../system/run/replication.ts';
 import { rejectHungAdapter } from './adapters/hangs.ts';
 import { watchDenials } from './adapters/runtime.ts';
 import type { Cluster } from './cluster.ts';
 import { MaelstromServices } from './maelstrom/services.ts';
+import { MemoryWatch } from './memory/watch.ts';
 import type { Result } from './messages.ts';
 import { SleepingNodes } from './sleeping-nodes.ts';
 import { askForStatus } from './status-requests.ts';
@@ -24,13 +26,19 @@ export class ClusterPrograms {
   private readonly engine: Engine;
   private readonly cluster: Cluster;
   private readonly kernels: readonly (Kernel | undefined)[];
-  private readonly state: StatusRequest | 'exposed' | 'adapter' | undefined;
   private readonly sleeping: SleepingNodes;
   /** By name: when each node was last asked for its state. */
   private readonly askedUs = new Map<string, Us>();
+  private readonly state: StatusRequest | StateInMemory | 'exposed' | 'adapter' | undefined;
   private services: MaelstromServices | undefined;
 
-  constructor(engine: Engine, cluster: Cluster, kernels: ClusterPrograms['kernels'], definition: Definition<unknown>) {
+  constructor(
+    engine: Engine,
+    cluster: Cluster,
+    kernels: ClusterPrograms['kernels'],
+    definition: Definition<unknown>,
+    faults: ProgramFaults,
+  ) {
     const state = definition.state as ClusterPrograms['state'];
     this.engine = engine;
     this.cluster = cluster;
@@ -41,6 +49,10 @@ export class ClusterPrograms {
     const { clients, demands } = cluster;
     if (clients) demands.checkAdapter = (anyWillDo) => rejectHungAdapter(engine, kernels, clients, anyWillDo);
     if (state === undefined) return;
+    if (typeof state === 'object' && 'memory' in state) {
+      new MemoryWatch(engine, cluster, definition, state).start(faults);
+      return;
+    }
     const { afterEvent, machines } = engine.world;
     engine.world.afterEvent = (host) => {
       cluster.states!.expire(machines[host]!, this.lifeOf(machines[host]!));

@@ -6,18 +6,18 @@ import { masked } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { NodeState } from '../system/definition/cluster.ts';
-import { READY } from '../system/definition/cluster.ts';
+import { NODE_ROLES, READY } from '../system/definition/cluster.ts';
 import { MOMENTS } from '../system/definition/roles.ts';
 import { noteElection, noteState } from '../system/explain/notes.ts';
 import { sightingsOf } from '../system/faults/sightings.ts';
 import type { Evidence } from '../system/run/evidence.ts';
 import type { Membership } from './membership.ts';
+import { StateInvariants } from './state-invariants.ts';
 import { MissingSample } from './status-requests.ts';
-import { propertyHint } from './switches.ts';
 
 const STATE = z
   .strictObject({
-    role: z.enum(['leader', 'follower', 'candidate', 'learner', 'spare', 'removed']),
+    role: z.enum(NODE_ROLES),
     voters: z.array(z.string()),
     learners: z.array(z.string()),
     term: z.int(),
@@ -41,13 +41,13 @@ export class NodeStates {
   readonly errors = new Map<string, string>();
   /** The states are read so many times as often as usual. */
   haste = 1;
+  readonly invariants: StateInvariants;
   private readonly engine: Engine;
   private readonly evidence: Evidence;
   private readonly nodes: readonly Machine[];
   private readonly members: Membership;
   private readonly properties: Readonly<Record<string, unknown>>;
   private readonly latest = new Map<Machine, { readonly state: NodeState; readonly life: number }>();
-  private readonly leaders = new Map<number, string>();
   /** Those that have led, the most recently elected first. */
   private elected: readonly Machine[] = [];
 
@@ -58,6 +58,7 @@ export class NodeStates {
     this.members = members;
     this.current = evidence.nodes;
     this.properties = properties;
+    this.invariants = new StateInvariants(engine, properties);
   }
 
   /** The host that leads in the highest term, or -1. */
@@ -98,12 +99,22 @@ export class NodeStates {
       this.lose(node, state?.message ?? 'its state is null');
       return;
     }
+    const latest = this.latest.get(node);
+    const before = latest?.life === life ? latest.state : {};
+    this.invariants.checkBound(node, state);
+    this.invariants.checkRise(node, state, before);
+    if (before.role !== 'leader' || before.term !== state.term) this.invariants.checkLeader(node, state);
+    this.show(node, life, state);
+  }
+
+  /** Makes a state known to the faults and the views, without checking it. */
+  show(node: Machine, life: number, state: NodeState): void {
     const before = this.latest.get(node);
     this.current.set(node.name, state);
     this.latest.set(node, { state, life });
     noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {});
     this.members.onState(node, state, before?.life === life);
-    this.check(node, state, before?.life === life ? before.state : {});
+    this.noteElection(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);
     if (before?.life !== life || before.state.role !== state.role || before.state.term !== state.term)
       sightingsOf(this.engine)?.states(node.id, this.standings());
@@ -113,7 +124,7 @@ export class NodeStates {
   private takeLists(node: Machine, { voters, learners = [] }: NodeState): void {
     if (voters === undefined || voters.length === 0 || node.id !== this.leader) return;
     const term = this.current.get(node.name)!.term ?? Infinity;
-    if ([...this.leaders.keys()].some((each) => each > term)) return;
+    if ([...this.invariants.leaders.keys()].some((each) => each > term)) return;
     const names = this.nodes.map(({ name }) => name);
     const unknown = voters.find((name) => !names.includes(name));
     if (unknown === undefined) this.members.onLists(voters, learners);
@@ -148,7 +159,7 @@ export class NodeStates {
 
   /** A cluster that is restored from a backup may count its terms from the beginning. */
   forgetTerms(): void {
-    this.leaders.clear();
+    this.invariants.leaders.clear();
   }
 
   /** How a node shows that it follows the leader: it has got further than `committed`, or it only says so. */
@@ -205,7 +216,8 @@ export class NodeStates {
     return this.nodes.find((node) => !this.latest.has(node) && this.members.absenceOf(node) !== 'spare');
   }
 
-  private validated({ name }: Machine, read: () => unknown): NodeState | MissingSample | null {
+  /** What the user's function returns. Anything but a state or null ends the run as bad input. */
+  validated({ name }: Machine, read: () => unknown): NodeState | MissingSample | null {
     let problem: string;
     let remedy = REMEDY;
     try {
@@ -230,24 +242,11 @@ export class NodeStates {
     return null;
   }
 
-  private check(node: Machine, state: NodeState, before: NodeState): void {
-    const { role, term, commit_number = -Infinity, op_number = Infinity } = state;
-    const fail = (property: string, args: Record<string, number | string>): void => {
-      if (this.properties[property] !== false)
-        this.engine.report('INV-ALWAYS', property, { on: node.name, ...args, ...propertyHint(property) });
-    };
-    if (commit_number > op_number) fail(READY.bounded, { commit_number, op_number });
-    for (const field of ['commit_number', 'term'] as const) {
-      const [was = -Infinity, is = Infinity] = [before[field], state[field]];
-      if (is < was) fail(READY[field], { was, is });
-    }
+  private noteElection(node: Machine, state: NodeState, before: NodeState): void {
+    const { role, term } = state;
     if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return;
     this.elected = [node, ...this.elected.filter((each) => each !== node)];
     noteElection(this.engine.world, node.id, term, this.members.voters);
     this.engine.world.mark(MOMENTS.election, node.id);
-    if (term === undefined) return;
-    const other = this.leaders.get(term) ?? node.name;
-    if (other !== node.name) fail(READY.oneLeader, { term, other });
-    this.leaders.set(term, node.name);
   }
 }

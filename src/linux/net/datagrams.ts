@@ -1,5 +1,5 @@
 import type { Address, DatagramPort } from '../../kernel/calls.ts';
-import { NO_BYTES } from '../../kernel/packet.ts';
+import { hostAmong, NO_BYTES } from '../../kernel/packet.ts';
 import { destinationOf, isWildcard } from '../../kernel/ports.ts';
 import { sourceOf } from '../../kernel/sockets.ts';
 import { checked, fail, unsupported } from '../abi.ts';
@@ -88,7 +88,19 @@ export class UdpSocket extends DatagramSocket {
     if (isSame(to, NAME_SERVER))
       answerQuery(this.owner.surroundings, Buffer.from(bytes), (answer) => this.arrives(to, answer));
     else this.port!.send(to, bytes);
+    this.noteMessage(to, true);
     return bytes.length;
+  }
+
+  override receive(length: number, peeks: boolean): Message | null {
+    const message = super.receive(length, peeks);
+    if (message?.peer !== undefined) this.noteMessage(message.peer, false);
+    return message;
+  }
+
+  private noteMessage({ address }: Address, isSent: boolean): void {
+    const { conditions, machine, world } = this.owner.surroundings;
+    conditions.onMessage?.(machine.id, hostAmong(world.machines, address, machine.id), isSent);
   }
 
   protected override close(): void {

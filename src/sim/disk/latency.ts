@@ -111,6 +111,10 @@ export class DiskQueue {
     return untilUs;
   }
 
+  isBusy(nowUs: Us): boolean {
+    return this.lanes.some((endUs) => endUs >= nowUs);
+  }
+
   /** Requests in service at one time. */
   get depth(): number {
     return this.lanes.length;

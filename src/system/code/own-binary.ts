@@ -8,6 +8,7 @@ import type { CodeFile } from '../../linux/surroundings.ts';
 import { binaryAt } from '../../linux/symbols/binaries.ts';
 import type { Binary } from '../../linux/symbols/binary.ts';
 import type { CodeMap } from '../../linux/symbols/code-map.ts';
+import { type Lack, type Layout, layoutOf, type VariableQuery } from '../../linux/symbols/variables.ts';
 import type { CodeMapping, OnHit, Thread } from '../../linux/tasks/tasks.ts';
 import { lastAtMost } from '../../linux/tracing/breakpoints.ts';
 import { readCached, writeCached } from '../../node/cache-file.ts';
@@ -31,6 +32,7 @@ export class OwnBinary implements UserBinary {
   readonly path: string;
   readonly key: string;
   private readonly packages: CodeFile['packages'];
+  private readonly layouts = new Map<string, Layout | Lack>();
   private map: CodeMap | undefined;
   private locks: Float64Array | undefined;
   private sleeps: SleepPlaces | undefined;
@@ -46,6 +48,13 @@ export class OwnBinary implements UserBinary {
   code(): CodeMap {
     this.map ??= this.cached('code-maps', () => this.binary.map(this.packages));
     return this.map;
+  }
+
+  layout(query: VariableQuery): Layout | Lack {
+    const key = JSON.stringify(query);
+    const layout = this.layouts.get(key) ?? this.cached('variables', () => layoutOf(this.binary.elf, query), key);
+    this.layouts.set(key, layout);
+    return layout;
   }
 
   /** The own function at an address, followed by those into which it has been inlined. */
@@ -81,10 +90,10 @@ export class OwnBinary implements UserBinary {
     );
   }
 
-  private cached<Value>(kind: string, read: () => Value): Value {
+  private cached<Value>(kind: string, read: () => Value, query = ''): Value {
     // Another build of firedrill may read binaries differently.
     const build = readdirSync(READERS).map((name) => statSync(new URL(name, READERS)).ctimeMs);
-    const key = `${Math.max(...build)} ${JSON.stringify([this.binary.key, this.packages])}`;
+    const key = `${Math.max(...build)} ${JSON.stringify([this.binary.key, this.packages])}${query}`;
     const known = readCached<Value>(kind, key);
     if (known !== undefined) return known;
     const value = read();

@@ -7,7 +7,7 @@ import { watchCoverage } from './coverage.ts';
 import { Failpoints } from './failpoints.ts';
 import { Holds } from './holds.ts';
 import { watchJacoco } from './jacoco.ts';
-import { ownBinaryIn } from './own-binary.ts';
+import { type OwnBinary, ownBinaryIn } from './own-binary.ts';
 import { OwnStacks } from './own-stacks.ts';
 import { Sleeps } from './sleeps/sleeps.ts';
 
@@ -16,6 +16,7 @@ export class CodeWatcher {
   /** The services on which a thread can be held while others go on. */
   readonly holdable = new Set<number>();
   readonly sleeps: Sleeps;
+  onOwnCode: ((host: number, thread: Thread, code: CodeMapping, own: OwnBinary) => void) | undefined;
   onEnd: (() => void) | undefined;
   onTrouble: ((host: number, thread: Thread, signal: number, exitCode?: number) => void) | undefined;
   private readonly engine: Engine;
@@ -45,6 +46,11 @@ export class CodeWatcher {
     const linux = this.hosts.get(host);
     const thread = linux?.isInBackground ? undefined : linux?.running;
     return thread?.hasEnded === false && thread.process.job === owner ? thread : undefined;
+  }
+
+  /** The process whose thread runs on a host, or ran last. */
+  runningOn(host: number): Process | undefined {
+    return this.hosts.get(host)?.running?.process;
   }
 
   processesOn(host: number): Process[] {
@@ -78,6 +84,7 @@ export class CodeWatcher {
     if (own === undefined) return;
     // On one core, Go runs no other goroutine while a thread is held.
     if (!own.binary.isGo || thread.process.job.cores > 1) this.holdable.add(host);
+    this.onOwnCode?.(host, thread, code, own);
     watchCoverage(thread, code, own);
     this.failpoints.watch(thread, code, own);
     this.sleeps.onCode(thread, code, own);

@@ -4,6 +4,7 @@ import { ISOLATION_LEVELS } from '../../engine/histories/workloads/transactions.
 import { READY } from './cluster.ts';
 import type { Definition } from './definition.ts';
 import { actionFaultsOf, nodeHostsOf, workloadHostsOf } from './hosts.ts';
+import { formBy, STATE_IN_MEMORY } from './memory-form.ts';
 
 const callable = z.custom((value) => typeof value === 'function', 'expected a function');
 const span = z.int().min(1).max(3_600_000).optional();
@@ -49,7 +50,7 @@ function workloadForm(adapter: z.ZodType): z.ZodType {
 const orLiteral = (literals: readonly unknown[], form: z.ZodType): z.ZodType =>
   z.preprocess((value) => (literals.includes(value) ? undefined : value), form.optional());
 
-export const STATE_OF_PROGRAMS = orLiteral(
+const REPORTED_STATE = orLiteral(
   ['exposed', 'adapter'],
   z
     .strictObject(
@@ -62,11 +63,13 @@ export const STATE_OF_PROGRAMS = orLiteral(
       },
       {
         error: ({ code }) =>
-          code === 'invalid_type' ? "expected { port, path, read }, 'adapter' or 'exposed'" : undefined,
+          code === 'invalid_type' ? "expected { port, path, read }, { memory }, 'adapter' or 'exposed'" : undefined,
       },
     )
     .refine(({ path, body }) => path !== undefined || body !== undefined, 'expected a `path`, or a `body` to send'),
 );
+
+export const STATE_OF_PROGRAMS = formBy((state) => ('memory' in Object(state) ? STATE_IN_MEMORY : REPORTED_STATE));
 
 export function clusterKeys(adapter: z.ZodType, state: z.ZodType): z.ZodRawShape {
   const property = z.strictObject({ when: z.enum(['always', 'eventually', 'sometimes']), holds: callable });

@@ -60,6 +60,34 @@ export interface StatusRequest {
   read(answer: StatusAnswer): NodeState | null;
 }
 
+/** Each is a path such as `node.log.commit`, or a sum such as `log.first + log.count - 1`. Of a list, the largest counts. */
+export interface StateVariables {
+  /** A function that gets the object with the state as its receiver or first argument. Without it, paths begin with globals. */
+  readonly of?: string;
+  /** A function after whose call the state is no longer valid, such as a destructor. */
+  readonly until?: string;
+  readonly role?: string;
+  /** The role for each value of that variable. With null the node's state is not known. */
+  readonly roles?: Readonly<Record<number, NonNullable<NodeState['role']> | null>>;
+  readonly term?: string | readonly string[];
+  /** The id of the node for which it has voted in its term. */
+  readonly vote?: string;
+  /** The value of `vote` before it has voted. The default is 0. */
+  readonly noVote?: number;
+  readonly commit_number?: string | readonly string[];
+  readonly op_number?: string | readonly string[];
+  readonly extra?: Readonly<Record<string, string | readonly string[]>>;
+  /** For how long a thread may wait in the middle of an update, apart from waits for the disk. The default is 100. */
+  readonly updateMsMax?: number;
+}
+
+/** Reads the state from the memory of a C, C++ or Go binary at every message (docs/reference/state-from-memory.md). */
+export interface StateInMemory {
+  readonly memory: 'hashicorp/raft' | 'etcd/raft' | StateVariables;
+  /** Completes what was read, for example with a role that follows from several variables. */
+  read?(state: NodeState, node: string): NodeState | null;
+}
+
 /** Limits the faults that damage stored data. */
 export interface Damage {
   /** How many nodes may be damaged in one run. The default is the largest minority, and at least 1. */
@@ -79,12 +107,17 @@ export interface NodeGroup {
   readonly clients?: boolean;
 }
 
+export const NODE_ROLES = ['leader', 'follower', 'candidate', 'learner', 'spare', 'removed'] as const;
+
 /** The ready properties. A definition switches one off with `false` under its name. */
 export const READY = {
   bounded: 'commit_number <= op_number',
   commit_number: 'commit_number never falls',
   term: 'term never falls',
   oneLeader: 'one leader in a term',
+  keepsTerm: 'a restart keeps the term',
+  keepsVote: 'a restart keeps the vote',
+  oneVote: 'one vote in a term',
   converge: 'nodes converge',
   voters: 'voters agree',
 } as const;

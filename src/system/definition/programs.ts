@@ -1,5 +1,5 @@
 import type { Checks, ClientRequest } from './checks.ts';
-import type { NodeState, StatusRequest, Workload } from './cluster.ts';
+import type { NodeState, StateInMemory, StatusRequest, Workload } from './cluster.ts';
 import type { ContainerSettings } from './containers.ts';
 import type { CLIENT_FAULTS, Definition, Outcome, Property } from './definition.ts';
 import type { ImageOptions } from './image-programs.ts';
@@ -143,8 +143,8 @@ export interface SystemDefinition
   readonly jobs?: Readonly<Record<string, ImageProgram>>;
   /** The adapter is a JavaScript file or any Linux program, whatever the language of the services is. */
   readonly workload?: Workload<Entry | FileAdapter | CommandAdapter | ImageAdapter>;
-  /** A request for a node's status, `adapter` for the adapter's operation `state`, or `exposed` for Node programs that call `exposeState`. */
-  readonly state?: StatusRequest | 'adapter' | 'exposed';
+  /** A request for a node's status, its variables, `adapter` for the adapter's operation `state`, or `exposed` for Node programs that call `exposeState`. */
+  readonly state?: StatusRequest | StateInMemory | 'adapter' | 'exposed';
   readonly properties?: Readonly<Record<string, Property<NodeState> | false>>;
   /** `.http` files with requests that work. Several users play one of them in each run (docs/reference/journeys.md). */
   readonly journeys?: readonly Entry[];

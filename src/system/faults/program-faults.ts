@@ -36,6 +36,7 @@ export class ProgramFaults implements Conditions, ProgramHosts {
   /** By host: when its latest failing lookup ends. */
   readonly failedLookupUs: Us[] = [];
   onLookup: Conditions['onLookup'];
+  onMessage: ((host: number, peer: number, isSent: boolean) => void) | undefined;
 
   constructor(engine: Engine, definition: Definition<unknown>, writesBack: boolean) {
     this.engine = engine;

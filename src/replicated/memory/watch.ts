@@ -1,0 +1,159 @@
+/** Reads the nodes' states from their memory, at each message and whenever a node comes to rest. It adds no event to the run. */
+import type { Engine } from '../../engine/engine.ts';
+import type { Lack } from '../../linux/symbols/variables.ts';
+import { loggedMark } from '../../plan/logged-marks.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { plantedIn } from '../../plan/planted.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { StateInMemory } from '../../system/definition/cluster.ts';
+import { type Definition, DISK_ERRORS } from '../../system/definition/definition.ts';
+import { isStorageFault } from '../../system/definition/storage-faults.ts';
+import type { ProgramFaults } from '../../system/faults/program-faults.ts';
+import type { Cluster } from '../cluster.ts';
+import { Ballots } from './ballots.ts';
+import { pathsIn } from './formulas.ts';
+import { Locator } from './locator.ts';
+import { NodeReader, type Reading } from './node-reader.ts';
+import { PRESETS } from './presets.ts';
+import { waitsFreely } from './rest.ts';
+
+/** A goroutine that this fault puts to sleep looks like one that waits of its own accord. */
+const SLEEP = 'thread.sleep';
+const FAILING_DISK: readonly string[] = [...DISK_ERRORS, 'disk.error-in-call', 'disk.full', 'disk.full-in-call'];
+const NEVER_SETTLED = loggedMark(
+  'observation',
+  "no node's state in memory has settled, so the invariants that compare variables were not all checked",
+);
+
+export class MemoryWatch {
+  private readonly engine: Engine;
+  private readonly cluster: Cluster;
+  private readonly nodes: ReadonlyMap<number, Machine>;
+  private readonly locator: Locator;
+  private readonly shared: Reading;
+  private readonly readers = new Map<number, NodeReader>();
+  private readonly damaged = new Set<number>();
+  /** Their processes may have failed to store a ballot. */
+  private readonly afterDiskError = new WeakSet<NodeReader>();
+  private lives = 0;
+  private areClaimsDue = false;
+
+  constructor(engine: Engine, cluster: Cluster, { finalRestart }: Definition<unknown>, source: StateInMemory) {
+    const { memory } = source;
+    const { members } = cluster;
+    const states = cluster.states!;
+    const variables = typeof memory === 'string' ? PRESETS[memory] : memory;
+    const query = {
+      paths: pathsIn(variables),
+      of: variables.of,
+      until: variables.until,
+      mayLackUntil: variables !== memory,
+    };
+    // An operator may restore a backup. A canary is there to test the checks of the data.
+    const allMayForget = finalRestart === false || members.hasOperator || plantedIn(engine.plan) !== '';
+    const mayForget = (node: Machine): boolean =>
+      allMayForget || this.damaged.has(node.id) || members.mayBeRenewed(node);
+    this.engine = engine;
+    this.cluster = cluster;
+    this.nodes = new Map(members.quorumGroup.map((node) => [node.id, node]));
+    this.locator = new Locator(query, (host, lack) => this.reject(host, lack));
+    this.shared = { variables, source, states, ballots: new Ballots(states.invariants, mayForget) };
+  }
+
+  /** To be called before any program starts. */
+  start(faults: ProgramFaults): void {
+    const { world, nemesis } = this.engine;
+    const { afterEvent } = world;
+    for (const node of this.nodes.values())
+      this.shared.states.lose(node, 'no Linux program on it has used the network');
+    faults.code.onOwnCode = (host, ...code) => {
+      if (this.nodes.has(host)) this.locator.onCode(host, ...code);
+    };
+    faults.onMessage = (host, peer, isSent) => {
+      if (!this.nodes.has(host) || peer === host || peer < 0) return;
+      if (this.locator.on(host) === undefined) this.search(faults, host, peer);
+      this.onMessage(host, isSent && this.nodes.has(peer));
+    };
+    world.afterEvent = (host) => {
+      if (this.nodes.has(host)) this.afterEvent(host);
+      afterEvent?.(host);
+    };
+    nemesis.fireListeners.push((fault, hosts) => this.onFault(fault, hosts));
+    world.marks.set(NEVER_SETTLED, 1);
+  }
+
+  private search({ code }: ProgramFaults, host: number, peer: number): void {
+    const lack = this.locator.search(host, code.runningOn(host)!, this.nodes.has(peer));
+    if (lack !== undefined) this.shared.states.lose(this.nodes.get(host)!, `${lack.problem}; ${lack.remedy}`);
+  }
+
+  private onFault(fault: FaultPlan, hosts: readonly number[]): void {
+    const damagesDisk = fault.kind.startsWith('disk.') && this.engine.nemesis.kindOf(fault).faultClass !== 'A';
+    for (const host of hosts.length > 0 ? hosts : this.nodes.keys()) {
+      const reader = this.readers.get(host);
+      // The time of a pause is no rest.
+      reader?.endRest();
+      if (reader !== undefined && FAILING_DISK.includes(fault.kind)) this.afterDiskError.add(reader);
+      if (damagesDisk || isStorageFault(fault.kind)) this.damaged.add(host);
+    }
+  }
+
+  private onMessage(host: number, isSentToPeer: boolean): void {
+    const reader = this.readerOn(host);
+    if (reader === undefined) return;
+    this.settle(host, reader);
+    reader.onMessage();
+    if (isSentToPeer) reader.onSendToPeer(this.engine.world.nowUs, !this.afterDiskError.has(reader));
+  }
+
+  private afterEvent(host: number): void {
+    const reader = this.readerOn(host);
+    if (reader === undefined) return;
+    this.settle(host, reader);
+    if (this.rests(host, reader)) reader.beginRest(this.engine.world.nowUs);
+    else reader.endRest();
+    this.settle(host, reader);
+    reader.publish();
+    // The user's properties may compare any variables of any nodes.
+    if (!this.areClaimsDue || [...this.readers].some(([id, each]) => !each.isSettled && this.locator.on(id))) return;
+    this.areClaimsDue = false;
+    this.cluster.claims.check(host);
+  }
+
+  private settle(host: number, reader: NodeReader): void {
+    if (!reader.settle(this.engine.world.nowUs)) return;
+    if (reader.mistake !== undefined) this.reject(host, reader.mistake);
+    this.engine.world.marks.delete(NEVER_SETTLED);
+    this.areClaimsDue = true;
+  }
+
+  private rests(host: number, { location }: NodeReader): boolean {
+    const { paused, disk } = this.nodes.get(host)!;
+    const { requests, aioContexts } = location.process;
+    const awaitsDisk = requests.size + aioContexts.size > 0 && disk.queue.isBusy(this.engine.world.nowUs);
+    return !paused && waitsFreely(location.process) && !awaitsDisk && !this.suffers(host, [SLEEP]);
+  }
+
+  private suffers(host: number, kinds: readonly string[]): boolean {
+    for (const { fault, hosts } of this.engine.nemesis.inForce)
+      if (kinds.includes(fault.kind) && hosts.includes(host)) return true;
+    return false;
+  }
+
+  private readerOn(host: number): NodeReader | undefined {
+    const [node, location, known] = [this.nodes.get(host)!, this.locator.on(host), this.readers.get(host)];
+    if (known?.location === location) return known;
+    this.readers.delete(host);
+    this.shared.states.lose(node, 'it has stopped');
+    if (location === undefined) return undefined;
+    const reader = new NodeReader(this.shared, node, location, ++this.lives);
+    if (this.suffers(host, FAILING_DISK)) this.afterDiskError.add(reader);
+    this.readers.set(host, reader);
+    return reader;
+  }
+
+  private reject(host: number, { problem, remedy }: Lack): void {
+    this.cluster.evidence.abandon(new UserError(`state.memory of ${this.nodes.get(host)!.name}: ${problem}`, remedy));
+  }
+}

@@ -1,0 +1,42 @@
+import type { Engine } from '../engine/engine.ts';
+import type { Finding } from '../plan/result.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { type NodeState, READY } from '../system/definition/cluster.ts';
+import { propertyHint } from './switches.ts';
+
+/** The invariants of a replicated log on the states of its nodes, however those were read. */
+export class StateInvariants {
+  /** By term. */
+  readonly leaders = new Map<number, string>();
+  private readonly engine: Engine;
+  private readonly properties: Readonly<Record<string, unknown>>;
+
+  constructor(engine: Engine, properties: StateInvariants['properties']) {
+    this.engine = engine;
+    this.properties = properties;
+  }
+
+  checkBound(node: Machine, { commit_number = -Infinity, op_number = Infinity }: NodeState): void {
+    if (commit_number > op_number) this.fail(node, READY.bounded, { commit_number, op_number });
+  }
+
+  /** Both states are of the same process. */
+  checkRise(node: Machine, state: NodeState, before: NodeState): void {
+    for (const field of ['commit_number', 'term'] as const) {
+      const [was = -Infinity, is = Infinity] = [before[field], state[field]];
+      if (is < was) this.fail(node, READY[field], { was, is });
+    }
+  }
+
+  checkLeader(node: Machine, { role, term }: NodeState): void {
+    if (role !== 'leader' || term === undefined) return;
+    const other = this.leaders.get(term) ?? node.name;
+    if (other !== node.name) this.fail(node, READY.oneLeader, { term, other });
+    this.leaders.set(term, node.name);
+  }
+
+  fail({ name }: Machine, property: string, args: Finding['args']): void {
+    if (this.properties[property] !== false)
+      this.engine.report('INV-ALWAYS', property, { on: name, ...args, ...propertyHint(property) });
+  }
+}
