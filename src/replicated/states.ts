@@ -114,7 +114,7 @@ export class NodeStates {
     this.latest.set(node, { state, life });
     noteState(this.engine.world, node.id, state, before?.life === life ? before.state : {});
     this.members.onState(node, state, before?.life === life);
-    this.noteElection(node, state, before?.life === life ? before.state : {});
+    this.takeElection(node, state, before?.life === life ? before.state : {});
     this.takeLists(node, state);
     if (before?.life !== life || before.state.role !== state.role || before.state.term !== state.term)
       sightingsOf(this.engine)?.states(node.id, this.standings());
@@ -242,7 +242,7 @@ export class NodeStates {
     return null;
   }
 
-  private noteElection(node: Machine, state: NodeState, before: NodeState): void {
+  private takeElection(node: Machine, state: NodeState, before: NodeState): void {
     const { role, term } = state;
     if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return;
     this.elected = [node, ...this.elected.filter((each) => each !== node)];

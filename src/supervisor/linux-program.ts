@@ -3,6 +3,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { Closable } from '../kernel/calls.ts';
 import { CrashWatch } from '../linux/crash-watch.ts';
 import { type Crash, hasOwnReason } from '../linux/last-words.ts';
+import { conflictArgs, conflictIn, conflictSentences } from '../linux/race-report.ts';
 import type { Ending, Started } from '../linux/surroundings.ts';
 import { refusalIn } from '../linux/usage-text.ts';
 import { formerArgs } from '../plan/former-finding.ts';
@@ -212,13 +213,16 @@ export class LinuxProgram implements Running {
     const { site, frames, functions } = place;
     const stack = frames.length > 0 ? frames : functions.slice(0, FUNCTIONS_SHOWN);
     this.note(`crashes: ${error}`, site, { type: 'crash' });
-    if (stack.some((each) => each !== site))
+    const conflict = conflictIn(crash.stackLines);
+    if (conflict !== undefined) for (const text of conflictSentences(conflict)) this.note(text, '', { type: 'crash' });
+    else if (stack.some((each) => each !== site))
       this.note(`crashes: in ${stack.join(', called from ')}`, '', { type: 'crash' });
     const cause = around.crashes.credible(machine.id, code, error, this.startedUs);
     const [origin, former] = [this.watch.originOfCrash(crash, place), this.watch.originOfCrash(crash, crash)];
     const siteAt = (at = ''): string => `crash at ${at || this.unit.image.name}`;
     around.crashed(machine.id, this.unit, error, cause, site, {
       ...origin,
+      ...(conflict && conflictArgs(conflict)),
       ...(frames.length === 0 && site && { binary: site }),
       ...formerArgs({ ...origin, site: siteAt(site) }, { ...former, site: siteAt(crash.frames[0]) }),
       ...(wrapper?.frames[0] && { wrapperSite: wrapper.frames[0], wrapperFunction: wrapper.inFunction }),

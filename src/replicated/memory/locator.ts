@@ -38,9 +38,9 @@ export class Locator {
   }
 
   /** Sets the breakpoints that show when an object begins and ends. They hold no thread, so they do not change the run. */
-  onCode(host: number, thread: Thread, code: CodeMapping, own: OwnBinary): void {
+  onCode(host: number, thread: Thread, code: CodeMapping, own: OwnBinary): Lack | undefined {
     const layout = own.layout(this.query);
-    if ('problem' in layout) return;
+    if ('problem' in layout) return layout;
     own.watch(thread, code, layout.of, ({ process, tracee }) => {
       const base = tracee.get(own.binary.isGo ? REGISTER.rax : REGISTER.rdi);
       const known = this.on(host);
@@ -58,6 +58,7 @@ export class Locator {
       this.closed.add(process);
       return 'pass';
     });
+    return undefined;
   }
 
   /** For a message of a node without a location. The first process that has the globals and uses the network is the server. */

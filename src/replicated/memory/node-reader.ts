@@ -58,9 +58,11 @@ export class NodeReader {
   }
 
   /** To be called within the system call that sends or receives. */
-  onMessage(): void {
+  onMessage(hasSleeper: boolean): void {
     this.restsSinceUs = undefined;
     this.read();
+    // The sleeper may have reset a counter that it is about to fill again. The libraries of the presets never do that.
+    if (hasSleeper && typeof this.shared.source.memory !== 'string') return;
     const { sample, atMessage } = this;
     // Behind a changed pointer is another object, which may not be filled yet.
     if (sample !== undefined && sample !== atMessage && sample.addresses === atMessage?.addresses)

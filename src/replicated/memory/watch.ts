@@ -11,6 +11,7 @@ import { type Definition, DISK_ERRORS } from '../../system/definition/definition
 import { isStorageFault } from '../../system/definition/storage-faults.ts';
 import type { ProgramFaults } from '../../system/faults/program-faults.ts';
 import type { Cluster } from '../cluster.ts';
+import { SleepingNodes } from '../sleeping-nodes.ts';
 import { Ballots } from './ballots.ts';
 import { pathsIn } from './formulas.ts';
 import { Locator } from './locator.ts';
@@ -18,8 +19,6 @@ import { NodeReader, type Reading } from './node-reader.ts';
 import { PRESETS } from './presets.ts';
 import { waitsFreely } from './rest.ts';
 
-/** A goroutine that this fault puts to sleep looks like one that waits of its own accord. */
-const SLEEP = 'thread.sleep';
 const FAILING_DISK: readonly string[] = [...DISK_ERRORS, 'disk.error-in-call', 'disk.full', 'disk.full-in-call'];
 const NEVER_SETTLED = loggedMark(
   'observation',
@@ -31,6 +30,7 @@ export class MemoryWatch {
   private readonly cluster: Cluster;
   private readonly nodes: ReadonlyMap<number, Machine>;
   private readonly locator: Locator;
+  private readonly sleeping: SleepingNodes;
   private readonly shared: Reading;
   private readonly readers = new Map<number, NodeReader>();
   private readonly damaged = new Set<number>();
@@ -56,6 +56,7 @@ export class MemoryWatch {
       allMayForget || this.damaged.has(node.id) || members.mayBeRenewed(node);
     this.engine = engine;
     this.cluster = cluster;
+    this.sleeping = new SleepingNodes(engine);
     this.nodes = new Map(members.quorumGroup.map((node) => [node.id, node]));
     this.locator = new Locator(query, (host, lack) => this.reject(host, lack));
     this.shared = { variables, source, states, ballots: new Ballots(states.invariants, mayForget) };
@@ -68,11 +69,12 @@ export class MemoryWatch {
     for (const node of this.nodes.values())
       this.shared.states.lose(node, 'no Linux program on it has used the network');
     faults.code.onOwnCode = (host, ...code) => {
-      if (this.nodes.has(host)) this.locator.onCode(host, ...code);
+      if (this.nodes.has(host)) this.noteLack(host, this.locator.onCode(host, ...code));
     };
     faults.onMessage = (host, peer, isSent) => {
       if (!this.nodes.has(host) || peer === host || peer < 0) return;
-      if (this.locator.on(host) === undefined) this.search(faults, host, peer);
+      if (this.locator.on(host) === undefined)
+        this.noteLack(host, this.locator.search(host, faults.code.runningOn(host)!, this.nodes.has(peer)));
       this.onMessage(host, isSent && this.nodes.has(peer));
     };
     world.afterEvent = (host) => {
@@ -83,9 +85,9 @@ export class MemoryWatch {
     world.marks.set(NEVER_SETTLED, 1);
   }
 
-  private search({ code }: ProgramFaults, host: number, peer: number): void {
-    const lack = this.locator.search(host, code.runningOn(host)!, this.nodes.has(peer));
-    if (lack !== undefined) this.shared.states.lose(this.nodes.get(host)!, `${lack.problem}; ${lack.remedy}`);
+  private noteLack(host: number, lack: Lack | undefined): void {
+    if (lack !== undefined && this.locator.on(host) === undefined)
+      this.shared.states.lose(this.nodes.get(host)!, `${lack.problem}; ${lack.remedy}`);
   }
 
   private onFault(fault: FaultPlan, hosts: readonly number[]): void {
@@ -103,7 +105,7 @@ export class MemoryWatch {
     const reader = this.readerOn(host);
     if (reader === undefined) return;
     this.settle(host, reader);
-    reader.onMessage();
+    reader.onMessage(this.sleeps(host));
     if (isSentToPeer) reader.onSendToPeer(this.engine.world.nowUs, !this.afterDiskError.has(reader));
   }
 
@@ -132,12 +134,17 @@ export class MemoryWatch {
     const { paused, disk } = this.nodes.get(host)!;
     const { requests, aioContexts } = location.process;
     const awaitsDisk = requests.size + aioContexts.size > 0 && disk.queue.isBusy(this.engine.world.nowUs);
-    return !paused && waitsFreely(location.process) && !awaitsDisk && !this.suffers(host, [SLEEP]);
+    return !paused && waitsFreely(location.process) && !awaitsDisk && !this.sleeps(host);
   }
 
-  private suffers(host: number, kinds: readonly string[]): boolean {
+  /** A goroutine that a fault has put to sleep looks like one that waits of its own accord. */
+  private sleeps(host: number): boolean {
+    return this.sleeping.hasSleptSince(host, this.engine.world.nowUs);
+  }
+
+  private hasFailingDisk(host: number): boolean {
     for (const { fault, hosts } of this.engine.nemesis.inForce)
-      if (kinds.includes(fault.kind) && hosts.includes(host)) return true;
+      if (FAILING_DISK.includes(fault.kind) && hosts.includes(host)) return true;
     return false;
   }
 
@@ -148,7 +155,7 @@ export class MemoryWatch {
     this.shared.states.lose(node, 'it has stopped');
     if (location === undefined) return undefined;
     const reader = new NodeReader(this.shared, node, location, ++this.lives);
-    if (this.suffers(host, FAILING_DISK)) this.afterDiskError.add(reader);
+    if (this.hasFailingDisk(host)) this.afterDiskError.add(reader);
     this.readers.set(host, reader);
     return reader;
   }

@@ -67,6 +67,10 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-RECOVERS voters agree': 'the lists of voters were wrong after all faults had ended: {pending}',
   'INV-RECOVERS writes-stay-slow':
     'a typical write took {beforeUs} before the first fault, and still {afterUs} after {waitedUs} without a fault',
+  'INV-ALWAYS a restart keeps the term':
+    '{on} sent a message in term {was} at {sentUs}, and was in term {is} after a restart',
+  'INV-ALWAYS a restart keeps the vote':
+    '{on} had voted for {was} in term {term} when it sent a message at {sentUs}, and its vote was {is} after a restart',
   'INV-ALWAYS': 'the assertion "{site}" failed',
   'INV-RECOVERS node-does-not-answer': '{pending}; all faults have ended, and it is not listed under `passive`',
   'INV-NO-EXCEPTION fatal-line': '{on} printed a line that logLines calls fatal: {line}',
