@@ -22,6 +22,7 @@ export class SleepingNodes {
   }
 
   hasSleptSince(host: number, fromUs: Us): boolean {
+    if (this.sleeps.size === 0) return false;
     return [...this.sleeps.values()].some(({ hosts, untilUs }) => untilUs >= fromUs && hosts.includes(host));
   }
 }

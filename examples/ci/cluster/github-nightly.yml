@@ -92,6 +92,9 @@ jobs:
       - run: |
           seed=$(echo "$GITHUB_RUN_ID" | cksum | cut -d ' ' -f 1)
           npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$SHARD" --reports reports/shard || test $? = 2
+      # If RACE makes your config choose a build with a race detector, this step searches that build on the first shard.
+      # - if: matrix.shard == 1
+      #   run: RACE=1 npx firedrill fuzz --config firedrill.config.ts --for 10m --reports reports/shard/race
       - uses: actions/upload-artifact@v7
         if: always()
         with:

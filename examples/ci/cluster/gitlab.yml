@@ -70,6 +70,8 @@ firedrill-nightly-shard:
   script:
     - seed=$(echo "$CI_PIPELINE_ID" | cksum | cut -d ' ' -f 1)
     - npx firedrill fuzz --config firedrill.config.ts --db reports/campaigns.db --for "$FIREDRILL_FOR" --seed "$seed" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --reports "reports/shards/$CI_NODE_INDEX"
+    # If RACE makes your config choose a build with a race detector, this line searches that build on the first shard.
+    # - test "$CI_NODE_INDEX" != 1 || RACE=1 npx firedrill fuzz --config firedrill.config.ts --for 10m --reports reports/shards/1/race
 
 firedrill-nightly:
   extends: .firedrill

@@ -1,6 +1,4 @@
 /** Computes a node's state from the integers in its memory. */
-import type { Variable } from '../../linux/symbols/variable-paths.ts';
-import type { Memory } from '../../linux/tracing/memory.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { NodeState, StateVariables } from '../../system/definition/cluster.ts';
 
@@ -9,8 +7,6 @@ type Formula = string | readonly string[];
 export type Values = ReadonlyMap<string, bigint>;
 
 const NUMBERS = ['term', 'commit_number', 'op_number'] as const;
-/** Neighbouring variables are fetched in one call. It divides the size of a page. */
-const BLOCK_BYTES = 1_024;
 
 const isPath = (word: string): boolean => !/^([+-]|\d+)$/.test(word);
 
@@ -19,41 +15,8 @@ export function pathsIn({ role, vote, term, commit_number, op_number, extra = {}
   return [...new Set(sums.flatMap((sum) => sum?.split(' ').filter(isPath) ?? []))];
 }
 
-/** The values, and their addresses as a text. Undefined if a pointer on the way is null or invalid. */
-export function readValues(
-  memory: Memory,
-  base: number,
-  variables: ReadonlyMap<string, Variable>,
-): { values: Values; addresses: string } | undefined {
-  const blocks = new Map<number, Buffer>();
-  const integerAt = (address: number, bytes: number, isSigned: boolean): bigint | undefined => {
-    const start = (address % BLOCK_BYTES) + bytes > BLOCK_BYTES ? address : address - (address % BLOCK_BYTES);
-    const block = blocks.get(start) ?? memory.peek(start, BLOCK_BYTES);
-    const at = address - start;
-    blocks.set(start, block);
-    if (at + bytes > block.length) return undefined;
-    // Programs use the largest unsigned number for "none", so it counts as -1.
-    if (bytes === 8) return block.readBigInt64LE(at);
-    return BigInt(isSigned ? block.readIntLE(at, bytes) : block.readUIntLE(at, bytes));
-  };
-  const values = new Map<string, bigint>();
-  let addresses = '';
-  for (const [path, { offsets, bytes, isSigned }] of variables) {
-    let address = base + offsets[0]!;
-    for (const offset of offsets.slice(1)) {
-      const pointer = Number(integerAt(address, 8, false));
-      if (!Number.isSafeInteger(pointer) || pointer <= 0) return undefined;
-      address = pointer + offset;
-    }
-    const value = integerAt(address, bytes, isSigned);
-    if (value === undefined) return undefined;
-    values.set(path, value);
-    if (offsets.length > 1) addresses += ` ${address}`;
-  }
-  return { values, addresses };
-}
-
 function sumOf(sum: string, values: Values): bigint {
+  if (values.has(sum)) return values.get(sum)!;
   let [total, sign] = [0n, 1n];
   for (const word of sum.split(' '))
     if (word === '+' || word === '-') sign = word === '+' ? 1n : -1n;
@@ -62,7 +25,9 @@ function sumOf(sum: string, values: Values): bigint {
 }
 
 const numberOf = (formula: Formula, values: Values): number =>
-  Math.max(...[formula].flat().map((sum) => Number(sumOf(sum, values))));
+  typeof formula === 'string'
+    ? Number(sumOf(formula, values))
+    : Math.max(...formula.map((sum) => numberOf(sum, values)));
 
 /** The error is returned, because memory that is not initialised yet may hold anything. */
 export function stateOf(variables: StateVariables, values: Values): NodeState | UserError | null {

@@ -4,10 +4,11 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { NodeState, StateInMemory } from '../../system/definition/cluster.ts';
 import type { NodeStates } from '../states.ts';
 import type { Ballot, Ballots } from './ballots.ts';
-import { plainCountersOf, readValues, stateOf, type Values, voteOf } from './formulas.ts';
+import { plainCountersOf, stateOf, type Values, voteOf } from './formulas.ts';
 import type { Location } from './locator.ts';
 import type { Preset } from './presets.ts';
 import { isInEventLoop, Settling } from './rest.ts';
+import { VariableReader } from './variable-reader.ts';
 
 const UPDATE_MS_MAX = 100;
 
@@ -38,9 +39,11 @@ export class NodeReader {
   private readonly standing = new Settling();
   private readonly log = new Settling();
   private readonly whole = new Settling();
-  private raw = '';
+  private readonly memory: VariableReader;
+  private usedNs = -1;
   private sample: Sample | undefined;
   private atMessage: Sample | undefined;
+  private sent: Sample | undefined;
   private shown: NodeState | undefined;
   private settled: NodeState = {};
   private restsSinceUs: Us | undefined;
@@ -51,6 +54,7 @@ export class NodeReader {
     this.node = node;
     this.location = location;
     this.life = life;
+    this.memory = new VariableReader(location.base, location.layout.variables);
   }
 
   get isSettled(): boolean {
@@ -72,7 +76,9 @@ export class NodeReader {
 
   onSendToPeer(nowUs: Us, couldStore: boolean): void {
     const { sample, standing, node } = this;
-    if (sample !== undefined) this.shared.ballots.onSend(node, sample.ballot, nowUs, couldStore && standing.isSettled);
+    if (sample === undefined || sample === this.sent) return;
+    this.shared.ballots.onSend(node, sample.ballot, nowUs, couldStore && standing.isSettled);
+    if (standing.isSettled) this.sent = sample;
   }
 
   beginRest(nowUs: Us): void {
@@ -89,7 +95,7 @@ export class NodeReader {
   /** Counts the rest so far, and checks the values that have settled by it. Returns whether the whole state has just done so. */
   settle(nowUs: Us): boolean {
     const { sample, node, restsSinceUs, updateUsMax } = this;
-    if (restsSinceUs === undefined) return false;
+    if (restsSinceUs === undefined || this.isSettled) return false;
     const { states, ballots } = this.shared;
     const forUs = nowUs - restsSinceUs;
     this.restsSinceUs = nowUs;
@@ -126,18 +132,18 @@ export class NodeReader {
   }
 
   private read(): void {
-    const { process, base, layout } = this.location;
-    const [thread] = process.threads;
-    const found = readValues(thread!.tracee.memory, base, layout.variables);
-    const raw = found === undefined ? '' : [...found.values.values()].join() + found.addresses;
-    if (raw === this.raw) return;
-    this.raw = raw;
+    const { memory } = this;
+    const { threads, usedNs } = this.location.process;
+    // That time grows whenever a thread of the process has run.
+    if (usedNs === this.usedNs) return;
+    this.usedNs = usedNs;
+    if (!memory.refresh(threads.values().next().value!.tracee.control)) return;
     this.mistake = undefined;
-    this.sample = found && this.sampleOf(found.values, found.addresses);
+    this.sample = memory.isValid ? this.sampleOf(memory.values, memory.addresses) : undefined;
     const { state = {}, ballot } = this.sample ?? {};
     this.standing.see(`${state.role} ${state.term} ${ballot?.vote}`);
     this.log.see(`${state.commit_number} ${state.op_number}`);
-    this.whole.see(raw);
+    this.whole.restart();
     if (ballot !== undefined) this.shared.ballots.onSeen(this.node, ballot);
   }
 

@@ -15,8 +15,7 @@ export function waitsFreely({ threads, isStopped }: Process): boolean {
 
 /** A single thread that waits for its next event has finished with the last one. */
 export function isInEventLoop({ threads }: Process): boolean {
-  const [first] = threads;
-  return threads.size === 1 && POLLS.includes(first!.call);
+  return threads.size === 1 && POLLS.includes(threads.values().next().value!.call);
 }
 
 /** Measures for how long a node has rested while some of its values stayed the same. */
@@ -26,8 +25,11 @@ export class Settling {
   private restedUs: Us = 0;
 
   see(values: string): void {
-    if (values === this.values) return;
+    if (values !== this.values) this.restart();
     this.values = values;
+  }
+
+  restart(): void {
     this.restedUs = 0;
     this.isSettled = false;
   }

@@ -149,8 +149,10 @@ export class MemoryWatch {
   }
 
   private readerOn(host: number): NodeReader | undefined {
-    const [node, location, known] = [this.nodes.get(host)!, this.locator.on(host), this.readers.get(host)];
+    const location = this.locator.on(host);
+    const known = this.readers.get(host);
     if (known?.location === location) return known;
+    const node = this.nodes.get(host)!;
     this.readers.delete(host);
     this.shared.states.lose(node, 'it has stopped');
     if (location === undefined) return undefined;

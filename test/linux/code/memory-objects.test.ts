@@ -66,6 +66,13 @@ describe('real stores', { ...REPETITION, timeout: 900_000 }, () => {
     ]);
   });
 
+  it('a vote that leaves the Raft store before its sync is named as the cause', () => {
+    const cwd = project('regressions', 'sh firedrill.build.sh');
+    vi.stubEnv('BUG', 'vote-sent-before-sync');
+    const { out } = firedrillIn(cwd, 'run', 'witnesses/w-vote-sent-before-sync.yaml', '--seed', '1', '--jobs', '1');
+    expect(out).toMatch(/sent a message in term \d+ at .* after a restart/s);
+  });
+
   it('the preset for hashicorp/raft finds the leader', () => {
     const cwd = project('../../../examples/go-store', `${program('go')} build -buildvcs=false -o bin/ ./cmd/...`);
     const states: NodeState[] = Object.values(JSON.parse(firedrillIn(cwd, 'boot', '--json').out).states);
