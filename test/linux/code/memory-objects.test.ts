@@ -69,7 +69,16 @@ describe('real stores', { ...REPETITION, timeout: 900_000 }, () => {
   it('a vote that leaves the Raft store before its sync is named as the cause', () => {
     const cwd = project('regressions', 'sh firedrill.build.sh');
     vi.stubEnv('BUG', 'vote-sent-before-sync');
-    const { out } = firedrillIn(cwd, 'run', 'witnesses/w-vote-sent-before-sync.yaml', '--seed', '1', '--jobs', '1', '--verbose');
+    const { out } = firedrillIn(
+      cwd,
+      'run',
+      'witnesses/w-vote-sent-before-sync.yaml',
+      '--seed',
+      '1',
+      '--jobs',
+      '1',
+      '--verbose',
+    );
     expect(out).toMatch(/sent a message in term \d+ at .* after a restart/s);
   });
 
