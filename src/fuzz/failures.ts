@@ -72,12 +72,18 @@ export async function reportedSignatures(
   const declared = all.flatMap(({ first, earliest }) => (!first && earliest.verdict === 'failed' ? earliest : []));
   const originals = new Map<RunRow | undefined, string | null>();
   for (const row of open) originals.set(row, await again.bundles.of(row, again.engine, again.campaign));
-  if (again.engine !== null) await again.shrink?.(open.slice(0, DETAILS_MAX));
-  for (const row of [...open, ...declared].slice(0, DETAILS_MAX)) {
-    const explained = store.explained(id, row.index) === undefined && (await explainHere(row, again));
+  const explain = async (row: RunRow, untilMs: number): Promise<void> => {
+    const explained = store.explained(id, row.index) === undefined && (await explainHere(row, { ...again, untilMs }));
     if (explained) store.setExplained(id, row.index, { detail: explained.detail, bundle: explained.bundle });
     if (explained && open.includes(row)) again.bundles.keep(explained, explained.recording);
-  }
+  };
+  const shown = [...open, ...declared].slice(0, DETAILS_MAX);
+  const { untilMs = 0 } = again;
+  // These are recorded in any case, so they go first and take their time from the share.
+  for (const row of shown.filter((each) => !needsHandOver(each)))
+    await explain(row, performance.now() + (untilMs - performance.now()) / shown.length);
+  if (again.engine !== null) await again.shrink?.(open.slice(0, DETAILS_MAX));
+  for (const row of shown.filter(needsHandOver)) await explain(row, untilMs);
   const reported = all.map((each) => {
     const handed = store.explained<HandedOver>(id, (each.first ?? each.earliest).index);
     const original = originals.get(each.first) ?? null;

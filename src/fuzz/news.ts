@@ -46,6 +46,7 @@ export class FuzzNews implements FailureNews {
   private readonly firsts = new Map<string, Pick<PoolRun, 'result' | 'faultsInForce'>>();
   /** By symptom: the time that its hand-over can use. */
   private readonly wantedMs = new Map<string, number>();
+  private hasAskedForFirst = false;
 
   constructor(setting: Setting, id: number) {
     this.setting = setting;
@@ -93,6 +94,8 @@ export class FuzzNews implements FailureNews {
     const { bundles, beganMs, endsMs, jobs } = this.setting;
     const name = narrowSignatureOf(result);
     const isOpen = this.isOpen(result);
+    const isFirst = isOpen && !this.printed.has(name) && !this.hasAskedForFirst;
+    this.hasAskedForFirst ||= isFirst;
     // The report shows the run with the lowest index, which may end later. There may be no time to make it again.
     if (isOpen && this.printed.has(name) && (Number.isFinite(endsMs) || !isBuiltIn(result.plan.system)))
       bundles.save(result);
@@ -101,7 +104,7 @@ export class FuzzNews implements FailureNews {
       this.firsts.set(result.traceHash, { result, faultsInForce });
       this.wantedMs.set(name + symptomOf(result), SHRINKING_RUNS_MAX * wallMs);
     }
-    const part = isOpen && this.wantedMs.size === 1 ? 1 : PART_OF_ORIGINALS;
+    const part = isFirst ? 1 : PART_OF_ORIGINALS;
     const request = this.requests.of(run, part * jobs * (performance.now() - beganMs));
     // The checks come after shrinking, so that the search does not wait for them.
     return request && { ...request, allowedMs: 0 };
