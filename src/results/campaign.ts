@@ -11,12 +11,11 @@ import { hasRecording } from '../campaign/bundles/recording-file.ts';
 import { completeSystem } from '../campaign/config.ts';
 import { type KeptEntry, readCorpus } from '../campaign/corpus.ts';
 import { LoggedErrorSum } from '../campaign/logged-errors.ts';
-import { RARE_SHARE } from '../campaign/rare-marks.ts';
 import { derivedName, isRaceFinding } from '../campaign/run-row.ts';
 import { CampaignStore } from '../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../campaign/store/rows.ts';
 import { DEFAULT_NAMES } from '../campaign/strategy.ts';
-import { summarise } from '../campaign/summary.ts';
+import { type CampaignSummary, summarise } from '../campaign/summary.ts';
 import { Symptoms, symptomOfRow } from '../campaign/symptoms.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { seenText, Triage } from '../campaign/triage.ts';
@@ -28,23 +27,16 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
 import { LastChecks } from '../plan/tried.ts';
 import { ignoreUserError, UserError } from '../plan/user-error.ts';
-import { isWorkMark } from '../plan/work-marks.ts';
 import { ExerciseSum } from '../report/exercised.ts';
 import { propertyMeaning, reasonMeaning } from '../report/findings.ts';
-import type {
-  ReportCoverage,
-  ReportDetail,
-  ReportMark,
-  ReportModel,
-  ReportRun,
-  ReportSignature,
-} from '../report/model.ts';
+import type { ReportDetail, ReportModel, ReportRun, ReportSignature } from '../report/model.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
 import { recordingBeside } from '../report/recording/load.ts';
 import { NOTHING_TESTED, PARTIAL, STOPPED } from '../report/shortfall.ts';
 import { TRIED_NOTHING } from '../system/explain/race-summary.ts';
 import { ReportAssembly } from './assemble.ts';
 import { conclusionOf } from './campaign-conclusion.ts';
+import { coverageOf, marksOf } from './campaign-coverage.ts';
 import { againOf, type ReportContext, withProject } from './context.ts';
 import { checksEndMs, type Explained, type ExplainedNow, explainAgain } from './explained.ts';
 import type { HandedOver } from './handed-over.ts';
@@ -52,8 +44,6 @@ import { otherBuildOf } from './other-build.ts';
 import { runId } from './run.ts';
 import { trendOf } from './trend.ts';
 
-/** Points of the coverage curve. */
-const POINTS_MAX = 200;
 const ACCEPTED_LATER = 'A failure was accepted after its run, so no run has checked whether it hides another.';
 
 export interface CampaignReportOptions {
@@ -87,29 +77,9 @@ async function modelOf(
   const untilMs = options.runsAgain ? Infinity : checksEndMs(0);
   const assembly = new ReportAssembly(context, isLoaded(record) ? undefined : storedSubject(record));
   if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
-  const indexOf = new Map<string, number>();
-  const notes = new Map<string, string>();
-  const [exercised, lastChecks] = [new ExerciseSum(), new LastChecks(record.spec.unrestricted)];
-  const [logged, symptoms] = [new LoggedErrorSum(), new Symptoms()];
-  const races = store.racesOf(record.id);
-  const last = lastIndex(store, record.id);
-  const isAccepted = (row: RunRow): boolean => {
-    const note = acceptanceOf(row, accepted);
-    if (note !== undefined) notes.set(row.signature, note);
-    return note !== undefined;
-  };
-  const summary = summarise(store, record.id, last + 1, isAccepted, (row) => {
-    const run = runOfRow(row, record, context);
-    if (run.signature !== '') indexOf.set(run.id, row.index);
-    exercised.add(logged.add(row));
-    if (!isRaceFinding(row, races)) lastChecks.add(row);
-    assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
-  });
+  const { summary, work, indexOf, notes, races, hasTested, lack } = addRuns(assembly, store, record, context, accepted);
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
-  const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
-  const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lastChecks.lack);
-  const loggedErrors = logged.report(dirname(options.db), () => {}).list;
-  const work = { ...exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
+  const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack);
   const restsOn = { exercised: work, firstRunErrors: firstRun?.errors ?? [] };
   const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
   const conclusion = conclusionOf(record.spec, summary, work, [...problems, ...owed]);
@@ -137,6 +107,48 @@ async function modelOf(
     ...(races.length > 0 && { races }),
     ...(binaries.length > 0 && { binaries }),
   };
+}
+
+interface StoredRuns {
+  readonly summary: CampaignSummary;
+  readonly work: NonNullable<ReportModel['exercised']>;
+  /** The indexes of the failed runs by their ids, and the notes of accepted failures by their signatures. */
+  readonly indexOf: ReadonlyMap<string, number>;
+  readonly notes: ReadonlyMap<string, string>;
+  readonly races: readonly string[];
+  readonly hasTested: boolean;
+  readonly lack: string;
+}
+
+function addRuns(
+  assembly: ReportAssembly,
+  store: CampaignStore,
+  record: CampaignRecord,
+  context: CampaignContext,
+  accepted: Accepted | undefined,
+): StoredRuns {
+  const indexOf = new Map<string, number>();
+  const notes = new Map<string, string>();
+  const [exercised, lastChecks] = [new ExerciseSum(), new LastChecks(record.spec.unrestricted)];
+  const [logged, symptoms] = [new LoggedErrorSum(), new Symptoms()];
+  const races = store.racesOf(record.id);
+  const last = lastIndex(store, record.id);
+  const isAccepted = (row: RunRow): boolean => {
+    const note = acceptanceOf(row, accepted);
+    if (note !== undefined) notes.set(row.signature, note);
+    return note !== undefined;
+  };
+  const summary = summarise(store, record.id, last + 1, isAccepted, (row) => {
+    const run = runOfRow(row, record, context);
+    if (run.signature !== '') indexOf.set(run.id, row.index);
+    exercised.add(logged.add(row));
+    if (!isRaceFinding(row, races)) lastChecks.add(row);
+    assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
+  });
+  const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
+  const loggedErrors = logged.report(dirname(store.path), () => {}).list;
+  const work = { ...exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
+  return { summary, work, indexOf, notes, races, hasTested, lack: lastChecks.lack };
 }
 
 /** The artifact of a CI job is often read where its config or its programs are missing. */
@@ -349,32 +361,4 @@ function recordedBeside(bundle: string): Explained | undefined {
 function storedFinding({ detail, property }: RunRow): string {
   const { findings = [] } = detail.startsWith('{') ? (JSON.parse(detail) as { findings?: readonly Finding[] }) : {};
   return `stored: ${property} at ${findings[0]?.site ?? 'an unknown site'}`;
-}
-
-function coverageOf(store: CampaignStore, id: number): ReportCoverage | null {
-  const features = store.featureCount(id);
-  if (features === 0) return null;
-  const all = store.throughputOf(id).map(({ runs, features: sofar }) => ({ runs, features: sofar }));
-  const step = Math.max(1, Math.ceil(all.length / POINTS_MAX));
-  return { features, points: all.filter((_, place) => place % step === 0 || place === all.length - 1) };
-}
-
-/** Of campaigns over scenarios only what was reached; of drawn plans also what never was. */
-function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { entries }: ReportContext): ReportMark[] {
-  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
-  const counts = new Map(store.marks(id).filter(([mark]) => !isWorkMark(mark)));
-  const { runs } = store.totals(id);
-  const known = new Map(marks.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));
-  const names = [...new Set([...counts.keys(), ...known.keys()])].sort();
-  return names.map((mark) => {
-    const reached = counts.get(mark) ?? 0;
-    const onlyElsewhere = known.get(mark) ?? '';
-    return {
-      mark,
-      runs: reached,
-      rare: known.has(mark) && onlyElsewhere === '' && reached < Math.max(1, RARE_SHARE * runs),
-      onlyElsewhere,
-      scenarios: [...entries.values()].filter(({ mustReach }) => mustReach.includes(mark)).map((entry) => entry.id),
-    };
-  });
 }
