@@ -72,6 +72,8 @@ export interface Conclusion {
   readonly exitCode: number;
   /** What keeps it from passing, apart from its failures. */
   readonly reasons: readonly string[];
+  /** The clause that follows "passed" if the system has no client. Only a report with the config knows that. */
+  readonly caveat?: string;
 }
 
 /** What a node has logged, or firedrill has noticed, in runs that passed. */
@@ -149,6 +151,8 @@ export interface ReportRun {
   readonly seed: number;
   /** The name of a run that the search has derived from others. Its seed does not give it again. */
   readonly derived?: string;
+  /** It is the run without faults, with which a search begins. */
+  readonly isBaseline?: boolean;
   readonly verdict: string;
   readonly expected: boolean;
   readonly reason: string;

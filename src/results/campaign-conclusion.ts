@@ -29,7 +29,10 @@ export function conclusionOf(
   }
   // Only the strategy of that name promises to try all crash points.
   if (strategy === CRASH_POINTS && exercised?.crashPoints?.open.length !== 0)
-    found.push([EXIT.inconclusive, 'The search was to try every crash point, and has not.']);
+    found.push([
+      EXIT.inconclusive,
+      'The strategy crash-points has not tried every crash point. Give it more runs or more time.',
+    ]);
   return {
     exitCode: worstExit([unexpected > 0 ? EXIT.unexpected : EXIT.expected, ...found.map(([code]) => code)]),
     reasons: found.map(([, reason]) => reason),

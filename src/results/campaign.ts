@@ -43,6 +43,7 @@ import type { HandedOver } from './handed-over.ts';
 import { otherBuildOf } from './other-build.ts';
 import { runId } from './run.ts';
 import { trendOf } from './trend.ts';
+import { withoutClientText } from './without-client.ts';
 
 const ACCEPTED_LATER = 'A failure was accepted after its run, so no run has checked whether it hides another.';
 
@@ -102,7 +103,7 @@ async function modelOf(
     made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
     signatures,
     ...restsOn,
-    conclusion,
+    conclusion: { ...conclusion, caveat: withoutClientText([findSystem(record.spec.system)]) },
     trend: trendOf(store, record.spec.system, record.id),
     ...(races.length > 0 && { races }),
     ...(binaries.length > 0 && { binaries }),
@@ -155,7 +156,7 @@ function addRuns(
 const isLoaded = ({ spec }: CampaignRecord): boolean => findSystem(spec.system) !== undefined;
 
 const storedSubject = ({ spec }: CampaignRecord): string =>
-  `Subject: ${spec.system} on simulated hosts, as its campaign stored it. The config was not loaded, and nothing was run.`;
+  `Subject: ${spec.system} on simulated hosts, as its campaign stored it. The config was not loaded, and nothing was run again.`;
 
 interface CampaignContext extends ReportContext {
   /** Where a run's bundle is, or else where it is to be written. */
@@ -248,7 +249,8 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: CampaignContex
   const profile = spec.profile;
   const named = { scenario, variant, profile, seed } as RunPlan;
   const derived = derivedName(row);
-  const bundle = row.planJson === '' ? null : context.bundleOf({ plan: JSON.parse(row.planJson), traceHash });
+  const plan: RunPlan | null = row.planJson === '' ? null : JSON.parse(row.planJson);
+  const bundle = plan && context.bundleOf({ plan, traceHash });
   const there = bundle !== null && existsSync(bundle);
   return {
     id: `${runId(named)}-${index}`,
@@ -258,6 +260,7 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: CampaignContex
     profile,
     seed,
     ...(derived && { derived }),
+    ...(plan?.isBaseline && { isBaseline: true }),
     verdict,
     expected,
     reason,

@@ -74,7 +74,8 @@ function campaignVerdict({ conclusion }: ReportModel, failures: readonly ListedF
   if (conclusion.exitCode === EXIT.internal)
     return { outcome: 'inconclusive', heading: 'no verdict: firedrill itself failed', reasons };
   const outcome = outcomeOf(conclusion.exitCode);
-  return { outcome, heading: `fuzz ${outcome}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`, reasons };
+  const heading = `fuzz ${outcome}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
+  return { outcome, heading: heading + (outcome === 'passed' ? (conclusion.caveat ?? '') : ''), reasons };
 }
 
 /** In the words of the terminal. The basis of a gate says what was read back already. */

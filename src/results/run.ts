@@ -72,6 +72,7 @@ export function runOfResult(
     id: runId(plan),
     system: plan.system,
     ...(plan.derived && { derived: plan.derived }),
+    ...(plan.isBaseline && { isBaseline: true }),
     scenario,
     variant,
     profile,

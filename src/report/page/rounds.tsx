@@ -27,15 +27,16 @@ export function Rounds({ count: { rounds, pairs, triples }, rows }: { count: Cou
         <Table heads={['question', 'conditions, and the rounds in which each took effect', 'pairs tested']}>
           {rows.map((row) => (
             <tr key={row.question}>
-              <td class="name">{row.question}</td>
+              <td class="question">{row.question}</td>
               <td>
                 {row.levels.map((level) => (
                   <span key={level.key} title={level.key} class={level.rounds === 0 ? 'level untested' : 'level'}>
                     {level.words} <b>{grouped(level.rounds)}</b>
                   </span>
                 ))}
+                {row.levels.length === 1 && <span class="quiet">The config allows nothing else.</span>}
               </td>
-              <td class="number">{percentOf(row.pairs)}</td>
+              <td class="number">{row.levels.length === 1 ? '–' : percentOf(row.pairs)}</td>
             </tr>
           ))}
         </Table>

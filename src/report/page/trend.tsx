@@ -41,7 +41,8 @@ export function Trend({ rows }: { rows: readonly TrendRow[] }) {
         ))}
       </Table>
       <p class="quiet">
-        Each campaign is one search by firedrill fuzz, such as a night's. Accepted failures count here too.
+        Each campaign is one search by firedrill fuzz, such as a night's. Accepted failures count here too. Earlier
+        campaigns do not decide the verdict above.
       </p>
     </Section>
   );

@@ -58,6 +58,12 @@ it.each([
   expect(JSON.stringify(verdict?.reasons)).toContain(words);
 });
 
+it('a pass without a client says so in its heading', () => {
+  const conclusion = { exitCode: 0, reasons: [], caveat: ', but kv has no client' };
+  const model = { ...readJson(STORED, 'gate-passed/report.json'), gate: null, conclusion };
+  expect(pageModel(model).verdict?.heading).toBe('fuzz passed, but kv has no client');
+});
+
 it('the trend has the whole nights of one system, and a gate beside them has it too', async () => {
   enterRecords();
   for (const spec of [{ system: 'other' }, { shard: '1/2' }, { prunedFrom: 50 }, {}])
