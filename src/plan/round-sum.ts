@@ -53,12 +53,16 @@ export class RoundSum {
         .map((level) => ({ dimension, level, key: levelKey(dimension, level) }))
         .filter(({ key }) => this.levels.has(key)),
     );
-    const sizes = groups.map(({ length }) => length);
-    const keys = groups.flat().map(({ key }) => key);
+    // The only level of a dimension meets all others anyway, which would flatter the shares.
+    const varied = groups.filter(({ length }) => length > 1);
+    const sizes = varied.map(({ length }) => length);
+    const keys = varied.flat().map(({ key }) => key);
+    const countOf = (met: ReadonlySet<string>): number =>
+      [...met].filter((each) => each.split(' ').every((key) => keys.includes(key))).length;
     return {
       rounds: this.rounds,
-      pairs: { tested: this.pairs.size, possible: possibleOf(sizes, 2) },
-      triples: { tested: this.triples.size, possible: possibleOf(sizes, 3) },
+      pairs: { tested: countOf(this.pairs), possible: possibleOf(sizes, 2) },
+      triples: { tested: countOf(this.triples), possible: possibleOf(sizes, 3) },
       levels: groups.flat().map(({ dimension, level, key }) => {
         const others = keys.filter((other) => dimensionOf(other) !== dimension);
         const untested = others.filter((other) => !this.haveMet(key, other));

@@ -330,7 +330,7 @@ function valueLines({ values }: Pick<Exercised, 'values'>): string[] {
 function roundLines({ rounds }: Pick<Exercised, 'rounds'>): string[] {
   if (rounds === undefined) return [];
   const [pairs, triples] = [rounds.pairs, rounds.triples].map(({ tested, possible }) =>
-    Math.floor((100 * tested) / possible),
+    Math.floor((100 * tested) / (possible || 1)),
   );
   return [`Rounds: ${rounds.rounds}, with ${pairs} % of the possible pairs of levels and ${triples} % of the triples`];
 }

@@ -59,6 +59,14 @@ describe('the levels', () => {
     expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 882 }, triples: { tested: 1 } });
   });
 
+  it('that have no alternative make no pairs', () => {
+    const sum = new RoundSum();
+    const possible = { who: ['follower'], away: ['cut', 'kill'], writes: ['few', 'many'] };
+    const marks = [roundMark('levels', possible), roundMark('round', { who: 'follower', away: 'cut', writes: 'few' })];
+    sum.add({ verdict: 'passed', reached: marks.map((mark) => [mark, 1]) });
+    expect(sum.result().pairs).toEqual({ tested: 1, possible: 4 });
+  });
+
   it('of the failed round alone are left out for a known failure', () => {
     const known = new KnownFailures([]);
     for (const back of ['cut', 'kill']) {
