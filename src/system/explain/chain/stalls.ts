@@ -74,16 +74,18 @@ export function ofLag(scene: Scene): Chain | undefined {
     states[states.findLastIndex(({ event }) => event.commit !== states.at(-1)!.event.commit) + 1]?.atUs ?? 0;
   const isBehind = site !== READY.voters && commitOf(host) >= 0 && commitOf(host) < commitOf(leader);
   const hitUs = scene.all('fault').findLast(({ event }) => event.hosts.includes(host))?.atUs ?? 0;
-  const sinceUs = isBehind ? stuckUs : hitUs;
+  // A node that was down reports its last commit number only afterwards, so the story then begins at its stop.
+  const reportedUs = states.findLast(({ atUs }) => atUs < stuckUs)?.atUs ?? stuckUs;
+  const sinceUs = isBehind ? (scene.on(host, reportedUs, stuckUs, 'stop')[0]?.atUs ?? stuckUs) : hitUs;
   // Faults that last for the whole run end only with it.
   const hits = scene
     .all('fault', 'fault-end')
     .filter(({ event, atUs }) => atUs < toUs && (event.hosts.includes(host) || event.hosts.includes(leader)));
-  const settledUs = Math.max(sinceUs, hits.at(-1)?.atUs ?? 0, scene.all('election', 'restart').at(-1)?.atUs ?? 0);
+  const settledUs = Math.max(stuckUs, hits.at(-1)?.atUs ?? 0, scene.all('election', 'restart').at(-1)?.atUs ?? 0);
   const calmUs = Math.min(settledUs + SECOND, (settledUs + toUs) / 2);
   const elections = electionsUntil(scene, sinceUs, toUs);
   const stops = {
-    ...scene.linkAt(sinceUs, host, `reaches commit ${commitOf(host)}`, RANK.evidence),
+    ...scene.linkAt(stuckUs, host, `reaches commit ${commitOf(host)}`, RANK.evidence),
     mark: 'and gets no further',
     afterFaultOn: host,
   };
