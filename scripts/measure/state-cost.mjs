@@ -16,7 +16,8 @@ const { definitionOf } = await built('system/definition/defined');
 const [config, pairs = 6] = process.argv.slice(2);
 const { state, promises: _, ...given } = definitionOf((await import(resolve(config))).default);
 if (state?.memory === undefined) throw new Error(`${config} does not have state: { memory }`);
-const common = { ...given, faults: [], episodes: 1 };
+// Without a state, the last reads would wait longer for followers that serve no clients.
+const common = { ...given, faults: [], episodes: 1, passive: Object.keys(given.services) };
 const plain = await systemOf(defineSystem({ ...common, name: 'plain' }));
 const properties = { 'nodes converge': false };
 register(plain);
