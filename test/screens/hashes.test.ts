@@ -1,6 +1,6 @@
 // @module-tag always
 
-import { cpSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { bundleNamed, commandOn } from '../../src/campaign/bundles/short-hash.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
@@ -31,10 +31,9 @@ it('a hash may be shorter or whole, and a file of that name goes first', () => {
   expect([bundleNamed(hash), commandOn('replay', bundle)]).toEqual([hash, `npx firedrill replay ${bundle}`]);
 });
 
-it('of two copies, only the newer one is named by its hash', () => {
+it('of two copies, only the one with the recording is named by its hash', () => {
   const { bundle, hash } = stored();
   cpSync(bundle, `artifact/${bundle}`);
-  utimesSync(`artifact/${bundle}`, 1, 1);
   expect(commandOn('replay', bundle)).toBe(`npx firedrill replay ${hash}`);
   expect(commandOn('replay', `artifact/${bundle}`)).toContain('artifact/');
 });

@@ -1,10 +1,12 @@
 /** The name of a bundle ends with the first eight digits of its run's hash, and commands take those in place of its path. */
+
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { attempt } from '../../plan/attempt.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { firedrill } from '../project.ts';
 import { targetWords } from '../target-words.ts';
+import { hasRecording } from './recording-file.ts';
 
 const HASH = /^[0-9a-f]{4,16}$/;
 const NAME = /-([0-9a-f]{8})(-shrunk)?\.json$/;
@@ -36,13 +38,13 @@ function bundlesBelow(root: string): string[] {
 const wholeHashOf = (path: string): string =>
   attempt(() => String(JSON.parse(readFileSync(path, 'utf8')).expected.hash), NAME.exec(path)![1]!);
 
-/** One path for each run with such a hash. Of the copies of one run it is the newest. */
+/** One path for each run with such a hash. Of the copies of one run it is the newest, preferably with a recording. */
 export function bundlesWithHash(hash: string, reports = 'reports'): string[] {
   const writtenMs = (path: string): number => attempt(() => statSync(path).mtimeMs, 0);
   const paths = [reports, '.']
     .flatMap(bundlesBelow)
     .filter((path) => NAME.exec(path)![1]!.startsWith(hash.slice(0, 8)) && wholeHashOf(path).startsWith(hash))
-    .sort((one, other) => writtenMs(other) - writtenMs(one));
+    .sort((one, other) => Number(hasRecording(other)) - Number(hasRecording(one)) || writtenMs(other) - writtenMs(one));
   const runs = Map.groupBy(paths, (path) => basename(path).replace(NAME, '') + wholeHashOf(path));
   return [...runs.values()].map(([newest]) => newest!);
 }

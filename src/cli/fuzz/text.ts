@@ -123,14 +123,14 @@ function limitRows(report: FuzzReport): Part[] {
   const today = new Date().toISOString().slice(0, 10);
   const expired = accepted.counts.filter((each) => hasExpired(each, today)).length;
   const canResume = campaign.state === 'interrupted' && campaign.shards === undefined;
+  const hasFailed = report.exitCode === EXIT.unexpected;
   const limits = [
     canResume && `the search is not complete, and ${resumeWords(campaign)} continues it`,
     ...unfinishedLines(report),
     expired > 0 && `the acceptance of ${countText(expired, 'failure')} has expired`,
-    ...limitItems(exercised, report.firstRunErrors),
+    ...(hasFailed ? [] : limitItems(exercised, report.firstRunErrors)),
     bound?.text,
   ];
-  const hasFailed = report.exitCode === EXIT.unexpected;
   return [
     ...row('Checked', hasFailed ? [] : [scope && listText(scope.checks)]),
     ...row('Left out', hasFailed ? [] : [...(scope?.turnedOff ?? []), ...(races?.leftOut ?? [])], { rank: 'limit' }),
