@@ -22,7 +22,7 @@ export const OTHER_ROUTES = 'other routes';
 /** The status class of a request to which the service sent no answer. */
 export const NO_ANSWER = 'none';
 /** The items that a list names in the terminal. */
-export const NAMED_MAX = 3;
+const NAMED_MAX = 3;
 const ROUTES_MAX = 200;
 /** The marks that count only in a run which has tried its faults. */
 const OF_OVERLAPS = [workMark('overlap', ''), workMark('total', 'actions'), workMark('total', 'disturbed actions')];
