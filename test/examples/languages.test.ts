@@ -175,6 +175,7 @@ it('init keeps an adapter that has been edited', async () => {
   expect(readFileSync(join(folder, 'firedrill-adapter/adapter.py'), 'utf8')).toBe('mine');
   const { out } = await inProcess(folder, 'init', '--language', 'python');
   expect(out).toContain('Leave --language out');
+  expect(out).toContain('docs/guides/set-up.md');
   expect(out).not.toContain('must have adapter');
 });
 

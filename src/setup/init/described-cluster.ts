@@ -4,7 +4,7 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { InitOptions } from './answers.ts';
 import { BUILD_SCRIPT } from './cluster-jobs.ts';
 import { Files } from './files.ts';
-import { adapterTemplate, CLUSTER_CONFIG, kindText, languageOf, readTemplate } from './languages.ts';
+import { adapterTemplate, CLUSTER_CONFIG, kindText, languageOf, readTemplate, SET_UP_NOTE } from './languages.ts';
 import { buildScript } from './linux-project.ts';
 import { isFile, toolingOf } from './project.ts';
 import { commandOf, quoted } from './templates.ts';
@@ -62,7 +62,7 @@ export function initialiseDescribed(cluster: DescribedCluster, options: InitOpti
     changes: [],
     routes: [],
     writes: [],
-    notes,
+    notes: [...notes, SET_UP_NOTE],
     firstRun: 'not run' as const,
     missing,
     next: `${firedrill} init`,

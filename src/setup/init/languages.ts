@@ -26,6 +26,8 @@ interface Template {
 }
 
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
+export const SET_UP_NOTE =
+  'node_modules/firedrill/docs/guides/set-up.md has every step from here to a gate, on one page.';
 const FOLDER = 'firedrill-adapter';
 const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
 
@@ -201,6 +203,7 @@ export function writeTemplates(language: Language, present: string | undefined, 
     notes: [
       options.language === undefined ? choice : 'Leave --language out when you run init again.',
       ...(options.workload === undefined && present === undefined ? [FOR_A_LOG] : []),
+      SET_UP_NOTE,
     ],
     firstRun: 'not run' as const,
     missing,
