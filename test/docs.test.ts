@@ -1,5 +1,5 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize, relative } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { guides } from '../scripts/check/guides.mjs';
 import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
@@ -26,8 +26,19 @@ const POINTERS = [
   'docs/checks.md',
   'docs/fidelity.md',
   'docs/policy.md',
+  'docs/guides/inside-binaries.md',
   'docs/guides/races.md',
+  'docs/guides/reading-a-trace.md',
+  'docs/guides/terminal-view.md',
+  'docs/reference/retests.md',
   ...filesUnder('docs/models'),
+];
+const INDEXES = [
+  'docs/README.md',
+  'docs/web-services.md',
+  'docs/runbooks.md',
+  'docs/internals/README.md',
+  'docs/findings/real-logs.md',
 ];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -53,6 +64,9 @@ function anchors(text: string): string[] {
 }
 
 const linksIn = (text: string): string[] => [...prose(text).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link]) => link ?? '');
+
+const pagesLinkedIn = (path: string, text = pageText(path)): string[] =>
+  linksIn(text).map((link) => join(dirname(path), link.split('#')[0]!));
 
 /** Links of a page that lead nowhere. */
 function brokenLinks(path: string, text: string): string[] {
@@ -118,11 +132,17 @@ describe('the pages', () => {
     expect(broken).toEqual([]);
   });
 
-  it('every page is linked from the index, and the index from the README', () => {
-    const index = pageText('docs/README.md');
+  it('every page is linked from an index, and the main index from the README', () => {
+    const linked = INDEXES.flatMap((index) => pagesLinkedIn(index));
     const listed = PAGES.filter((path) => !['README.md', 'docs/README.md', ...POINTERS].includes(path));
-    expect(listed.filter((path) => !index.includes(`](${relative('docs', path)})`))).toEqual([]);
+    expect(listed.filter((path) => !linked.includes(path))).toEqual([]);
     expect(pageText('README.md')).toContain('](docs/README.md)');
+  });
+
+  it('the main manual has at most 35,000 words without its generated pages', () => {
+    const [written] = pageText('docs/README.md').split('## Generated lists');
+    const words = pagesLinkedIn('docs/README.md', written).flatMap((path) => pageText(path).trim().split(/\s+/));
+    expect(words.length).toBeLessThanOrEqual(35_000);
   });
 
   it("paths that are named in users' projects and reports still resolve", () => {

@@ -41,10 +41,8 @@ const REPETITIONS = [
   'explaining-failures',
   'fixing-a-failure',
   'gates',
-  'inside-binaries',
   'members-and-upgrades',
   'runbooks',
-  'terminal-view',
 ].map((name) => `docs/guides/${name}.md`);
 
 /** This page installs the package of FIREDRILL_PACKAGE, or a fresh one, and builds a store in Go. That takes minutes. */

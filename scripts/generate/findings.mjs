@@ -1,4 +1,4 @@
-// Writes docs/findings/findings.md from the scenarios and their stored controls. It runs nothing, and needs no build.
+// Writes docs/findings/runbook-errors.md from the scenarios and their stored controls. It runs nothing, and needs no build.
 //
 //   node scripts/generate/findings.mjs
 import { writeFileSync } from 'node:fs';
@@ -63,7 +63,7 @@ export function findingsPage() {
     const head = `${findings.length === 0 ? 'There is no finding about' : 'These are about'} ${DOCUMENTS[system]}.`;
     return [`## ${system}`, head, ...findings.map(entry)].join('\n\n');
   });
-  return `# Findings about the shipped runbooks
+  return `# Runbook errors
 
 This page is for the authors of the runbooks. Each entry names a section that fails when it is followed as written, in the
 situation that it was written for. The entry's command prints the steps with their output. The runs are on firedrill's models, and not
@@ -81,4 +81,5 @@ ${sections.join('\n\n')}
 `;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeFileSync('docs/findings/findings.md', findingsPage());
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  writeFileSync('docs/findings/runbook-errors.md', findingsPage());

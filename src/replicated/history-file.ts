@@ -101,7 +101,7 @@ export function readWorkloadHistory(file: string, lines: Iterable<string>): [Wor
   const [attempts, used] = [[] as Attempt[], new Set<string>()];
   let workload: WorkloadKind | undefined;
   let line = 0;
-  const remedy = 'docs/reference/workloads.md describes the lines of this file';
+  const remedy = 'docs/reference/histories.md describes the lines of this file';
   const mistake = (problem: string) => new InputError([{ file, line, column: 1, path: '', problem, remedy }]);
   for (const text of lines) {
     line++;

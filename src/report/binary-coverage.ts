@@ -26,7 +26,7 @@ export function binaryCoverageLines(coverage: BinaryCoverage): string[] {
     ...(untested.length === 0
       ? []
       : ['The largest untested functions, by what their names suggest:', ...untestedLines(coverage)]),
-    'Libraries count only if you choose them, as docs/guides/inside-binaries.md says.',
+    'Libraries count only if you choose them, as docs/reference/evidence.md says.',
   ].map(plainText);
 }
 

@@ -31,7 +31,7 @@ function parse({ around, machine }: Facilities, program: string, line: string): 
     around.diedOf(
       machine.id,
       `${program} wrote an assertion that cannot be read (${problem}): ${line}`,
-      'write one JSON object on each line, as in docs/guides/inside-binaries.md',
+      'write one JSON object on each line, as in docs/reference/evidence.md',
     );
     return {};
   }

@@ -1,4 +1,4 @@
-/** Checks the states after a power loss against the table in docs/reference/disk.md. The model here shares no code with the disk. */
+/** Checks the states after a power loss against the table in docs/internals/file-systems.md. The model here shares no code with the disk. */
 import { describe, expect, it } from 'vitest';
 import { OPEN } from '../../src/kernel/calls.ts';
 import { type Stream, stream } from '../../src/sim/random.ts';

@@ -1,4 +1,4 @@
-/** Each rule of docs/reference/disk.md by an example, with all the states that it must leave and no other. */
+/** Each rule of docs/internals/file-systems.md by an example, with all the states that it must leave and no other. */
 import { describe, expect, it } from 'vitest';
 import { OPEN } from '../../src/kernel/calls.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';

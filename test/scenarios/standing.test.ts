@@ -109,7 +109,7 @@ it('every shipped literal variant states its symptoms and has a stored standing,
 });
 
 it('the page of findings is current', () => {
-  const page = readFileSync(new URL('../../docs/findings/findings.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/findings/runbook-errors.md', import.meta.url), 'utf8');
   expect(page, 'node scripts/generate/findings.mjs').toBe(findingsPage());
 });
 

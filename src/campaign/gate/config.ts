@@ -22,7 +22,7 @@ const network = z.strictObject({
     .describe('of packets'),
 });
 
-/** A cluster's configuration, with the product's names of its settings (docs/reference/policy.md). What is absent keeps what was drawn. */
+/** A cluster's configuration, with the product's names of its settings (docs/reference/model-gates.md). What is absent keeps what was drawn. */
 const configSchema = z.strictObject({
   'cluster-size': z.int().min(1).max(7).optional(),
   'heartbeat-interval-ms': milliseconds(1, 10_000).optional(),

@@ -35,7 +35,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   notes: [
     'An entry must pass once its bug is fixed. An entry with a mutant, a guard that is switched off or a literal',
     'variant must keep failing in the same way. The corpus stores plans and not seeds, so an entry survives changes',
-    'to the generator. Entries of Linux programs and of workloads also run in variations (docs/reference/retests.md).',
+    'to the generator. Entries of Linux programs and of workloads also run in variations (docs/reference/accepted.md).',
   ].join(' '),
   read: (values) => ({ name: 'corpus', options: readCorpusOptions(values) }),
 };

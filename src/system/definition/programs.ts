@@ -178,7 +178,7 @@ export interface SystemDefinition
   readonly episodes?: number;
   /**
    * Whether seven of eight seeds share a boot without faults. The default is true
-   * if the services load 400 files or more (docs/reference/speed.md).
+   * if the services load 400 files or more (docs/reference/explore.md).
    */
   readonly shareBoots?: boolean;
   /** @deprecated It has no effect. */

@@ -1,4 +1,4 @@
-/** The keys of a definition that bring a system up. docs/reference/setup.md describes them. */
+/** The keys of a definition that bring a system up. docs/reference/linux-programs.md describes them. */
 import type { World } from './definition.ts';
 
 /** A port on which every node listens, a line that every node has printed, or a condition on the whole world. */

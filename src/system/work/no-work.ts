@@ -1,4 +1,4 @@
-/** Decides whether the run without faults did any work. docs/reference/evidence.md gives the rules. */
+/** Decides whether the run without faults did any work. docs/reference/explore.md gives the rules. */
 import { listText } from '../../report/explain/words.ts';
 import type { Definition } from '../definition/definition.ts';
 import type { Failed } from './answers.ts';

@@ -13,7 +13,7 @@ interface Recording {
   readonly states: string[][];
 }
 
-/** Why a state is possible although no real run has left it. docs/reference/disk.md has the sources. */
+/** Why a state is possible although no real run has left it. docs/internals/file-systems.md has the sources. */
 type Reason =
   | 'other pages written back'
   | 'torn page'

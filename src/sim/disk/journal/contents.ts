@@ -1,4 +1,4 @@
-/** What the calls that change a file's bytes or size put into the journal. docs/reference/disk.md names the kernel's functions. */
+/** What the calls that change a file's bytes or size put into the journal. docs/internals/file-systems.md names the kernel's functions. */
 import type { DiskFile } from '../file.ts';
 import type { ByteRange } from '../sector.ts';
 import type { Change, Entry } from './changes.ts';

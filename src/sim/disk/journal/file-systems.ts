@@ -1,6 +1,6 @@
 import { SECOND, type Us } from '../../time.ts';
 
-/** Where file systems differ. docs/reference/disk.md gives the source of each rule. */
+/** Where file systems differ. docs/internals/file-systems.md gives the source of each rule. */
 export interface FileSystemRules {
   /**
    * Which changes the sync of a file commits: only those of its `size`, its `own` including its names, all of the disk

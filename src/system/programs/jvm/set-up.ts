@@ -1,4 +1,4 @@
-/** Adds to each `java` command of a run what makes it cheap, wherever a program starts one (docs/reference/jvm.md). */
+/** Adds to each `java` command of a run what makes it cheap, wherever a program starts one (docs/reference/speed.md). */
 import { posix } from 'node:path';
 import type { Viewer } from '../../../linux/files/made-up.ts';
 import type { LinuxHost } from '../../../linux/host.ts';

@@ -17,7 +17,7 @@ export interface Case {
   /** A store with weaker promises, which answers half of the histories. */
   readonly weaker?: Specification<unknown>;
   readonly sizeMax?: number;
-  /** Whether an impossible history is one of those that docs/reference/checkers.md says that the checker leaves out. */
+  /** Whether an impossible history is one of those that docs/reference/evidence.md says that the checker leaves out. */
   isLeftOut?(history: readonly Attempt[]): boolean;
 }
 
