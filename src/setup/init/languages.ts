@@ -27,7 +27,7 @@ interface Template {
 
 export const CLUSTER_CONFIG = 'firedrill.config.mjs';
 export const SET_UP_NOTE =
-  'node_modules/firedrill/docs/guides/set-up.md has every step from here to a gate, on one page.';
+  'One page has every step from here to a gate: docs/guides/set-up.md in node_modules/firedrill.';
 const FOLDER = 'firedrill-adapter';
 const FOR_A_LOG = `The workload reads and writes keys. For a log, write kind: 'log' in ${CLUSTER_CONFIG}, and remove cas.`;
 
