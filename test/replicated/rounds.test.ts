@@ -134,6 +134,19 @@ describe('a round', () => {
     expect(roundsIn(result, 'open-round')).toEqual([expect.arrayContaining(['away=kill'])]);
   });
 
+  it('writes to another key once the node is back, so that nothing hides what it has applied', async () => {
+    const puts = [];
+    const answer = ({ op, key }) => void (op === 'put' && puts.push(key));
+    const workload = { kind: 'key-value', cas: false, dump: true, burstMax: 40 };
+    const system = await systemOf(sketched({ workload, answer, more: { faults, finalRestart: false } }));
+    puts.length = 0;
+    await resultOf(system, planWith(system, { writes: 'many', traffic: 'usual' }));
+    const ofBurst = puts.slice(0, 32);
+    const later = puts.slice(puts.findIndex((key) => !ofBurst.includes(key)));
+    expect(later.slice(0, 2)).toEqual([later[0], later[0]]);
+    expect(ofBurst).not.toContain(later[0]);
+  });
+
   const groups = {
     voters: { nodes: ['n1', 'n2', 'n3'], quorum: true, clients: false },
     brokers: { nodes: ['n4', 'n5'] },

@@ -19,7 +19,7 @@ export const OF_CLUSTERS = {
   round: { weight: 112, from: 3, every: 1, opens: true },
   sleep: { weight: 40, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
-  storm: { weight: 12, from: 4, every: 1 },
+  storm: { weight: 24, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },
   takeover: { weight: 24, from: 4, every: 1 },
   copies: { weight: 16, from: 4, every: 1 },

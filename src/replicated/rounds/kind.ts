@@ -109,6 +109,7 @@ class Rounds {
   private release({ engine, params, clients }: Round): void {
     engine.world.marks.delete(roundMark('open-round', params));
     clients.isWorking = true;
+    clients.script.useKeys?.('usual');
     this.round = undefined;
     engine.appoint(0, () => this.beginNext());
   }

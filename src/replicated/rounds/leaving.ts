@@ -87,9 +87,9 @@ function* takeAway(round: Round, node: Machine): Waiting<Absence> {
   return { node, fault, keeper: round.hasHit(keeper) ? keeper : fault };
 }
 
-/** A long tail reaches beyond the snapshot that the others make meanwhile. */
+/** A short tail may be shorter or longer than a few writes of the successor. A long one reaches beyond the snapshot that the others make meanwhile. */
 function tailOf({ params, draw, definition }: Round): number {
-  if (params.who === 'short-tail') return draw.int(1, 3);
+  if (params.who === 'short-tail') return draw.pick([1, 3, 9, 12]);
   return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
 }
 

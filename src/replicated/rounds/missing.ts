@@ -93,7 +93,5 @@ function* writeAhead(round: Round): Waiting<boolean> {
   }
   // A leader without a tail, or a follower, would miss nothing otherwise.
   const least = params.writes === 'many' || params.who.endsWith('tail') ? 0 : 1;
-  const isDone = yield* write(round, draw.int(least, 3));
-  clients.script.keepNewest?.();
-  return isDone;
+  return yield* write(round, draw.int(least, 3));
 }

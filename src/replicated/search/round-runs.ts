@@ -16,7 +16,7 @@ import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
 
 const STRATEGY = 'returns';
-const ROUNDS = 5;
+const ROUNDS = 4;
 
 export class RoundPlans {
   private readonly repertoire: Repertoire;
@@ -68,7 +68,7 @@ export class RoundPlans {
       ...possible,
       who: possible.who.filter((who) => (who === 'newcomer' ? mayJoin || hasLearner : who !== 'removed' || mayLeave)),
       // An action often undoes another level, as when it removes a leader with its tail.
-      action: earlier.length % 2 === 0 ? possible.action : [PLAIN.action],
+      action: earlier.length % 2 === 1 ? possible.action : [PLAIN.action],
       members: mayJoin || mayLeave ? possible.members : [PLAIN.members],
       writes: mayBurst ? possible.writes : [PLAIN.writes],
     };

@@ -6,6 +6,9 @@ import type { Script, Steps, Uses } from './script.ts';
 const ON_KEYS: readonly string[] = ['get', 'put', 'cas', 'delete'];
 /** Each key and each lease costs a read at the end of the run. */
 const RETIRED_MAX = 24;
+const KEYS_MAX = 8;
+/** A brief reading includes so many of the latest fresh keys, which are those of one round. */
+const FRESH_READ = 4;
 const LEASES_MAX = 4;
 const LIVE_LEASES_MAX = 2;
 
@@ -17,6 +20,9 @@ export class KeyValueScript implements Script {
   /** Keys that get no further value, so that nothing hides what a snapshot or a compaction does to old data. */
   private readonly retired: string[] = [];
   private readonly retiredMax: number;
+  /** The keys that have had all writes for a while, and the one that has them now. */
+  private readonly lent: string[] = [];
+  private only: string | undefined;
   private readonly mix: readonly string[];
   private leases: Leases | undefined;
   private readonly recent = new Map<string, readonly string[]>();
@@ -33,7 +39,7 @@ export class KeyValueScript implements Script {
   ) {
     const isRegister = workload.kind === 'register';
     this.fresh = fresh;
-    this.keys = Array.from({ length: isRegister ? 1 : shape.pick([2, 3, 8]) }, (_, at) => `k${at + 1}`);
+    this.keys = Array.from({ length: isRegister ? 1 : shape.pick([2, 3, KEYS_MAX]) }, (_, at) => `k${at + 1}`);
     this.retiredMax = !isRegister && (workload.delete || workload.dump) ? RETIRED_MAX : 0;
     this.mix = operationsOf(workload).flatMap((op) =>
       ON_KEYS.includes(op) ? Array<string>(shape.int(1, 3)).fill(op) : [],
@@ -53,7 +59,7 @@ export class KeyValueScript implements Script {
     if (this.leases !== undefined && draw.chance(1, 3)) yield* this.leases.turn(draw);
     // After a failure the newest write is the likeliest to be lost, and another put would hide that.
     const looksBack = this.isInDoubt && draw.chance(3, 4);
-    const [op, key] = looksBack ? ['get', this.lastWritten] : [draw.pick(this.mix), draw.pick(this.keys)];
+    const [op, key] = looksBack ? ['get', this.lastWritten] : [draw.pick(this.mix), this.only ?? draw.pick(this.keys)];
     if (op === 'get') {
       const isAnswered = isOk(yield { op, key });
       if (!isAnswered) this.doubted.add(this.lastWritten);
@@ -83,13 +89,13 @@ export class KeyValueScript implements Script {
   }
 
   write(draw: Stream): Steps<Attempt> {
-    return this.change({ op: 'put', key: draw.pick(this.keys), value: this.fresh() });
+    return this.change({ op: 'put', key: this.only ?? draw.pick(this.keys), value: this.fresh() });
   }
 
   *readAll(isBrief = false): Steps<Attempt[]> {
     // Keys with leases come first, because the last read becomes final, and they need not have ended yet.
     const all = [...(this.leases?.keys ?? []), ...this.keys, ...this.retired];
-    const keys = isBrief ? [...new Set([...this.keys, this.lastWritten])] : all;
+    const keys = isBrief ? [...new Set([...this.keys, ...this.lent.slice(-FRESH_READ), this.lastWritten])] : all;
     for (let at = 0; ; at++) {
       const read = yield { op: 'get', key: keys[at]! };
       if (!isOk(read) || at === keys.length - 1) return [read];
@@ -105,8 +111,15 @@ export class KeyValueScript implements Script {
     return op === 'put' || ((op === 'cas' || op === 'delete') && Boolean(output));
   }
 
-  keepNewest(): void {
-    this.retire(this.lastWritten);
+  useKeys(which: 'fresh' | 'usual'): void {
+    const { keys, retired, lent } = this;
+    this.only = undefined;
+    if (which === 'usual') return;
+    const hasRoom = retired.length < this.retiredMax || (keys.length > 1 && keys.length + retired.length < KEYS_MAX);
+    // Without room, the key is taken that has rested longest.
+    this.only = hasRoom ? `k${keys.length + retired.length + 1}` : lent.shift();
+    if (hasRoom) retired.push(this.only!);
+    if (this.only !== undefined) lent.push(this.only);
   }
 
   private retire(key: string): void {
