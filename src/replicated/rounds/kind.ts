@@ -109,7 +109,7 @@ class Rounds {
   private release({ engine, params, clients }: Round): void {
     engine.world.marks.delete(roundMark('open-round', params));
     clients.isWorking = true;
-    clients.script.useKeys?.('usual');
+    clients.script.chooseKeys?.('usual');
     this.round = undefined;
     engine.appoint(0, () => this.beginNext());
   }

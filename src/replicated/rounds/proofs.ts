@@ -94,7 +94,7 @@ function* proveQuorum(round: Round, node: Machine, group: readonly Machine[]): W
   const isSlow = params.restart === 'yes' && draw.chance(2, 3);
   const slow = isSlow ? round.inject('disk.slow', [node], STRONG_PARAMS['disk.slow']!) : '';
   round.reach('proof', (yield* write(round, draw.int(1, 3))) && round.kinds.includes(CUT));
-  round.clients.script.useKeys?.('fresh');
+  round.clients.script.chooseKeys?.('fresh');
   if (params.restart === 'yes') restartNode(round, node);
   round.end(slow);
   bringBack();

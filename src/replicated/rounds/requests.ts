@@ -75,7 +75,7 @@ export function* flood(round: Round, node: Machine, count: number): Waiting<bool
   const timeoutMs = 8;
   let left = count;
   // A node that wrongly applies these writes then differs for good.
-  round.clients.script.useKeys?.('fresh');
+  round.clients.script.chooseKeys?.('fresh');
   const tasks = clients.map((client) =>
     assign(round, client, function* () {
       while (!round.isOver && left-- > 0) {
@@ -88,7 +88,7 @@ export function* flood(round: Round, node: Machine, count: number): Waiting<bool
   const isSent = (): boolean => left <= 0 && tasks.some((isDone) => isDone());
   const wasSent = yield* round.until(isSent, round.timings.writesUs(1) + count * timeoutMs * MS);
   left = 0;
-  round.clients.script.useKeys?.('usual');
+  round.clients.script.chooseKeys?.('usual');
   return wasSent;
 }
 

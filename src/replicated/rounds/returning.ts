@@ -17,7 +17,7 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
   const { back, link, traffic } = round.params;
   const { node } = absence;
   const earlier = [...round.labels];
-  round.clients.script.useKeys?.('fresh');
+  round.clients.script.chooseKeys?.('fresh');
   // A node that has been stopped gets reads before it hears from a peer.
   if (traffic === 'reads' && absence.fault !== absence.keeper) round.end(absence.fault);
   // The read that meets the node's return must be newer than all that the node has missed.

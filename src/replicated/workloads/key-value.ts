@@ -111,7 +111,7 @@ export class KeyValueScript implements Script {
     return op === 'put' || ((op === 'cas' || op === 'delete') && Boolean(output));
   }
 
-  useKeys(which: 'fresh' | 'usual'): void {
+  chooseKeys(which: 'fresh' | 'usual'): void {
     const { keys, retired, lent } = this;
     this.only = undefined;
     if (which === 'usual') return;

@@ -28,7 +28,7 @@ export interface Script {
   /** From now on it leaves out some or all of the operations that would hide the loss of older data. */
   keepOldData?(extent: 'some' | 'all'): void;
   /** The next writes go to one `fresh` key, and so hide nothing that has gone wrong with the others, or to the `usual` ones again. */
-  useKeys?(which: 'fresh' | 'usual'): void;
+  chooseKeys?(which: 'fresh' | 'usual'): void;
   /** Whether an acknowledged operation shows that the system accepts writes. */
   isProgress(attempt: Attempt): boolean;
 }
