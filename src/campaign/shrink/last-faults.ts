@@ -8,6 +8,7 @@ import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import { atItsTime } from './hits.ts';
 import type { Attempt, Search } from './search.ts';
+import { isSleeperOfRound, keepOneSleeper } from './sleepers.ts';
 
 /** Most failures need one fault, or one more that prepares it. */
 const LAST_COUNTS = [1, 2];
@@ -43,7 +44,7 @@ const firedFaults = ({ plan, result }: Attempt): FaultPlan[] =>
 export async function keepLastFaults(search: Search): Promise<void> {
   const { plan } = search.best;
   const fired = firedFaults(search.best);
-  const suspects = fired.filter((fault) => !isLoad(fault, plan));
+  const suspects = fired.filter((fault) => !isLoad(fault, plan) && !isSleeperOfRound(fault, plan));
   for (const count of LAST_COUNTS.filter((each) => each < suspects.length)) {
     const last = fired.slice(fired.indexOf(suspects.at(-count)!));
     // A hit counts its calls from the hit before it.
@@ -51,8 +52,9 @@ export async function keepLastFaults(search: Search): Promise<void> {
     const kept = plan.faults
       .filter((fault) => last.includes(fault) || isInForce(fault, search.best))
       .map((fault) => (fault === firstHit ? atItsTime(fault) : fault));
-    if (kept.length < plan.faults.length && (await search.improve(withFaults(plan, kept)))) return;
+    if (kept.length < plan.faults.length && (await search.improve(withFaults(plan, kept)))) break;
   }
+  await keepOneSleeper(search);
 }
 
 /** A check may come long after the damage. Without its later faults a run stays the same up to them, so this needs no luck. */

@@ -7,6 +7,7 @@ import type { CodeStack, TraceEvent, Waiter } from '../../sim/events.ts';
 
 const FRAMES_PER_LINE = 3;
 const WAITS_SHOWN = 3;
+/** A round has so many sleepers, and those of earlier rounds have passed their checks. */
 const SLEEPERS_MAX = 3;
 const OTHER_FAULTS_MAX = 6;
 /** A lighter step gets only its file and line. */
@@ -62,13 +63,13 @@ function ownMoments(run: FailedRun): Moment[] {
   // Shrinking drops the holds after the last one that the failure needs. Among many other faults, the last hold is no clue.
   const hasManyFaults = plan.faults.filter(({ kind }) => kind !== 'thread.hold').length > OTHER_FAULTS_MAX;
   const lastHold = hasManyFaults ? -1 : records.findLastIndex(({ event }) => event?.type === 'hold');
-  const sleepers = records.filter(({ event }) => event?.type === 'sleep').length;
+  const sleeps = records.flatMap(({ event }, place) => (event?.type === 'sleep' ? place : []));
   return records.flatMap(({ event, host }, place): Moment[] => {
     const moment = { place, host, kind: 'event' } as const;
     if (event?.type === 'failpoint') return [{ ...moment, text: sentenceOf(event), weight: 10 }];
     if (event?.type === 'sleep' || event?.type === 'wake') {
-      // Among many sleepers, none is a clue.
-      const weight = sleepers > SLEEPERS_MAX ? DECISIVE_WEIGHT : 12;
+      const isClue = event.type === 'sleep' ? sleeps.slice(-SLEEPERS_MAX).includes(place) : sleeps.length === 1;
+      const weight = isClue ? 12 : DECISIVE_WEIGHT;
       return [{ ...moment, text: sentenceOf(event), weight, topic: `${event.type} ${stackText(event.stack ?? [])}` }];
     }
     if (event?.type === 'hold') {

@@ -58,7 +58,8 @@ export class Sleeps {
     const waiting: Waiting = { strike, wanted, choice, places: new Set(), passes: new Map(), wakesUs: Infinity };
     if (choice !== undefined) this.chosen.set(label, { place: NO_PLACE });
     this.waiting.add(waiting);
-    for (const { threads, code } of strike.hosts.flatMap(this.processesOn)) {
+    const services = strike.hosts.filter((host) => host < engine.plan.cluster.replicaCount);
+    for (const { threads, code } of services.flatMap(this.processesOn)) {
       const [thread] = threads;
       for (const each of code) {
         const own = ownBinaryIn(thread!, each);

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { keepOneSleeper } from '../../src/campaign/shrink/sleepers.ts';
+import { following } from '../../src/faults/script.ts';
+
+const roundOf = (label: string) => [
+  ...[1, 2].map((at) => ({ label: label + at, kind: 'thread.sleep', trigger: following(label), params: { nth: 4 } })),
+  { label, kind: 'cluster.round', trigger: { kind: 'at', atUs: 0 }, params: {} },
+];
+
+it('the last round that began is tried with each sleeper alone, and then at their next passes', async () => {
+  const plan = { faults: ['a', 'b', 'c'].flatMap(roundOf) };
+  const tried: string[] = [];
+  await keepOneSleeper({
+    best: { plan, result: { faultsFired: ['a', 'a1', 'a2', 'b', 'b1', 'b2'] } },
+    async improve({ faults }) {
+      tried.push(`${faults.map(({ label }) => label)} at ${faults[0].params.nth}`);
+      return tried.at(-1) === 'b1,b at 5';
+    },
+  });
+  expect(tried).toEqual(['b1,b at 4', 'b2,b at 4', 'b1,b at 5']);
+});
