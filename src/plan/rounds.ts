@@ -64,7 +64,7 @@ export const levelWords = (dimension: Dimension, level: string): string | undefi
 
 export const PLAIN = Object.fromEntries(DIMENSIONS.map((name) => [name, levelsOf(name)[0]])) as Levels;
 
-/** What threads of a node can sleep through, in a round that has no further levels than `who`. */
+/** What threads of a node can sleep through. */
 export const SLEPT_EVENTS = {
   election: 'a change of leader',
   snapshot: 'many writes and a snapshot',
@@ -74,8 +74,11 @@ export const SLEPT_EVENTS = {
 
 export type SleptEvent = keyof typeof SLEPT_EVENTS;
 
+/** The only levels of such a round, beside the plain ones. */
+const LEVELS_OF_SLEEPS: Partial<Levels> = { who: 'leader', traffic: 'usual' };
+
 export function sleepMistake(params: FaultPlan['params']): string | null {
-  const other = DIMENSIONS.find((name) => params[name] !== PLAIN[name] && params[name] !== 'leader');
+  const other = DIMENSIONS.find((name) => ![PLAIN[name], LEVELS_OF_SLEEPS[name]].some((each) => each === params[name]));
   if (params['sleepsThrough'] === 'nothing' || other === undefined) return null;
   return `sleepsThrough cannot be combined with ${other}: ${params[other]}; use two rounds`;
 }

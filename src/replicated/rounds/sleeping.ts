@@ -15,8 +15,9 @@ import { changeWithQuorum } from './missing.ts';
 import { readKeys, write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
 
-/** The event begins after this time, whoever sleeps by then. So dropping one sleeper does not move it for the others. */
-const FALLING_ASLEEP_US: Us = 800 * MS;
+/** The event begins after a fixed time, whoever sleeps by then. So dropping one sleeper does not move it for the others. */
+const WRITES = 4;
+const WRITE_EVERY_US: Us = 200 * MS;
 /** Most systems send a heartbeat within this time. */
 const NEWS_US: Us = 500 * MS;
 
@@ -33,10 +34,14 @@ export function* sleepThrough(round: Round, node: Machine, event: SleptEvent): W
   const sleepers = faults.filter(({ kind, trigger }) => kind === THREAD_SLEEP && awaitedLabel(trigger) === round.label);
   round.beginStep('sleeping');
   engine.nemesis.noteFired(faults.find(({ label }) => label === round.label)!, [node.id]);
-  clients.isWorking = true;
+  clients.isWorking = params.traffic === 'usual';
   yield* round.sleep(MS);
   if (params.actionName !== '') yield* beginAction(round, params.actionName, targetOf(round, params.actionName, node));
-  yield* round.sleep(FALLING_ASLEEP_US);
+  for (let count = 0; count < WRITES; count++) {
+    const nextUs = round.nowUs + WRITE_EVERY_US;
+    if (!clients.isWorking) yield* write(round, 1, undefined, WRITE_EVERY_US);
+    yield* round.sleep(nextUs - round.nowUs);
+  }
   clients.isWorking = false;
 
   yield* EVENTS[event](round, node);
@@ -60,6 +65,7 @@ function* replaceLeader(round: Round, node: Machine): Waiting {
   const old = round.leader ?? node;
   const hasRoles = round.cluster.states?.hasElected === true;
   const away = keepAway(round, old);
+  const leftUs = round.nowUs;
   // The election may need the sleeping node, and the sleep must outlast the rest of this step.
   const patienceUs = Math.min(timings.electionUs, Math.ceil(timings.faultUs / 2));
   round.absent.add(old);
@@ -67,6 +73,7 @@ function* replaceLeader(round: Round, node: Machine): Waiting {
   else if (yield* round.until(() => round.leader !== undefined, patienceUs))
     yield* write(round, draw.int(0, 3), undefined, timings.writesUs(3));
   round.end(away);
+  const awayUs = round.nowUs - leftUs;
   const successor = round.leader;
   round.absent.clear();
   let hasHeard = false;
@@ -76,7 +83,8 @@ function* replaceLeader(round: Round, node: Machine): Waiting {
   };
   yield* round.until(() => hasHeard, patienceUs);
   round.onPacket = undefined;
-  yield* round.sleep(NEWS_US);
+  // Its other connections may have backed off for about as long as it was away.
+  yield* round.sleep(Math.max(NEWS_US, Math.min(awayUs, Math.ceil(patienceUs / 2))));
 }
 
 /** Returns whether writes succeed. A leader that cannot write without its sleeping thread is replaced first. */

@@ -60,6 +60,8 @@ function withSleepers(round: FaultPlan, event: SleptEvent, repertoire: Repertoir
     sleepsThrough: event,
     // A leader runs more of the code.
     ...(ground.baseline.hasLeader && draw.chance(2, 3) && { who: 'leader' }),
+    // A late write leaves a trace, but only the usual load passes the code for reads, watches and leases.
+    ...(draw.chance(1, 2) && { traffic: 'usual' }),
     // Only an action passes the places of its own code.
     ...(actions.length > 0 && draw.chance(1, 4) && { actionName: draw.pick(actions) }),
   };
