@@ -35,6 +35,7 @@ const IN_CONFIGS = new Map<unknown, string>([
   ['host.crash-in-maintenance', 'process.crash or host.power-loss'],
 ]);
 
+const hasPauseForSleep = (all: string[]): boolean => !all.includes(THREAD_SLEEP) || all.includes('process.pause');
 const SLEEP_NEEDS_PAUSE = `${THREAD_SLEEP} pauses a part of a program, so it needs process.pause; add that, or remove ${THREAD_SLEEP}`;
 
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
@@ -55,9 +56,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected lower-case letters, digits and dashes'),
     clients: hosts,
     auditors: hosts,
-    faults: z
-      .array(fault)
-      .refine((all) => !all.includes(THREAD_SLEEP) || all.includes('process.pause'), SLEEP_NEEDS_PAUSE),
+    faults: z.array(fault).refine(hasPauseForSleep, SLEEP_NEEDS_PAUSE),
     strikes: z.array(
       z.strictObject({
         fault,
