@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { workerFlags } from './src/campaign/worker-flags.ts';
+import { workerFlags } from './src/campaign/workers/worker-flags.ts';
 import { reporter } from './test/support/reporter.ts';
 import { sweep } from './test/support/sweep.ts';
 import { type TestFile, testFiles } from './test/support/tiers.ts';

@@ -73,7 +73,7 @@ describe('layers', () => {
     const importsByFile = Map.groupBy(srcImports, ({ from }) => from);
     for (const [path] of loaded) {
       // The library only starts this file, as another process.
-      if (path === 'src/campaign/worker.ts') continue;
+      if (path === 'src/campaign/workers/worker.ts') continue;
       for (const { own, kind, target } of importsByFile.get(path) ?? [])
         if (own && kind !== 'type' && !loaded.has(target)) loaded.set(target, path);
     }
@@ -290,8 +290,8 @@ describe('the layer test refuses', () => {
     ],
     [
       'src/platform/alerts/a.ts',
-      `import b = require('../../campaign/store/b.ts')`,
-      'platform/alerts may not import campaign/store; see ARCHITECTURE.md',
+      `import b = require('../../campaign/storage/database/b.ts')`,
+      'platform/alerts may not import campaign/storage/database; see ARCHITECTURE.md',
     ],
     [
       'src/report/tui/a.ts',

@@ -50,7 +50,7 @@ function readRuns(path) {
   return runs;
 }
 
-/** LEB128, as src/campaign/store/run-codec.ts writes it. */
+/** LEB128, as src/campaign/storage/database/run-codec.ts writes it. */
 function unpack(bytes) {
   const numbers = [];
   let value = 0;

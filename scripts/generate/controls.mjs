@@ -10,7 +10,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 
 const built = new URL('../../dist/', import.meta.url);
-const { Pool, workerEntry } = await import(`${built}campaign/pool.js`);
+const { Pool, workerEntry } = await import(`${built}campaign/workers/pool.js`);
 const { ownScenarios } = await import(`${built}scenarios/selection/own-scenarios.js`);
 const { controlsPath, digestOf, groundsDigest, readControls, storedClasses } = await import(
   `${built}scenarios/selection/stored-controls.js`

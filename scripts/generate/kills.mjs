@@ -6,10 +6,10 @@
 // drawn. Exits 1 when a mutant is left without a plan that kills it.
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { failsAsNamed } from '../../src/campaign/selfcheck/hunt.ts';
 import { DEFAULT_STRATEGY, strategyOf } from '../../src/campaign/strategy.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { failsAsNamed } from '../../src/selfcheck/hunt.ts';
 import { KILLS_FILE, killingPlans } from '../../test/support/pinned-plans.ts';
 
 const RESEEDS = 30;

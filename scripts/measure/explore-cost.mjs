@@ -20,6 +20,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { cpuSeconds } from './cpu-seconds.mjs';
+import { workerModule } from './worker-module.mjs';
 
 /** The speed of a shared machine changes within seconds, so the two sides take turns this often. */
 const SLICE_MS = 250;
@@ -89,7 +90,7 @@ async function measure(root) {
 /** Those with which the command `explore` of that checkout runs. */
 async function flagsOf(root) {
   if (!hasJobs(root)) return [];
-  const { workerFlags } = await import(pathToFileURL(join(root, 'dist/campaign/worker-flags.js')));
+  const { workerFlags } = await import(workerModule(join(root, 'dist'), 'worker-flags.js'));
   return workerFlags();
 }
 

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { workerModule } from './worker-module.mjs';
 
 /** As `bench`: after so many events V8 has nothing left to optimise. */
 const WARM_UP_EVENTS = 2_500_000;
@@ -28,8 +29,8 @@ async function serve(root) {
 /** A warm process; each call of the result gives the events a CPU second of one more pass. */
 async function warm(root, plans) {
   // Each build with the flags that it gives its own workers; 0.1.0 has one.
-  const own = join(root, 'dist/campaign/worker-flags.js');
-  const execArgv = existsSync(own) ? (await import(pathToFileURL(own))).workerFlags() : ['--single-threaded-gc'];
+  const own = workerModule(join(root, 'dist'), 'worker-flags.js');
+  const execArgv = existsSync(own) ? (await import(own)).workerFlags() : ['--single-threaded-gc'];
   const child = fork(fileURLToPath(import.meta.url), [root], { execArgv });
   child.on('exit', () => process.exit(70));
   const pass = async () => {

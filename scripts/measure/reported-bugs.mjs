@@ -22,7 +22,7 @@ import { parseArgs } from 'node:util';
 import { built } from './reported-bugs/built.mjs';
 import { BUGS, MINUTES, VERSION_COMMANDS } from './reported-bugs/table.mjs';
 
-const { workerFlags } = await built('campaign/worker-flags');
+const { workerFlags } = await built('campaign/workers/worker-flags');
 
 const text = { type: 'string' };
 const flag = { type: 'boolean' };

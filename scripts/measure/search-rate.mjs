@@ -12,20 +12,21 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cpuSeconds } from './cpu-seconds.mjs';
+import { workerModule } from './worker-module.mjs';
 
 const { values: options, positionals: projects } = parseArgs({
   allowPositionals: true,
   options: { minutes: { type: 'string', default: '5' }, seed: { type: 'string', default: '1' } },
 });
 
-function loadFrom(project, name) {
+function distOf(project) {
   const entryPoint = createRequire(resolve(project, 'package.json')).resolve('firedrill/node');
-  return import(join(entryPoint, `../../${name}.js`));
+  return join(entryPoint, '../..');
 }
 
 /** In the process of a project: makes the next run of its search for each message. */
 async function serve() {
-  const load = (name) => loadFrom('.', name);
+  const load = (name) => import(join(distOf('.'), `${name}.js`));
   await (await load('cli/load-config')).loadConfig('fuzz', {}, () => {});
   const [system] = (await load('cluster/registry/registry')).addedSystems();
   const { CampaignOrder } = await load('campaign/order');
@@ -54,7 +55,7 @@ async function serve() {
 }
 
 async function start(project) {
-  const { workerFlags } = await loadFrom(project, 'campaign/worker-flags');
+  const { workerFlags } = await import(workerModule(distOf(project), 'worker-flags.js'));
   const child = fork(import.meta.filename, ['--seed', options.seed], { cwd: project, execArgv: workerFlags() });
   child.on('exit', () => {
     throw new Error(`the process of ${project} has ended`);

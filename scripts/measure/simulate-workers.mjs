@@ -2,12 +2,13 @@
 // Real: the gate's campaign, the coordinator of fuzz, the search, the scheduler, the pool, and the weights of a cluster's sources.
 // Simulated: the clock, the runs (all pass, and reach no targets), and the sources (each always has a plan).
 // Left out: the run without faults, the start of workers, failures, the corpus, canaries and the report.
-import { Coordinator } from '../../src/campaign/coordinator.ts';
-import { LocalEngine } from '../../src/campaign/engine-local.ts';
+
 import { CampaignOrder } from '../../src/campaign/order.ts';
+import { Coordinator } from '../../src/campaign/search/coordinator.ts';
 import { Search } from '../../src/campaign/search/search.ts';
 import { widerWindow } from '../../src/campaign/search/window.ts';
-import { Worker } from '../../src/campaign/worker-process.ts';
+import { LocalEngine } from '../../src/campaign/workers/engine-local.ts';
+import { Worker } from '../../src/campaign/workers/worker-process.ts';
 import { OF_CLUSTERS } from '../../src/faults/search/weights.ts';
 import { Builds } from '../../src/gate/builds.ts';
 import { GateCampaign } from '../../src/gate/campaign.ts';

@@ -1,6 +1,6 @@
 /** The run of `firedrill boot`: one start without faults, until each kind of operation has succeeded, and the last restart. */
 
-import { announceWait } from '../campaign/run-progress.ts';
+import { announceWait } from '../campaign/workers/run-progress.ts';
 import type { Engine } from '../engine/engine.ts';
 import { type Attempt, isOk } from '../engine/histories/workloads/attempt.ts';
 import { operationsOf } from '../engine/histories/workloads/check.ts';

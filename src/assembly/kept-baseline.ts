@@ -1,5 +1,5 @@
 /** Keeps what the run without faults of a Linux cluster has shown, for as long as all that it read is unchanged. */
-import { announceWait } from '../campaign/run-progress.ts';
+import { announceWait } from '../campaign/workers/run-progress.ts';
 import type { RealTree } from '../linux/files/real-tree.ts';
 import { readCached, writeCached } from '../node/cache-file.ts';
 import { mayChangeOuterState } from '../node/loading/outer-state.ts';

@@ -1,7 +1,7 @@
 /** Puts a user's system together from its programs, its workload, its journeys and its scenarios. */
 
 import { z } from 'zod';
-import { type KnownSystem, knownSystem, tellWorkersOf } from '../campaign/known-systems.ts';
+import { type KnownSystem, knownSystem, tellWorkersOf } from '../campaign/workers/known-systems.ts';
 import type { System } from '../engine/system.ts';
 import type { BaselineUse } from '../engine/systems/defined.ts';
 import { programOfAdapter, withDriver } from '../replicated/adapters/placement.ts';

@@ -1,10 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { setActiveConfig } from '../campaign/active-config.ts';
-import type { Versions } from '../campaign/bundles/versions.ts';
 import type { addSystems } from '../campaign/config.ts';
-import { showRunProgress } from '../campaign/run-progress.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import { limitPreparation } from '../campaign/time-limit.ts';
+import { showRunProgress } from '../campaign/workers/run-progress.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { OutOfTime } from '../plan/out-of-time.ts';
 import { planOfError } from '../plan/run-error.ts';
@@ -102,7 +102,7 @@ async function start(
     // Listing a corpus needs no run without faults either.
     const name = command.name === 'corpus' && command.options.action === 'list' ? 'list' : command.name;
     await loadConfig(name, places, tell, await adderOf(command, tell)).catch(async (error) => {
-      const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
+      const { withdrawAttestation } = await import('../gate/withdraw.ts');
       if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
       throw error;
     });

@@ -1,5 +1,5 @@
 /** The screen of one saved failure, as `replay` and `shrink` print it. */
-import { commandOn, isShrunk } from '../campaign/bundles/short-hash.ts';
+import { commandOn, isShrunk } from '../campaign/storage/bundles/short-hash.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { plantedIn, plantedText } from '../plan/planted.ts';
 import type { Explanation } from '../report/explanation.ts';

@@ -1,4 +1,4 @@
-import { bundleNamed, bundlesWithHash, isHash } from '../campaign/bundles/short-hash.ts';
+import { bundleNamed, bundlesWithHash, isHash } from '../campaign/storage/bundles/short-hash.ts';
 import type { Command } from './command-table.ts';
 
 /** The options that can name a bundle, by command. */

@@ -1,7 +1,7 @@
-import { planPath, writePlan } from '../campaign/bundles/bundle.ts';
-import { planHash } from '../campaign/expand.ts';
 import { firedrill } from '../campaign/project.ts';
+import { planPath, writePlan } from '../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../campaign/target-words.ts';
+import { planHash } from '../campaign/workers/expand.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import { planOfError } from '../plan/run-error.ts';
 import { isUserError } from '../plan/user-error.ts';

@@ -32,7 +32,7 @@ function lost(error: unknown): void {
 
 async function start(): Promise<void> {
   (await import('../campaign/loading/quick-load.ts')).loadQuickly(import.meta.main);
-  await (await import('../campaign/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
+  await (await import('../campaign/workers/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
   ({ masked } = await import('../plan/secrets/masking.ts'));
   const { processOutput } = await import('./terminal/output.ts');
   const { dispatch } = await import('./dispatch.ts');

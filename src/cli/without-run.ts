@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { activeConfig } from '../campaign/active-config.ts';
-import { hasRecording } from '../campaign/bundles/recording-file.ts';
-import { DamagedPack } from '../campaign/pack/pack.ts';
+import { hasRecording } from '../campaign/storage/bundles/recording-file.ts';
+import { DamagedPack } from '../campaign/storage/pack/pack.ts';
 import { attempt } from '../plan/attempt.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { recordingBeside } from '../report/recording/load.ts';

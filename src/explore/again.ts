@@ -2,13 +2,19 @@
 
 import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
-import { buildWith } from '../campaign/bullmq/build.ts';
-import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../campaign/bundle-form.ts';
-import { keepRecording } from '../campaign/bundles/recording-file.ts';
 import { findConfig } from '../campaign/config.ts';
-import { fillPack, packFolderOf } from '../campaign/pack/pack.ts';
+import { type FailureKey, failuresOf, keyText } from '../campaign/known-failures/waivers.ts';
 import { firedrill, projectOf, variablesOf } from '../campaign/project.ts';
-import { type FailureKey, failuresOf, keyText } from '../campaign/waivers.ts';
+import {
+  type BundleContent,
+  bundleContent,
+  bundlePath,
+  bundleText,
+  checksumOf,
+} from '../campaign/storage/bundle-form.ts';
+import { keepRecording } from '../campaign/storage/bundles/recording-file.ts';
+import { fillPack, packFolderOf } from '../campaign/storage/pack/pack.ts';
+import { buildWith } from '../campaign/workers/bullmq/build.ts';
 import type { System } from '../engine/system.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
 import type { RunResult } from '../plan/result.ts';

@@ -28,7 +28,7 @@ export async function corpusOf(system: System, given: string | undefined, config
   for (const { path, text } of filesOf(given, config)) {
     // Only files that name this system are checked, because a folder called corpus may hold anything.
     if (new RegExp(`"system":\\s*"${system.id}"`).test(text)) {
-      const { plan, expect } = (await import('../campaign/corpus.ts')).readEntry(path);
+      const { plan, expect } = (await import('../campaign/known-failures/corpus.ts')).readEntry(path);
       if (expect === 'passes') entries.push({ path, plan });
       else omitted.push({ path, why: 'because only corpus run replays plans that must fail' });
       continue;

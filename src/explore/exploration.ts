@@ -2,15 +2,15 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Accepted } from '../campaign/accepted.ts';
+import { Accepted } from '../campaign/known-failures/accepted.ts';
+import { failuresOf, keyText, narrowSignatureOf } from '../campaign/known-failures/waivers.ts';
 import { CampaignOrder, type Slot } from '../campaign/order.ts';
 import { deriversOf } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
 import { Search } from '../campaign/search/search.ts';
-import { type Settled, settle } from '../campaign/settle.ts';
-import { SPARED } from '../campaign/spared-runs.ts';
+import { type Settled, settle } from '../campaign/settle/settle.ts';
+import { SPARED } from '../campaign/settle/spared-runs.ts';
 import { GRACE_MS } from '../campaign/time-limit.ts';
-import { failuresOf, keyText, narrowSignatureOf } from '../campaign/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { configOf } from '../engine/systems/defined.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';

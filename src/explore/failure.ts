@@ -1,11 +1,11 @@
 /** A failed run is saved, shrunk and put into words. This file is loaded at the first failure. */
 
 import { setImmediate } from 'node:timers/promises';
-import { differenceInReruns } from '../campaign/differing-call.ts';
-import type { Attempt } from '../campaign/shrink/search.ts';
-import { type Shrunk, shrink } from '../campaign/shrink/shrink.ts';
+import { type KeyedFailure, keyText } from '../campaign/known-failures/waivers.ts';
+import type { Attempt } from '../campaign/reduce/shrink/search.ts';
+import { type Shrunk, shrink } from '../campaign/reduce/shrink/shrink.ts';
+import { differenceInReruns } from '../campaign/settle/differing-call.ts';
 import { cutOffAt, RECORDING_FACTOR } from '../campaign/time-limit.ts';
-import { type KeyedFailure, keyText } from '../campaign/waivers.ts';
 import type { RunOptions, RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import { ignoreOutOfTime } from '../plan/out-of-time.ts';

@@ -1,6 +1,6 @@
 /** The failures that one exploration has met. Each part of the search hands its failed runs to `add`. */
-import type { Accepted } from '../campaign/accepted.ts';
-import { failuresOf, type KeyedFailure, keyText } from '../campaign/waivers.ts';
+import type { Accepted } from '../campaign/known-failures/accepted.ts';
+import { failuresOf, type KeyedFailure, keyText } from '../campaign/known-failures/waivers.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { FoundFailure } from '../system/results.ts';

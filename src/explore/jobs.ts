@@ -1,7 +1,7 @@
 /** The worker processes of an exploration. It makes every run itself for which they give no result. */
 
-import { defaultJobs } from '../campaign/default-jobs.ts';
-import { Pool, type PoolRun, workerEntry } from '../campaign/pool.ts';
+import { defaultJobs } from '../campaign/workers/default-jobs.ts';
+import { Pool, type PoolRun, workerEntry } from '../campaign/workers/pool.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';

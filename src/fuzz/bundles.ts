@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { shrunkPath } from '../campaign/bundle-form.ts';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/bundles/bundle.ts';
-import type { Versions } from '../campaign/bundles/versions.ts';
-import type { CampaignEngine } from '../campaign/engine.ts';
-import type { PoolRun } from '../campaign/pool.ts';
-import type { RunRow } from '../campaign/store/rows.ts';
+import { shrunkPath } from '../campaign/storage/bundle-form.ts';
+import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/storage/bundles/bundle.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
+import type { RunRow } from '../campaign/storage/database/rows.ts';
+import type { CampaignEngine } from '../campaign/workers/engine.ts';
+import type { PoolRun } from '../campaign/workers/pool.ts';
 import { excusedKeyOf } from '../plan/excused-line.ts';
 import { kindOfLine } from '../plan/line-kinds.ts';
 import type { RunPlan } from '../plan/plan.ts';

@@ -1,12 +1,12 @@
-import { builtBy } from '../campaign/bundles/built-by.ts';
-import { REHEARSED } from '../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../campaign/order.ts';
 import { projectOf } from '../campaign/project.ts';
-import { type Asked, resumable } from '../campaign/resume.ts';
 import { WINDOW_DEFAULT, WINDOW_MAX, windowFor } from '../campaign/search/window.ts';
-import type { CampaignStore } from '../campaign/store/campaign-store.ts';
-import type { CampaignRecord, CampaignSpec } from '../campaign/store/rows.ts';
+import { builtBy } from '../campaign/storage/bundles/built-by.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord, CampaignSpec } from '../campaign/storage/database/rows.ts';
+import { type Asked, resumable } from '../campaign/storage/resume.ts';
 import { DEFAULT_STRATEGY, LITERAL } from '../campaign/strategy.ts';
+import { REHEARSED } from '../campaign/workers/expand.ts';
 import { drawnId, systemDrawnAs } from '../cluster/registry/drawn.ts';
 import { usualSystemId } from '../cluster/registry/registry.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';

@@ -1,6 +1,6 @@
-import type { CampaignEngine, RangeSource } from '../campaign/engine.ts';
-import { type Expand, LocalEngine } from '../campaign/engine-local.ts';
-import { plansOf } from '../campaign/expand.ts';
+import type { CampaignEngine, RangeSource } from '../campaign/workers/engine.ts';
+import { type Expand, LocalEngine } from '../campaign/workers/engine-local.ts';
+import { plansOf } from '../campaign/workers/expand.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { TextOutput } from '../report/text-output.ts';
@@ -31,7 +31,7 @@ export async function engineOf(
       });
     case 'bullmq': {
       if (redis === null) throw new UserError('--engine bullmq needs --redis', 'add --redis redis://host:6379');
-      const { bullmqEngine } = await import('../campaign/bullmq/engine-bullmq.ts');
+      const { bullmqEngine } = await import('../campaign/workers/bullmq/engine-bullmq.ts');
       const report = (text: string): void => out.stderr(`${text}\n`);
       return bullmqEngine({ redis, version: engine.versions.firedrill, report, expand });
     }

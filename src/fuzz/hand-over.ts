@@ -1,12 +1,12 @@
 /** After the search: shrinks, records and explains the failures, in what is left of their share of the time. */
 import { once } from 'node:events';
-import { bundleOf } from '../campaign/bundles/bundle.ts';
-import type { Versions } from '../campaign/bundles/versions.ts';
-import { type CampaignEngine, workersOf } from '../campaign/engine.ts';
-import { announceWait } from '../campaign/run-progress.ts';
-import type { CampaignStore } from '../campaign/store/campaign-store.ts';
-import type { RunRow } from '../campaign/store/rows.ts';
-import type { ExplainRequest } from '../campaign/worker-protocol.ts';
+import { bundleOf } from '../campaign/storage/bundles/bundle.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import type { RunRow } from '../campaign/storage/database/rows.ts';
+import { type CampaignEngine, workersOf } from '../campaign/workers/engine.ts';
+import { announceWait } from '../campaign/workers/run-progress.ts';
+import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isBuiltIn } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { ignoreUserError } from '../plan/user-error.ts';

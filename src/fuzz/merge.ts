@@ -1,8 +1,8 @@
 /** Joins the shards of a campaign into one campaign of the database. It repeats none of their runs. */
 
 import { join } from 'node:path';
-import { CampaignStore } from '../campaign/store/campaign-store.ts';
-import { copyRuns } from '../campaign/store/copy.ts';
+import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import { copyRuns } from '../campaign/storage/database/copy.ts';
 import { shardText } from '../plan/shard.ts';
 import { FuzzBundles } from './bundles.ts';
 import { conclude, type Ending, type FuzzContext } from './conclusion.ts';

@@ -1,6 +1,6 @@
 /** One table of targets for the next night, from those of all shards. */
-import { memoryIn } from '../campaign/earlier-memory.ts';
-import type { MemoryRow } from '../campaign/store/rows.ts';
+import { memoryIn } from '../campaign/search/earlier-memory.ts';
+import type { MemoryRow } from '../campaign/storage/database/rows.ts';
 import { type Memory, SORTS, type Sort } from '../faults/search/targets.ts';
 
 type Table = NonNullable<Memory[Sort]>;

@@ -1,7 +1,7 @@
-import { wasAccepted } from '../campaign/accepted-runs.ts';
-import type { CampaignStore } from '../campaign/store/campaign-store.ts';
-import type { RunRow, SignatureRow } from '../campaign/store/rows.ts';
-import type { Triage } from '../campaign/triage.ts';
+import { wasAccepted } from '../campaign/known-failures/accepted-runs.ts';
+import type { Triage } from '../campaign/known-failures/triage.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import type { RunRow, SignatureRow } from '../campaign/storage/database/rows.ts';
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
 
 /** Where a campaign stands, for whoever watches it. */

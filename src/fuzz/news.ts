@@ -1,16 +1,16 @@
 /** What happens to a new failure while a campaign goes on: it is printed and saved, and then recorded by its second run. */
 
-import type { Accepted } from '../campaign/accepted.ts';
-import { bundleOf } from '../campaign/bundles/bundle.ts';
-import type { Versions } from '../campaign/bundles/versions.ts';
-import type { FailureNews } from '../campaign/coordinator.ts';
-import type { PoolRun } from '../campaign/pool.ts';
-import type { CampaignStore } from '../campaign/store/campaign-store.ts';
-import type { RunRow } from '../campaign/store/rows.ts';
-import { symptomOf } from '../campaign/symptoms.ts';
+import type { Accepted } from '../campaign/known-failures/accepted.ts';
+import { symptomOf } from '../campaign/known-failures/symptoms.ts';
+import { failuresOf, narrowSignatureOf } from '../campaign/known-failures/waivers.ts';
+import type { FailureNews } from '../campaign/search/coordinator.ts';
+import { bundleOf } from '../campaign/storage/bundles/bundle.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import type { RunRow } from '../campaign/storage/database/rows.ts';
 import { GRACE_MS, RECORDING_FACTOR } from '../campaign/time-limit.ts';
-import { failuresOf, narrowSignatureOf } from '../campaign/waivers.ts';
-import type { ExplainRequest } from '../campaign/worker-protocol.ts';
+import type { PoolRun } from '../campaign/workers/pool.ts';
+import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../engine/systems/known.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';

@@ -1,7 +1,7 @@
 /** Bounds the database that one night passes on to the next. It stays able to say which failures are new. */
-import { failuresOfRow } from '../campaign/accepted-runs.ts';
-import { type CampaignStore, FIRST_INDEX } from '../campaign/store/campaign-store.ts';
-import type { CampaignRecord, RunRow } from '../campaign/store/rows.ts';
+import { failuresOfRow } from '../campaign/known-failures/accepted-runs.ts';
+import { type CampaignStore, FIRST_INDEX } from '../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord, RunRow } from '../campaign/storage/database/rows.ts';
 
 const CHUNK = 1_024;
 /** A campaign that has been running for longer was killed. */

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
-import { signatureOf } from '../campaign/signature.ts';
+import { signatureOf } from '../campaign/known-failures/signature.ts';
 import type { System } from '../engine/system.ts';
 import type { RunResult } from '../plan/result.ts';
 import { plainText } from '../report/plain-text.ts';

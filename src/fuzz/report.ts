@@ -1,8 +1,8 @@
-import type { AcceptedCount } from '../campaign/accepted.ts';
-import { type RareMark, rareMarks } from '../campaign/rare-marks.ts';
-import type { CampaignRecord } from '../campaign/store/rows.ts';
-import type { CampaignSummary, OddRun } from '../campaign/summary.ts';
-import type { TriagedSignature } from '../campaign/triage.ts';
+import type { AcceptedCount } from '../campaign/known-failures/accepted.ts';
+import type { TriagedSignature } from '../campaign/known-failures/triage.ts';
+import { type RareMark, rareMarks } from '../campaign/search/rare-marks.ts';
+import type { CampaignRecord } from '../campaign/storage/database/rows.ts';
+import type { CampaignSummary, OddRun } from '../campaign/storage/summary.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { Exercised } from '../report/exercised.ts';

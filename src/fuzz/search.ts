@@ -1,7 +1,7 @@
-import { memoryIn } from '../campaign/earlier-memory.ts';
 import { deriversOf, deriversOfStrategy } from '../campaign/search/derivers.ts';
+import { memoryIn } from '../campaign/search/earlier-memory.ts';
 import { Search } from '../campaign/search/search.ts';
-import type { CampaignStore } from '../campaign/store/campaign-store.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import { DEFAULT_NAMES, missingStrategyNote, strategyOf } from '../campaign/strategy.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { Sort } from '../faults/search/targets.ts';

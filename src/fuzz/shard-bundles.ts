@@ -2,9 +2,9 @@
 import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import { type BundleContent, readIntact } from '../campaign/bundles/bundle.ts';
-import { hasRecording, RecordingFile } from '../campaign/bundles/recording-file.ts';
-import { type SpareFile, writeIfRoom } from '../campaign/spare-room.ts';
+import { type BundleContent, readIntact } from '../campaign/storage/bundles/bundle.ts';
+import { hasRecording, RecordingFile } from '../campaign/storage/bundles/recording-file.ts';
+import { type SpareFile, writeIfRoom } from '../campaign/storage/spare-room.ts';
 import { attempt } from '../plan/attempt.ts';
 import { makeFolder, sameFile, writeUnmasked } from '../plan/input/write-file.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';

@@ -5,10 +5,10 @@
 import { createHash, hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { checkComplete, shardFilesIn } from '../campaign/shard-set.ts';
-import { CampaignStore } from '../campaign/store/campaign-store.ts';
-import { copyRuns } from '../campaign/store/copy.ts';
-import type { CampaignRecord, CampaignSpec } from '../campaign/store/rows.ts';
+import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import { copyRuns } from '../campaign/storage/database/copy.ts';
+import type { CampaignRecord, CampaignSpec } from '../campaign/storage/database/rows.ts';
+import { checkComplete, shardFilesIn } from '../campaign/storage/shard-set.ts';
 import { attempt } from '../plan/attempt.ts';
 import { makeFolder, writeUnmasked } from '../plan/input/write-file.ts';
 import { maskedData } from '../plan/secrets/masking.ts';

@@ -1,7 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Versions } from '../campaign/bundles/versions.ts';
-import type { Canary, GateBaseline } from '../campaign/gate/evidence.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { FilesRead } from '../engine/system.ts';
 import { attempt } from '../plan/attempt.ts';
 import { readText } from '../plan/input/text.ts';
@@ -11,6 +9,8 @@ import type { Exercised } from '../report/exercised.ts';
 import type { ReportTotals } from '../report/model.ts';
 import type { RaceSearch } from '../system/results.ts';
 import type { Comparison } from './comparison.ts';
+import type { Canary, GateBaseline } from './rules/evidence.ts';
+import type { GateReason } from './rules/rules.ts';
 
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;

@@ -1,12 +1,12 @@
 /** What a verdict about the user's systems rests on, in the few lines with which every summary begins. */
 
-import type { Canary, GateRun } from '../campaign/gate/evidence.ts';
 import type { System } from '../engine/system.ts';
 import { addedSystems } from '../engine/systems/known.ts';
 import { readBackText } from '../plan/read-back.ts';
 import { countText, listText } from '../report/explain/words.ts';
 import type { Attested } from './attestation.ts';
 import { CHECK_OF_DATA } from './built-in-canaries.ts';
+import type { Canary, GateRun } from './rules/evidence.ts';
 import type { GateWork } from './work.ts';
 
 const CHECKS: Readonly<Record<string, string>> = {

@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../campaign/active-config.ts';
-import { releasePlan, type Upgrade } from '../campaign/gate/upgrade-plans.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { FilesRead, System } from '../engine/system.ts';
 import { CHANGED, isLookup, KEY_PART, MISSING, NOT_SIMULATED, POD_PART } from '../plan/attested-keys.ts';
@@ -14,6 +13,7 @@ import { plainText } from '../report/plain-text.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from '../results/engine.ts';
 import { type Build, readAttestation, sha256 } from './attestation.ts';
+import { releasePlan, type Upgrade } from './upgrade-plans.ts';
 
 /** Only a run shows which libraries and scripts a program loads. The first release has had one when its system was prepared. */
 async function buildOf({ id, own }: System, role: Build['role'], release: string, engine: Engine): Promise<Build> {

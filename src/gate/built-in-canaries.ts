@@ -1,8 +1,6 @@
 /** Canaries that need no other build: bugs that firedrill plants in the candidate itself. */
 
-import type { GatePolicy } from '../campaign/gate/policy.ts';
-import { onRelease } from '../campaign/gate/upgrade-plans.ts';
-import { signatureOf } from '../campaign/signature.ts';
+import { signatureOf } from '../campaign/known-failures/signature.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import { type BuiltInCanary, ONLY_RESTART, PLANTED_FIRED, READ_FROM_MEMORY, withPlanted } from '../plan/planted.ts';
@@ -10,7 +8,9 @@ import { isLost, type RunResult } from '../plan/result.ts';
 import { withoutFaults } from '../plan/without.ts';
 import { countText } from '../report/explain/words.ts';
 import { canaryRuns, type Hunt, openFailures } from './hunt.ts';
+import type { GatePolicy } from './policy/policy.ts';
 import type { HuntRecord } from './records.ts';
+import { onRelease } from './upgrade-plans.ts';
 
 /** The property that fails when the workload's answers contradict each other. */
 export const CHECK_OF_DATA = 'INV-WORKLOAD';

@@ -1,7 +1,7 @@
 /** Runs everything that a policy asks of one shard, side by side, and records it. Nothing is judged here. */
 
-import type { CampaignEngine } from '../campaign/engine.ts';
 import { widerWindow } from '../campaign/search/window.ts';
+import type { CampaignEngine } from '../campaign/workers/engine.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import { searchFirst } from '../fuzz/races.ts';
 import type { RunPlan } from '../plan/plan.ts';

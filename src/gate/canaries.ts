@@ -1,6 +1,3 @@
-import type { Canary } from '../campaign/gate/evidence.ts';
-import { runHarnessMutants } from '../campaign/selfcheck/harness-mutants.ts';
-import { type MutantRow, runMutants } from '../campaign/selfcheck/mutants.ts';
 import { DEFAULT_STRATEGY, strategyInAnySystem } from '../campaign/strategy.ts';
 import { addedSystems, plantedBugs } from '../cluster/registry/registry.ts';
 import { systemOf } from '../engine/systems/known.ts';
@@ -8,10 +5,13 @@ import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isInShard } from '../plan/shard.ts';
 import type { ReportContext } from '../results/context.ts';
+import { runHarnessMutants } from '../selfcheck/harness-mutants.ts';
+import { type MutantRow, runMutants } from '../selfcheck/mutants.ts';
 import { builtInCanariesOf, huntBuiltIn } from './built-in-canaries.ts';
 import type { Hunt } from './hunt.ts';
 import { huntRelease, huntRow } from './own-canaries.ts';
 import type { CanaryRow, GateRecords } from './records.ts';
+import type { Canary } from './rules/evidence.ts';
 
 /** Seeds that are tried at a time. */
 const BATCH = 8;

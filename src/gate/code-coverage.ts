@@ -2,10 +2,10 @@
 
 import { BinaryFolder } from '../campaign/code-coverage/binary-folder.ts';
 import type { SentNews } from '../campaign/code-coverage/reached.ts';
-import type { GatePolicy } from '../campaign/gate/policy.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { BinaryCoverage } from '../plan/own-code.ts';
+import type { GatePolicy } from './policy/policy.ts';
+import type { GateReason } from './rules/rules.ts';
 
 export interface GateCoverage {
   readonly binaries: readonly BinaryCoverage[];

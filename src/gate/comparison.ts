@@ -1,8 +1,9 @@
 /** Compares the candidate with the last release, on the same scenarios and seeds. */
-import { UPGRADE_SCENARIOS, type Upgrade } from '../campaign/gate/upgrade-plans.ts';
-import { signatureOf } from '../campaign/signature.ts';
+
+import { signatureOf } from '../campaign/known-failures/signature.ts';
 import type { RunResult } from '../plan/result.ts';
 import { medianUs, serviceLines, tenthsText } from '../report/service-times.ts';
+import { UPGRADE_SCENARIOS, type Upgrade } from './upgrade-plans.ts';
 
 /** Medians over the runs that passed; -1 where none did. */
 interface Times {

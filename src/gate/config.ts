@@ -1,11 +1,11 @@
-import { productRefusals, readConfig, withConfig } from '../campaign/gate/config.ts';
-import type { GateEvidence } from '../campaign/gate/evidence.ts';
-import type { RunPlanFunction } from '../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../campaign/workers/worker-protocol.ts';
 import { FIRST_SYSTEM_ID, systemOf } from '../cluster/registry/registry.ts';
 import type { FaultPlan, RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { Attestation } from './attestation.ts';
 import { sha256 } from './attestation.ts';
+import { productRefusals, readConfig, withConfig } from './policy/config.ts';
+import type { GateEvidence } from './rules/evidence.ts';
 import { type GatedRun, gatedRun } from './runs.ts';
 
 /** A configuration of the user, ready to be tried. */

@@ -1,18 +1,18 @@
 /** A gate retests the stored failures of the systems that it has run, and names the other entries of the corpus. */
 
-import { type CorpusEntry, type KeptEntry, storedFailure } from '../campaign/corpus.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
-import { onRelease, UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
-import { isRetested, type Retest, retest, retestText } from '../campaign/retest/retest.ts';
-import type { Execute } from '../campaign/retest/runner.ts';
-import { announceWait } from '../campaign/run-progress.ts';
+import { type CorpusEntry, type KeptEntry, storedFailure } from '../campaign/known-failures/corpus.ts';
+import { type KeyedFailure, waives } from '../campaign/known-failures/waivers.ts';
+import { isRetested, type Retest, retest, retestText } from '../campaign/reduce/retest/retest.ts';
+import type { Execute } from '../campaign/reduce/retest/runner.ts';
 import { WINDOW_DEFAULT } from '../campaign/search/window.ts';
-import { type KeyedFailure, waives } from '../campaign/waivers.ts';
+import { announceWait } from '../campaign/workers/run-progress.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isInShard } from '../plan/shard.ts';
 import { checkPlanNames } from '../scenarios/selection/plan-files.ts';
 import { FIRST_PLACE, type GateRecords } from './records.ts';
+import type { GateReason } from './rules/rules.ts';
 import type { RunStream } from './stream.ts';
+import { onRelease, UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import type { GateWork } from './work.ts';
 
 /** Why the gate leaves an entry out, or '' if it retests it. */

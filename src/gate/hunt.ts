@@ -1,7 +1,6 @@
 /** Runs a canary on the plans that the candidate has passed, so that a failure is due to the canary. */
 
-import { UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
-import { failuresOf, type KeyedFailure, waives } from '../campaign/waivers.ts';
+import { failuresOf, type KeyedFailure, waives } from '../campaign/known-failures/waivers.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
@@ -10,6 +9,7 @@ import { isInShard } from '../plan/shard.ts';
 import type { GateRecords } from './records.ts';
 import type { GateSearch } from './searches.ts';
 import type { RunStream } from './stream.ts';
+import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import type { GateWork } from './work.ts';
 
 export interface Hunt {

@@ -1,12 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Accepted } from '../campaign/accepted.ts';
 import { activeConfig } from '../campaign/active-config.ts';
-import { type KeptEntry, readCorpus, usualCorpus } from '../campaign/corpus.ts';
-import type { GatePolicy } from '../campaign/gate/policy.ts';
-import { type PolicyNames, readPolicy } from '../campaign/gate/read-policy.ts';
-import type { Upgrade } from '../campaign/gate/upgrade-plans.ts';
-import { HARNESS_MUTANTS } from '../campaign/selfcheck/harness-mutants.ts';
+import { Accepted } from '../campaign/known-failures/accepted.ts';
+import { type KeptEntry, readCorpus, usualCorpus } from '../campaign/known-failures/corpus.ts';
 import { allSystems, FIRST_SYSTEM_ID, plantedBugs, systemIds } from '../cluster/registry/registry.ts';
 import { readText } from '../plan/input/text.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
@@ -14,9 +10,13 @@ import type { ReportContext } from '../results/context.ts';
 import { replicatedSystem } from '../scenarios/format/own-defaults.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import { refuseBroken } from '../scenarios/selection/select.ts';
+import { HARNESS_MUTANTS } from '../selfcheck/harness-mutants.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import type { GateConfig } from './config.ts';
+import type { GatePolicy } from './policy/policy.ts';
+import { type PolicyNames, readPolicy } from './policy/read-policy.ts';
 import { drawnSystems } from './runs.ts';
+import type { Upgrade } from './upgrade-plans.ts';
 
 /** What a gate is asked to do, read and checked. */
 export interface GateInputs {

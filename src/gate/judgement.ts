@@ -1,13 +1,11 @@
 import { activeConfig } from '../campaign/active-config.ts';
-import { ownBuild } from '../campaign/bullmq/build.ts';
 import { ownCommit } from '../campaign/commit.ts';
-import type { GateEvidence } from '../campaign/gate/evidence.ts';
-import { gateExit } from '../campaign/gate/exit-code.ts';
-import { gateReasons, isWaived, runReasons } from '../campaign/gate/rules.ts';
+import { ownBuild } from '../campaign/workers/bullmq/build.ts';
 import { addedSystems, findSystem } from '../engine/systems/known.ts';
 import type { RunResult } from '../plan/result.ts';
 import type { ReportModel } from '../report/model.ts';
 import type { ReportContext } from '../results/context.ts';
+import { gateExit } from '../results/gate-exit.ts';
 import { withoutClientText } from '../results/without-client.ts';
 import { reportLines } from '../system/explain/race-summary.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
@@ -22,6 +20,8 @@ import { GateLedger } from './ledger.ts';
 import { ownCode } from './own-code.ts';
 import { type CanaryRow, distinctRuns, type GateRecords, unpackRuns } from './records.ts';
 import { gateModel } from './report.ts';
+import type { GateEvidence } from './rules/evidence.ts';
+import { gateReasons, isWaived, runReasons } from './rules/rules.ts';
 import { windowOf } from './searches.ts';
 import type { GateWork } from './work.ts';
 

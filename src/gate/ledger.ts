@@ -1,17 +1,13 @@
 import { createHash } from 'node:crypto';
-import { waiverNote } from '../campaign/accepted-runs.ts';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/bundles/bundle.ts';
-import { planHash } from '../campaign/expand.ts';
-import type { GateEvidence, GateRun } from '../campaign/gate/evidence.ts';
-import { appliesTo, baselineOf, isWaived } from '../campaign/gate/rules.ts';
-import { SystemSums } from '../campaign/gate/system-sums.ts';
-import { wideWaivers } from '../campaign/gate/wide-waivers.ts';
-import { LoggedErrorSum } from '../campaign/logged-errors.ts';
+import { waiverNote } from '../campaign/known-failures/accepted-runs.ts';
+import { Symptoms, symptomOf } from '../campaign/known-failures/symptoms.ts';
+import { failuresOf, keyText, type Waiver } from '../campaign/known-failures/waivers.ts';
 import { firedrill } from '../campaign/project.ts';
-import { NONDETERMINISM } from '../campaign/run-row.ts';
-import { Symptoms, symptomOf } from '../campaign/symptoms.ts';
+import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../campaign/storage/bundles/bundle.ts';
+import { LoggedErrorSum } from '../campaign/storage/logged-errors.ts';
+import { NONDETERMINISM } from '../campaign/storage/run-row.ts';
 import { targetWords } from '../campaign/target-words.ts';
-import { failuresOf, keyText, type Waiver } from '../campaign/waivers.ts';
+import { planHash } from '../campaign/workers/expand.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import { planOfSeed } from '../engine/systems/generators.ts';
@@ -33,6 +29,10 @@ import type { Attestation } from './attestation.ts';
 import { keepsWrites } from './durability.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateRecords } from './records.ts';
+import type { GateEvidence, GateRun } from './rules/evidence.ts';
+import { appliesTo, baselineOf, isWaived } from './rules/rules.ts';
+import { SystemSums } from './rules/system-sums.ts';
+import { wideWaivers } from './rules/wide-waivers.ts';
 import { drawnSystems, type GatedRun } from './runs.ts';
 
 /** Bundles that a gate writes: of failures that nobody had declared, and of runs that no command line draws. */

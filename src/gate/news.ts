@@ -1,12 +1,12 @@
 /** Says which failures of a gate are new. A gate has no database, so it asks the corpus and the last gate's attestation. */
 import { join } from 'node:path';
-import type { KeptEntry } from '../campaign/corpus.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
-import { withoutLines } from '../campaign/retest/sought.ts';
-import { explained } from '../campaign/triage.ts';
+import type { KeptEntry } from '../campaign/known-failures/corpus.ts';
+import { explained } from '../campaign/known-failures/triage.ts';
+import { withoutLines } from '../campaign/reduce/retest/sought.ts';
 import { attempt } from '../plan/attempt.ts';
 import type { ReportSignature } from '../report/model.ts';
 import { type Attestation, readAttestation } from './attestation.ts';
+import type { GateReason } from './rules/rules.ts';
 
 /** To be called before the gate removes that file. */
 export function lastGateIn(folder: string): Attestation | null {

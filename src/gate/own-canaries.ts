@@ -1,10 +1,8 @@
 /** A user's canaries: releases of their system that the gate's own plans must fail. */
 
-import { bundleOf, bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
-import type { Canary } from '../campaign/gate/evidence.ts';
-import { onRelease } from '../campaign/gate/upgrade-plans.ts';
+import { signatureOf } from '../campaign/known-failures/signature.ts';
 import { firedrill } from '../campaign/project.ts';
-import { signatureOf } from '../campaign/signature.ts';
+import { bundleOf, bundlePath, writeBundle } from '../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
@@ -16,6 +14,8 @@ import type { ReportContext } from '../results/context.ts';
 import { survivalText } from './built-in-canaries.ts';
 import { canaryRuns, type Hunt, openFailures } from './hunt.ts';
 import type { CanaryRow, HuntRecord } from './records.ts';
+import type { Canary } from './rules/evidence.ts';
+import { onRelease } from './upgrade-plans.ts';
 
 export function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<Canary, 'replay'> {
   const bundle = bundlePath(`${reports}/canaries`, result);

@@ -1,10 +1,10 @@
 /** What a gate says about the systems of the user's config. */
 
 import { activeConfig } from '../campaign/active-config.ts';
-import type { GatedSystem } from '../campaign/gate/evidence.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { Attestation } from './attestation.ts';
+import type { GatedSystem } from './rules/evidence.ts';
+import type { GateReason } from './rules/rules.ts';
 
 export interface OwnCode {
   /** The user's systems that had a run with a verdict. */

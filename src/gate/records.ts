@@ -1,14 +1,14 @@
 /** All that a gate, or one shard of it, has run. The verdict follows from these records and the policy. */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { SentNews } from '../campaign/code-coverage/reached.ts';
-import type { Canary } from '../campaign/gate/evidence.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
 import type { RunResult } from '../plan/result.ts';
 import { leavingJson } from '../plan/secrets/leaving.ts';
 import type { Shard } from '../plan/shard.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
 import type { SentExplanation } from '../results/explaining-run.ts';
 import type { Attestation, Build } from './attestation.ts';
+import type { Canary } from './rules/evidence.ts';
+import type { GateReason } from './rules/rules.ts';
 import type { GatedRun } from './runs.ts';
 
 export type CanaryRow = MutantFate & Canary & { readonly killingSeed: number };

@@ -1,10 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { waiverNote } from '../campaign/accepted-runs.ts';
-import { gateExit } from '../campaign/gate/exit-code.ts';
-import type { GateReason } from '../campaign/gate/rules.ts';
-import { covers } from '../campaign/signature.ts';
-import { writeIfRoom } from '../campaign/spare-room.ts';
+import { waiverNote } from '../campaign/known-failures/accepted-runs.ts';
+import { covers } from '../campaign/known-failures/signature.ts';
+import { writeIfRoom } from '../campaign/storage/spare-room.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
 import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
@@ -13,11 +11,13 @@ import { junitReport } from '../report/export/junit.ts';
 import { markdownReport } from '../report/export/markdown.ts';
 import type { ReportModel } from '../report/model.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
+import { gateExit } from '../results/gate-exit.ts';
 import { htmlReport } from '../results/html.ts';
 import type { Attestation } from './attestation.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
 import { failsFor, withNews } from './news.ts';
+import type { GateReason } from './rules/rules.ts';
 
 /** The other files have the verdict too, so these give way to them on a full disk. */
 const LARGE = ['lcov.info', 'report.json', 'report.html'];

@@ -1,12 +1,9 @@
 import { createHash } from 'node:crypto';
 import { activeConfig } from '../campaign/active-config.ts';
-import { differingCallLines } from '../campaign/differing-call.ts';
-import type { GateRun, RequiredGroup } from '../campaign/gate/evidence.ts';
-import type { GatePolicy } from '../campaign/gate/policy.ts';
-import { onRelease, type Upgrade, upgradePlans } from '../campaign/gate/upgrade-plans.ts';
-import { NONDETERMINISM } from '../campaign/run-row.ts';
-import { type ConfirmedRun, hasDrifted } from '../campaign/settle.ts';
-import { signatureOf } from '../campaign/signature.ts';
+import { signatureOf } from '../campaign/known-failures/signature.ts';
+import { differingCallLines } from '../campaign/settle/differing-call.ts';
+import { type ConfirmedRun, hasDrifted } from '../campaign/settle/settle.ts';
+import { NONDETERMINISM } from '../campaign/storage/run-row.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import { isExpected } from '../plan/expected.ts';
@@ -17,6 +14,9 @@ import { explanation } from '../report/findings.ts';
 import { againOf } from '../results/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/selection/select.ts';
+import type { GatePolicy } from './policy/policy.ts';
+import type { GateRun, RequiredGroup } from './rules/evidence.ts';
+import { onRelease, type Upgrade, upgradePlans } from './upgrade-plans.ts';
 
 /** One run of a gate with what is judged of it. */
 export interface GatedRun {

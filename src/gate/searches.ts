@@ -1,6 +1,5 @@
 /** A gate's runs with random faults. Its searches recall no campaign, do not branch, and go around no failure. */
-import { runFurtherSeeds } from '../campaign/gate/further-seeds.ts';
-import type { GatePolicy } from '../campaign/gate/policy.ts';
+
 import { CampaignOrder, type Slot } from '../campaign/order.ts';
 import { deriversOfStrategy } from '../campaign/search/derivers.ts';
 import { runSearch } from '../campaign/search/loop.ts';
@@ -16,6 +15,8 @@ import type { RunResult } from '../plan/result.ts';
 import { type Shard, shareOfShard } from '../plan/shard.ts';
 import { countsAsTried } from '../plan/tried.ts';
 import { SEED_MAX } from '../scenarios/selection/select.ts';
+import { runFurtherSeeds } from './further-seeds.ts';
+import type { GatePolicy } from './policy/policy.ts';
 import { FIRST_PLACE } from './records.ts';
 import type { Ended, RunStream } from './stream.ts';
 import type { GateWork } from './work.ts';

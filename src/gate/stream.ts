@@ -1,20 +1,20 @@
 /** Every run of a gate goes through this stream, so a free worker gets the next one of whatever kind. */
 import { randomUUID } from 'node:crypto';
-import { type CampaignEngine, type GateRequest, workersOf } from '../campaign/engine.ts';
-import { hashOf } from '../campaign/expand.ts';
-import type { GatePolicy } from '../campaign/gate/policy.ts';
-import type { PoolRun } from '../campaign/pool.ts';
-import { SecondRuns, serialisedPlan } from '../campaign/second-run.ts';
-import { type FirstRun, settle } from '../campaign/settle.ts';
-import { SPARED } from '../campaign/spared-runs.ts';
-import type { Waiver } from '../campaign/waivers.ts';
-import type { ExplainRequest } from '../campaign/worker-protocol.ts';
+import type { Waiver } from '../campaign/known-failures/waivers.ts';
+import { SecondRuns, serialisedPlan } from '../campaign/settle/second-run.ts';
+import { type FirstRun, settle } from '../campaign/settle/settle.ts';
+import { SPARED } from '../campaign/settle/spared-runs.ts';
+import { type CampaignEngine, type GateRequest, workersOf } from '../campaign/workers/engine.ts';
+import { hashOf } from '../campaign/workers/expand.ts';
+import type { PoolRun } from '../campaign/workers/pool.ts';
+import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
 import type { ExplainRequests } from '../results/explain-requests.ts';
 import type { Builds } from './builds.ts';
 import { keepingWrites } from './durability.ts';
+import type { GatePolicy } from './policy/policy.ts';
 import { FIRST_PLACE, type GateRecords, packRuns, unpackRuns } from './records.ts';
 import { type GatedRun, gatedRun } from './runs.ts';
 

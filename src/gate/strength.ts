@@ -1,9 +1,9 @@
 /** The strength of a gate: which single syncs could be left out of the user's programs without the policy's runs noticing? */
-import { hashOf } from '../campaign/expand.ts';
-import { UPGRADE_SCENARIOS } from '../campaign/gate/upgrade-plans.ts';
+
 import { runSearch } from '../campaign/search/loop.ts';
-import { settle } from '../campaign/settle.ts';
-import { SPARED } from '../campaign/spared-runs.ts';
+import { settle } from '../campaign/settle/settle.ts';
+import { SPARED } from '../campaign/settle/spared-runs.ts';
+import { hashOf } from '../campaign/workers/expand.ts';
 import type { System } from '../engine/system.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { ONE_SYNC, PLANTED, PLANTED_FIRED, SYNC_SITE, withPlanted } from '../plan/planted.ts';
@@ -15,6 +15,7 @@ import { openFailures } from './hunt.ts';
 import { replayOf } from './own-canaries.ts';
 import { searchOf, TIMED_SEEDS_MIN } from './searches.ts';
 import type { Ended, RunStream } from './stream.ts';
+import { UPGRADE_SCENARIOS } from './upgrade-plans.ts';
 import type { GateWork } from './work.ts';
 
 export interface SiteStrength {

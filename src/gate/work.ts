@@ -1,14 +1,14 @@
 /** The work that a policy demands for a commit. Every shard, and their merge, comes to the same. */
 
-import type { RequiredGroup } from '../campaign/gate/evidence.ts';
+import type { Waiver } from '../campaign/known-failures/waivers.ts';
 import { DEFAULT_NAMES, DEFAULT_STRATEGY } from '../campaign/strategy.ts';
-import type { Waiver } from '../campaign/waivers.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
 import { refusePlanted } from '../plan/planted.ts';
 import { wipesMemory } from './durability.ts';
 import type { GateInputs } from './inputs.ts';
+import type { RequiredGroup } from './rules/evidence.ts';
 import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, upgradeGroups, withUpgrade } from './runs.ts';
 
 /** Seeds that a gate's number of seeds may reach; the first one leaves room for them. */

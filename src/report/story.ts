@@ -9,7 +9,7 @@ import { plainText } from './plain-text.ts';
 import { row } from './screen/parts.ts';
 import type { Screen } from './screen/screen.ts';
 
-/** How long a story is: what `src/campaign/shrink` counts, up to the failure. */
+/** How long a story is: what `src/campaign/reduce/shrink` counts, up to the failure. */
 interface StoryCounts {
   readonly faults: number;
   readonly steps: number;

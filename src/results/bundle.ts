@@ -1,9 +1,9 @@
 import { activeConfig } from '../campaign/active-config.ts';
-import { changedSince, isOtherBuild } from '../campaign/bundles/built-by.ts';
-import { type BundleContent, readBundle, readIntact } from '../campaign/bundles/bundle.ts';
-import { differences, fingerprint } from '../campaign/bundles/divergence.ts';
 import { completeSystem } from '../campaign/config.ts';
 import { firedrill } from '../campaign/project.ts';
+import { changedSince, isOtherBuild } from '../campaign/storage/bundles/built-by.ts';
+import { type BundleContent, readBundle, readIntact } from '../campaign/storage/bundles/bundle.ts';
+import { differences, fingerprint } from '../campaign/storage/bundles/divergence.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import { isExpected } from '../plan/expected.ts';

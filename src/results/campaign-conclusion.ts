@@ -1,6 +1,6 @@
 /** How a campaign ends by its stored runs. `fuzz` and the campaign's report both ask here, so that they agree. */
-import type { CampaignSpec } from '../campaign/store/rows.ts';
-import type { CampaignSummary } from '../campaign/summary.ts';
+import type { CampaignSpec } from '../campaign/storage/database/rows.ts';
+import type { CampaignSummary } from '../campaign/storage/summary.ts';
 import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { InconclusiveReason } from '../plan/result.ts';

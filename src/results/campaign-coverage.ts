@@ -1,6 +1,6 @@
-import { RARE_SHARE } from '../campaign/rare-marks.ts';
-import type { CampaignStore } from '../campaign/store/campaign-store.ts';
-import type { CampaignRecord } from '../campaign/store/rows.ts';
+import { RARE_SHARE } from '../campaign/search/rare-marks.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord } from '../campaign/storage/database/rows.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import { isWorkMark } from '../plan/work-marks.ts';
 import type { ReportCoverage, ReportMark } from '../report/model.ts';

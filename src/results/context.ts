@@ -1,6 +1,6 @@
-import { builtBy } from '../campaign/bundles/built-by.ts';
 import { ownCommit } from '../campaign/commit.ts';
 import { firedrill, type Project, projectOf } from '../campaign/project.ts';
+import { builtBy } from '../campaign/storage/bundles/built-by.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import { type LiteralFinding, STANDINGS } from '../plan/classified.ts';

@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Versions } from '../campaign/bundles/versions.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/selection/select.ts';
 import type { Shelf } from '../scenarios/selection/shelf.ts';

@@ -1,5 +1,5 @@
-import type { Versions } from '../campaign/bundles/versions.ts';
-import type { RunPlanFunction } from '../campaign/worker-protocol.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
+import type { RunPlanFunction } from '../campaign/workers/worker-protocol.ts';
 import type { ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import type { ScenarioPages } from './scenario-pages.ts';
 

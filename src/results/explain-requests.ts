@@ -1,11 +1,11 @@
 /** Asks a worker to record and explain a new failure in the run that repeats it. `fuzz` and `gate` share this. */
 
-import type { Versions } from '../campaign/bundles/versions.ts';
-import type { PoolRun } from '../campaign/pool.ts';
+import { symptomOf } from '../campaign/known-failures/symptoms.ts';
+import { narrowSignatureOf } from '../campaign/known-failures/waivers.ts';
 import { costOf } from '../campaign/search/cost.ts';
-import { symptomOf } from '../campaign/symptoms.ts';
-import { narrowSignatureOf } from '../campaign/waivers.ts';
-import type { ExplainRequest } from '../campaign/worker-protocol.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
+import type { PoolRun } from '../campaign/workers/pool.ts';
+import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isBuiltIn, systemOf } from '../engine/systems/known.ts';
 import type { RunResult } from '../plan/result.ts';
 import { DETAILS_MAX } from '../report/model.ts';

@@ -1,9 +1,9 @@
-import { Accepted } from '../campaign/accepted.ts';
-import { withOpenFirst } from '../campaign/accepted-runs.ts';
 import { activeConfig } from '../campaign/active-config.ts';
-import { type BundleContent, bundleOf, writeBundle } from '../campaign/bundles/bundle.ts';
-import { announceWait } from '../campaign/run-progress.ts';
-import type { PlanVariations } from '../campaign/shrink/search.ts';
+import { Accepted } from '../campaign/known-failures/accepted.ts';
+import { withOpenFirst } from '../campaign/known-failures/accepted-runs.ts';
+import type { PlanVariations } from '../campaign/reduce/shrink/search.ts';
+import { type BundleContent, bundleOf, writeBundle } from '../campaign/storage/bundles/bundle.ts';
+import { announceWait } from '../campaign/workers/run-progress.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { runTitle } from '../plan/run-name.ts';

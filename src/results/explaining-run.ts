@@ -2,9 +2,9 @@
 
 import { setActiveConfig } from '../campaign/active-config.ts';
 import { needSystem } from '../campaign/config.ts';
-import { workerEntry } from '../campaign/pool.ts';
-import { reportFurtherRun } from '../campaign/run-progress.ts';
-import type { ExplainRequest, RunPlanFunction } from '../campaign/worker-protocol.ts';
+import { workerEntry } from '../campaign/workers/pool.ts';
+import { reportFurtherRun } from '../campaign/workers/run-progress.ts';
+import type { ExplainRequest, RunPlanFunction } from '../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../engine/run.ts';
 import { addedSystems, register } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';

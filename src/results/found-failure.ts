@@ -1,6 +1,6 @@
 /** What a command says at once about a failure, long before its summary. */
 
-import { commandOn } from '../campaign/bundles/short-hash.ts';
+import { commandOn } from '../campaign/storage/bundles/short-hash.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
 import type { Finding, RunResult } from '../plan/result.ts';

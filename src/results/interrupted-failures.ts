@@ -1,7 +1,7 @@
-import { bundleOf, bundlePath, writeBundle } from '../campaign/bundles/bundle.ts';
-import type { Versions } from '../campaign/bundles/versions.ts';
+import { signatureOf } from '../campaign/known-failures/signature.ts';
 import { firedrill } from '../campaign/project.ts';
-import { signatureOf } from '../campaign/signature.ts';
+import { bundleOf, bundlePath, writeBundle } from '../campaign/storage/bundles/bundle.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { attempt } from '../plan/attempt.ts';
 import { EXIT } from '../plan/exit-codes.ts';

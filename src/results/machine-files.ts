@@ -1,7 +1,7 @@
 /** Decides whether a replay runs the files of this machine or those of the bundle's pack, and says which. */
 import { basename } from 'node:path';
-import type { BundleContent } from '../campaign/bundle-form.ts';
-import { Pack } from '../campaign/pack/pack.ts';
+import type { BundleContent } from '../campaign/storage/bundle-form.ts';
+import { Pack } from '../campaign/storage/pack/pack.ts';
 import type { Defined } from '../engine/systems/defined.ts';
 import { definitionOf, folderOfDefinition } from '../system/definition/defined.ts';
 import type { FileChange, PackedFiles } from '../system/programs/from-pack.ts';
@@ -30,7 +30,7 @@ export class MachineFiles {
     const definition = definitionOf(defined);
     if (bundle.files === undefined || definition === undefined) return;
     const { PackedFiles } = await import('../system/programs/from-pack.ts');
-    const trees = (await import('../campaign/pack/seen-form.ts')).seenTreesOf(bundle.files, path);
+    const trees = (await import('../campaign/storage/pack/seen-form.ts')).seenTreesOf(bundle.files, path);
     const pack = new Pack(options.pack === false ? undefined : path);
     const packed = new PackedFiles(trees, pack, folderOfDefinition(definition));
     const { preparePrograms } = await import('../assembly/prepare.ts');

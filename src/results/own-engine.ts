@@ -1,4 +1,4 @@
-import type { Versions } from '../campaign/bundles/versions.ts';
+import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { engineWith } from './engine-parts.ts';
 

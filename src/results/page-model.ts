@@ -1,4 +1,3 @@
-import { gateExit } from '../campaign/gate/exit-code.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { type Exercised, exercisedLines } from '../report/exercised.ts';
 import { countText } from '../report/explain/words.ts';
@@ -9,6 +8,7 @@ import type { ListedFailure, PageModel, Verdict } from '../report/overview.ts';
 import { plainTexts } from '../report/plain-text.ts';
 import { roundRows } from '../report/round-table.ts';
 import { ignoredItems, limitItems, readBackItems, workItems } from '../report/screen/tested.ts';
+import { gateExit } from './gate-exit.ts';
 
 const NAMED_MAX = 3;
 

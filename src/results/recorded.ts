@@ -1,7 +1,8 @@
 /** The report of a bundle's recording. It needs neither the system nor its scenarios. */
-import type { BundleContent } from '../campaign/bundle-form.ts';
+
 import { UNKNOWN_COMMIT } from '../campaign/commit.ts';
 import { firedrill } from '../campaign/project.ts';
+import type { BundleContent } from '../campaign/storage/bundle-form.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { runTitle } from '../plan/run-name.ts';
 import type { ReportModel } from '../report/model.ts';

@@ -1,4 +1,4 @@
-import { failureSignature, signatureOf } from '../campaign/signature.ts';
+import { failureSignature, signatureOf } from '../campaign/known-failures/signature.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
 import { explanation, propertyMeaning, reasonMeaning } from '../report/findings.ts';

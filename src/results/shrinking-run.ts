@@ -1,15 +1,15 @@
 /** In a worker: shrinks a confirmed failure, records the result, and explains it with the runs that shrinking has made. */
 import { isDeepStrictEqual } from 'node:util';
-import { Accepted } from '../campaign/accepted.ts';
-import { withOpenFirst } from '../campaign/accepted-runs.ts';
 import { activeConfig } from '../campaign/active-config.ts';
+import { Accepted } from '../campaign/known-failures/accepted.ts';
+import { withOpenFirst } from '../campaign/known-failures/accepted-runs.ts';
+import { symptomOf } from '../campaign/known-failures/symptoms.ts';
+import { failuresOf, narrowSignatureOf } from '../campaign/known-failures/waivers.ts';
+import { shrinkFaults } from '../campaign/reduce/shrink/faults-only.ts';
+import { begunFaults } from '../campaign/reduce/shrink/last-faults.ts';
+import { type Attempt, attemptIn, Search, type SearchRules } from '../campaign/reduce/shrink/search.ts';
 import { costOf } from '../campaign/search/cost.ts';
-import { shrinkFaults } from '../campaign/shrink/faults-only.ts';
-import { begunFaults } from '../campaign/shrink/last-faults.ts';
-import { type Attempt, attemptIn, Search, type SearchRules } from '../campaign/shrink/search.ts';
-import { symptomOf } from '../campaign/symptoms.ts';
-import { failuresOf, narrowSignatureOf } from '../campaign/waivers.ts';
-import type { ExplainRequest } from '../campaign/worker-protocol.ts';
+import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';

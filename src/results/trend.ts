@@ -1,4 +1,4 @@
-import { CampaignStore } from '../campaign/store/campaign-store.ts';
+import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
 import type { TrendRow } from '../report/trend.ts';
 

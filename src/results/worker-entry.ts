@@ -2,6 +2,6 @@
 import { loadQuickly } from '../campaign/loading/quick-load.ts';
 
 loadQuickly(import.meta.main);
-const { explainWith } = await import('../campaign/worker-protocol.ts');
+const { explainWith } = await import('../campaign/workers/worker-protocol.ts');
 explainWith(async (plan, request) => (await import('./explaining-run.ts')).explainingRun(plan, request));
-(await import('../campaign/worker-runs.ts')).servePlans();
+(await import('../campaign/workers/worker-runs.ts')).servePlans();

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type BisectOutcome, bisect, repositoryAround } from '../../src/campaign/bisect/bisect.ts';
-import { stepCommand } from '../../src/campaign/bisect/entry.ts';
-import { judge, replayCommit } from '../../src/campaign/bisect/replay.ts';
-import { bundleOf, bundleText } from '../../src/campaign/bundles/bundle.ts';
+import { type BisectOutcome, bisect, repositoryAround } from '../../src/campaign/reduce/bisect/bisect.ts';
+import { stepCommand } from '../../src/campaign/reduce/bisect/entry.ts';
+import { judge, replayCommit } from '../../src/campaign/reduce/bisect/replay.ts';
+import { bundleOf, bundleText } from '../../src/campaign/storage/bundles/bundle.ts';
 import { bisect as command } from '../../src/cli/bisect/bisect.ts';
 import { listen } from '../cli/kit.ts';
 import { program } from '../support/programs.ts';
@@ -120,7 +120,7 @@ describe('bisect', () => {
   it('takes the worktree away when it is told to stop, and ends what it started', async () => {
     const folder = testFolder();
     const [good] = repository(folder, [0, 1]);
-    const module = fileURLToPath(new URL('../../src/campaign/bisect/bisect.ts', import.meta.url));
+    const module = fileURLToPath(new URL('../../src/campaign/reduce/bisect/bisect.ts', import.meta.url));
     const told = join(folder, 'told');
     const slow = ['sh', '-c', `echo $$ > ${told}.new; mv ${told}.new ${told}; sleep 600; true`];
     const options = JSON.stringify({ repository: folder, good, bad: 'HEAD', command: slow });

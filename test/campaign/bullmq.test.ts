@@ -8,13 +8,13 @@ import { createServer as createTlsServer } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Queue } from 'bullmq';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { ownBuild } from '../../src/campaign/bullmq/build.ts';
-import { bullmqEngine } from '../../src/campaign/bullmq/engine-bullmq.ts';
-import { answerOf, jobData, jobId, readAnswer, readJob } from '../../src/campaign/bullmq/job.ts';
-import { serveQueue } from '../../src/campaign/bullmq/worker-bullmq.ts';
-import type { CampaignEngine, RangeJob } from '../../src/campaign/engine.ts';
-import { LocalEngine } from '../../src/campaign/engine-local.ts';
-import { type PoolRun, workerEntry } from '../../src/campaign/pool.ts';
+import { ownBuild } from '../../src/campaign/workers/bullmq/build.ts';
+import { bullmqEngine } from '../../src/campaign/workers/bullmq/engine-bullmq.ts';
+import { answerOf, jobData, jobId, readAnswer, readJob } from '../../src/campaign/workers/bullmq/job.ts';
+import { serveQueue } from '../../src/campaign/workers/bullmq/worker-bullmq.ts';
+import type { CampaignEngine, RangeJob } from '../../src/campaign/workers/engine.ts';
+import { LocalEngine } from '../../src/campaign/workers/engine-local.ts';
+import { type PoolRun, workerEntry } from '../../src/campaign/workers/pool.ts';
 import { worker } from '../../src/cli/worker/worker.ts';
 import { fakeEngine, fakeWorker, listen } from '../cli/kit.ts';
 import { firedrillIn } from '../support/firedrill.ts';
@@ -86,13 +86,15 @@ describe('what lies in the queue', () => {
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
     // `record` starts this file as a program of its own, so it counts as the queue's code does: nobody may import it.
     const ownProgram = join('setup', 'record', 'hook', 'redis-dump.ts');
-    const others = files.filter((path) => !path.startsWith(join('campaign', 'bullmq')) && path !== ownProgram);
+    const others = files.filter(
+      (path) => !path.startsWith(join('campaign', 'workers', 'bullmq')) && path !== ownProgram,
+    );
     expect(others.length).toBeGreaterThan(100);
     // (The digest of the sources needs no library; a campaign stores it, whatever its engine.)
     const loads =
       /^(import|export) (?!type )[^;]*from '([^']*\/bullmq\/(?!build\.ts)[^']*|[^']*\/redis-dump\.ts|bullmq|ioredis)'/m;
     expect(others.filter((path) => loads.test(readFileSync(join(folder, path), 'utf8')))).toEqual([]);
-    expect(loads.test(readFileSync(join(folder, 'campaign/bullmq/engine-bullmq.ts'), 'utf8'))).toBe(true);
+    expect(loads.test(readFileSync(join(folder, 'campaign/workers/bullmq/engine-bullmq.ts'), 'utf8'))).toBe(true);
   });
 
   it('an address without Redis, and no address, are told at once', async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cgroupBytesMax } from '../../src/campaign/cgroup-memory.ts';
+import { cgroupBytesMax } from '../../src/campaign/workers/cgroup-memory.ts';
 import { scratch } from '../support/scratch.ts';
 
 it.each([

@@ -1,12 +1,12 @@
-import { type CampaignTask, Coordinator } from '../../src/campaign/coordinator.ts';
-import type { CampaignEngine, RangeJob } from '../../src/campaign/engine.ts';
-import { plansOf } from '../../src/campaign/expand.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
-import type { PoolRun } from '../../src/campaign/pool.ts';
+import { type CampaignTask, Coordinator } from '../../src/campaign/search/coordinator.ts';
 import { Search } from '../../src/campaign/search/search.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
-import type { CampaignSpec, RunRow } from '../../src/campaign/store/rows.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
+import type { CampaignSpec, RunRow } from '../../src/campaign/storage/database/rows.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
+import type { CampaignEngine, RangeJob } from '../../src/campaign/workers/engine.ts';
+import { plansOf } from '../../src/campaign/workers/expand.ts';
+import type { PoolRun } from '../../src/campaign/workers/pool.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { sampleResult } from '../support/sample-plan.ts';

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { bundleOf, bundleText } from '../../src/campaign/bundles/bundle.ts';
 import {
   type CorpusEntry,
   entryName,
@@ -12,10 +11,11 @@ import {
   keepEntry,
   readCorpus,
   readEntry,
-} from '../../src/campaign/corpus.ts';
-import { replayCorpus } from '../../src/campaign/corpus-replay.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
-import { explained, Triage } from '../../src/campaign/triage.ts';
+} from '../../src/campaign/known-failures/corpus.ts';
+import { replayCorpus } from '../../src/campaign/known-failures/corpus-replay.ts';
+import { explained, Triage } from '../../src/campaign/known-failures/triage.ts';
+import { bundleOf, bundleText } from '../../src/campaign/storage/bundles/bundle.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { type CorpusOptions, corpus } from '../../src/cli/corpus/corpus.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';

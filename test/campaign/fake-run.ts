@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunPlanFunction } from '../../src/campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { UserError } from '../../src/plan/user-error.ts';

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { configJsonSchema, productRefusals, readConfig, withConfig } from '../../src/campaign/gate/config.ts';
-import type { GateEvidence, GateRun } from '../../src/campaign/gate/evidence.ts';
-import type { GatePolicy } from '../../src/campaign/gate/policy.ts';
-import { readPolicy } from '../../src/campaign/gate/read-policy.ts';
-import { baselineOf, GATE_RULES, gateReasons } from '../../src/campaign/gate/rules.ts';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { configJsonSchema, productRefusals, readConfig, withConfig } from '../../src/gate/policy/config.ts';
+import type { GatePolicy } from '../../src/gate/policy/policy.ts';
+import { readPolicy } from '../../src/gate/policy/read-policy.ts';
+import type { GateEvidence, GateRun } from '../../src/gate/rules/evidence.ts';
+import { baselineOf, gateReasons } from '../../src/gate/rules/rules.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
+import { GATE_RULES } from '../../src/results/gate-exit.ts';
 
 const NAMES = {
   systems: ['kimberlite', 'raftkv'],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { widthOf } from '../../src/campaign/identity/width.ts';
-import { type FailureKey, failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
+import { type FailureKey, failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import type { System } from '../../src/engine/system.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { Finding } from '../../src/plan/result.ts';

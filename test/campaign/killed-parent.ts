@@ -1,4 +1,4 @@
-import { Pool } from '../../src/campaign/pool.ts';
+import { Pool } from '../../src/campaign/workers/pool.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 
 // A parent that a test kills while both of its workers are in a run that has no end.

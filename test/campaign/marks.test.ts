@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { rareMarks } from '../../src/campaign/rare-marks.ts';
+import { rareMarks } from '../../src/campaign/search/rare-marks.ts';
 import { MARKS } from '../../src/cluster/kimberlite/marks.ts';
 import { OWN_FAULTS } from '../../src/cluster/kimberlite/subject/fault-kinds.ts';
 import { MUTANT_FIRED } from '../../src/engine/marks.ts';

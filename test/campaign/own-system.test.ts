@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { appendFileSync, copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { isInstalled } from '../support/programs.ts';
 import { userProject } from '../support/user-project.ts';
 import { PrivateRedis } from './redis-kit.ts';

@@ -1,5 +1,5 @@
-import { serveQueue } from '../../src/campaign/bullmq/worker-bullmq.ts';
-import { LocalEngine } from '../../src/campaign/engine-local.ts';
+import { serveQueue } from '../../src/campaign/workers/bullmq/worker-bullmq.ts';
+import { LocalEngine } from '../../src/campaign/workers/engine-local.ts';
 import { OWN_BUILD } from './redis-kit.ts';
 
 // A worker process that a test may kill: `node queue-worker.ts REDIS QUEUE`. Its runs are made up and take a moment.

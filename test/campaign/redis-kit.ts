@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Build } from '../../src/campaign/bullmq/job.ts';
+import type { Build } from '../../src/campaign/workers/bullmq/job.ts';
 import { program } from '../support/programs.ts';
 
 /** Build of the coordinators and workers of the tests. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { resumable } from '../../src/campaign/resume.ts';
-import type { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import type { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
+import { resumable } from '../../src/campaign/storage/resume.ts';
 
 it.each([
   ['0.2.0+aa.22', '24', 'store has changed since campaign 1'],

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { serveRuns } from '../../src/campaign/worker-protocol.ts';
+import { serveRuns } from '../../src/campaign/workers/worker-protocol.ts';
 import { FOLDER_KEY, fakeRunPlan } from './fake-run.ts';
 
 const leaked: Uint8Array[] = [];

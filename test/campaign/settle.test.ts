@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { Accepted } from '../../src/campaign/accepted.ts';
+import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import { Search } from '../../src/campaign/search/search.ts';
-import { summarise } from '../../src/campaign/summary.ts';
+import { summarise } from '../../src/campaign/storage/summary.ts';
 import type { Deriver } from '../../src/engine/deriver.ts';
 import { systemOf } from '../../src/engine/systems/known.ts';
 import { Targets } from '../../src/faults/search/targets.ts';

@@ -1,9 +1,9 @@
 import { Queue } from 'bullmq';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { bullmqEngine } from '../../src/campaign/bullmq/engine-bullmq.ts';
-import { jobData } from '../../src/campaign/bullmq/job.ts';
-import { serveQueue } from '../../src/campaign/bullmq/worker-bullmq.ts';
-import type { RangeJob } from '../../src/campaign/engine.ts';
+import { bullmqEngine } from '../../src/campaign/workers/bullmq/engine-bullmq.ts';
+import { jobData } from '../../src/campaign/workers/bullmq/job.ts';
+import { serveQueue } from '../../src/campaign/workers/bullmq/worker-bullmq.ts';
+import type { RangeJob } from '../../src/campaign/workers/engine.ts';
 import { isInstalled } from '../support/programs.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { PretendedEngine } from './coordinator-kit.ts';

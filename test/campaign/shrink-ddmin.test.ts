@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ddmin } from '../../src/campaign/shrink/ddmin.ts';
+import { ddmin } from '../../src/campaign/reduce/shrink/ddmin.ts';
 
 const never = (): boolean => false;
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, index) => index);

@@ -1,8 +1,8 @@
 /** How a campaign shrinks, on runs that a function stands in for. */
 
 import { afterAll, expect, it } from 'vitest';
-import { shrinkFaults } from '../../src/campaign/shrink/faults-only.ts';
-import { attemptIn, Search } from '../../src/campaign/shrink/search.ts';
+import { shrinkFaults } from '../../src/campaign/reduce/shrink/faults-only.ts';
+import { attemptIn, Search } from '../../src/campaign/reduce/shrink/search.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';
 import { choice } from '../../src/faults/kind.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';

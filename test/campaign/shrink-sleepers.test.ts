@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepOneSleeper } from '../../src/campaign/shrink/sleepers.ts';
+import { keepOneSleeper } from '../../src/campaign/reduce/shrink/sleepers.ts';
 import { following } from '../../src/faults/script.ts';
 
 const roundOf = (label: string) => [

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { withClients, withReplicas } from '../../src/campaign/shrink/hosts.ts';
-import { milliseconds, scalarsOf, smallerValues } from '../../src/campaign/shrink/scalars.ts';
-import type { ShrinkBudget } from '../../src/campaign/shrink/search.ts';
-import { type Shrunk, shrink } from '../../src/campaign/shrink/shrink.ts';
+import { withClients, withReplicas } from '../../src/campaign/reduce/shrink/hosts.ts';
+import { milliseconds, scalarsOf, smallerValues } from '../../src/campaign/reduce/shrink/scalars.ts';
+import type { ShrinkBudget } from '../../src/campaign/reduce/shrink/search.ts';
+import { type Shrunk, shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { storyOf } from '../../src/cli/shrink/shrink.ts';
 import { shrunkText } from '../../src/cli/shrink/text.ts';
 import { pctPlan } from '../../src/cluster/kimberlite/drawn/pct.ts';

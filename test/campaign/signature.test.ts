@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Signed, signatureOf, siteOf } from '../../src/campaign/signature.ts';
+import { type Signed, signatureOf, siteOf } from '../../src/campaign/known-failures/signature.ts';
 
 const finding = (property: string, site: string) => ({ property, site, atUs: 1, args: {} });
 

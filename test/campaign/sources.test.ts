@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, it } from 'vitest';
-import { derivedName } from '../../src/campaign/run-row.ts';
 import { costOf } from '../../src/campaign/search/cost.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
+import { derivedName } from '../../src/campaign/storage/run-row.ts';
+import { summarise } from '../../src/campaign/storage/summary.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
-import { summarise } from '../../src/campaign/summary.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import type { Deriver } from '../../src/engine/deriver.ts';
 import { SYSTEM_CALLS } from '../../src/plan/work-marks.ts';

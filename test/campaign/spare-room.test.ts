@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { writeIfRoom } from '../../src/campaign/spare-room.ts';
+import { writeIfRoom } from '../../src/campaign/storage/spare-room.ts';
 import { scratch } from '../support/scratch.ts';
 
 const fileIn = (folder: string, name: string, bytes = 1) => ({

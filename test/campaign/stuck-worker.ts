@@ -1,4 +1,4 @@
-import { serveRuns } from '../../src/campaign/worker-protocol.ts';
+import { serveRuns } from '../../src/campaign/workers/worker-protocol.ts';
 import { fakeRunPlan } from './fake-run.ts';
 
 const LAST_SEED = 200;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { memoryIn } from '../../src/campaign/earlier-memory.ts';
+import { memoryIn } from '../../src/campaign/search/earlier-memory.ts';
 import { SORTS, Targets } from '../../src/faults/search/targets.ts';
 import { handOn } from './searches.ts';
 

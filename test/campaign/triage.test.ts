@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { type CorpusEntry, entryName, type KeptEntry } from '../../src/campaign/corpus.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
-import { explained, Triage } from '../../src/campaign/triage.ts';
+import { type CorpusEntry, entryName, type KeptEntry } from '../../src/campaign/known-failures/corpus.ts';
+import { explained, Triage } from '../../src/campaign/known-failures/triage.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 import { testFolder } from './store/kit.ts';
 import { failedRow, passedRow, SPEC } from './store/rows.ts';

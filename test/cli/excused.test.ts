@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { workerEntry } from '../../src/campaign/pool.ts';
+import { workerEntry } from '../../src/campaign/workers/pool.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
 import { replay } from '../../src/cli/replay/replay.ts';
 import { run } from '../../src/cli/run/run.ts';

@@ -1,8 +1,8 @@
 import { render } from 'ink-testing-library';
 import { createElement } from 'react';
 import { describe, expect, it } from 'vitest';
-import type { CampaignSummary } from '../../src/campaign/summary.ts';
-import type { TriagedSignature } from '../../src/campaign/triage.ts';
+import type { TriagedSignature } from '../../src/campaign/known-failures/triage.ts';
+import type { CampaignSummary } from '../../src/campaign/storage/summary.ts';
 import { markLines } from '../../src/cli/fuzz/details.ts';
 import { progressLine, progressLines, roundedText, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';

@@ -1,4 +1,4 @@
-import { serveRuns } from '../../src/campaign/worker-protocol.ts';
+import { serveRuns } from '../../src/campaign/workers/worker-protocol.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { failedResult, sampleResult } from '../support/sample-plan.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ownCommit } from '../../src/campaign/commit.ts';
-import { Pool } from '../../src/campaign/pool.ts';
+import { Pool } from '../../src/campaign/workers/pool.ts';
 import { type GateContext, type GateOptions, gate } from '../../src/cli/gate/gate.ts';
 import { type Attestation, attestationText, readAttestation } from '../../src/gate/attestation.ts';
 import { readGateConfig } from '../../src/gate/config.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { answerOf, readAnswer } from '../../src/campaign/bullmq/job.ts';
+import { answerOf, readAnswer } from '../../src/campaign/workers/bullmq/job.ts';
 import { scenarioNamed } from '../../src/cluster/registry/incidents.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runCourse } from '../../src/report/run-course.ts';

@@ -1,4 +1,4 @@
-import type { RunPlanFunction } from '../../src/campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../src/campaign/workers/worker-protocol.ts';
 import type { CommandOutput } from '../../src/cli/terminal/output.ts';
 import type { ExpectedFailure, RunPlan, Variant } from '../../src/plan/plan.ts';
 import type { Engine } from '../../src/results/engine.ts';

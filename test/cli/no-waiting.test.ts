@@ -3,9 +3,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
-import { bundleOf, writeBundle } from '../../src/campaign/bundles/bundle.ts';
-import { hasRecording } from '../../src/campaign/bundles/recording-file.ts';
-import { SecondRuns } from '../../src/campaign/second-run.ts';
+import { SecondRuns } from '../../src/campaign/settle/second-run.ts';
+import { bundleOf, writeBundle } from '../../src/campaign/storage/bundles/bundle.ts';
+import { hasRecording } from '../../src/campaign/storage/bundles/recording-file.ts';
 import { cutOffAt } from '../../src/campaign/time-limit.ts';
 import { dispatch } from '../../src/cli/dispatch.ts';
 import { register, systemOf } from '../../src/cluster/registry/registry.ts';

@@ -6,9 +6,9 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFil
 import { basename, dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { differingCallLines, packedCalls } from '../../src/campaign/differing-call.ts';
-import { fillPack } from '../../src/campaign/pack/pack.ts';
-import { isPackable } from '../../src/campaign/pack/packable.ts';
+import { differingCallLines, packedCalls } from '../../src/campaign/settle/differing-call.ts';
+import { fillPack } from '../../src/campaign/storage/pack/pack.ts';
+import { isPackable } from '../../src/campaign/storage/pack/packable.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { declareSecret } from '../../src/plan/secrets/masking.ts';
 import { CallResults } from '../../src/sim/call-results.ts';

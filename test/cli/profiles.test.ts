@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { plansOf } from '../../src/campaign/expand.ts';
 import { LITERAL } from '../../src/campaign/strategy.ts';
+import { plansOf } from '../../src/campaign/workers/expand.ts';
 import { firedrill } from '../support/firedrill.ts';
 
 const reports = mkdtempSync(join(tmpdir(), 'firedrill-'));

@@ -5,14 +5,14 @@ import { copyFileSync, existsSync, globSync, readFileSync, rmSync, truncateSync,
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readIntact, writeBundle } from '../../src/campaign/bundles/bundle.ts';
+import { readIntact, writeBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import {
   PART_BYTES_MAX,
   RecordingFile,
   recordedCalls,
   recordingBytes,
   recordingPath,
-} from '../../src/campaign/bundles/recording-file.ts';
+} from '../../src/campaign/storage/bundles/recording-file.ts';
 import { sessionOf } from '../../src/cli/tui/tui.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';

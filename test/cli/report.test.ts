@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { bundleOf, writeBundle } from '../../src/campaign/bundles/bundle.ts';
-import { rowOf } from '../../src/campaign/run-row.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import { bundleOf, writeBundle } from '../../src/campaign/storage/bundles/bundle.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
+import { rowOf } from '../../src/campaign/storage/run-row.ts';
 import type { ReportOptions } from '../../src/cli/report/options.ts';
 import { report } from '../../src/cli/report/report.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';

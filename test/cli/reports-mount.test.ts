@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleOf, bundlePath, readBundle, writeBundle } from '../../src/campaign/bundles/bundle.ts';
-import { fillPack } from '../../src/campaign/pack/pack.ts';
+import { bundleOf, bundlePath, readBundle, writeBundle } from '../../src/campaign/storage/bundles/bundle.ts';
+import { fillPack } from '../../src/campaign/storage/pack/pack.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { failedResult } from '../support/sample-plan.ts';
 

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readBundle } from '../../src/campaign/bundles/bundle.ts';
+import { readBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
 import { list } from '../../src/cli/list/list.ts';
 import { type RunCommandOptions, run } from '../../src/cli/run/run.ts';

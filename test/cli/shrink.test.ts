@@ -2,7 +2,7 @@ import { lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundleOf, readBundle, writeBundle } from '../../src/campaign/bundles/bundle.ts';
+import { bundleOf, readBundle, writeBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/shrink/shrink.ts';
 import { EXIT } from '../../src/plan/exit-codes.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleOf, bundleText } from '../../src/campaign/bundles/bundle.ts';
+import { bundleOf, bundleText } from '../../src/campaign/storage/bundles/bundle.ts';
 import { sessionOf, type TuiOptions, tui } from '../../src/cli/tui/tui.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { opOf } from '../../src/report/recording/recorder.ts';

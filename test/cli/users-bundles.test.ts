@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
-import { writeBundle } from '../../src/campaign/bundles/bundle.ts';
+import { writeBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';
 import { userProject } from '../support/user-project.ts';

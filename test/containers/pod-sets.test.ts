@@ -1,9 +1,9 @@
 /** A set of pods as `kubectl` and a gate see it. */
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { upgradePlans } from '../../src/campaign/gate/upgrade-plans.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { prepared } from '../../src/engine/systems/defined.ts';
+import { upgradePlans } from '../../src/gate/upgrade-plans.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { needs } from '../linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';

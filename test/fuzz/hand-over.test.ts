@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
-import { readBundle } from '../../src/campaign/bundles/bundle.ts';
+import { readBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { FuzzNews } from '../../src/fuzz/news.ts';
 import { listedFailures } from '../../src/fuzz/report.ts';

@@ -1,11 +1,11 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { Accepted } from '../../src/campaign/accepted.ts';
-import { owedRuns } from '../../src/campaign/accepted-later.ts';
-import { recordingPath } from '../../src/campaign/bundles/recording-file.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
-import { Triage } from '../../src/campaign/triage.ts';
+import { Accepted } from '../../src/campaign/known-failures/accepted.ts';
+import { owedRuns } from '../../src/campaign/known-failures/accepted-later.ts';
+import { Triage } from '../../src/campaign/known-failures/triage.ts';
+import { recordingPath } from '../../src/campaign/storage/bundles/recording-file.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { compiled } from '../linux/kit.ts';
 import { REPETITION, sweep } from '../support/sweep.ts';

@@ -1,10 +1,10 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { withAcceptance } from '../../src/campaign/accepted-runs.ts';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
-import type { CampaignSpec, RunRow } from '../../src/campaign/store/rows.ts';
-import { Triage } from '../../src/campaign/triage.ts';
+import { withAcceptance } from '../../src/campaign/known-failures/accepted-runs.ts';
+import { Triage } from '../../src/campaign/known-failures/triage.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
+import type { CampaignSpec, RunRow } from '../../src/campaign/storage/database/rows.ts';
 import { Tally } from '../../src/explore/tally.ts';
 import { pruneEarlierAttempts, pruneToFit } from '../../src/fuzz/pruning.ts';
 import { FINISHED_AT_END } from '../../src/plan/work-marks.ts';

@@ -1,8 +1,8 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { recordingPath } from '../../src/campaign/bundles/recording-file.ts';
-import { memoryIn } from '../../src/campaign/earlier-memory.ts';
+import { memoryIn } from '../../src/campaign/search/earlier-memory.ts';
+import { recordingPath } from '../../src/campaign/storage/bundles/recording-file.ts';
 import { register } from '../../src/cluster/registry/registry.ts';
 import { mergedMemory } from '../../src/fuzz/merged-memory.ts';
 import { compiled } from '../linux/kit.ts';

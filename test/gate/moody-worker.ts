@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { serveRuns } from '../../src/campaign/worker-protocol.ts';
+import { serveRuns } from '../../src/campaign/workers/worker-protocol.ts';
 import { planText } from '../../src/plan/read.ts';
 import { failedResult, sampleResult } from '../support/sample-plan.ts';
 

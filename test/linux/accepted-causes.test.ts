@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { sparedPlan } from '../../src/campaign/spared-runs.ts';
-import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { sparedPlan } from '../../src/campaign/settle/spared-runs.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { explain } from '../../src/report/explain/explain.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failuresOf, narrowSignatureOf, waives } from '../../src/campaign/waivers.ts';
+import { failuresOf, narrowSignatureOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';
 import { crashIn } from '../../src/linux/last-words.ts';

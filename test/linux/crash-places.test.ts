@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { widthOf } from '../../src/campaign/identity/width.ts';
-import { soughtFinding } from '../../src/campaign/retest/sought.ts';
-import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { widthOf } from '../../src/campaign/known-failures/identity/width.ts';
+import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { soughtFinding } from '../../src/campaign/reduce/retest/sought.ts';
 import { keepPlanOf } from '../../src/cli/keep-plan.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';

@@ -1,10 +1,10 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { measure } from '../../src/campaign/retest/measure.ts';
-import { retest, retestText } from '../../src/campaign/retest/retest.ts';
-import { oneByOne } from '../../src/campaign/retest/runner.ts';
-import { rewritesOf, variationOf } from '../../src/campaign/retest/variations.ts';
+import { measure } from '../../src/campaign/reduce/retest/measure.ts';
+import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
+import { oneByOne } from '../../src/campaign/reduce/retest/runner.ts';
+import { rewritesOf, variationOf } from '../../src/campaign/reduce/retest/variations.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem } from '../../src/library/node.ts';

@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { defineSystem, replay } from '../../src/library/node.ts';
 import { ACCIDENT, crashIn } from '../../src/linux/last-words.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import { defineSystem, explore } from '../../src/library/node.ts';
 
 const file = (name: string) => new URL(`../fixtures/races/${name}`, import.meta.url);

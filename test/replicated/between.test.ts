@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { LoggedErrorSum } from '../../src/campaign/logged-errors.ts';
+import { LoggedErrorSum } from '../../src/campaign/storage/logged-errors.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
 import { endOf, FaultScript, following } from '../../src/faults/script.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
 import type { System } from '../../src/engine/system.ts';
 import { ExerciseSum } from '../../src/report/exercised.ts';
 import { endOf, type Moment, PASSED_ON, resultOfSketch, SILENCE, type Sketch } from './members-store.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { shrink } from '../../src/campaign/shrink/shrink.ts';
+import { shrink } from '../../src/campaign/reduce/shrink/shrink.ts';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { systemOf } from '../../src/explore/seeds.ts';

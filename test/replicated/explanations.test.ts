@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { rowOf } from '../../src/campaign/run-row.ts';
-import { failuresOf, waives } from '../../src/campaign/waivers.ts';
+import { failuresOf, waives } from '../../src/campaign/known-failures/waivers.ts';
+import { rowOf } from '../../src/campaign/storage/run-row.ts';
 import { runSeed, systemOf } from '../../src/explore/seeds.ts';
 import { type DefinedSystem, explore, type Host } from '../../src/library/firedrill.ts';
 import { defineSystem } from '../../src/library/node.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { narrowSignatureOf } from '../../src/campaign/waivers.ts';
+import { narrowSignatureOf } from '../../src/campaign/known-failures/waivers.ts';
 import type { Lesson } from '../../src/engine/deriver.ts';
 import type { System } from '../../src/engine/system.ts';
 import { systemOf } from '../../src/explore/seeds.ts';

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { TestedCommit } from '../../src/campaign/bisect/users-step.ts';
-import type { StoredFailure } from '../../src/campaign/retest/experiments.ts';
-import type { Sites } from '../../src/campaign/retest/moved-sites.ts';
-import { retest, retestText } from '../../src/campaign/retest/retest.ts';
-import type { Runner } from '../../src/campaign/retest/runner.ts';
+import type { TestedCommit } from '../../src/campaign/reduce/bisect/users-step.ts';
+import type { StoredFailure } from '../../src/campaign/reduce/retest/experiments.ts';
+import type { Sites } from '../../src/campaign/reduce/retest/moved-sites.ts';
+import { retest, retestText } from '../../src/campaign/reduce/retest/retest.ts';
+import type { Runner } from '../../src/campaign/reduce/retest/runner.ts';
 import { certaintyLines, certaintyOf } from '../../src/cli/bisect/users.ts';
 import { register } from '../../src/engine/systems/known.ts';
 import { systemOf } from '../../src/explore/seeds.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../src/campaign/storage/database/campaign-store.ts';
 import { missingStrategyNote, strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
 import { validateFault } from '../../src/faults/kinds.ts';

@@ -2,7 +2,7 @@
 
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { bundleNamed, commandOn } from '../../src/campaign/bundles/short-hash.ts';
+import { bundleNamed, commandOn } from '../../src/campaign/storage/bundles/short-hash.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
 import { withPaths } from '../../src/cli/hashes.ts';
 import { firedrill } from '../support/firedrill.ts';

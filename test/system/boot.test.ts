@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bootOnce } from '../../src/assembly/boot.ts';
 import { preparePrograms } from '../../src/assembly/prepare.ts';
-import { showRunProgress } from '../../src/campaign/run-progress.ts';
+import { showRunProgress } from '../../src/campaign/workers/run-progress.ts';
 import { adapterTemplate } from '../../src/setup/init/languages.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { RECORD } from '../../src/sim/trace.ts';

@@ -41,7 +41,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|results|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign(?!\/selfcheck\/))\//,
+      /^src\/(cli|results|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign)\//,
       USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
@@ -84,11 +84,11 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/setup\/record\//] },
   { name: /^openapi-sampler$/, from: [/^src\/setup\/init\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
-  { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/(store|selfcheck)\/))\//] },
+  { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/storage\/database\/))\//] },
   {
     name: /^zod$/,
     from: [
-      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/)|servers|supervisor)\//,
+      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/storage\/database\/)|gate\/policy|servers|supervisor)\//,
       USERS_SYSTEMS,
     ],
   },
@@ -97,7 +97,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^yaml$/,
     from: [
-      /^src\/(plan\/input|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/))\//,
+      /^src\/(plan\/input|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/storage\/database\/))\//,
       /^src\/cluster\/raftkv\//,
     ],
   },
@@ -106,8 +106,8 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   { name: /^(preact|@observablehq\/plot)$/, from: [/^src\/report\/page\//] },
   { name: /^cli-table3$/, from: [/^src\/(report\/[^/]+$|cli\/)/] },
   { name: /^yargs$/, from: [/^src\/cli\//] },
-  { name: /^better-sqlite3$/, from: [/^src\/campaign\/store\//] },
-  { name: /^(bullmq|ioredis)$/, from: [/^src\/campaign\/bullmq\//] },
+  { name: /^better-sqlite3$/, from: [/^src\/campaign\/storage\/database\//] },
+  { name: /^(bullmq|ioredis)$/, from: [/^src\/campaign\/workers\/bullmq\//] },
 ];
 
 const rows = new Map(LAYERS.map((row) => [row.layer, row]));
@@ -115,6 +115,7 @@ const rows = new Map(LAYERS.map((row) => [row.layer, row]));
 /** The layer of a file under src (`cluster/kimberlite` for that system); undefined for an unknown folder. */
 export function layerOf(path: string): string | undefined {
   const [, first, second, third] = path.split('/');
+  if (rows.has(`${first}/${second}/${third}`)) return `${first}/${second}/${third}`;
   if (third !== undefined && rows.has(`${first}/${second}`)) return `${first}/${second}`;
   if (first !== 'cluster') return second !== undefined && rows.has(first ?? '') ? first : undefined;
   if (third === undefined) return undefined;

@@ -9,10 +9,10 @@ const IMITATIONS = /^src\/(platform\/|cluster\/infrastructure\/|node\/guest\/(?!
 const READERS: readonly RegExp[] = [
   // Older files, and the names and forms that files keep.
   /^src\/report\/(clients\/older-files|explain\/needed-hits)\.ts/,
-  /^src\/(campaign\/identity\/width|replicated\/circumstances)\.ts/,
+  /^src\/(campaign\/known-failures\/identity\/width|replicated\/circumstances)\.ts/,
   // What users' programs, their runtimes and real servers print, which firedrill's messages may happen to say too.
   /^src\/linux\/(crash-place|crash-watch|last-words|passed-on-errors|runtimes|usage-text)\.ts/,
-  /^src\/(campaign\/bullmq\/connection|plan\/user-error|servers\/(mongodb\/aliases|postgres\/scripts|redis\/data-folder))\.ts/,
+  /^src\/(campaign\/workers\/bullmq\/connection|plan\/user-error|servers\/(mongodb\/aliases|postgres\/scripts|redis\/data-folder))\.ts/,
   /^src\/system\/explain\/(excerpt|printed-words)\.ts/,
   // The line by which the program of a client says that it cannot load its adapter. Its bytes enter the trace hash.
   /^src\/replicated\/adapters\/load-check\.ts/,

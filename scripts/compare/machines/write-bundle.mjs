@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 
 const built = (path) => import(new URL(`../../../dist/${path}.js`, import.meta.url));
-const { bundleOf, writeBundle } = await built('campaign/bundles/bundle');
+const { bundleOf, writeBundle } = await built('campaign/storage/bundles/bundle');
 const { addSystems, findConfig, readConfig } = await built('campaign/config');
 const { systemOf } = await built('engine/systems/known');
 const { runSeed } = await built('explore/seeds');

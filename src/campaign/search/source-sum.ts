@@ -1,8 +1,8 @@
 /** What the sources of a campaign's runs have cost and found. */
 import { targetsOf } from '../../faults/search/targets.ts';
 import type { MarkedRun } from '../../plan/tried.ts';
-import { sourceOf } from '../run-row.ts';
-import type { RunRow } from '../store/rows.ts';
+import type { RunRow } from '../storage/database/rows.ts';
+import { sourceOf } from '../storage/run-row.ts';
 import { costOf } from './cost.ts';
 
 export interface SourceCount {

@@ -1,8 +1,8 @@
-import { Accepted, todayInUtc } from '../../campaign/accepted.ts';
-import { addWaiver } from '../../campaign/accepted-file.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
-import { coverageLines, type Width, widthOf } from '../../campaign/identity/width.ts';
-import { isDay, waiverText } from '../../campaign/waivers.ts';
+import { Accepted, todayInUtc } from '../../campaign/known-failures/accepted.ts';
+import { addWaiver } from '../../campaign/known-failures/accepted-file.ts';
+import { coverageLines, type Width, widthOf } from '../../campaign/known-failures/identity/width.ts';
+import { isDay, waiverText } from '../../campaign/known-failures/waivers.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';

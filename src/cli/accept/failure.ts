@@ -1,8 +1,6 @@
 /** Which failure a bundle stands for. */
 
-import type { Accepted } from '../../campaign/accepted.ts';
-import { readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
-import { announceWait } from '../../campaign/run-progress.ts';
+import type { Accepted } from '../../campaign/known-failures/accepted.ts';
 import {
   FAILURE_KEY,
   type FailureKey,
@@ -11,8 +9,10 @@ import {
   type Matched,
   matchedOf,
   waives,
-} from '../../campaign/waivers.ts';
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+} from '../../campaign/known-failures/waivers.ts';
+import { readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { announceWait } from '../../campaign/workers/run-progress.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';

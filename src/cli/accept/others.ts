@@ -1,9 +1,16 @@
 /** Tests a new entry against the other failures that a search has stored beside its bundle. */
 import { existsSync, globSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { failuresOfRow } from '../../campaign/accepted-runs.ts';
-import { readIntact } from '../../campaign/bundles/bundle.ts';
-import { FAILURE_KEY, type FailureKey, keyText, type Matched, matchedOf, waives } from '../../campaign/waivers.ts';
+import { failuresOfRow } from '../../campaign/known-failures/accepted-runs.ts';
+import {
+  FAILURE_KEY,
+  type FailureKey,
+  keyText,
+  type Matched,
+  matchedOf,
+  waives,
+} from '../../campaign/known-failures/waivers.ts';
+import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
@@ -22,7 +29,7 @@ export interface Comparison {
 }
 
 async function ofCampaign(db: string, scenario: string): Promise<{ name: string; failures: Matched[] } | undefined> {
-  const { CampaignStore, FIRST_INDEX } = await import('../../campaign/store/campaign-store.ts');
+  const { CampaignStore, FIRST_INDEX } = await import('../../campaign/storage/database/campaign-store.ts');
   const store = CampaignStore.read(db);
   try {
     const record = store

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { NODE_WORKLOADS } from '../../assembly/bench/workloads.ts';
-import { workerFlags } from '../../campaign/worker-flags.ts';
+import { workerFlags } from '../../campaign/workers/worker-flags.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';

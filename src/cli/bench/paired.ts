@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findConfig } from '../../campaign/config.ts';
-import { workerFlags } from '../../campaign/worker-flags.ts';
+import { workerFlags } from '../../campaign/workers/worker-flags.ts';
 import { countText } from '../../plan/count-text.ts';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';

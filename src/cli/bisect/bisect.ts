@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type BisectOutcome, repositoryAround, bisect as search } from '../../campaign/bisect/bisect.ts';
-import { stepCommand } from '../../campaign/bisect/entry.ts';
-import type { BisectStep } from '../../campaign/bisect/replay.ts';
-import { readTested, type UsersStep } from '../../campaign/bisect/users-step.ts';
-import { type BundleContent, readBundle, readIntact } from '../../campaign/bundles/bundle.ts';
+import { type BisectOutcome, repositoryAround, bisect as search } from '../../campaign/reduce/bisect/bisect.ts';
+import { stepCommand } from '../../campaign/reduce/bisect/entry.ts';
+import type { BisectStep } from '../../campaign/reduce/bisect/replay.ts';
+import { readTested, type UsersStep } from '../../campaign/reduce/bisect/users-step.ts';
+import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { systemIds } from '../../cluster/registry/registry.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';

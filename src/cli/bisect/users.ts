@@ -2,10 +2,10 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import type { UsersProject } from '../../campaign/bisect/project.ts';
-import type { TestedCommit } from '../../campaign/bisect/users-step.ts';
 import { findConfig } from '../../campaign/config.ts';
-import { MISS_CHANCE_MAX, missChance } from '../../campaign/retest/chance.ts';
+import type { UsersProject } from '../../campaign/reduce/bisect/project.ts';
+import type { TestedCommit } from '../../campaign/reduce/bisect/users-step.ts';
+import { MISS_CHANCE_MAX, missChance } from '../../campaign/reduce/retest/chance.ts';
 import { countText } from '../../plan/count-text.ts';
 import { UserError } from '../../plan/user-error.ts';
 

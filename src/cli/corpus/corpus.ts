@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BundleContent, bundleOf, bundlePath, readBundle, writeBundle } from '../../campaign/bundles/bundle.ts';
 import {
   CORPUS_VERSION,
   type CorpusEntry,
@@ -10,18 +9,25 @@ import {
   keptAs,
   needsOf,
   readCorpus,
-} from '../../campaign/corpus.ts';
-import { type CorpusVerdict, runCorpus } from '../../campaign/corpus-replay.ts';
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import { Pool } from '../../campaign/pool.ts';
+} from '../../campaign/known-failures/corpus.ts';
+import { type CorpusVerdict, runCorpus } from '../../campaign/known-failures/corpus-replay.ts';
+import { siteOf } from '../../campaign/known-failures/signature.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { measure } from '../../campaign/retest/measure.ts';
-import { isRetested, retest } from '../../campaign/retest/retest.ts';
-import { endOf, type Limits, type Runner } from '../../campaign/retest/runner.ts';
-import { soughtIn } from '../../campaign/retest/sought.ts';
-import { siteOf } from '../../campaign/signature.ts';
-import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import { measure } from '../../campaign/reduce/retest/measure.ts';
+import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
+import { endOf, type Limits, type Runner } from '../../campaign/reduce/retest/runner.ts';
+import { soughtIn } from '../../campaign/reduce/retest/sought.ts';
+import {
+  type BundleContent,
+  bundleOf,
+  bundlePath,
+  readBundle,
+  writeBundle,
+} from '../../campaign/storage/bundles/bundle.ts';
+import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { targetWords } from '../../campaign/target-words.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { Pool } from '../../campaign/workers/pool.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';

@@ -1,11 +1,11 @@
 import { hash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import { Pool } from '../../campaign/pool.ts';
 import { firedrill } from '../../campaign/project.ts';
+import { bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { GRACE_MS, searchEndsMs } from '../../campaign/time-limit.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { Pool } from '../../campaign/workers/pool.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';

@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
-import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import { covers } from '../../campaign/known-failures/signature.ts';
+import { seenText } from '../../campaign/known-failures/triage.ts';
 import type { SourceCount } from '../../campaign/search/source-sum.ts';
-import { covers } from '../../campaign/signature.ts';
-import type { CampaignSpec } from '../../campaign/store/rows.ts';
+import type { CampaignSpec } from '../../campaign/storage/database/rows.ts';
+import { NONDETERMINISM } from '../../campaign/storage/run-row.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
-import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { type FuzzReport, listedFailures, type ReportedOdd } from '../../fuzz/report.ts';
@@ -201,7 +201,7 @@ function oddLines(what: string, runs: readonly ReportedOdd[], paint: Painter): s
   ];
 }
 
-/** `detail` is as src/campaign/run-row.ts stores it. */
+/** `detail` is as src/campaign/storage/run-row.ts stores it. */
 function differenceText(detail: string): string {
   const { first, second, calls = [] } = JSON.parse(detail);
   const outcome = ({ verdict, traceHash, events }: RunResult): string =>

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Accepted } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { ownCommit } from '../../campaign/commit.ts';
-import { readCorpus } from '../../campaign/corpus.ts';
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import type { CampaignEngine } from '../../campaign/engine.ts';
-import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import { Accepted } from '../../campaign/known-failures/accepted.ts';
+import { readCorpus } from '../../campaign/known-failures/corpus.ts';
+import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { campaignOf, type OpenCampaign } from '../../fuzz/campaign.ts';
 import { engineOf } from '../../fuzz/engine.ts';

@@ -1,10 +1,11 @@
 /** What a campaign prints at its end. */
-import { type BundleContent, readIntact } from '../../campaign/bundles/bundle.ts';
-import { commandOn } from '../../campaign/bundles/short-hash.ts';
+
+import { seenText } from '../../campaign/known-failures/triage.ts';
+import { hasExpired } from '../../campaign/known-failures/waivers.ts';
 import { firedrill } from '../../campaign/project.ts';
+import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { targetWords } from '../../campaign/target-words.ts';
-import { seenText } from '../../campaign/triage.ts';
-import { hasExpired } from '../../campaign/waivers.ts';
 import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
 import { type FuzzReport, listedFailures, type ReportedSignature } from '../../fuzz/report.ts';
 import { attempt } from '../../plan/attempt.ts';

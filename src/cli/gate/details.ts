@@ -1,13 +1,13 @@
 /** All that a gate has attested, for `--verbose`. */
 
-import { absenceText } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
-import type { GateReason } from '../../campaign/gate/rules.ts';
+import { absenceText } from '../../campaign/known-failures/accepted.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
 import { canaryLines, foundText } from '../../gate/canaries.ts';
 import { failsFor } from '../../gate/news.ts';
+import type { GateReason } from '../../gate/rules/rules.ts';
 import { countText } from '../../plan/count-text.ts';
 import { briefCoverageLines } from '../../report/binary-coverage.ts';
 import { errorLines } from '../../report/first-run.ts';

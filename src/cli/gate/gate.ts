@@ -3,10 +3,9 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { type Commit, commitAround } from '../../campaign/commit.ts';
 import { projectFolders } from '../../campaign/config.ts';
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import type { CampaignEngine } from '../../campaign/engine.ts';
-import { LocalEngine } from '../../campaign/engine-local.ts';
-import { withdrawAttestation } from '../../campaign/gate/withdraw.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import type { CampaignEngine } from '../../campaign/workers/engine.ts';
+import { LocalEngine } from '../../campaign/workers/engine-local.ts';
 import { engineOf } from '../../fuzz/engine.ts';
 import { type Attestation, attestationText, readAccepted } from '../../gate/attestation.ts';
 import { buildsOf, verify } from '../../gate/builds.ts';
@@ -17,6 +16,7 @@ import { lastGateIn } from '../../gate/news.ts';
 import { emptyRecords, type GateRecords } from '../../gate/records.ts';
 import { withTrend, writeGateReports } from '../../gate/report.ts';
 import { identityOf, readShards, shardPath, writeShard } from '../../gate/shard-file.ts';
+import { withdrawAttestation } from '../../gate/withdraw.ts';
 import { workOf } from '../../gate/work.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
@@ -79,7 +79,7 @@ export async function gate(
   surroundings: GateContext = ownContext(),
 ): Promise<number> {
   if (options.configSchema) {
-    const { configJsonSchema } = await import('../../campaign/gate/config.ts');
+    const { configJsonSchema } = await import('../../gate/policy/config.ts');
     out.stdout(`${JSON.stringify(configJsonSchema(), null, 2)}\n`);
     return EXIT.expected;
   }

@@ -1,5 +1,5 @@
 /** `gate --strength`. It gives no verdict, and leaves an attestation in its folder alone. */
-import type { CampaignEngine } from '../../campaign/engine.ts';
+import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { addedSystems } from '../../engine/systems/known.ts';
 import type { Judging } from '../../gate/judgement.ts';
 import { emptyRecords } from '../../gate/records.ts';

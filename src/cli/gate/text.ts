@@ -1,11 +1,11 @@
 /** What a gate prints at its end. */
 
-import { commandOn } from '../../campaign/bundles/short-hash.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
-import type { GateReason } from '../../campaign/gate/rules.ts';
+import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import type { Attested } from '../../gate/attestation.ts';
 import type { GateScope } from '../../gate/basis.ts';
+import type { GateReason } from '../../gate/rules/rules.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
 import { countText, listText } from '../../report/explain/words.ts';

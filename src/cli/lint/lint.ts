@@ -1,10 +1,10 @@
 /** `firedrill lint`: reads files with the readers of the commands that use them, and tells what those would refuse. */
 
-import { readWaivers, wideEntriesIn } from '../../campaign/accepted-file.ts';
-import { readBundle } from '../../campaign/bundles/bundle.ts';
-import { readConfig } from '../../campaign/gate/config.ts';
-import { policyWarnings, readPolicy } from '../../campaign/gate/read-policy.ts';
+import { readWaivers, wideEntriesIn } from '../../campaign/known-failures/accepted-file.ts';
+import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { policyNames } from '../../gate/inputs.ts';
+import { readConfig } from '../../gate/policy/config.ts';
+import { policyWarnings, readPolicy } from '../../gate/policy/read-policy.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { FILE_KINDS, type FileKind, kindOfText } from '../../plan/input/file-kind.ts';

@@ -1,10 +1,6 @@
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import { Pool } from '../../campaign/pool.ts';
-import { compareStrategies } from '../../campaign/selfcheck/compare.ts';
-import { HARNESS_MUTANTS, runHarnessMutants } from '../../campaign/selfcheck/harness-mutants.ts';
-import type { Execute } from '../../campaign/selfcheck/hunt.ts';
-import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
 import { MODEL_STRATEGIES, strategyInAnySystem } from '../../campaign/strategy.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { Pool } from '../../campaign/workers/pool.ts';
 import { plantedBugs } from '../../cluster/registry/registry.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
@@ -15,6 +11,10 @@ import { mutantTable } from '../../report/mutant-table.ts';
 import { painter } from '../../report/paint.ts';
 import { strategyTable } from '../../report/strategy-table.ts';
 import type { Engine } from '../../results/engine.ts';
+import { compareStrategies } from '../../selfcheck/compare.ts';
+import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
+import type { Execute } from '../../selfcheck/hunt.ts';
+import { killingProperty, type MutantOptions, type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync, rmSync } from 'node:fs';
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { writeCore } from '../../linux/debugging/core-file.ts';

@@ -1,6 +1,6 @@
 /** What a replay of Linux programs says beside its own run: how it differs from its recording, and how the pack's run ended. */
 
-import { differenceInReruns, differingLineOf } from '../../campaign/differing-call.ts';
+import { differenceInReruns, differingLineOf } from '../../campaign/settle/differing-call.ts';
 import type { RunOptions } from '../../engine/run.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';

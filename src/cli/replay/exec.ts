@@ -1,5 +1,5 @@
 /** `replay --exec` runs a command of the user on one host, in the middle of a repeated run. */
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Started } from '../../linux/surroundings.ts';
 import type { RunResult } from '../../plan/result.ts';

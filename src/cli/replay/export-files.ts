@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { hasSecrets, masked } from '../../plan/secrets/masking.ts';

@@ -1,5 +1,5 @@
 /** The options of `replay` that look into the run, in place of explaining it. */
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { instantText } from '../../report/duration.ts';

@@ -1,5 +1,5 @@
 /** Repeats a run in order to look into it at one moment. Nothing before that moment changes. */
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Us } from '../../sim/time.ts';

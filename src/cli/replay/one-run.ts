@@ -1,8 +1,8 @@
 /** The replay of a Linux cluster puts the run without faults off. It needs that run only to say why it differs from its bundle. */
 
-import { type BundleContent, readIntact } from '../../campaign/bundles/bundle.ts';
 import { addSystems } from '../../campaign/config.ts';
-import { DamagedPack } from '../../campaign/pack/pack.ts';
+import { type BundleContent, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { DamagedPack } from '../../campaign/storage/pack/pack.ts';
 import type { System } from '../../engine/system.ts';
 import type { Defined } from '../../engine/systems/defined.ts';
 import { register } from '../../engine/systems/known.ts';

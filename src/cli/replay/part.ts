@@ -1,5 +1,5 @@
 /** The options of `replay` that choose a part of the trace. */
-import type { DivergenceWindow } from '../../campaign/bundles/divergence.ts';
+import type { DivergenceWindow } from '../../campaign/storage/bundles/divergence.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';

@@ -1,5 +1,5 @@
-import { readBundle, writeRecording } from '../../campaign/bundles/bundle.ts';
-import { recordingPath } from '../../campaign/bundles/recording-file.ts';
+import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
+import { recordingPath } from '../../campaign/storage/bundles/recording-file.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';

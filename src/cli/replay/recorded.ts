@@ -1,7 +1,7 @@
 /** `replay` without a run: it shows a bundle's recording, or else the little that the bundle itself has kept. */
 
-import type { BundleContent } from '../../campaign/bundle-form.ts';
-import { readIntact } from '../../campaign/bundles/bundle.ts';
+import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
+import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Account, isAccount } from '../../report/account.ts';

@@ -1,13 +1,13 @@
 /** A failure that another build does not show in one run may still be there. */
 import { basename, dirname, join } from 'node:path';
-import { type BundleContent, bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
-import { readCorpus, usualCorpus } from '../../campaign/corpus.ts';
+import { readCorpus, usualCorpus } from '../../campaign/known-failures/corpus.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { isRetested, type Retest, retest, retestText } from '../../campaign/retest/retest.ts';
-import { type Limits, oneByOne } from '../../campaign/retest/runner.ts';
-import { soughtFinding, soughtIn } from '../../campaign/retest/sought.ts';
-import { isVariationOf } from '../../campaign/retest/variations.ts';
+import { isRetested, type Retest, retest, retestText } from '../../campaign/reduce/retest/retest.ts';
+import { type Limits, oneByOne } from '../../campaign/reduce/retest/runner.ts';
+import { soughtFinding, soughtIn } from '../../campaign/reduce/retest/sought.ts';
+import { isVariationOf } from '../../campaign/reduce/retest/variations.ts';
+import { type BundleContent, bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';

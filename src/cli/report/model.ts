@@ -1,5 +1,5 @@
-import { builtBy } from '../../campaign/bundles/built-by.ts';
-import { beginsAsDatabase } from '../../campaign/store/open.ts';
+import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
+import { beginsAsDatabase } from '../../campaign/storage/database/open.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';

@@ -1,11 +1,11 @@
+import { differingCallLines } from '../../campaign/settle/differing-call.ts';
 import {
   differences,
   divergenceWindow,
   fingerprint,
   firstDivergentRecords,
-} from '../../campaign/bundles/divergence.ts';
-import { differingCallLines } from '../../campaign/differing-call.ts';
-import type { PoolRun } from '../../campaign/pool.ts';
+} from '../../campaign/storage/bundles/divergence.ts';
+import type { PoolRun } from '../../campaign/workers/pool.ts';
 import { isLost } from '../../plan/result.ts';
 import type { Divergence } from '../../report/determinism.ts';
 import { traceLine } from '../../report/recording/trace-lines.ts';

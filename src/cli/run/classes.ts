@@ -1,4 +1,4 @@
-import type { PoolRun } from '../../campaign/pool.ts';
+import type { PoolRun } from '../../campaign/workers/pool.ts';
 import type { Classified } from '../../plan/classified.ts';
 import { failsAsDeclared } from '../../plan/expected.ts';
 import type { RunResult } from '../../plan/result.ts';

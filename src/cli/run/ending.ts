@@ -1,7 +1,7 @@
 /** The end of `run`: its unexpected failures, one next command and the verdict. */
 
-import { commandOn } from '../../campaign/bundles/short-hash.ts';
-import { signatureOf } from '../../campaign/signature.ts';
+import { signatureOf } from '../../campaign/known-failures/signature.ts';
+import { commandOn } from '../../campaign/storage/bundles/short-hash.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { countText } from '../../report/explain/words.ts';

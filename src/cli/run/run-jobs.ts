@@ -1,5 +1,5 @@
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import { type PoolRun, runPool } from '../../campaign/pool.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { type PoolRun, runPool } from '../../campaign/workers/pool.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { runWords } from '../../report/failure.ts';

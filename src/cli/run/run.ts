@@ -1,10 +1,10 @@
-import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
-import { defaultJobs } from '../../campaign/default-jobs.ts';
-import { LoggedErrorSum } from '../../campaign/logged-errors.ts';
-import { Pool, type PoolRun } from '../../campaign/pool.ts';
+import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { signatureOf } from '../../campaign/signature.ts';
+import { bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { LoggedErrorSum } from '../../campaign/storage/logged-errors.ts';
 import { targetWords } from '../../campaign/target-words.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
+import { Pool, type PoolRun } from '../../campaign/workers/pool.ts';
 import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import { countText } from '../../plan/count-text.ts';

@@ -1,7 +1,9 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { shrunkPath } from '../../campaign/bundle-form.ts';
-import { changedSince, environmentOf, isOtherBuild } from '../../campaign/bundles/built-by.ts';
+import { firedrill } from '../../campaign/project.ts';
+import { type Shrunk, shrink } from '../../campaign/reduce/shrink/shrink.ts';
+import { shrunkPath } from '../../campaign/storage/bundle-form.ts';
+import { changedSince, environmentOf, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
 import {
   type BundleContent,
   bundleOf,
@@ -11,14 +13,12 @@ import {
   readBundle,
   writeBundle,
   writePlan,
-} from '../../campaign/bundles/bundle.ts';
-import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
-import { planHash } from '../../campaign/expand.ts';
-import { firedrill } from '../../campaign/project.ts';
-import { announceWait } from '../../campaign/run-progress.ts';
-import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
+} from '../../campaign/storage/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt, RECORDING_FACTOR, searchEndsMs } from '../../campaign/time-limit.ts';
+import { planHash } from '../../campaign/workers/expand.ts';
+import { announceWait } from '../../campaign/workers/run-progress.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { hostsText } from '../../faults/fault-line.ts';
 import { countText } from '../../plan/count-text.ts';

@@ -1,4 +1,4 @@
-import { readBundle } from '../../campaign/bundles/bundle.ts';
+import { readBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
 import { readText } from '../../plan/input/text.ts';

@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
-import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
-import { readBundle, writeRecording } from '../../campaign/bundles/bundle.ts';
-import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
-import { hasRecording } from '../../campaign/bundles/recording-file.ts';
 import { firedrill } from '../../campaign/project.ts';
+import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
+import { readBundle, writeRecording } from '../../campaign/storage/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
+import { hasRecording } from '../../campaign/storage/bundles/recording-file.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { cutOffAt } from '../../campaign/time-limit.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';

@@ -1,9 +1,9 @@
 /** Reads a bundle's recording for the views. Nothing here knows the system, so it works without its config. */
 
-import type { BundleContent } from '../../campaign/bundle-form.ts';
-import { readIntact } from '../../campaign/bundles/bundle.ts';
-import { hasRecording, RecordingFile } from '../../campaign/bundles/recording-file.ts';
-import { ROW_NUMBERS } from '../../campaign/bundles/recording-form.ts';
+import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
+import { readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { hasRecording, RecordingFile } from '../../campaign/storage/bundles/recording-file.ts';
+import { ROW_NUMBERS } from '../../campaign/storage/bundles/recording-form.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { OutputLine, TraceModel } from '../trace-model.ts';
 import type { TraceLine } from '../trace-table.ts';

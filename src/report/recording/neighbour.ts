@@ -1,4 +1,4 @@
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ScenarioSource } from '../../scenarios/selection/scenario-source.ts';

@@ -1,4 +1,4 @@
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { runTitle } from '../../plan/run-name.ts';

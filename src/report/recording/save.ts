@@ -1,6 +1,6 @@
 /** Makes the recording of a failure of Linux programs from the run that explains it. */
-import { recordingBytes } from '../../campaign/bundles/recording-file.ts';
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { recordingBytes } from '../../campaign/storage/bundles/recording-file.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';

@@ -1,6 +1,6 @@
 /** What a recording keeps of a failure of Linux programs: all that the views would take from the run or from its system. */
 
-import type { Part } from '../../campaign/bundles/recording-form.ts';
+import type { Part } from '../../campaign/storage/bundles/recording-form.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { RECORD } from '../../sim/trace.ts';

@@ -1,4 +1,4 @@
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import type { RunOutcome } from '../../engine/run.ts';
 import { systemOf } from '../../engine/systems/known.ts';
 import { hostsText } from '../../faults/fault-line.ts';

@@ -1,6 +1,6 @@
 /** Writes the history of a run's clients, in the form that `firedrill check-history` reads (docs/reference/histories.md). */
 
-import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../../engine/histories/formats/history-json.ts';
 import type { History } from '../../engine/system.ts';

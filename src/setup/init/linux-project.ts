@@ -1,7 +1,7 @@
 /** `init` for a project whose own config has a workload or runs Linux programs. It needs only a policy and the files for CI. */
 
 import { existsSync } from 'node:fs';
-import { defaultJobs } from '../../campaign/default-jobs.ts';
+import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { ignoreUserError, UserError } from '../../plan/user-error.ts';
 import { hasImage } from '../../system/definition/image-programs.ts';
 import type { SystemDefinition } from '../../system/definition/programs.ts';

@@ -1,6 +1,6 @@
 /** What the maintainer of a program needs beside the steps of a failure, to repeat it without firedrill. */
 
-import { signatureOf } from '../../campaign/signature.ts';
+import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
 import type { Launch, System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';

@@ -1,5 +1,5 @@
 /** Results of preparing a system that are kept between processes. */
-import { ownBuild } from '../../campaign/bullmq/build.ts';
+import { ownBuild } from '../../campaign/workers/bullmq/build.ts';
 import { readCached, writeCached } from '../../node/cache-file.ts';
 
 /** All that a result may depend on beside its own inputs. */

@@ -1,6 +1,6 @@
 // Writes batches for ever, as fast as it can, and says after each how many runs are stored. The test kills it.
 import { writeSync } from 'node:fs';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
 import { passedRow, SPEC } from './rows.ts';
 
 const store = CampaignStore.open(process.argv[2]!);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { asUnrepeated } from '../../../src/campaign/run-row.ts';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
+import { asUnrepeated } from '../../../src/campaign/storage/run-row.ts';
 import { testFolder } from './kit.ts';
 import { failedRow, passedRow, SPEC } from './rows.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
 import { testFolder } from './kit.ts';
 import { passedRow } from './rows.ts';
 

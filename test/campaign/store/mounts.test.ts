@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
 import { UserError } from '../../../src/plan/user-error.ts';
 import { passedRow, SPEC } from './rows.ts';
 

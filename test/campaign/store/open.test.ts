@@ -2,8 +2,8 @@ import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from '
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
-import { SCHEMA_VERSION } from '../../../src/campaign/store/schema.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
+import { SCHEMA_VERSION } from '../../../src/campaign/storage/database/schema.ts';
 import { isUserError, UserError } from '../../../src/plan/user-error.ts';
 import { testFolder } from './kit.ts';
 import { failedRow, passedRow, SPEC } from './rows.ts';

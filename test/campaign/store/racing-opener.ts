@@ -1,5 +1,5 @@
 /** Opens each database that it is told of, and answers with what went wrong, or ''. */
-import { openDatabase } from '../../../src/campaign/store/open.ts';
+import { openDatabase } from '../../../src/campaign/storage/database/open.ts';
 
 process.on('message', (path: string) => {
   try {

@@ -2,8 +2,8 @@ import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, it } from 'vitest';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
-import { migrate, SCHEMA_VERSION } from '../../../src/campaign/store/schema.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
+import { migrate, SCHEMA_VERSION } from '../../../src/campaign/storage/database/schema.ts';
 import { testFolder } from './kit.ts';
 import { passedRow, SPEC } from './rows.ts';
 

@@ -1,4 +1,4 @@
-import type { CampaignSpec, RunRow } from '../../../src/campaign/store/rows.ts';
+import type { CampaignSpec, RunRow } from '../../../src/campaign/storage/database/rows.ts';
 
 export const SPEC: CampaignSpec = {
   system: 'kimberlite',

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { packAscending, packNumbers, unpackAscending, unpackNumbers } from '../../../src/campaign/store/run-codec.ts';
+import {
+  packAscending,
+  packNumbers,
+  unpackAscending,
+  unpackNumbers,
+} from '../../../src/campaign/storage/database/run-codec.ts';
 
 describe('packed numbers', () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { storeError } from '../../../src/campaign/store/store-error.ts';
+import { storeError } from '../../../src/campaign/storage/database/store-error.ts';
 import { isUserError } from '../../../src/plan/user-error.ts';
 
 const sqlite = (code: string) => Object.assign(new Error('words of SQLite'), { code });

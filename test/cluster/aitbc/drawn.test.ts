@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { Ground, Hunt } from '../../../src/campaign/selfcheck/hunt.ts';
 import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/drawn/plans.ts';
 import { AITBC } from '../../../src/cluster/aitbc/system.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
@@ -13,6 +12,7 @@ import { loadScenarioFile } from '../../../src/scenarios/format/load.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
+import { Ground, Hunt } from '../../../src/selfcheck/hunt.ts';
 import { MINUTE } from '../../../src/sim/time.ts';
 import { plainText } from '../../report/tui/kit.ts';
 

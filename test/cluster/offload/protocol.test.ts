@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { failsAsNamed } from '../../../src/campaign/selfcheck/hunt.ts';
 import { drawPlan } from '../../../src/cluster/offload/drawn.ts';
 import { HOST } from '../../../src/cluster/offload/layout.ts';
 import { JOB_MARKS } from '../../../src/cluster/offload/pipeline/job.ts';
@@ -8,6 +7,7 @@ import { OFFLOAD } from '../../../src/cluster/offload/system.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
+import { failsAsNamed } from '../../../src/selfcheck/hunt.ts';
 import { MINUTE } from '../../../src/sim/time.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 import { deployed, fault, outcome, rehearsal, run } from './kit.ts';

@@ -1,6 +1,5 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { failsAsNamed } from '../../../src/campaign/selfcheck/hunt.ts';
 import { drawPlan } from '../../../src/cluster/raftkv/drawn/plans.ts';
 import { MEANINGS } from '../../../src/cluster/raftkv/judges/judges.ts';
 import { MARKS } from '../../../src/cluster/raftkv/marks.ts';
@@ -11,6 +10,7 @@ import type { RunPlan } from '../../../src/plan/plan.ts';
 import { readPlan } from '../../../src/plan/plan-file.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
+import { failsAsNamed } from '../../../src/selfcheck/hunt.ts';
 
 const DRAWN = MUTANTS.filter(({ scenario }) => scenario === undefined);
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
 import { scratch } from '../../support/scratch.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundleOf, writeBundle } from '../../../src/campaign/bundles/bundle.ts';
+import { bundleOf, writeBundle } from '../../../src/campaign/storage/bundles/bundle.ts';
 import { systemOf } from '../../../src/cluster/registry/registry.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';

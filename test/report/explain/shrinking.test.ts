@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { shrink } from '../../../src/campaign/shrink/shrink.ts';
+import { shrink } from '../../../src/campaign/reduce/shrink/shrink.ts';
 import type { OperatorStep, RunPlan } from '../../../src/plan/plan.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { REMOVE_NODE } from './kit.ts';

@@ -1,8 +1,8 @@
 /** The first page of nights and gates, from stored records and without a run. */
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { CampaignStore } from '../../../src/campaign/store/campaign-store.ts';
-import type { CampaignSpec, CampaignState, RunRow } from '../../../src/campaign/store/rows.ts';
+import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
+import type { CampaignSpec, CampaignState, RunRow } from '../../../src/campaign/storage/database/rows.ts';
 import { withTrend } from '../../../src/gate/report.ts';
 import { RoundSum } from '../../../src/plan/round-sum.ts';
 import { roundMark } from '../../../src/plan/rounds.ts';

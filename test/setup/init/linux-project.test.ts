@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { policySchema } from '../../../src/campaign/gate/policy.ts';
+import { policySchema } from '../../../src/gate/policy/policy.ts';
 import { executablesOf } from '../../../src/setup/init/linux-project.ts';
 import { needs } from '../../linux/kit.ts';
 import { firedrillIn } from '../../support/firedrill.ts';

@@ -1,6 +1,6 @@
 /** Chooses the classes for an archive by reading class files. No code of the user's runs for that. */
 import { posix } from 'node:path';
-import { zipMembers } from '../../../campaign/pack/zip.ts';
+import { zipMembers } from '../../../campaign/storage/pack/zip.ts';
 import { attempt } from '../../../plan/attempt.ts';
 import { classesOfImage, namesInClass } from './class-files.ts';
 import type { WatchedFiles } from './derived.ts';

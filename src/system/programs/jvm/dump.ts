@@ -2,7 +2,7 @@
  * Lets a JVM write its class archive on a simulated host of its own. A real JVM writes other bytes each time, and a run
  * depends on them. A simulated one writes the same on every machine, and sees the paths and times that the run will see.
  */
-import { reportPreparation } from '../../../campaign/run-progress.ts';
+import { reportPreparation } from '../../../campaign/workers/run-progress.ts';
 import { LINK_DEFAULT } from '../../../engine/blank-plan.ts';
 import { Inodes } from '../../../kernel/inodes.ts';
 import { LimitReached } from '../../../linux/abi.ts';

@@ -1,0 +1,58 @@
+/** Reads and extends `firedrill.accepted.yaml`. */
+
+import { existsSync } from 'node:fs';
+import { isSeq, parseDocument } from 'yaml';
+import { z } from 'zod';
+import type { Diagnostic } from '../../plan/input/diagnostics.ts';
+import { readText } from '../../plan/input/text.ts';
+import { refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';
+import { readForm } from '../../plan/input/yaml.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { widthOf } from './identity/width.ts';
+import { WAIVER, type Waiver, waiverText } from './waivers.ts';
+
+const WHAT = 'list of accepted failures';
+/** Removing the last entry by hand leaves `waivers:` without a value. */
+const FORM = z.strictObject({ version: z.literal(1), waivers: z.array(WAIVER).nullish() });
+const EMPTY = `# Known failures, which explore, the tests, fuzz and gate count apart and do not fail for.
+# \`npx firedrill accept BUNDLE --reason TEXT\` adds one. Remove an entry when its bug is fixed.
+version: 1
+`;
+
+export function readWaivers(file: string): Waiver[] {
+  return readForm(readText(file, WHAT), file, FORM).value.waivers ?? [];
+}
+
+/** A warning for each entry that may hide other bugs. The file is a list of accepted failures, or a valid policy. */
+export function wideEntriesIn(file: string): Diagnostic[] {
+  const { value, located } = readForm(readText(file, WHAT), file, z.object({ waivers: FORM.shape.waivers }));
+  return (value.waivers ?? []).flatMap((waiver, at) => {
+    const width = widthOf(waiver);
+    return width
+      ? [located.at(['waivers', at], `the entry is not specific: it covers ${width.covers}`, width.remedy)]
+      : [];
+  });
+}
+
+/** Keeps the user's comments. An entry for the same failure is updated, and then the result is false. */
+export function addWaiver(file: string, waiver: Waiver): boolean {
+  refuseOddPlace(file, `the ${WHAT}`, 'remove it');
+  const isThere = existsSync(file);
+  const isSame = (other: Waiver): boolean =>
+    other.scenario === waiver.scenario && waiverText(other) === waiverText(waiver);
+  const at = (isThere ? readWaivers(file) : []).findIndex(isSame);
+  const document = parseDocument(isThere ? readText(file, WHAT) : EMPTY);
+  const list = document.get('waivers');
+  if (!isSeq(list) || list.items.length === 0) document.set('waivers', document.createNode([waiver]));
+  else if (at < 0) list.add(document.createNode(waiver));
+  else {
+    document.deleteIn(['waivers', at, 'expires']);
+    for (const [name, value] of Object.entries(waiver)) document.setIn(['waivers', at, name], value);
+  }
+  try {
+    writeUnmasked(file, document.toString({ lineWidth: 0 }));
+  } catch (error) {
+    throw new UserError(`cannot write ${file}: ${systemReason(error)}`, 'free or unlock the folder, and try again');
+  }
+  return at < 0;
+}

@@ -1,0 +1,32 @@
+/** A failure that was accepted after its run has been stored still needs the run that looks behind it. */
+import { SPARES_DATA } from '../../plan/losses.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { SPARED, sparedPlan } from '../settle/spared-runs.ts';
+import { type CampaignStore, FIRST_INDEX } from '../storage/database/campaign-store.ts';
+import type { Accepted } from './accepted.ts';
+import { failuresOfRow, wasAccepted } from './accepted-runs.ts';
+
+export interface OwedRun {
+  /** Of the accepted failure. */
+  readonly index: number;
+  /** It becomes the `origin` of the stored run, which shows a later session that nothing is owed. */
+  readonly name: string;
+  readonly plan: RunPlan;
+}
+
+export function owedRuns(store: CampaignStore, id: number, accepted: Accepted | undefined): OwedRun[] {
+  if (accepted === undefined || accepted.inForce.length === 0) return [];
+  const made = new Set(store.runs(id, FIRST_INDEX, -1).map(({ origin }) => origin));
+  return store.failedIndexes(id).flatMap((index) => {
+    const row = store.runs(id, index, index)[0]!;
+    const name = index < 0 ? `${row.origin}-again` : `${SPARED}-${index}`;
+    const isOfSearch = index >= 0 || row.source === SPARED;
+    if (!isOfSearch || made.has(name) || wasAccepted(row) || !accepted.coversAll(failuresOfRow(row))) return [];
+    const stored: RunPlan = JSON.parse(row.planJson);
+    // A run that has spared the files of older entries has not spared those of the new one.
+    const { [SPARES_DATA]: _, ...settings } = stored.settings ?? {};
+    const unspared = row.property === 'INV-WORKLOAD' ? { ...stored, settings } : stored;
+    const plan = sparedPlan(accepted.inForce, { ...row, isAccepted: true }, () => unspared);
+    return plan === undefined ? [] : [{ index, name, plan: { ...plan, derived: name } }];
+  });
+}

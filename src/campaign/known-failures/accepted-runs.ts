@@ -1,0 +1,48 @@
+/** Accepted failures among the runs of a campaign. They are looked up when runs are read, so an entry also counts for stored runs. */
+import { findSystem, systemOf } from '../../engine/systems/known.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
+import type { RunRow } from '../storage/database/rows.ts';
+import type { Accepted } from './accepted.ts';
+import { failuresOf, type KeyedFailure, type Waiver } from './waivers.ts';
+
+/** The waiver of a stored run all of whose failures are accepted. This also counts the run's failures in `accepted`. */
+export function waiverOfRow(accepted: Accepted, row: RunRow): Waiver | undefined {
+  const failures = accepted.waivers.length === 0 ? [] : failuresOfRow(row);
+  return failures.length > 0 && accepted.sift(failures).length === 0 ? accepted.waiverOf(failures[0]!) : undefined;
+}
+
+/** The failures of a stored run that its scenario does not declare. */
+export function failuresOfRow(row: RunRow): KeyedFailure[] {
+  if (row.verdict !== 'failed' || row.expected || row.planJson === '') return [];
+  const plan = JSON.parse(row.planJson) as RunPlan;
+  const { findings } = JSON.parse(row.detail) as { findings: Finding[] };
+  const system = findSystem(plan.system);
+  // A report without the config has no entries to match. Its keys keep the hosts' names, so more failures count as new.
+  if (system === undefined && wasAccepted(row)) return [];
+  return failuresOf(system ?? { id: plan.system, hosts: () => [] }, { plan, property: row.property, findings });
+}
+
+/** A resumed search must learn the same from a run again, although the file of accepted failures may have changed. */
+export function withAcceptance(row: RunRow): RunRow {
+  return { ...row, detail: JSON.stringify({ ...JSON.parse(row.detail), wasAccepted: true }) };
+}
+
+/** Whether all failures of a stored run were accepted when it ran. */
+export function wasAccepted({ verdict, detail }: RunRow): boolean {
+  return verdict === 'failed' && JSON.parse(detail).wasAccepted === true;
+}
+
+/** A run goes by the name of its first failure. If that one is waived and a later one is not, the later one comes first. */
+export function withOpenFirst(result: RunResult, isWaived: (failure: KeyedFailure) => boolean): RunResult {
+  if (result.verdict !== 'failed' || result.findings.length < 2) return result;
+  const failures = failuresOf(systemOf(result.plan.system), result);
+  const open = failures.find((each) => !isWaived(each));
+  if (open === undefined || open === failures[0]) return result;
+  const findings = [open.finding, ...result.findings.filter((each) => each !== open.finding)];
+  return { ...result, property: open.finding.property, findings };
+}
+
+export function waiverNote({ owner, expires, reason }: Waiver, verb: 'accepted' | 'waived'): string {
+  return `${verb}${owner === undefined ? '' : ` by ${owner}`}${expires === undefined ? '' : ` until ${expires}`}: ${reason}`;
+}

@@ -1,0 +1,183 @@
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { parseJson } from '../../plan/input/json.ts';
+import { readText } from '../../plan/input/text.ts';
+import { writeWhole } from '../../plan/input/write-file.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { readPlan } from '../../plan/plan-file.ts';
+import { planText } from '../../plan/read.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { activeConfig } from '../active-config.ts';
+import type { StoredFailure } from '../reduce/retest/experiments.ts';
+import { MEASUREMENT, type Measurement } from '../reduce/retest/measure.ts';
+import { failureSignature } from './signature.ts';
+
+/** Version of the entry's own form; the plan in it has its own. */
+export const CORPUS_VERSION = 1;
+
+/** What a `fails` entry needs when nothing is planted: a runbook followed to the letter. */
+const LITERAL = 'literal variant';
+
+/**
+ * A plan that is kept and replayed for ever. `passes`: it once failed by a bug of ours and must not again. `fails`: it
+ * shows that a property finds what `needs` plants.
+ */
+export interface CorpusEntry {
+  readonly version: typeof CORPUS_VERSION;
+  readonly expect: 'passes' | 'fails';
+  /** One line: what went wrong, and why. */
+  readonly note: string;
+  /** How it failed, or fails. The site is '' where it was not written down. */
+  readonly property: string;
+  readonly site: string;
+  /** The mutant, the guards that are off, or the literal variant, without which a `fails` entry would pass. */
+  readonly needs: readonly string[];
+  readonly plan: RunPlan;
+  /** How often variations failed on the build that had the bug. */
+  readonly measured?: Measurement;
+}
+
+/** An entry with the file that it stands in. */
+export interface KeptEntry {
+  readonly name: string;
+  readonly entry: CorpusEntry;
+}
+
+const line = z
+  .string()
+  .trim()
+  .min(1)
+  .regex(/^[^\n\r]*$/, 'must be one line');
+const form = z.strictObject({
+  version: z.literal(CORPUS_VERSION),
+  expect: z.enum(['passes', 'fails']),
+  note: line,
+  property: line,
+  site: z.string(),
+  needs: z.array(line),
+  plan: z.unknown(),
+  measured: MEASUREMENT.optional(),
+});
+
+/** Everything that makes an honest run of this plan impossible. */
+export function needsOf(plan: RunPlan): string[] {
+  const planted = [...(plan.mutant === null ? [] : [plan.mutant]), ...plan.guardsOff];
+  return planted.length === 0 && plan.expectedFailure !== null ? [LITERAL] : planted;
+}
+
+export function entrySignature({ property, site }: Pick<CorpusEntry, 'property' | 'site'>): string {
+  return failureSignature(property, site);
+}
+
+/** The text of an entry: one spelling, so that equal entries are equal files. */
+export function entryText({ version, expect, note, property, site, needs, plan, measured }: CorpusEntry): string {
+  const head = { version, expect, note, property, site, needs, plan: JSON.parse(planText(plan)) as unknown, measured };
+  return `${JSON.stringify(head, null, 1)}\n`;
+}
+
+/** The property, its site and eight digits of the plan's hash, so that two plans of one failure stand side by side. */
+export function entryName({ property, site, plan }: Pick<CorpusEntry, 'property' | 'site' | 'plan'>): string {
+  const words = `${property}-${site}`.toLowerCase().replace(/[^a-z0-9]+/g, '-');
+  return `${words.replace(/^-|-$/g, '')}${endOfName(plan)}`;
+}
+
+function endOfName(plan: RunPlan): string {
+  return `-${createHash('sha256').update(planText(plan)).digest('hex').slice(0, 8)}.json`;
+}
+
+/** The entry that a folder has for this failure. On a build where its plan passes, an entry gets no site, and so another name. */
+export function keptAs(folder: string, { property, site, plan }: CorpusEntry): KeptEntry | undefined {
+  const end = endOfName(plan);
+  const names = existsSync(folder) ? entryNames(folder).filter((name) => name.endsWith(end)) : [];
+  const kept = names.map((name) => ({ name, entry: readEntry(join(folder, name)) }));
+  const ofProperty = kept.filter(({ entry }) => entry.property === property);
+  return (
+    kept.find(({ name }) => name === entryName({ property, site, plan })) ??
+    ofProperty.find(({ entry }) => site === '' || entry.site === '')
+  );
+}
+
+/** Reads one entry. Throws a `UserError` that names the file and the field. */
+export function readEntry(path: string): CorpusEntry {
+  const value = parseJson(readText(path, 'corpus entry'), path).value;
+  const read = form.safeParse(value);
+  if (!read.success) {
+    const issue = read.error.issues[0]!;
+    const place = issue.path.length === 0 ? 'entry' : issue.path.join('.');
+    throw new UserError(`${path}: ${place}: ${issue.message}`, 'write it as the other files of the corpus are');
+  }
+  const { plan: unread, measured, ...head } = read.data;
+  const plan = planAt(`${path}: plan`, unread);
+  const needs = needsOf(plan);
+  const wanted = head.expect === 'fails' ? needs : [];
+  if (head.expect === 'fails' && needs.length === 0) {
+    throw new UserError(
+      `${path}: expect: a plan without mutant, guard or literal variant cannot be expected to fail`,
+      'set expect to passes (for a bug that will be fixed), or name the mutant in the plan',
+    );
+  }
+  if (head.needs.join(' ') !== wanted.join(' ')) {
+    throw new UserError(
+      `${path}: needs: does not name the mutant or defect of the plan`,
+      `write ${JSON.stringify(wanted)} there`,
+    );
+  }
+  if (measured === undefined) return { ...head, plan };
+  return { ...head, plan, measured: { ...measured, plan: planAt(`${path}: measured.plan`, measured.plan) } };
+}
+
+function planAt(place: string, unread: unknown): RunPlan {
+  const reading = readPlan(unread);
+  if (reading.kind === 'plan') return reading.plan;
+  throw new UserError(`${place}.${reading.mistake.path}: ${reading.mistake.problem}`, reading.mistake.remedy);
+}
+
+export function storedFailure(entry: CorpusEntry): StoredFailure {
+  const { plan, property, site, measured } = entry;
+  return { plan, measured, sought: { property, signature: site === '' ? undefined : entrySignature(entry) } };
+}
+
+/** In the working folder, or else beside the config. It need not exist. */
+export function usualCorpus(): string {
+  return existsSync('corpus') ? 'corpus' : join(dirname(activeConfig()?.file ?? '.'), 'corpus');
+}
+
+/** All entries of a folder, by file name. A folder that is not there is an empty corpus only where `mayMiss` says so. */
+export function readCorpus(folder: string, mayMiss = false): KeptEntry[] {
+  if (mayMiss && !existsSync(folder)) return [];
+  return entryNames(folder).map((name) => ({ name, entry: readEntry(join(folder, name)) }));
+}
+
+function entryNames(folder: string): string[] {
+  let names: string[];
+  try {
+    names = readdirSync(folder);
+  } catch (error) {
+    throw new UserError(
+      `cannot read the corpus ${folder}: ${systemReason(error)}`,
+      'run this at the top of the repository, or name the folder with --corpus FOLDER',
+    );
+  }
+  return names.filter((name) => name.endsWith('.json')).sort((one, other) => (one < other ? -1 : 1));
+}
+
+/** Keeps an entry, and returns its file name. A file with the same plan is replaced only by an entry with a measurement. */
+export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: string; readonly isNew: boolean } {
+  const name = entryName(entry);
+  const path = join(folder, name);
+  const former = keptAs(folder, entry);
+  if (former !== undefined && entry.measured === undefined) return { name: former.name, isNew: false };
+  try {
+    mkdirSync(folder, { recursive: true });
+    writeWhole(path, entryText(entry));
+    if (former !== undefined && former.name !== name) rmSync(join(folder, former.name));
+  } catch (error) {
+    throw new UserError(
+      `cannot write the corpus entry ${path}: ${systemReason(error)}`,
+      'free or unlock the folder, or name another one with --corpus FOLDER',
+    );
+  }
+  return { name, isNew: true };
+}

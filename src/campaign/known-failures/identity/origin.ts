@@ -1,0 +1,100 @@
+/** The keys that tell one crash or exit from another: its message, the lines around it, its callers and its line of code. */
+import { createHash } from 'node:crypto';
+import { globSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { kindOfLine } from '../../../plan/line-kinds.ts';
+import { listIn } from '../../../plan/losses.ts';
+import { messageOf, saysWhy } from '../../../plan/messages.ts';
+import { fileOfOffset } from '../../../plan/own-code.ts';
+import type { Finding } from '../../../plan/result.ts';
+import { activeConfig } from '../../active-config.ts';
+
+const MESSAGE_MAX = 200;
+/** An entry demands so many of the lines around a message. A failure offers more, because others may come between them. */
+const LINES_KEPT = 2;
+/** A function that stops a program or prints for it may have any name, so an entry has its callers too. */
+const FUNCTIONS_KEPT = 3;
+/** A function with such a name does not count among those. */
+export const LIKE_HELPER =
+  /assert|panic|fatal|abort|unreachable|exit|(\b|_)(die|must|fail|bug|v?log[fv]?|logger)(\b|_)/i;
+/** The function itself has gone wrong then, even if it has a name such as `log_append`. */
+export const BAD_ACCESS = /^SIG(SEGV|BUS|FPE)\b/;
+
+export interface Origin {
+  readonly message: string;
+  readonly lines: readonly string[];
+  /** The innermost function comes first. */
+  readonly stack: readonly string[];
+}
+
+/** Two long messages may differ only at their ends. */
+function shortened(message: string): string {
+  if (message.length <= MESSAGE_MAX) return message;
+  const digest = createHash('sha256').update(message).digest('hex').slice(0, 8);
+  return `${message.slice(0, MESSAGE_MAX).trim()} ... ${digest}`;
+}
+
+function lineOf({ property, site, args }: Finding): string {
+  if (property === 'INV-NO-EXCEPTION') return String(args[site.startsWith('fatal-line') ? 'line' : 'error'] ?? '');
+  if (property !== 'INV-RECOVERS') return '';
+  const printed = String(args['printed'] ?? '');
+  // The circumstance has the first words of that line, which may all be the logger's own.
+  const isCut = kindOfLine(`${printed} more`) === kindOfLine(printed);
+  return String(args['lastWords'] ?? (isCut ? printed : ''));
+}
+
+export function originOf(finding: Finding, hostNames: readonly string[]): Origin {
+  const { crashStack, linesAround } = finding.args;
+  const reduced = (line: string): string => shortened(messageOf(line, hostNames));
+  return {
+    message: reduced(lineOf(finding)),
+    lines: listIn(linesAround).map(reduced).filter(saysWhy),
+    stack: listIn(crashStack),
+  };
+}
+
+/** A crash in a library stays the same when its caller is built again. So the caller's offsets count only behind a helper. */
+function lastingPart({ stack, message }: Origin, site: string): readonly string[] {
+  const foreign = stack.findIndex((name) => !site.endsWith(fileOfOffset(name) ?? ''));
+  const inner = foreign < 0 ? stack : stack.slice(0, foreign);
+  return BAD_ACCESS.test(message) || inner.some((name) => !LIKE_HELPER.test(name)) ? inner : stack;
+}
+
+/** The part of an origin that goes into an entry. */
+export function keysOf(origin: Origin, site: string): { message?: string; lines?: string[]; stack?: string } {
+  const { message, lines } = origin;
+  const stack = lastingPart(origin, site);
+  const culprit = stack.findIndex((name) => !LIKE_HELPER.test(name));
+  const functions = stack.slice(0, culprit < 0 ? undefined : culprit + FUNCTIONS_KEPT);
+  return {
+    ...(functions.length > 0 && { stack: functions.join(' < ') }),
+    ...(message !== '' && { message }),
+    ...(lines.length > 0 && { lines: lines.slice(0, LINES_KEPT) }),
+  };
+}
+
+const sources = new Map<string, string | undefined>();
+
+/** The text of a binary's source file, if the project has exactly one of that name near its config. */
+export function sourceOfBinary(file: string): string | undefined {
+  const config = activeConfig()?.file;
+  if (config === undefined || /[*?[{]|\.\./.test(file)) return undefined;
+  const cwd = dirname(config);
+  const key = join(cwd, file);
+  if (!sources.has(key)) {
+    const patterns = [file, `*/${file}`, `*/*/${file}`, basename(file)];
+    const exclude = (path: string): boolean => basename(path) === 'node_modules';
+    const paths = patterns.map((each) => globSync(each, { cwd, exclude })).find(({ length }) => length > 0);
+    sources.set(key, paths?.length === 1 ? textIn(join(cwd, paths[0]!)) : undefined);
+  }
+  return sources.get(key);
+}
+
+function textIn(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    // The entry then does without the line.
+    return undefined;
+  }
+}

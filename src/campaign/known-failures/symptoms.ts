@@ -1,0 +1,36 @@
+/** Several bugs can share a signature. Reports list them apart by the keys that also tell accepted failures apart. */
+import { findSystem, isBuiltIn } from '../../engine/systems/known.ts';
+import type { RunResult } from '../../plan/result.ts';
+import type { RunRow } from '../storage/database/rows.ts';
+import { failuresOf } from './waivers.ts';
+
+/** Messages with random words would otherwise give a failure for every run. */
+const SYMPTOMS_MAX = 5;
+
+type Failed = Pick<RunResult, 'plan' | 'property' | 'findings'>;
+
+/** Of the finding that names a run. It leaves out the faults and the lines around a message, which vary for one bug. */
+export function symptomOf({ plan, property, findings }: Failed): string {
+  const finding = findings.find((each) => each.property === property);
+  if (finding === undefined || isBuiltIn(plan.system)) return '';
+  const system = findSystem(plan.system) ?? { id: plan.system, hosts: () => [] };
+  const { key } = failuresOf(system, { plan, property, findings: [finding] })[0]!;
+  return JSON.stringify([key.circumstance, key.function, key.stack, key.exit, key.message, key.detail]);
+}
+
+export function symptomOfRow({ verdict, planJson, property, detail }: RunRow): string {
+  if (verdict !== 'failed' || planJson === '') return '';
+  return symptomOf({ plan: JSON.parse(planJson), property, findings: JSON.parse(detail).findings ?? [] });
+}
+
+/** Numbers the symptoms of each signature in the order in which they come. Those beyond the limit count as the first. */
+export class Symptoms {
+  private readonly seen = new Map<string, string[]>();
+
+  numberOf(signature: string, symptom: string): number {
+    const known = this.seen.get(signature) ?? [];
+    this.seen.set(signature, known);
+    if (!known.includes(symptom) && known.length < SYMPTOMS_MAX) known.push(symptom);
+    return Math.max(0, known.indexOf(symptom));
+  }
+}

@@ -1,0 +1,302 @@
+/** Known failures. A gate's policy and the file of accepted failures both list them in this form. */
+
+import { z } from 'zod';
+import type { System } from '../../engine/system.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
+import { writePrinted } from '../../plan/circumstance.ts';
+import { formerFinding } from '../../plan/former-finding.ts';
+import { kindOfLine, levelOf } from '../../plan/line-kinds.ts';
+import { neededFilesOf } from '../../plan/losses.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
+import { MASK, masked } from '../../plan/secrets/masking.ts';
+import { bareName, isUnderFunctionsOf } from '../../plan/site-words.ts';
+import { type FormerNames, type Identity, identitiesOf } from './identity/former.ts';
+import { isSameCircumstance, isSameMessage } from './identity/later-secrets.ts';
+import { keysOf, LIKE_HELPER, type Origin, originOf, sourceOfBinary } from './identity/origin.ts';
+import { covers, failureSignature, signatureOf } from './signature.ts';
+
+/** A day that the calendar has. */
+export const DAY = z
+  .string({ error: 'is not a date such as 2027-03-31' })
+  .refine(isDay, 'is not a date such as 2027-03-31');
+
+export function isDay(text: string): boolean {
+  const [, year, month, date] = /^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? [];
+  if (year === undefined) return false;
+  const days = new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
+  return Number(month) >= 1 && Number(month) <= 12 && Number(date) >= 1 && Number(date) <= days;
+}
+
+export const WORDS = z.string().trim().min(1, 'is empty');
+
+export const WAIVER = z.strictObject({
+  scenario: WORDS,
+  signature: WORDS.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
+  code: WORDS.optional().describe('only a failure at a source line with this text'),
+  function: WORDS.optional().describe('only a crash in this function'),
+  detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
+  stack: WORDS.optional().describe('only a crash or exit in these functions, of which the innermost comes first'),
+  exit: z.int().optional().describe('only an exit with this code'),
+  message: WORDS.optional().describe(
+    'only a failure with this whole line, in which # stands for times, numbers and ids',
+  ),
+  lines: z.array(WORDS).optional().describe('only a crash or exit that comes with all of these lines'),
+  circumstance: WORDS.optional().describe('only a failure across such a restart, or with this error in a log'),
+  needs: z.array(WORDS).optional().describe('only a failure across all of these losses and crashes'),
+  files: z.array(WORDS).optional().describe('the files that a run must be spared to pass'),
+  owner: WORDS.optional(),
+  reason: WORDS,
+  expires: DAY.optional(),
+});
+
+type KeyedSystem = Pick<System, 'id' | 'hosts' | 'narrator'>;
+
+export type Waiver = z.output<typeof WAIVER>;
+
+/** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
+export const FAILURE_KEY = WAIVER.omit({ owner: true, reason: true, expires: true });
+export type FailureKey = z.output<typeof FAILURE_KEY>;
+
+/** A failure of a run. `exact` is its signature with line numbers, as reports show it. */
+export interface KeyedFailure {
+  readonly key: FailureKey;
+  readonly exact: string;
+  readonly former?: FormerNames<KeyedFailure>;
+  /** The losses and crashes between the operations that contradict each other. */
+  readonly conditions?: readonly string[];
+  readonly origin?: Origin;
+  /** The sources of a binary may be missing where it is tested. */
+  readonly lacksSource?: boolean;
+  readonly finding: Finding;
+}
+
+/** What an entry is compared with. */
+export type Matched = Omit<KeyedFailure, 'finding'>;
+
+/** For a failure of which only the key is known. */
+export function matchedOf(key: FailureKey): Matched {
+  const origin = {
+    message: key.message ?? '',
+    lines: key.lines ?? [],
+    stack: (key.stack ?? key.function)?.split(' < ') ?? [],
+  };
+  return { key, exact: key.signature, conditions: key.needs ?? [], origin };
+}
+
+/** A failed run, or what a campaign has stored of one. */
+export interface FailedRun {
+  readonly plan: Pick<RunPlan, 'scenario' | 'cluster'>;
+  readonly property: string;
+  readonly findings: readonly Finding[];
+}
+
+const SOURCE_PLACE = /([^\s:(]+\.(?:[cm]?[jt]sx?|http)):(\d+)/g;
+const NATIVE_PLACE = /([^\s:]+\.\w+):(\d+)$/;
+/** Node words these errors itself, and puts only data into their quotes and brackets. */
+const OF_RUNTIME = /^(Type|Range|Reference|Syntax|Assertion)Error\b|^\w+ \[ERR_/;
+const LINE_NUMBER = /:\d+$/;
+const TEXT_MAX = 120;
+
+/**
+ * The distinct failures of a run. One run of a user's system can fail several checks, and a waiver of one must not hide
+ * the others. In a built-in model one fault breaks several properties at once, and the run names the one that counts.
+ */
+export function failuresOf(system: KeyedSystem, { plan, property, findings }: FailedRun): KeyedFailure[] {
+  const isOurs = isBuiltIn(system.id);
+  const counted = isOurs ? findings.filter((each) => each.property === property).slice(0, 1) : findings;
+  const failures = new Map<string, KeyedFailure>();
+  for (const finding of counted) {
+    const exact = failureSignature(finding.property, finding.site);
+    const failure = isOurs
+      ? { key: { scenario: plan.scenario, signature: exact }, exact, finding }
+      : usersFailure(system, plan, finding);
+    const name = JSON.stringify([failure.key, finding.args['conditions']]);
+    if (!failures.has(name)) failures.set(name, failure);
+  }
+  return [...failures.values()];
+}
+
+function usersFailure(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): KeyedFailure {
+  const { property, site, args } = finding;
+  const exact = failureSignature(property, site);
+  const origin = originOf(
+    finding,
+    system.hosts(plan).map(({ name }) => name),
+  );
+  const ofScript = codeAt(system, plan, finding);
+  const code = ofScript || nativeCodeAt(finding, origin);
+  const inFunction = functionOf(finding);
+  const detail = detailOf(finding);
+  const { stack, ...said } = keysOf(origin, site);
+  const isWhole = ofScript !== '' && (detail === said.message || OF_RUNTIME.test(detail));
+  const files = neededFilesOf(finding) ?? [];
+  const circumstance = circumstanceOf(finding);
+  const { needs, conditions }: Finding['args'] = property === 'INV-WORKLOAD' ? args : {};
+  const key = {
+    scenario: plan.scenario,
+    signature: (inFunction === '' ? exact : exact.replace(LINE_NUMBER, '')).replace(SOURCE_PLACE, '$1').trim(),
+    ...(code && { code }),
+    ...(inFunction && { function: inFunction }),
+    ...(stack && stack !== inFunction && { stack }),
+    ...(site.startsWith('fatal-exit: ') && typeof args['code'] === 'number' && { exit: args['code'] }),
+    ...(detail && (isWhole || property !== 'INV-NO-EXCEPTION') && { detail }),
+    ...(!isWhole && said),
+    ...(circumstance && { circumstance }),
+    ...(needs !== undefined && { needs: `${needs}`.split('\n') }),
+    ...(files.length > 0 && { files }),
+  };
+  return {
+    key,
+    exact,
+    finding,
+    origin,
+    former: formerNamesOf(system, plan, finding),
+    lacksSource: inFunction !== '' && code === '',
+    ...(conditions !== undefined && { conditions: `${conditions}`.split('\n') }),
+  };
+}
+
+const functionOf = ({ property, args }: Finding): string =>
+  property === 'INV-NO-EXCEPTION' ? String(args['function'] ?? '') : '';
+
+/** A campaign groups its failures by this, so that two bugs with one symptom each get a row and a bundle. */
+export function narrowSignatureOf(result: RunResult): string {
+  const finding = result.findings.find(({ property }) => property === result.property);
+  const isOfUser = result.verdict === 'failed' && finding !== undefined && !isBuiltIn(result.plan.system);
+  return isOfUser ? narrowSignatureAt(finding) : signatureOf(result);
+}
+
+export function narrowSignatureAt(finding: Finding): string {
+  const inFunction = LINE_NUMBER.test(finding.site) ? '' : functionOf(finding);
+  return narrowed(failureSignature(finding.property, finding.site), circumstanceOf(finding) || inFunction);
+}
+
+const narrowed = (signature: string, circumstance = ''): string =>
+  circumstance === '' ? signature : `${signature}: ${circumstance}`;
+
+/** The key in one line, without its `needs`, which differ between the runs of one bug until these are shrunk. */
+export function keyText(key: FailureKey): string {
+  const { signature, code, stack: inFunction = key.function, circumstance } = key;
+  const detail = [key.detail, key.message, ...(key.lines ?? [])].filter(Boolean).join('; ') || undefined;
+  const place = inFunction === undefined ? signature : `${signature} in ${inFunction}`;
+  const symptom = `${place}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
+  return circumstance === undefined ? symptom : `${symptom}, ${circumstance}`;
+}
+
+/** Two waivers of one scenario are equal if these texts are. */
+export function waiverText(key: FailureKey): string {
+  return key.needs?.length ? `${keyText(key)}, with ${key.needs.join(' and ')}` : keyText(key);
+}
+
+/** A waiver stands for one signature in one scenario, never for a property alone. */
+export function waives(waiver: FailureKey, failure: Matched): boolean {
+  // Text that is pasted from a page may have no-break spaces. A program may also print them, so both forms count.
+  const text = JSON.stringify(waiver);
+  const plain = text.replace(/[\u00a0\u2007\u202f]/g, ' ');
+  if (plain !== text && waives(JSON.parse(plain), failure)) return true;
+  return identitiesOf<Matched>(failure).some((identity) => matches(waiver, identity));
+}
+
+function matches(waiver: FailureKey, failure: Matched & Identity): boolean {
+  const { key, exact, aliases, circumstances, conditions = [] } = failure;
+  // A waiver may have been written before a value in it was known as a secret.
+  const signature = masked(waiver.signature);
+  return (
+    waiver.scenario === key.scenario &&
+    ([...circumstances, key.function].some((each) => covers(signature, narrowed(exact, each))) ||
+      covers(signature, key.signature) ||
+      aliases.includes(signature)) &&
+    (waiver.circumstance === undefined ||
+      circumstances.some((each) => isSameCircumstance(waiver.circumstance!, each))) &&
+    (waiver.function === undefined || waiver.function === key.function) &&
+    (waiver.needs ?? []).every((need) => conditions.some((each) => isUnderFunctionsOf(masked(need), masked(each)))) &&
+    hasOrigin(waiver, failure) &&
+    (waiver.code === undefined ||
+      failure.lacksSource === true ||
+      unformatted(masked(waiver.code)) === unformatted(key.code ?? '')) &&
+    (waiver.detail === undefined || isSameMessage(waiver.detail, failure.detail))
+  );
+}
+
+function hasOrigin({ stack, exit, message, lines = [] }: FailureKey, { key, origin }: Matched): boolean {
+  return (
+    (exit === undefined || exit === key.exit) &&
+    (message === undefined || isSameMessage(message, origin?.message)) &&
+    lines.every((line) => origin?.lines.some((each) => isSameMessage(line, each))) &&
+    (stack === undefined || `${origin?.stack.join(' < ')} < `.startsWith(`${stack} < `))
+  );
+}
+
+/** `today` is `YYYY-MM-DD`. A waiver still holds on the day on which it expires. */
+export const hasExpired = ({ expires }: Waiver, today: string): boolean => expires !== undefined && expires < today;
+
+/** What a formatter leaves of a line. */
+const unformatted = (code: string): string => code.replace(/[\s;]|,$/g, '').replace(/["`]/g, "'");
+
+/** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
+function codeAt(system: KeyedSystem, plan: FailedRun['plan'], { site, args }: Finding): string {
+  const host = system.hosts(plan).findIndex(({ name }) => name === args['on']);
+  const texts = [...site.matchAll(SOURCE_PLACE)].flatMap(([, file, line]) => {
+    const lines = system.narrator?.source?.(host, file!)?.split('\n', Number(line)) ?? [];
+    return lines.length === Number(line) ? lastLineText(lines) || [] : [];
+  });
+  return texts.join(' | ');
+}
+
+function lastLineText(lines: readonly string[]): string {
+  const text = lines.at(-1)?.trim() ?? '';
+  const nth = lines.filter((each) => unformatted(each.trim()) === unformatted(text)).length;
+  return text && `${text.slice(0, TEXT_MAX).trim()}${nth === 1 ? '' : ` [${nth}]`}`;
+}
+
+/** The same for the crash of a binary, where equal lines are counted only within the function. */
+function nativeCodeAt({ site, args }: Finding, { stack: [name] }: Origin): string {
+  const [, file, line] = NATIVE_PLACE.exec(String(args['crashLine'] ?? site)) ?? [];
+  if (file === undefined || name === undefined || !args['function'] || LIKE_HELPER.test(name)) return '';
+  const lines = sourceOfBinary(file)?.split('\n', Number(line)) ?? [];
+  const begin = lines.findLastIndex((each) => each.includes(`${bareName(name)}(`));
+  return lines.length === Number(line) ? masked(lastLineText(lines.slice(Math.max(0, begin)))) : '';
+}
+
+/** Tells apart two bugs with one symptom. A waiver without it stands for them all. */
+function circumstanceOf({ property, site, args }: Finding): string {
+  if (property === 'INV-WORKLOAD') return String(args['circumstance'] ?? '');
+  if (property !== 'INV-RECOVERS') return '';
+  const printed = String(args['printed'] ?? '').replace(MASK, '0');
+  // The reason why a service cannot start often has no level, as with `perror` or the cause of a Java exception.
+  const isReason = site === 'service-stays-down' && kindOfLine(printed) !== '';
+  if (isReason || levelOf(printed) === 'error') return writePrinted(kindOfLine(printed));
+  return /no-(progress|final-read)$|^nodes converge$/.test(site) ? 'without a printed error' : '';
+}
+
+function formerNamesOf(system: KeyedSystem, plan: FailedRun['plan'], finding: Finding): FormerNames<KeyedFailure> {
+  const misplaced = formerFinding(finding);
+  if (misplaced !== undefined) return { detail: detailOf(finding), misplaced: usersFailure(system, plan, misplaced) };
+  const { wrapperSite, wrapperFunction = '', ...args } = finding.args;
+  const { formerSite, formerCircumstance, formerPrinted: printed } = args;
+  const ofPrinted = printed === undefined ? undefined : circumstanceOf({ ...finding, args: { printed } });
+  const wrapped = { ...finding, site: `crash at ${wrapperSite}`, args: { ...args, function: wrapperFunction } };
+  return {
+    signature: formerSite === undefined ? undefined : failureSignature(finding.property, `${formerSite}`),
+    circumstance: finding.property === 'INV-WORKLOAD' ? formerCircumstance?.toString() : ofPrinted,
+    detail: detailOf(finding),
+    atWrapper: wrapperSite === undefined ? undefined : usersFailure(system, plan, wrapped),
+  };
+}
+
+/** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */
+function detailOf({ property, site, args }: Finding): string {
+  const isGeneral = property === 'INV-NO-EXCEPTION' || site.endsWith(' throws');
+  const said = isGeneral ? args['error'] : property === 'INV-RECOVERS' ? args['pending'] : undefined;
+  // A secret counts as an id.
+  return String(said ?? '')
+    .replace(MASK, '0')
+    .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
+    .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
+    .replace(/[\w.@-]*\d[\w.@-]*/g, '#')
+    .replace(/#(?:[\s,]+#)+/g, '#')
+    .replace(/\s+/g, ' ')
+    .slice(0, TEXT_MAX)
+    .trim();
+}

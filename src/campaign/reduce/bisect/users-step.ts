@@ -1,0 +1,102 @@
+/** One step of a bisection in a user's repository. */
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { countText } from '../../../plan/count-text.ts';
+import { masked } from '../../../plan/secrets/masking.ts';
+import { isUserError } from '../../../plan/user-error.ts';
+import { runPlan } from '../../../scenarios/run.ts';
+import { addSystems, readConfig } from '../../config.ts';
+import { Accepted } from '../../known-failures/accepted.ts';
+import type { KeyedFailure } from '../../known-failures/waivers.ts';
+import { readBundle } from '../../storage/bundles/bundle.ts';
+import { type Measurement, measure } from '../retest/measure.ts';
+import { retest, retestText } from '../retest/retest.ts';
+import { endOf, oneByOne } from '../retest/runner.ts';
+import { soughtIn } from '../retest/sought.ts';
+import { git, STEP } from './bisect.ts';
+import { buildProject, cleanProject, type UsersProject } from './project.ts';
+
+export interface UsersStep {
+  readonly project: UsersProject;
+  readonly bundle: string;
+  readonly system: string;
+  readonly runsMax: number;
+  readonly forMs?: number | undefined;
+  /** Each step adds its commit to this file. The first is the bad revision. */
+  readonly testedFile: string;
+}
+
+export interface TestedCommit {
+  readonly commit: string;
+  readonly outcome: keyof typeof STEP;
+  readonly runs: number;
+  readonly passed: number;
+  /** The numbers of the variations that had the failure. The bundle's own plan has the number 0. */
+  readonly failing: readonly number[];
+  readonly signature: string | undefined;
+  /** The text of a retest that was inconclusive. */
+  readonly doubt?: string;
+  /** Only the bad revision has it. */
+  readonly measured?: Measurement;
+}
+
+export function readTested(file: string): TestedCommit[] {
+  return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : [];
+}
+
+/** The bad revision measures the failure, and the other commits are compared with it. */
+async function sample(step: UsersStep, bad: TestedCommit | undefined): Promise<Omit<TestedCommit, 'commit'>> {
+  const bundle = readBundle(step.bundle);
+  const sought = bad?.measured?.sought ?? soughtIn(bundle);
+  // An older commit lacks the entries that were accepted since.
+  const accepted = await Accepted.read(resolve(step.project.repository, step.project.config));
+  const isAccepted = (failure: KeyedFailure): boolean => accepted.waiverOf(failure) !== undefined;
+  const runner = { ...oneByOne(runPlan), runs: step.runsMax, forMs: step.forMs, isAccepted };
+  const endsAtMs = endOf(runner);
+  const tested = await retest({ plan: bundle.plan, sought, measured: bad?.measured }, runner);
+  const { answer, runs, passed, nearby, others, failure } = tested;
+  const counts = { runs, passed, signature: sought.signature };
+  if (failure === undefined) {
+    // A doubt does not skip a commit. It makes the result of the whole search unsure.
+    const outcome = passed > 0 && passed + nearby >= others.length ? 'passes' : 'skip';
+    return { outcome, ...counts, failing: [], ...(answer !== 'passes' && { doubt: retestText(tested) }) };
+  }
+  if (bad !== undefined) return { outcome: 'fails', ...counts, failing: [failure.number] };
+  const { measurement: measured, passed: passes } = await measure(failure.result, sought, runner, endsAtMs);
+  const { signature } = measured.sought;
+  return { outcome: 'fails', runs: measured.runs, passed: passes, failing: measured.failing, signature, measured };
+}
+
+async function testCommit(tree: string, step: UsersStep): Promise<TestedCommit> {
+  const { project, testedFile } = step;
+  const earlier = readTested(testedFile);
+  process.chdir(join(tree, project.folder));
+  await addSystems((await readConfig(resolve(tree, project.config))).filter(({ name }) => name === step.system));
+  const tested = { commit: git(tree, 'rev-parse', 'HEAD'), ...(await sample(step, earlier[0])) };
+  writeFileSync(testedFile, JSON.stringify([...earlier, tested]));
+  return tested;
+}
+
+/** Builds and tests the commit that is checked out in `tree`. Returns the exit code for `git bisect run`. */
+export async function searchCommit(tree: string, step: UsersStep): Promise<number> {
+  const commit = git(tree, 'rev-parse', '--short', 'HEAD');
+  const say = (text: string): void => console.error(masked(`bisect: ${commit} ${text}`));
+  try {
+    if (!buildProject(tree, step.project)) {
+      say('is skipped, because it does not build');
+      return STEP.skip;
+    }
+    const { outcome, failing, runs, passed, doubt } = await testCommit(tree, step);
+    const counts = `${failing.length} of ${countText(runs, 'run')} had the failure, and ${passed} passed`;
+    say(`${outcome === 'skip' ? 'is skipped' : outcome}: ${doubt ?? counts}`);
+    return STEP[outcome];
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    say(`is skipped: ${error.message}`);
+    return STEP.skip;
+  } finally {
+    process.chdir(tree);
+    cleanProject(tree);
+  }
+}

@@ -1,0 +1,172 @@
+/** The runs of one retest: which come next, and what those so far have shown. */
+import { isDeepStrictEqual } from 'node:util';
+import { systemOf } from '../../../engine/systems/known.ts';
+import { isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import { isLost, type RunResult } from '../../../plan/result.ts';
+import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate } from './chance.ts';
+import { firedIn, hasWorkload, type Measurement, triggerName } from './measure.ts';
+import { atMovedSites } from './moved-sites.ts';
+import { type Neighbour, Neighbours } from './neighbours.ts';
+import type { Sought } from './sought.ts';
+import { rewritesOf, variationOf } from './variations.ts';
+
+/** The failure may be rarer in this build than in the one where its rate was measured. */
+const PASSES_MIN = 10;
+/** The variations for a failure whose rate is unknown, and the most for a rare one. */
+const RUNS_USUAL = 30;
+const RUNS_MAX = 100;
+/** The runs at a call that may have become the failing one. */
+const RUNS_AT_CALL = { min: 2, max: 8 };
+/** The runs of the neighbourhood have numbers, and so seeds, of their own. */
+const FIRST_NEARBY = 200_000;
+
+export interface StoredFailure {
+  readonly plan: RunPlan;
+  readonly sought: Sought;
+  readonly measured?: Measurement | undefined;
+}
+
+export interface Experiment {
+  /** That of the variation. The stored plan has the number 0. */
+  readonly number: number;
+  readonly plan: RunPlan;
+  readonly neighbour?: Neighbour;
+}
+
+export interface Counts {
+  readonly runs: number;
+  /** The runs of the stored plan and its variations that reached the trigger and passed. */
+  readonly passed: number;
+  /** The passed runs with other passes, other sites or rewritten plans. The measured rate does not apply to them. */
+  readonly nearby: number;
+  readonly before: Rate | undefined;
+  /** The runs that failed in another way, or were lost. */
+  readonly others: readonly RunResult[];
+  /** The words of the sites that have taken the place of stored ones. */
+  readonly movedTo: readonly string[];
+  /** The words of a site that may have the bug now, and was not tested enough. */
+  readonly unchecked: string | undefined;
+}
+
+/** A run in which no fault took effect is inconclusive anyway. */
+function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
+  if (measured !== undefined) return measured.trigger;
+  // A fix that adds a sync renames the sites of a Node program, and only a measurement can find them again.
+  if (systemOf(plan.system).environment === undefined) return [];
+  const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
+  return hits.slice(-1).map(triggerName);
+}
+
+function rewritten(plan: RunPlan, sought: Sought): RunPlan[] {
+  return rewritesOf(plan, hasWorkload(plan)).flatMap(({ apply }) => apply(plan, sought) ?? []);
+}
+
+function runsAtCall(measured: Rate | undefined): number {
+  let runs = RUNS_AT_CALL.min;
+  while (measured && runs < RUNS_AT_CALL.max && missChance(measured, runs) > MISS_CHANCE_MAX / 2) runs++;
+  return runs;
+}
+
+export class Experiments {
+  private readonly stored: StoredFailure;
+  private readonly runsMax: number;
+  private readonly neighbours: Neighbours;
+  /** The plans whose variations take turns, and the numbers of the variations that are left. */
+  private readonly stems: readonly RunPlan[];
+  private readonly numbers: number[];
+  /** An edit may have made the measured plan a poor one, so each of these gets a run too. */
+  private readonly otherPlans: RunPlan[];
+  private readonly firedInPasses: Set<string>[] = [];
+  private readonly others: RunResult[] = [];
+  private readonly runs = { usual: 0, nearby: 0 };
+  private nearbyPassed = 0;
+
+  /** `runsMax` is what the user has given as `--runs`. */
+  constructor(stored: StoredFailure, runsMax: number | undefined) {
+    const { plan, sought, measured } = stored;
+    this.stored = stored;
+    this.runsMax = runsMax ?? Infinity;
+    // Without a measurement nobody knows which rewrite helps, so they take turns.
+    this.stems = measured ? [measured.plan] : [plan, ...rewritten(plan, sought)];
+    const otherPlans = measured ? [plan, ...rewritten(measured.plan, sought)] : [];
+    this.otherPlans = otherPlans.filter((each) => !isDeepStrictEqual(each, measured?.plan));
+    this.neighbours = new Neighbours(this.stems[0]!, measured?.sites, runsAtCall(measured));
+    // The stored plan comes first, and then the variations that failed before.
+    const count = runsMax ?? (measured?.failing.length ? RUNS_MAX : RUNS_USUAL);
+    this.numbers = [...new Set([0, ...(measured?.failing ?? []), ...Array(count).keys()])].slice(0, count);
+  }
+
+  /** The next runs, as far as those before them tell. Variations and the neighbourhood take turns. */
+  next(count: number): Experiment[] {
+    const { usual, nearby } = this.runs;
+    if (usual === 0) return [{ number: 0, plan: this.stored.plan }];
+    const variations = this.needsVariations ? this.numbers.slice(0, count).map((each) => this.variation(each)) : [];
+    const near = this.nearby(count);
+    const next: Experiment[] = [];
+    for (let run = usual + nearby; run < Math.min(usual + nearby + count, this.runsMax); run++) {
+      const [first, second] = run % 2 === 1 ? [variations, near] : [near, variations];
+      next.push(...(first.length > 0 ? first : second).splice(0, 1));
+    }
+    return next;
+  }
+
+  add({ number, neighbour }: Experiment, result: RunResult, isSought: boolean): void {
+    const hasPassed = result.verdict === 'passed';
+    if (!isSought && (result.verdict === 'failed' || isLost(result))) this.others.push(result);
+    this.neighbours.observe(result);
+    if (number < FIRST_NEARBY) {
+      this.runs.usual++;
+      this.numbers.shift();
+      if (hasPassed) this.firedInPasses.push(firedIn(result));
+      return;
+    }
+    this.runs.nearby++;
+    if (hasPassed) this.nearbyPassed++;
+    if (neighbour === undefined) this.otherPlans.shift();
+    else this.neighbours.add(neighbour, result);
+  }
+
+  get counts(): Counts {
+    const { moved, sites, unchecked } = this.neighbours;
+    return {
+      runs: this.runs.usual + this.runs.nearby,
+      passed: this.passed,
+      nearby: this.nearbyPassed,
+      before: this.stored.measured,
+      others: this.others,
+      movedTo: [...moved.values()].map((id) => sites[id]!),
+      unchecked,
+    };
+  }
+
+  /** If a stored site turns up after all, the passes at the one that took its place no longer count. */
+  private get passed(): number {
+    const { moved } = this.neighbours;
+    const trigger = triggerOf(this.stored).map((name) => name.replace(/(?<= at ).+/, (id) => moved.get(id) ?? id));
+    return this.firedInPasses.filter((fired) => trigger.every((name) => fired.has(name))).length;
+  }
+
+  private get needsVariations(): boolean {
+    const { passed, stored, runs, runsMax } = this;
+    if (passed === 0) return runs.usual < RUNS_USUAL || runsMax !== Infinity;
+    return !stored.measured || passed < PASSES_MIN || missChance(stored.measured, passed) > MISS_CHANCE_WANTED;
+  }
+
+  private variation(number: number): Experiment {
+    const stem = atMovedSites(this.stems[number % this.stems.length]!, this.neighbours.moved);
+    return { number, plan: variationOf(stem, number) };
+  }
+
+  private nearby(count: number): Experiment[] {
+    const { neighbours } = this;
+    const all = [
+      ...neighbours.open.slice(0, count).map((neighbour) => ({ neighbour, plan: neighbours.planAt(neighbour) })),
+      ...this.otherPlans.map((plan) => ({ plan: atMovedSites(plan, neighbours.moved) })),
+    ];
+    return all.slice(0, count).map((each, at) => {
+      const number = FIRST_NEARBY + this.runs.nearby + at;
+      return { ...each, number, plan: variationOf(each.plan, number) };
+    });
+  }
+}

@@ -1,0 +1,136 @@
+/** On the build that has a bug: improves a failing plan until most of its variations fail, and measures how many do. */
+
+import { z } from 'zod';
+import { systemOf } from '../../../engine/systems/known.ts';
+import { countText } from '../../../plan/count-text.ts';
+import { isAtSite } from '../../../plan/crash-points.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import type { RunResult } from '../../../plan/result.ts';
+import { UserError } from '../../../plan/user-error.ts';
+import { sitesIn } from './moved-sites.ts';
+import { follows, isRepeatable } from './repetition.ts';
+import { endOf, type Runner, resultsOf } from './runner.ts';
+import { SOUGHT, type Sought, soughtFinding, soughtOf } from './sought.ts';
+import { rewritesOf, variationOf } from './variations.ts';
+
+const MEASURED_RUNS = 20;
+/** More would hardly shorten a retest. */
+const FAILURES_ENOUGH = 7;
+/** Each rewrite gets at most so many runs. */
+const TRIAL_RUNS = 8;
+/** The rest of the time is for the measurement. */
+const TRIALS_SHARE = 0.6;
+/** Trials have variations of their own, because the best of several trials overstates its rate. */
+const FIRST_OF_TRIALS = 100_000;
+
+export const MEASUREMENT = z
+  .strictObject({
+    sought: SOUGHT,
+    /** The faults that took effect in all failing runs. */
+    trigger: z.array(z.string()),
+    runs: z.int().min(1),
+    /** The numbers of the variations that failed. */
+    failing: z.array(z.int().min(1)),
+    /** For a plan with crash points: all sites that its runs have passed. */
+    sites: z.record(z.string(), z.string()).optional(),
+    plan: z.unknown(),
+  })
+  .refine(({ runs, failing }) => failing.length <= runs, 'has more failing variations than runs');
+
+export type Measurement = z.output<typeof MEASUREMENT> & { readonly plan: RunPlan };
+
+export const hasWorkload = ({ system }: RunPlan): boolean => systemOf(system).hasWorkload === true;
+
+/** The copies of a repeated fault have the same name. */
+export const triggerName = (fault: FaultPlan): string =>
+  isAtSite(fault) ? `${fault.kind} at ${fault.params['site']}` : fault.kind;
+
+export function firedIn({ plan, faultsFired }: RunResult): Set<string> {
+  return new Set(plan.faults.filter(({ label }) => faultsFired.includes(label)).map(triggerName));
+}
+
+interface Sampling {
+  readonly sought: Sought;
+  readonly runner: Runner;
+  readonly endsAtMs: number;
+}
+
+/** Runs variations until `isEnough` holds, or the time ends. */
+async function sample(
+  plan: RunPlan,
+  numbers: readonly number[],
+  { sought, runner, endsAtMs }: Sampling,
+  isEnough: (failed: number, runs: number) => boolean,
+) {
+  const results: RunResult[] = [];
+  const failing: number[] = [];
+  for await (const [number, result] of resultsOf(numbers, (each) => variationOf(plan, each), runner, endsAtMs)) {
+    results.push(result);
+    if (soughtFinding(result, sought)) failing.push(number);
+    if (isEnough(failing.length, results.length)) break;
+  }
+  return { results, failing, passed: results.filter(({ verdict }) => verdict === 'passed').length };
+}
+
+const numbersFrom = (first: number, count: number): number[] => Array.from({ length: count }, (_, at) => first + at);
+
+/** A trial ends halfway if none of its runs has failed, or all have. */
+const isClear = (failed: number, runs: number): boolean =>
+  2 * failed > TRIAL_RUNS || (2 * runs === TRIAL_RUNS && (failed === 0 || failed === runs));
+
+async function improve(given: RunPlan, sampling: Sampling): Promise<RunPlan> {
+  const { sought, runner, endsAtMs } = sampling;
+  const rewrites = rewritesOf(given, hasWorkload(given));
+  if (rewrites.every(({ apply }) => apply(given, sought) === undefined)) return given;
+  const numbers = numbersFrom(FIRST_OF_TRIALS, Math.min(TRIAL_RUNS, runner.runs ?? TRIAL_RUNS));
+  const trial = async (plan: RunPlan, words: string) => {
+    const { results, failing, passed } = await sample(plan, numbers, sampling, isClear);
+    if (results.length > 0)
+      runner.say?.(`trying the plan ${words}: ${failing.length} of ${countText(results.length, 'variation')} fail`);
+    const isMostlyValid = 2 * (failing.length + passed) > results.length;
+    return { plan, rate: failing.length / Math.max(1, results.length), isMostlyValid };
+  };
+  let best = await trial(given, 'as it is');
+  for (const { apply, words, onlyAdds } of rewrites) {
+    if (best.rate > 0.5 || Date.now() >= endsAtMs) break;
+    const plan = apply(best.plan, sought);
+    if (plan === undefined) continue;
+    const tried = await trial(plan, words);
+    if (tried.rate > best.rate || (onlyAdds && tried.rate === best.rate && tried.isMostlyValid)) best = tried;
+  }
+  return best.plan;
+}
+
+/** A repetition would wait in vain for faults that have not come. */
+function withoutIdleFaults({ plan, faultsFired }: RunResult): RunPlan {
+  if (plan.variant !== 'swarm') return plan;
+  const faults = [...plan.faults];
+  for (const fault of plan.faults.toReversed()) {
+    const isAwaited = faults.some(
+      ({ trigger, endsOn = trigger }) => follows(trigger, fault.label) || follows(endsOn, fault.label),
+    );
+    if (isRepeatable(fault) && !faultsFired.includes(fault.label) && !isAwaited)
+      faults.splice(faults.indexOf(fault), 1);
+  }
+  return { ...plan, faults };
+}
+
+/** `failed` is a run that has the failure. */
+export async function measure(failed: RunResult, given: Sought, runner: Runner, endsAtMs = endOf(runner)) {
+  const sought = soughtOf(soughtFinding(failed, given)!);
+  const trialsEndAtMs = Date.now() + TRIALS_SHARE * (endsAtMs - Date.now());
+  const plan = await improve(withoutIdleFaults(failed), { sought, runner, endsAtMs: trialsEndAtMs });
+  const numbers = numbersFrom(1, runner.runs ?? MEASURED_RUNS);
+  const isEnough = (count: number): boolean => runner.runs === undefined && count >= FAILURES_ENOUGH;
+  runner.say?.(`measuring how often it fails, with up to ${numbers.length} new variations`);
+  const { results, failing, passed } = await sample(plan, numbers, { sought, runner, endsAtMs }, isEnough);
+  const runs = results.length;
+  if (runs === 0) throw new UserError('the time ended before a variation of the plan was measured', 'raise --for');
+  if (runs < numbers.length && !isEnough(failing.length))
+    runner.say?.(`the time ended after ${runs} of them; raise --for to measure all`);
+  const fired = (failing.length === 0 ? [failed] : failing.map((number) => results[number - 1]!)).map(firedIn);
+  const trigger = [...fired[0]!].filter((name) => fired.every((each) => each.has(name)));
+  const sites = plan.faults.some(isAtSite) ? sitesIn([failed, ...results]) : undefined;
+  const measurement: Measurement = { sought, trigger, runs, failing, sites, plan };
+  return { measurement, passed };
+}

@@ -1,0 +1,131 @@
+/** Answers whether a stored failure is fixed in the present build. `replay`, `corpus run`, the gate and `bisect` all ask here. */
+import { isDeepStrictEqual } from 'node:util';
+import { systemOf } from '../../../engine/systems/known.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import { isLost, type RunResult } from '../../../plan/result.ts';
+import { activeConfig } from '../../active-config.ts';
+import { Accepted } from '../../known-failures/accepted.ts';
+import { signatureOf } from '../../known-failures/signature.ts';
+import { failuresOf, type KeyedFailure } from '../../known-failures/waivers.ts';
+import { MISS_CHANCE_MAX, missChance } from './chance.ts';
+import { type Counts, Experiments, type StoredFailure } from './experiments.ts';
+import { hasWorkload } from './measure.ts';
+import { endOf, type Runner, resultsOf } from './runner.ts';
+import { soughtFinding } from './sought.ts';
+
+/** After one the answer cannot be a pass. The further runs may still show the stored failure itself. */
+const OPEN_FAILURES_MAX = 5;
+
+export interface Retest extends Counts {
+  /** `unsure`: no run had the failure, but these runs do not rule it out. */
+  readonly answer: 'fails' | 'passes' | 'not-reached' | 'unsure';
+  /** The run that has the failure. The stored plan has the number 0. */
+  readonly failure?: { readonly number: number; readonly result: RunResult };
+  /** The first run with another failure that is not accepted. The edit may have turned the stored one into it. */
+  readonly open?: RunResult | undefined;
+  readonly isOutOfTime?: boolean;
+}
+
+/** The built-in models and Node web services run a stored plan once. */
+export function isRetested(plan: RunPlan): boolean {
+  const isPlain = plan.trial === undefined && plan.expectedFailure === null && plan.mutant === null;
+  return isPlain && (systemOf(plan.system).environment !== undefined || hasWorkload(plan));
+}
+
+/** The caller adds each run to `experiments` before it asks for the next. */
+async function* runsOf(experiments: Experiments, runner: Runner, endsAtMs: number, own: RunResult | undefined) {
+  if (own !== undefined) yield [experiments.next(1)[0]!, own] as const;
+  let hasSaid = false;
+  while (Date.now() < endsAtMs) {
+    const batch = experiments.next(runner.width);
+    if (batch.length === 0) return;
+    if (batch[0]!.number > 0 && !hasSaid) {
+      runner.say?.('the plan itself does not have the failure; trying variations of it');
+      hasSaid = true;
+    }
+    for await (const run of resultsOf(batch, ({ plan }) => plan, runner, endsAtMs)) {
+      // An earlier run of the batch has changed what comes next. The answer must not depend on the jobs.
+      if (!isDeepStrictEqual([run[0]], experiments.next(1))) break;
+      yield run;
+    }
+  }
+}
+
+async function acceptedOfProject(): Promise<(failure: KeyedFailure) => boolean> {
+  const accepted = await Accepted.read(activeConfig()?.file);
+  return (failure) => accepted.waiverOf(failure) !== undefined;
+}
+
+/** `own` is the result of the stored plan in this build, if it has run already. */
+export async function retest(stored: StoredFailure, runner: Runner, own?: RunResult): Promise<Retest> {
+  const endsAtMs = endOf(runner);
+  const isAccepted = runner.isAccepted ?? (await acceptedOfProject());
+  const experiments = new Experiments(stored, runner.runs);
+  const open: RunResult[] = [];
+  for await (const [experiment, result] of runsOf(experiments, runner, endsAtMs, own)) {
+    const isSought = soughtFinding(result, stored.measured?.sought ?? stored.sought) !== undefined;
+    experiments.add(experiment, result, isSought);
+    if (isSought) return { ...experiments.counts, answer: 'fails', failure: { number: experiment.number, result } };
+    if (result.verdict === 'failed' && !failuresOf(systemOf(result.plan.system), result).every(isAccepted))
+      open.push(result);
+    if (isLost(result) || (stored.measured !== undefined && open.length >= OPEN_FAILURES_MAX)) break;
+  }
+  const counts = { ...experiments.counts, open: open[0] };
+  // A slow machine must not make a pass of fewer runs.
+  if (Date.now() >= endsAtMs) return { ...counts, answer: 'unsure', isOutOfTime: true };
+  return { ...counts, answer: answerOf(counts) };
+}
+
+function answerOf({ passed, nearby, others, before, open, unchecked }: Omit<Retest, 'answer'>): Retest['answer'] {
+  // Where most runs end in another failure, that one may hide the one that is sought.
+  if (open !== undefined || others.length > passed + nearby || others.some(isLost)) return 'unsure';
+  if (passed === 0) return 'not-reached';
+  if (unchecked !== undefined) return 'unsure';
+  if (before === undefined) return 'passes';
+  return before.failing.length > 0 && missChance(before, passed) <= MISS_CHANCE_MAX ? 'passes' : 'unsure';
+}
+
+const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
+
+function countsText({ passed, nearby, before, others, open, movedTo }: Retest): string {
+  const rate =
+    before === undefined
+      ? '; how often they fail with the bug was not measured'
+      : `, where ${before.failing.length} of ${before.runs} failed before`;
+  const example =
+    open === undefined
+      ? others[0] && `the first with ${signatureOf(others[0])}`
+      : `such as one with ${signatureOf(open)}, which is not accepted`;
+  return [
+    `it reached the trigger in ${runsText(passed)} and failed in none${rate}`,
+    ...(nearby === 0 ? [] : [`${runsText(nearby)} with changed faults passed too`]),
+    ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
+    ...movedTo.map((words) => `a crash point that is gone was tried at the ${words}`),
+  ].join('; ');
+}
+
+export function retestText(tested: Retest): string {
+  const { answer, runs, failure, isOutOfTime, open, unchecked } = tested;
+  if (failure !== undefined)
+    return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
+  if (isOutOfTime) return `inconclusive: its time limit ended the retest after ${runsText(runs)} without the failure`;
+  if (answer === 'not-reached')
+    return `inconclusive: the trigger is no longer reached, since none of ${runsText(runs)} passed with the faults that the failure needs`;
+  if (answer === 'passes') return countsText(tested);
+  const left = unchecked === undefined || open !== undefined ? '' : `; too few runs passed at the ${unchecked}`;
+  return `inconclusive: ${countsText(tested)}${left}; that does not rule the bug out`;
+}
+
+/** What `--json` says of a retest. */
+export function retestDocument(tested: Retest) {
+  const { answer, runs, passed, nearby, others, before } = tested;
+  return {
+    answer,
+    runs,
+    passed,
+    nearby,
+    otherFailures: others.length,
+    before: before === undefined ? null : { runs: before.runs, failed: before.failing.length },
+    text: retestText(tested),
+  };
+}

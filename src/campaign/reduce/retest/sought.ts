@@ -1,0 +1,61 @@
+/** How a stored failure is recognised in a run of another build. */
+import { z } from 'zod';
+import { readCircumstance } from '../../../plan/circumstance.ts';
+import { formerFinding } from '../../../plan/former-finding.ts';
+import { fileOfOffset } from '../../../plan/own-code.ts';
+import type { Finding, RunResult } from '../../../plan/result.ts';
+import { failureSignature } from '../../known-failures/signature.ts';
+import type { BundleContent } from '../../storage/bundle-form.ts';
+
+/** Older bundles and entries have only the property. */
+export const SOUGHT = z.strictObject({
+  property: z.string().min(1),
+  signature: z.string().optional(),
+  function: z.string().optional(),
+  circumstance: z.string().optional(),
+});
+
+export type Sought = z.output<typeof SOUGHT>;
+
+export function soughtOf({ property, site, args }: Finding): Sought {
+  return {
+    property,
+    signature: failureSignature(property, site),
+    function: args['function']?.toString(),
+    circumstance: args['circumstance']?.toString(),
+  };
+}
+
+export function soughtIn({ expected, failure }: BundleContent): Sought {
+  if (failure === undefined) return { property: expected.property };
+  const { signature, circumstance } = failure;
+  return { property: signature.split(' @ ')[0]!, signature, function: failure.function, circumstance };
+}
+
+/** Lines move, and the sources may be in another folder. */
+export const withoutLines = (text = ''): string => text.replace(/\S*\/(?=\S+\.\w)|:\d+/g, '').trim();
+
+/** No lost write causes the anomalies whose signatures begin so. */
+const NO_LOSSES = ['watch ', 'rejected write'].map((name) => failureSignature('INV-WORKLOAD', name));
+
+/** A write that a restart has lost can show as several of a workload's anomalies. Older entries have no circumstance. */
+function mayBeLoss({ property, signature = '', circumstance }: Sought): boolean {
+  if (property !== 'INV-WORKLOAD' || NO_LOSSES.some((start) => signature.startsWith(start))) return false;
+  return readCircumstance(circumstance)?.restart !== 'none';
+}
+
+/** An offset is another one in each build. */
+const hasName = ({ function: name }: Sought): boolean => name !== undefined && fileOfOffset(name) === undefined;
+
+function isAlike(found: Sought, sought: Sought): boolean {
+  if (found.property !== sought.property) return false;
+  if (sought.signature === undefined) return true;
+  if (mayBeLoss(found) && mayBeLoss(sought)) return true;
+  if (hasName(found) && hasName(sought)) return found.function === sought.function;
+  return withoutLines(found.signature) === withoutLines(sought.signature);
+}
+
+export function soughtFinding({ verdict, findings }: RunResult, sought: Sought): Finding | undefined {
+  const isSought = (finding?: Finding): boolean => finding !== undefined && isAlike(soughtOf(finding), sought);
+  return verdict === 'failed' ? findings.find((each) => isSought(each) || isSought(formerFinding(each))) : undefined;
+}

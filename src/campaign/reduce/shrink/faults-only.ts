@@ -1,0 +1,22 @@
+/** How a campaign shrinks. It may have only ten runs, so it leaves the random decisions, the load and the numbers as they are. */
+import { episodesIn } from '../../../plan/cluster-episodes.ts';
+import { resetChoices } from './choices.ts';
+import { ddmin } from './ddmin.ts';
+import { reduceTargets } from './fewer-nodes.ts';
+import { begunFaults, dropLastFaults, keepLastFaults, withFaults } from './last-faults.ts';
+import { tighten } from './load.ts';
+import type { Search } from './search.ts';
+
+/** Faults that never began get no run of their own. The candidates leave them out, and so should the caller's last run. */
+export async function shrinkFaults(search: Search): Promise<void> {
+  await keepLastFaults(search);
+  if (episodesIn({ ...search.best.plan, faults: begunFaults(search.best) }).length > 1) await tighten(search);
+  await dropLastFaults(search);
+  await ddmin(
+    begunFaults(search.best),
+    async (part) => ((await search.improve(withFaults(search.best.plan, part))) ? begunFaults(search.best) : null),
+    () => search.over !== '',
+  );
+  await resetChoices(search);
+  await reduceTargets(search, begunFaults(search.best));
+}

@@ -1,0 +1,31 @@
+import type { OperatorStep, RunPlan } from '../../../plan/plan.ts';
+import { findingOf } from '../../../plan/same-failure.ts';
+import type { Search } from './search.ts';
+
+/**
+ * The operator's steps that shrinking must keep, by id. Taking steps away can always produce a failure of its own: without
+ * any repair nothing recovers, and without a precaution a harmless step does harm. So a step is kept if the original
+ * plan does not fail alike without it. If the plan fails alike without any repair, the failure is that the repair does
+ * not work, and all of the repair is kept.
+ */
+export async function guiltySteps(search: Search): Promise<ReadonlySet<string>> {
+  const { plan, finding, result } = search.best;
+  const steps = plan.operator?.steps ?? [];
+  const begun = new Set(result.reached.map(([mark]) => mark));
+  const repair = steps.filter(({ id, phase }) => phase === 'resolve' && begun.has(`operator:${id}`));
+  const limits = { ...plan.limits, virtualUsMax: Math.min(plan.limits.virtualUsMax, finding.atUs * 2 + 1) };
+  const failsWithout = async (dropped: readonly OperatorStep[]): Promise<boolean> => {
+    if (search.over !== '') return false;
+    const others = steps.filter((step) => !dropped.includes(step));
+    const outcome = await search.look({ ...withSteps(plan, others), limits }, false);
+    return outcome !== null && findingOf(outcome.result, search.failure) !== null;
+  };
+  if (repair.length <= 1 || (await failsWithout(repair))) return new Set(repair.map(({ id }) => id));
+  const guilty = new Set<string>();
+  for (const step of repair) if (!(await failsWithout([step]))) guilty.add(step.id);
+  return guilty;
+}
+
+export function withSteps(plan: RunPlan, steps: readonly OperatorStep[]): RunPlan {
+  return plan.operator === null ? plan : { ...plan, operator: { ...plan.operator, steps } };
+}

@@ -1,0 +1,165 @@
+import { systemOf } from '../../../engine/systems/known.ts';
+import { episodesIn } from '../../../plan/cluster-episodes.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import type { Failure } from '../../../plan/same-failure.ts';
+import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
+import { resetChoices } from './choices.ts';
+import { moveToEarlierOperations } from './earlier.ts';
+import { failureOf } from './failure.ts';
+import { reduceTargets } from './fewer-nodes.ts';
+import { guiltySteps } from './guilty-steps.ts';
+import { keepLastHits } from './hits.ts';
+import { keepLastFaults } from './last-faults.ts';
+import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
+import { reduceOperations, reduceReplicas, tighten } from './load.ts';
+import { softenFaults } from './milder.ts';
+import { type Neighbour, nearestPassing } from './neighbours.ts';
+import { LONG, tryOtherSeeds } from './reseed.ts';
+import { shrinkScalars } from './scalars.ts';
+import { calmScheduling } from './scheduling.ts';
+import {
+  type Attempt,
+  attemptIn,
+  attemptOf,
+  type Counts,
+  compare,
+  type Ended,
+  type PlanVariations,
+  Search,
+  type ShrinkBudget,
+} from './search.ts';
+import { asTriggers, pullTogether } from './times.ts';
+
+export interface ShrinkOptions extends ShrinkBudget {
+  /** Hears how far the search is, after each pass. */
+  readonly onPass: (progress: ShrinkProgress) => void;
+  /** For a test that waits for its message: numbers only shrink by large steps, and no neighbours are run. */
+  readonly isQuick?: boolean;
+  /** Where runs are slow, the time may end before the decisions are few. Faults matter more to a reader, so they go first. */
+  readonly hasSlowRuns?: boolean;
+  /** The failure to keep, where the run has several, and the hash that the run must have again. */
+  readonly known?: { readonly failure: Failure; readonly traceHash: string };
+  /** Fewer faults with which an explanation has already seen the failure. */
+  readonly enough?: RunPlan['faults'] | undefined;
+  /** A run of the plan that the caller has just made. */
+  readonly whole?: Awaited<ReturnType<RunPlanFunction>>;
+  /** Hears of the best plan so far, before each run of the search. */
+  readonly onRun?: (best: Attempt, runs: number) => Promise<void>;
+}
+
+interface ShrinkProgress {
+  readonly pass: string;
+  readonly runs: number;
+  readonly counts: Counts;
+}
+
+export interface Shrunk {
+  readonly failure: Failure;
+  readonly original: Counts;
+  readonly minimal: Attempt;
+  readonly runs: number;
+  /** What ended the search: nothing left to try, or a bound of the budget. */
+  readonly ended: Ended;
+  /** False when the run with its chance decisions listed did not fail alike: a finding about the simulator. */
+  readonly materialised: boolean;
+  readonly neighbours: readonly Neighbour[];
+  /** Knows the runs of the search, which an explanation need not repeat. */
+  readonly variations: PlanVariations;
+}
+
+/** Share of the budget; the neighbours get the rest. */
+const SEARCH = 0.9;
+/** Into how many parts the list of decisions is cut in the first rounds; later as finely as need be. */
+const LIST_PARTS = [8, 32];
+const ROUNDS_MAX = 8;
+/** A run with more operations than this is dear: a few other seeds are tried before its numbers. */
+const HUGE = 100;
+const SEEDS_FEW = 8;
+const SEEDS_MANY = 30;
+
+/**
+ * Makes a failing plan small by running smaller ones, in the order of R26. The failure keeps its property, site and reason. Null
+ * when the plan does not fail. The same budget in runs gives the same plan; a bound in time may cut the search anywhere.
+ */
+export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
+  const startMs = options.nowMs();
+  const whole = options.whole ?? (await runPlan(plan, { recording: false, recordDecisions: true }));
+  // The caller runs the result once more, which takes about as long as this run.
+  const wallMs = options.wallMs - (options.nowMs() - startMs);
+  const { failure, traceHash } = options.known ?? { ...whole.result, failure: failureOf(whole.result) };
+  if (failure === null || traceHash !== whole.result.traceHash) return null;
+  const first =
+    options.hasSlowRuns && whole.decisions !== undefined
+      ? attemptIn(whole, whole.result.plan, failure)
+      : await attemptOf(whole.result.plan, plan.limits, failure, runPlan);
+  if (first === null) return null;
+  const breathe = async (): Promise<void> => {
+    await options.onRun?.(search.best, search.runs);
+    await options.breathe();
+  };
+  const search: Search = new Search(first, failure, runPlan, { ...options, breathe, wallMs }, startMs);
+  search.allow(SEARCH);
+  search.keptSteps = await guiltySteps(search);
+  const materialised = await passes(whole.result.plan, search, options);
+  const ended = search.over === '' ? 'done' : search.over;
+  search.allow(1);
+  await dropBriefFaults(search);
+  const neighbours =
+    search.over === 'cancelled' || search.over === 'time' || options.isQuick ? [] : await nearestPassing(search);
+  const { best: minimal, runs, variations } = search;
+  return { failure, original: first.counts, minimal, runs, ended, materialised, neighbours, variations };
+}
+
+async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Promise<boolean> {
+  let materialised = true;
+  const pass = async (name: string, run: () => Promise<unknown>): Promise<void> => {
+    if (search.over !== '') return;
+    await run();
+    options.onPass({ pass: name, runs: search.runs, counts: search.best.counts });
+  };
+  const otherSeeds = (round: number, seeds: number): Promise<void> =>
+    pass('other seeds', async () => {
+      if (!(await tryOtherSeeds(search, plan, round, seeds))) return;
+      await materialise(search);
+      await reduceDecisions(search, LIST_PARTS[0] as number);
+    });
+  if (options.enough !== undefined && options.enough.length < plan.faults.length)
+    await search.improve({ ...plan, faults: options.enough });
+  const isCluster = options.hasSlowRuns || systemOf(plan.system).hasWorkload;
+  if (isCluster) await pass('last faults', () => keepLastFaults(search));
+  await pass('what never happened', () => dropUnfired(search));
+  if (episodesIn(search.best.plan).length > 1) await pass('episodes', () => tighten(search));
+  await keepLastHits(search);
+  await pass('order of hosts', () => calmScheduling(search));
+  await pass('rates', async () => {
+    materialised = await materialise(search);
+  });
+  if (options.hasSlowRuns) await pass('faults', () => reduceFaults(search));
+  if (options.hasSlowRuns) await pass('levels', () => resetChoices(search));
+  if (options.hasSlowRuns) await pass('milder faults', () => softenFaults(search));
+  if (options.hasSlowRuns) await pass('nodes', () => reduceTargets(search));
+  for (let round = 0; round < ROUNDS_MAX && search.over === ''; round++) {
+    const before = search.best;
+    const partsMax = LIST_PARTS[round] ?? Number.MAX_SAFE_INTEGER;
+    if (round > 0) await pass('order of hosts', () => calmScheduling(search));
+    await pass('decisions', () => reduceDecisions(search, partsMax));
+    await pass('faults', () => reduceFaults(search));
+    if (isCluster) await resetChoices(search);
+    await softenFaults(search);
+    await reduceTargets(search);
+    await pass('steps', () => reduceSteps(search));
+    await pass('sizes', () => tighten(search));
+    await pass('operations', () => reduceOperations(search));
+    if (search.best.counts.operations > HUGE) await otherSeeds(round, SEEDS_FEW);
+    await pass('replicas', () => reduceReplicas(search));
+    await pass('times', () => pullTogether(search));
+    await pass('earlier operations', () => moveToEarlierOperations(search));
+    await pass('numbers', () => shrinkScalars(search, round > 0, options.isQuick));
+    await otherSeeds(round, SEEDS_MANY);
+    const coarse = search.best.counts.decisions > partsMax;
+    const long = search.best.counts.operations > LONG;
+    if (round > 0 && !coarse && !long && compare(search.best.counts, before.counts) === 0) break;
+  }
+  await pass('triggers', () => asTriggers(search));
+  return materialised;
+}

@@ -1,0 +1,73 @@
+/** The one way from a plan to a result that counts. `fuzz`, `gate` and `explore` differ only in where the runs are made. */
+import { systemOf } from '../../engine/systems/known.ts';
+import { isExpected } from '../../plan/expected.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { isLost, type RunResult } from '../../plan/result.ts';
+import { withOpenFirst } from '../known-failures/accepted-runs.ts';
+import { failuresOf, type KeyedFailure, type Waiver, waives } from '../known-failures/waivers.ts';
+import type { PoolRun } from '../workers/pool.ts';
+import { sameOutcome } from './second-run.ts';
+import { sparedPlan } from './spared-runs.ts';
+
+/** A run, before its second run. */
+export interface FirstRun {
+  /** As a replay gives it. */
+  readonly run: PoolRun;
+  /** The same result, named after its first failure that is not accepted. */
+  readonly result: RunResult;
+  /** It has failed, and only in accepted ways. */
+  readonly isAccepted: boolean;
+}
+
+export interface ConfirmedRun extends FirstRun {
+  /** Null if none was needed. */
+  readonly second: PoolRun | null;
+}
+
+/** The run of a plan, and then the runs that have looked behind its accepted failure. */
+export type Settled = readonly [ConfirmedRun, ...ConfirmedRun[]];
+
+export interface Settling {
+  /** The accepted failures and waivers that apply. */
+  readonly waivers: readonly Waiver[];
+  /** The name of a run behind an accepted failure. */
+  readonly sparedName: string;
+  /** Makes a run. One that is owed must be made even if the time of the search is over. */
+  run(plan: RunPlan, isOwed: boolean): Promise<PoolRun>;
+  /** Makes the second run, if this one needs it. `owesRun` says that a run behind its failure has begun. */
+  confirm(first: FirstRun, owesRun: boolean): Promise<PoolRun | null>;
+}
+
+/** Runs a plan, confirms the result, and looks behind an accepted failure. Nothing is owed for the plan afterwards. */
+export async function settle(plan: RunPlan, how: Settling, isOwed = false): Promise<Settled> {
+  const first = named(await how.run(plan, isOwed), how.waivers);
+  const { result, isAccepted } = first;
+  const spared = sparedPlan(how.waivers, { ...result, isAccepted }, () => result.plan);
+  const [behind, second] = await Promise.all([
+    spared === undefined ? [] : settle({ ...spared, derived: how.sparedName }, how, true),
+    how.confirm(first, spared !== undefined),
+  ]);
+  return [{ ...first, second }, ...behind];
+}
+
+function named(run: PoolRun, waivers: readonly Waiver[]): FirstRun {
+  if (run.result.verdict !== 'failed' || waivers.length === 0) return { run, result: run.result, isAccepted: false };
+  const isWaived = (failure: KeyedFailure): boolean => waivers.some((waiver) => waives(waiver, failure));
+  const failures = isExpected(run.result) ? [] : failuresOf(systemOf(run.result.plan.system), run.result);
+  return {
+    run,
+    result: withOpenFirst(run.result, isWaived),
+    isAccepted: failures.length > 0 && failures.every(isWaived),
+  };
+}
+
+/** Whether the second run has ended differently (R28). One that has lost its worker shows no difference. */
+export function hasDrifted({ run, second }: Pick<ConfirmedRun, 'run' | 'second'>): boolean {
+  return second !== null && !isLost(second.result) && !sameOutcome(run.result, second.result);
+}
+
+/** Whether somebody has to look at this run: its failure is not accepted, or it was lost, or it did not repeat. */
+export function needsAttention(each: ConfirmedRun): boolean {
+  const { result, second, isAccepted } = each;
+  return (result.verdict === 'failed' && !isAccepted) || isLost(second?.result ?? result) || hasDrifted(each);
+}

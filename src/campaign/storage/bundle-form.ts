@@ -1,0 +1,76 @@
+/** What a bundle holds. Commands and `explore` both write it. */
+
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import type { System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { SeenTree } from '../../plan/real-files.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { maskedBesidePlan } from '../../plan/secrets/leaving.ts';
+import { tiesOf } from '../../plan/tied.ts';
+import type { FailureKey } from '../known-failures/waivers.ts';
+import type { Project } from '../project.ts';
+
+/** Version of the bundle's own form; the plan in it has its own. */
+export const BUNDLE_VERSION = 1;
+
+/** What a replay of the plan must give. */
+interface BundleExpected {
+  readonly hash: string;
+  readonly verdict: string;
+  readonly property: string;
+  readonly events: number;
+  /** The hash along the way (`RunResult.traceCheckpoints`), to find the first difference. */
+  readonly checkpoints: readonly number[];
+}
+
+export interface BundleContent {
+  readonly version: typeof BUNDLE_VERSION;
+  /** What ran it: firedrill's version with its build, and Node's with its `v`. */
+  readonly firedrill: string;
+  readonly node: string;
+  /** Of a system with Linux programs: `System.environment`. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Why another machine may give another run. Absent if there is no such reason. */
+  readonly tiedToMachine?: readonly string[];
+  /** What Linux programs have seen of the real files, in this run and in those before it. */
+  readonly files?: readonly SeenTree[];
+  readonly plan: RunPlan;
+  readonly expected: BundleExpected;
+  /** The failure for which `explore` wrote it, as `firedrill accept` records it. */
+  readonly failure?: FailureKey;
+  /** Only of a user's system. */
+  readonly project?: Project;
+  /** Its explanation and the nodes' output, as src/report/account.ts describes them. */
+  readonly account?: unknown;
+}
+
+export function bundleContent(result: RunResult, firedrill: string, node: string, system?: System): BundleContent {
+  const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
+  const expected = { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
+  const { environment, realFiles } = system ?? {};
+  const ties = environment ? tiesOf(result) : [];
+  const machine = { ...(environment && { environment }), ...(ties.length > 0 && { tiedToMachine: ties }) };
+  const files = environment && realFiles && { files: realFiles.seen() };
+  return { version: BUNDLE_VERSION, firedrill, node, ...machine, plan, expected, ...files };
+}
+
+/** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */
+export function bundleText(given: BundleContent): string {
+  const content = maskedBesidePlan(given);
+  return `${JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 1)}\n`;
+}
+
+export function checksumOf(content: object): string {
+  return createHash('sha256').update(JSON.stringify(content)).digest('hex');
+}
+
+/** Where a run's bundle goes: the first eight digits of the hash keep two plans of one seed apart. */
+export function bundlePath(reports: string, { plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>): string {
+  const name =
+    plan.trial === undefined ? `${plan.scenario}-${plan.variant}` : plan.scenario.replace(/(-swarm)?$/, '-races');
+  return join(reports, 'runs', `${name}-${plan.derived ?? plan.seed}-${traceHash.slice(0, 8)}.json`);
+}
+
+/** A shrunk plan can have the hash of its original, whose bundle it must not replace. */
+export const shrunkPath = (path: string): string => path.replace(/\.json$/, '-shrunk.json');

@@ -1,0 +1,126 @@
+import { dirname, join } from 'node:path';
+import { addedSystems } from '../../../cluster/registry/registry.ts';
+import { bundleExpectedForm } from '../../../plan/document-form.ts';
+import { pathOf } from '../../../plan/input/diagnostics.ts';
+import { isRecord, parseJson } from '../../../plan/input/json.ts';
+import { readText } from '../../../plan/input/text.ts';
+import { makeFolder, refuseOddPlace, writeWhole } from '../../../plan/input/write-file.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
+import { planText } from '../../../plan/read.ts';
+import type { RunResult } from '../../../plan/result.ts';
+import { isUserError, systemReason, UserError } from '../../../plan/user-error.ts';
+import { planAt, unknownNames } from '../../../scenarios/selection/plan-files.ts';
+import { projectOf, variablesChange } from '../../project.ts';
+import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
+import { fillPack, packFolderOf } from '../pack/pack.ts';
+import { builtBy } from './built-by.ts';
+import { keepRecording, recordingPath } from './recording-file.ts';
+import type { Versions } from './versions.ts';
+
+// biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
+export {
+  type BundleContent,
+  bundlePath,
+  bundleText,
+} from '../bundle-form.ts';
+
+import { writeIfRoom } from '../spare-room.ts';
+
+/** What a bundle says of a run. */
+export function bundleOf(result: RunResult, versions: Versions): BundleContent {
+  const { system } = result.plan;
+  const own = addedSystems().find(({ id }) => id === system);
+  const content = bundleContent(result, builtBy(versions, system), versions.node, own);
+  return own ? { ...content, project: projectOf() } : content;
+}
+
+/** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */
+export function checkBundlePlace(path: string): void {
+  refuseOddPlace(path, 'the bundle', 'name a new file, or a file that may be replaced');
+}
+
+/** Writes a bundle, its recording and its pack, each file whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
+export function writeBundle(path: string, content: BundleContent, recording?: Uint8Array): void {
+  checkBundlePlace(path);
+  writeForUser(path, 'bundle', () => writeWhole(path, bundleText(content)));
+  const write = (): void => keepRecording(path, content.expected, recording);
+  const spare = recording && { path: recordingPath(path), bytes: recording.length, write };
+  writeForUser(recordingPath(path), 'recording', spare ? () => writeIfRoom('recording', [spare]) : write);
+  const files = content.files && addedSystems().find(({ id }) => id === content.plan.system)?.realFiles;
+  if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
+}
+
+export function writeRecording(bundle: string, { expected }: BundleContent, recording: Uint8Array | undefined): void {
+  writeForUser(recordingPath(bundle), 'recording', () => keepRecording(bundle, expected, recording));
+}
+
+function writeForUser(path: string, what: string, write: () => void): void {
+  try {
+    makeFolder(dirname(path));
+    write();
+  } catch (error) {
+    throw new UserError(
+      `cannot write the ${what} ${path}: ${systemReason(error)}`,
+      'free or unlock the folder, or name another one with --reports FOLDER, and run the same command again',
+    );
+  }
+}
+
+/** Where the plan of a run goes that has no hash to compare: it crashed, hung or ended otherwise the second time. */
+export function planPath(
+  reports: string,
+  { scenario, variant, seed }: Pick<RunPlan, 'seed'> & { readonly scenario: string; readonly variant: string },
+  planHash: string,
+): string {
+  return join(reports, 'runs', `${scenario}-${variant}-${seed}-${planHash.slice(0, 8)}.plan.json`);
+}
+
+/** Writes a plan for `firedrill run --plan`. Throws a `UserError` that names the path when the folder cannot take it. */
+export function writePlan(path: string, plan: RunPlan): void {
+  writeForUser(path, 'plan', () => writeWhole(path, planText(plan)));
+}
+
+/** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */
+export function readBundle(path: string): BundleContent {
+  const { content, located } = readIntact(path);
+  const bundle = content as unknown as BundleContent;
+  try {
+    return { ...bundle, plan: planAt(content['plan'], located, ['plan'], unknownNames) };
+  } catch (error) {
+    const change = variablesChange(bundle.project);
+    if (change === undefined || !isUserError(error)) throw error;
+    throw new UserError(
+      `${path} does not fit the present system: ${change}`,
+      'run the command with the same variables',
+    );
+  }
+}
+
+/** The same without a look at its plan, for which the plan's system must be known. */
+export function readIntact(path: string): {
+  content: Record<string, unknown>;
+  located: ReturnType<typeof parseJson>['located'];
+} {
+  const { value, located } = parseJson(readText(path, 'bundle'), path);
+  const wrong = (at: string, problem: string, remedy: string) => located.error([{ path: pathOf(at), problem, remedy }]);
+  const { checksum, ...content } = isRecord(value) ? value : {};
+  const alone = 'save the plan alone and use firedrill run --plan FILE';
+  if (content['version'] !== BUNDLE_VERSION) {
+    const problem = `this is not a bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(content['version']) ?? 'none'})`;
+    throw wrong('', problem, 'name a file that `firedrill run` wrote, or replay it with the firedrill that wrote it');
+  }
+  if (checksum !== checksumOf(content)) {
+    const problem =
+      'the checksum does not match: a value or the order of keys was changed after the bundle was written';
+    throw wrong('checksum', problem, `fetch the bundle again; to run a changed plan, ${alone}`);
+  }
+  const expected = bundleExpectedForm(content['expected']);
+  if (expected !== null) {
+    throw wrong(
+      `expected.${expected.path}`,
+      expected.problem,
+      `name a bundle that firedrill wrote; to run its plan, ${alone}`,
+    );
+  }
+  return { content, located };
+}

@@ -1,0 +1,33 @@
+/** A campaign stores one row for a settled plan, so that it never has a run without those that were owed for it. */
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { strategyOfSeed } from '../../engine/systems/generators.ts';
+import { countsAsTried } from '../../plan/tried.ts';
+import { withAcceptance } from '../known-failures/accepted-runs.ts';
+import { SEED, type Slot } from '../order.ts';
+import { sameOutcome } from '../settle/second-run.ts';
+import { type ConfirmedRun, needsAttention, type Settled } from '../settle/settle.ts';
+import { SPARED } from '../settle/spared-runs.ts';
+import { LITERAL } from '../strategy.ts';
+import type { RunRow } from './database/rows.ts';
+import { rowOf } from './run-row.ts';
+
+/** The run that the row shows. */
+export const decidingRun = (settled: Settled): ConfirmedRun => settled.find(needsAttention) ?? settled[0];
+
+export function settledRow(slot: Slot, strategy: string, settled: Settled): RunRow {
+  const { run, result, second, isAccepted } = decidingRun(settled);
+  const makers = result.plan.derived?.startsWith(SPARED) ? { source: SPARED, strategy: '' } : makersOf(slot, strategy);
+  const differing = second !== null && !sameOutcome(run.result, second.result) ? second : null;
+  const origin = makers.source === SEED ? strategy : makers.source;
+  const row = { ...rowOf(slot, origin, differing === null ? { ...run, result } : run, differing), ...makers };
+  if (!isAccepted || row.verdict !== 'failed') return row;
+  // A run that went on after the accepted crash has checked the same faults.
+  const checked = settled.find((each) => countsAsTried({ ...each.result, isAccepted: each.isAccepted }));
+  return withAcceptance({ ...row, reached: checked?.result.reached ?? row.reached });
+}
+
+function makersOf({ derived, scenario, seed }: Slot, asked: string): Required<Pick<RunRow, 'source' | 'strategy'>> {
+  if (derived !== undefined) return { source: derived.kind, strategy: derived.strategy };
+  const system = asked === LITERAL ? undefined : systemDrawnAs(scenario);
+  return { source: SEED, strategy: system === undefined ? asked : strategyOfSeed(system, asked, seed) };
+}

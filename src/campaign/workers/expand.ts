@@ -1,0 +1,34 @@
+import { createHash } from 'node:crypto';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { planText } from '../../plan/read.ts';
+import { strategyOf } from '../strategy.ts';
+import type { RangeSource } from './engine.ts';
+
+/** The name of the strategy of campaigns over scenario files, which draw nothing. */
+export const REHEARSED = 'scenario';
+
+/**
+ * The plans of a range, in its order: run i is that of seed `seedFrom` + i. A function of the source alone, so that
+ * every machine with this version makes the same ones. Only drawn plans: scenario files lie where the campaign was
+ * begun, and are expanded there.
+ *
+ * @throws UserError for an unknown strategy
+ */
+export async function plansOf(source: RangeSource, count: number): Promise<readonly RunPlan[]> {
+  if (source.kind === 'plans') return source.plans;
+  const seeds = Array.from({ length: count }, (_, i) => source.seedFrom + i);
+  const system = systemDrawnAs(source.scenario);
+  if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
+  return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, profile: source.profile, system }));
+}
+
+/** The first 32 hexadecimal digits of the SHA-256 of a plan's JSON: equal plans of one version have equal hashes. */
+export function planHash(planJson: string): string {
+  return createHash('sha256').update(planJson).digest('hex').slice(0, 32);
+}
+
+/** Identity of a plan by its canonical text, whatever the order of its keys. */
+export function hashOf(plan: RunPlan): string {
+  return planHash(planText(plan));
+}

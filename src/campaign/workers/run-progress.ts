@@ -1,0 +1,80 @@
+/** A run lets no timer through, so one that takes long says by itself how far it has come. */
+
+import { writeSync } from 'node:fs';
+import type { Engine } from '../../engine/engine.ts';
+import { countText } from '../../plan/count-text.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { SECOND } from '../../sim/time.ts';
+
+const PREFIX = 'still running ';
+/** Well below the time after which a campaign takes a worker for hung. */
+const EVERY_MS = 5_000;
+const SHOWN_EVERY_MS = 15_000;
+
+let listener: ((line: string) => void) | undefined;
+let announcer: ((line: string) => void) | undefined;
+
+/** For a command. Tests that use the library stay silent. */
+export function showRunProgress(tell: (line: string) => void): void {
+  announcer = tell;
+  let shownMs = performance.now();
+  listener = (line) => {
+    if (performance.now() - shownMs < SHOWN_EVERY_MS) return;
+    shownMs = performance.now();
+    tell(line);
+  };
+}
+
+/** For a worker, whose standard error its parent reads. */
+export function sendRunProgress(): void {
+  listener = (line) => writeSync(2, `${line}\n`);
+}
+
+/** Passes on the progress in what a worker has printed, and returns whether there was any. */
+export function hearRunProgress(printed: string): boolean {
+  const line = printed.split('\n').findLast((each) => each.startsWith(PREFIX));
+  if (line !== undefined) listener?.(line);
+  return line !== undefined;
+}
+
+/** For a worker that makes several runs before it answers. Each may be too short to report, and together they would seem to hang. */
+export function reportFurtherRun(plan: RunPlan): void {
+  listener?.(`${PREFIX}${runTitle(plan)}, to explain a failure`);
+}
+
+/** For long work that a run waits for, and that has no events of its own. */
+export function reportPreparation(what: string): void {
+  listener?.(PREFIX + what);
+}
+
+/** Says at once why a command will be silent for a while. Workers and tests say nothing. */
+export function announceWait(line: string): void {
+  announcer?.(line);
+}
+
+function progressLine({ plan, world, subject, nemesis, acknowledged }: Engine): string {
+  const run = plan.faults.length === 0 ? `${plan.system} without faults` : runTitle(plan);
+  // Crash points add faults during a run, so the plan does not say how many there will be.
+  const fired = nemesis.fired.length;
+  const faults = plan.faults.length === 0 ? '' : `, ${fired} ${fired === 1 ? 'fault' : 'faults'} injected`;
+  const done = subject.isBooting ? 'not ready yet' : `${countText(acknowledged, 'operation')} acknowledged${faults}`;
+  // A scenario may wait for the end of such a fault.
+  const labels = plan.alerts === null ? [] : nemesis.activeLabels;
+  const lasting = labels.length === 0 ? '' : `; still in effect: ${labels.join(', ')}`;
+  return `${PREFIX}${run}: ${(world.nowUs / SECOND).toFixed(1)} s simulated, ${done}${lasting}`;
+}
+
+/** Real time decides only when a line is written, and never reaches the run. */
+export function reportRunProgress(engine: Engine): void {
+  if (listener === undefined) return;
+  const { world } = engine;
+  const { afterEvent } = world;
+  let dueMs = performance.now() + EVERY_MS;
+  world.afterEvent = (host) => {
+    afterEvent?.(host);
+    if (performance.now() < dueMs) return;
+    dueMs = performance.now() + EVERY_MS;
+    listener?.(progressLine(engine));
+  };
+}

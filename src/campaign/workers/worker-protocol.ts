@@ -1,0 +1,143 @@
+import { performance } from 'node:perf_hooks';
+import type { RunOutcome } from '../../engine/run.ts';
+import type { FilesRead, System } from '../../engine/system.ts';
+import { systemOf } from '../../engine/systems/known.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { FileUse } from '../../plan/real-files.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { isUserError } from '../../plan/user-error.ts';
+import type { runPlan } from '../../scenarios/run.ts';
+import { collectFor, type SentNews } from '../code-coverage/reached.ts';
+import { type PackedCalls, packedCalls } from '../settle/differing-call.ts';
+import { endWithParent } from './parent-watch.ts';
+
+/** Runs one plan; as a type, so that nothing is loaded for it and tests can hand in another. */
+export type RunPlanFunction = typeof runPlan;
+
+/** To a worker: run this plan. Plans travel as JSON text, so that every run is a run of a serialised plan. */
+export interface RunRequest {
+  readonly planJson: string;
+  /** Whether the result is to carry coverage features (R25). */
+  readonly coverage?: boolean;
+  /** A property whose failure ends the run in any case. */
+  readonly stopAt?: string | undefined;
+  /** A time of `Date.now()` at which the run is given up. */
+  readonly endsAtMs?: number | undefined;
+  /** Leaves out what a campaign does not store: commands, and the checkpoints of a run that passed. */
+  readonly slim?: boolean;
+  /** Asks for the files of this release that the worker's runs have read so far. */
+  readonly filesOf?: string | undefined;
+  /** Asks for the places in binaries that no earlier run of this worker has reached for the gate of this name. */
+  readonly reachedFor?: string | undefined;
+  /** Asks for the explanation of a failure too. A worker that cannot give one only runs the plan. */
+  readonly explain?: ExplainRequest | undefined;
+}
+
+export interface ExplainRequest {
+  /** Of the first run. A second run that differs is not explained. */
+  readonly traceHash: string;
+  readonly versions: { readonly firedrill: string; readonly node: string };
+  /** What the run without faults has shown. A worker may not have made that run. */
+  readonly shown: Pick<System, 'digest' | 'environment' | 'heads' | 'firstRun'>;
+  /** No check of the explanation goes on after this much real time, or after that time of `Date.now()`. */
+  readonly allowedMs: number;
+  readonly endsAtMs?: number;
+  /** Asks to shrink a confirmed failure, and to explain the result. The plan runs first unless its run is given. */
+  readonly shrink?: {
+    /** How long a recorded run of the whole plan is expected to take. */
+    readonly recordingMs: number;
+    readonly first?: Pick<RunOutcome, 'result' | 'faultsInForce'> | undefined;
+  };
+}
+
+type Explainer = (
+  plan: RunPlan,
+  request: ExplainRequest,
+) => Promise<Pick<RunOutcome, 'result' | 'calls' | 'faultsInForce'> & { explained?: unknown }>;
+
+let explainer: Explainer | undefined;
+
+/** For the entry of a worker that may load the layers above this one. */
+export function explainWith(explain: Explainer): void {
+  explainer = explain;
+}
+
+/** A result without its plan, which the parent has. */
+export type PlanlessResult = Omit<RunResult, 'plan'>;
+
+/** From a worker: one answer for each request, in order. */
+export type RunAnswer =
+  | {
+      readonly kind: 'done';
+      readonly result: PlanlessResult;
+      /** Only if the run has rewritten it. */
+      readonly plan?: RunPlan;
+      readonly wallMs: number;
+      readonly files?: FilesRead;
+      readonly code?: SentNews | undefined;
+      readonly explained?: unknown;
+      readonly faultsInForce?: RunOutcome['faultsInForce'];
+      readonly calls?: PackedCalls;
+      /** What this run has done with real files that no earlier run of the worker has. */
+      readonly fileUses?: readonly FileUse[];
+    }
+  /** The engine threw. `user`: because the plan cannot be run, else it is our bug. */
+  | { readonly kind: 'threw'; readonly user: boolean; readonly text: string };
+
+/**
+ * Serves run requests in a child process, one at a time, until the parent goes away. The engine is loaded once, before
+ * the first request is looked at, so that no run pays for it or is shaped by it.
+ */
+export function serveRuns(load: () => Promise<RunPlanFunction>): void {
+  endWithParent();
+  const loaded = load();
+  let turn: Promise<void> = Promise.resolve();
+  process.on('message', (request: RunRequest) => {
+    turn = turn.then(() => answer(loaded, request)).then((message) => void process.send?.(message));
+  });
+  process.on('disconnect', () => process.exit(0));
+  // Ctrl-C reaches the whole process group; the parent decides what becomes of its workers.
+  process.on('SIGINT', () => {});
+}
+
+export async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
+  const { planJson, coverage, slim, stopAt, filesOf, endsAtMs } = request;
+  const mustStop = endsAtMs === undefined ? undefined : () => Date.now() >= endsAtMs;
+  const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };
+  try {
+    const runPlan = await loaded;
+    const plan = JSON.parse(planJson) as RunPlan;
+    const takeReached = collectFor(request.reachedFor);
+    const startedMs = performance.now();
+    const how = { recording: false, coverage: coverage ?? false, mustStop, ...until };
+    const { result, explained, calls, faultsInForce }: Awaited<ReturnType<Explainer>> =
+      request.explain && explainer ? await explainer(plan, request.explain) : await runPlan(plan, how);
+    const wallMs = Math.round(performance.now() - startedMs);
+    const read = filesOf !== undefined && { files: systemOf(plan.system).own!.filesRead(filesOf) };
+    const rewritten = result.plan !== plan && { plan: result.plan };
+    return {
+      kind: 'done',
+      ...rewritten,
+      result: slim === true ? slimmed(result) : planless(result),
+      wallMs,
+      ...read,
+      code: takeReached?.(result),
+      explained,
+      ...(result.verdict === 'failed' && { faultsInForce }),
+      ...(calls && { ...packedCalls({ calls }), fileUses: systemOf(plan.system).realFiles?.takeNew() ?? [] }),
+    };
+  } catch (error) {
+    const user = isUserError(error);
+    const text = error instanceof Error ? (user ? error.message : (error.stack ?? error.message)) : String(error);
+    return { kind: 'threw', user, text };
+  }
+}
+
+function planless({ plan: _, ...rest }: RunResult): PlanlessResult {
+  return rest;
+}
+
+function slimmed(result: RunResult): PlanlessResult {
+  const traceCheckpoints = result.verdict === 'passed' ? [] : result.traceCheckpoints;
+  return { ...planless(result), commands: [], traceCheckpoints };
+}
