@@ -8,7 +8,7 @@ import { ACTION, changesMembers } from '../../system/definition/hosts.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Client } from '../client.ts';
 import type { WorkloadClients } from '../clients.ts';
-import { downtimeOf } from '../ending/scene.ts';
+import { downtimeOf } from '../ending/context.ts';
 import type { Membership } from '../membership.ts';
 import type { NodeStates } from '../states.ts';
 import { switchHint } from '../switches.ts';

@@ -9,15 +9,15 @@ import type { ClusterRun } from '../../system/run/replication.ts';
 import type { Claims } from '../claims.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Demands } from '../demands.ts';
-import { DataDuty } from './data-duty.ts';
-import { Debts } from './debts.ts';
-import { dumpDuty, leaseDuty, processDuty, stateDuty, watchDuty } from './duties.ts';
-import { type Duty, markFinal, type Open } from './duty.ts';
-import { Habits } from './habits.ts';
+import { type Check, markFinal, type Open } from './check.ts';
+import type { CheckContext, Nodes } from './context.ts';
+import { DataCheck } from './data-check.ts';
+import { FinalChecks } from './final-checks.ts';
+import { dumpCheck, leaseCheck, processCheck, stateCheck, watchCheck } from './member-checks.ts';
 import { Reader } from './reader.ts';
-import type { Nodes, Scene } from './scene.ts';
+import { ServingPattern } from './serving-pattern.ts';
 import type { Slowdown } from './slowdown.ts';
-import { votersDuty } from './voters-duty.ts';
+import { votersCheck } from './voters-check.ts';
 
 /** The time in which a change of members that was under way takes effect, and shows in the states. */
 const CHANGE_US = 2 * SECOND;
@@ -32,17 +32,17 @@ interface Ended extends Nodes {
   readonly hasDamage: boolean;
 }
 
-const untilHit = (duty: Duty, isHit: () => boolean): Duty => ({
-  ...duty,
-  isMet: () => isHit() || duty.isMet?.() === true,
-  attempt: (open, isLast) => (isHit() ? new Map(open.map((node) => [node, 'proved'])) : duty.attempt(open, isLast)),
+const untilHit = (check: Check, isHit: () => boolean): Check => ({
+  ...check,
+  isMet: () => isHit() || check.isMet?.() === true,
+  attempt: (open, isLast) => (isHit() ? new Map(open.map((node) => [node, 'proved'])) : check.attempt(open, isLast)),
 });
 
-/** The end of a cluster's run: what its members owe after the faults, and again after the last restart. */
+/** The end of a cluster's run: the checks of its members after the faults, and again after the last restart. */
 export class Ending {
   private readonly run: ClusterRun;
   private readonly cluster: Ended;
-  private lasting: Omit<Scene, 'sinceUs'> | undefined;
+  private lasting: Omit<CheckContext, 'sinceUs'> | undefined;
 
   constructor(run: ClusterRun, cluster: Ended) {
     this.run = run;
@@ -56,7 +56,7 @@ export class Ending {
     demands.write('no-progress', isHit);
     // An action that is under way may change the members.
     demands.wait(() => isHit() || !clients?.isActing);
-    this.collect([...this.stateDuties(), ...this.voterDuties()].map((duty) => untilHit(duty, isHit)));
+    this.runChecks([...this.stateChecks(), ...this.voterChecks()].map((check) => untilHit(check, isHit)));
   }
 
   /** Checks the history so far, and demands equal dumps, while further faults are still to come. */
@@ -66,9 +66,9 @@ export class Ending {
     // A change of members may still take effect, and leave a node with older data.
     if (members.unsettled.length > 0) return;
     const from = clients!.history.length;
-    const dumps = this.dumpDuties(this.beginScene()!);
+    const dumps = this.dumpChecks(this.newContext()!);
     // A node that only lags must not be reported as having other data.
-    if (dumps.length > 0) this.collect([...this.stateDuties(), ...dumps].map((duty) => untilHit(duty, isHit)));
+    if (dumps.length > 0) this.runChecks([...this.stateChecks(), ...dumps].map((check) => untilHit(check, isHit)));
     // Later dumps must not be compared with these.
     if (this.run.engine.running) for (const attempt of clients!.history.slice(from)) attempt.isFinal = false;
   }
@@ -76,95 +76,95 @@ export class Ending {
   afterFaults(): void {
     const { engine, definition } = this.run;
     const { clients, states, claims, demands, members } = this.cluster;
-    const scene = this.beginScene();
+    const context = this.newContext();
     clients?.onFaultsOver();
     this.write();
     if (engine.plan.faults.length === 0 && !demands.wait(() => states?.unseen === undefined)) states?.requireSeen();
     this.converge();
     if (!demands.wait(() => claims.awaited() === undefined)) demands.stall(claims.awaited()!, { holds: 'never' });
     // A follower may hear only with the next write that a change of the members is committed.
-    if (!this.voterDuties().every((duty) => duty.isMet!())) this.write();
-    if (scene === undefined) {
-      this.collect(this.voterDuties());
+    if (!this.voterChecks().every((check) => check.isMet!())) this.write();
+    if (context === undefined) {
+      this.runChecks(this.voterChecks());
       return;
     }
     if (!this.cluster.hasDamage) this.cluster.slowdown?.check();
-    const trustedFromUs = engine.nemesis.firstFiredUs < 0 && engine.plan.operator === null ? 0 : scene.sinceUs;
-    this.collectAll(scene, new DataDuty(scene), trustedFromUs, definition.finalRestart === false);
+    const trustedFromUs = engine.nemesis.firstFiredUs < 0 && engine.plan.operator === null ? 0 : context.sinceUs;
+    this.checkEverything(context, new DataCheck(context), trustedFromUs, definition.finalRestart === false);
     if (definition.finalRestart === false) return;
     members.freeze(states?.has('commit_number') === true);
     if (engine.running) engine.world.marks.set(LAST_RESTARTS, 1);
   }
 
   afterRestart(): void {
-    const scene = this.beginScene();
-    if (scene === undefined) return;
+    const context = this.newContext();
+    if (context === undefined) return;
     const { kind } = this.run.definition.workload!;
     // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
     const onlyGrows = kind === 'log' || kind === 'set';
-    const reads = kind === 'lock' ? [] : [new DataDuty(scene, { isPreliminary: true })];
-    const early = this.collect(onlyGrows ? [] : [...reads, ...this.dumpDuties(scene)]);
-    if (onlyGrows && plantedIn(this.run.engine.plan) === 'old-disks') this.readUnchecked(scene);
+    const reads = kind === 'lock' ? [] : [new DataCheck(context, { isPreliminary: true })];
+    const early = this.runChecks(onlyGrows ? [] : [...reads, ...this.dumpChecks(context)]);
+    if (onlyGrows && plantedIn(this.run.engine.plan) === 'old-disks') this.readUnchecked(context);
     this.write();
     const isBrief = (node: Machine): boolean => early.outcomeOf('data', node) === 'proved';
-    this.collectAll(scene, new DataDuty(scene, { isBrief }), scene.sinceUs, true);
+    this.checkEverything(context, new DataCheck(context, { isBrief }), context.sinceUs, true);
   }
 
   /** Demands that the states of all members agree. */
   converge(): void {
-    this.collect(this.stateDuties());
+    this.runChecks(this.stateChecks());
   }
 
   /** On old disks the answer to a write can fail the run before any read has shown where the adapter gets its data. */
-  private readUnchecked({ reader }: Scene): void {
+  private readUnchecked({ reader }: CheckContext): void {
     const { demands, members } = this.cluster;
     demands.write('no-progress');
     for (const node of members.serving)
       if (this.run.engine.running) reader.perform(reader.on(node, reader.clients.script.readAll!(false)));
   }
 
-  private collectAll(scene: Scene, data: Duty, trustedFromUs: Us, isLast: boolean): void {
+  private checkEverything(context: CheckContext, data: Check, trustedFromUs: Us, isLast: boolean): void {
     const { engine } = this.run;
-    const { clients } = scene.reader;
+    const { clients } = context.reader;
     const { watchers, script } = clients;
     watchers?.replayAll();
-    const debts = this.collect([
+    const results = this.runChecks([
       data,
-      ...this.dumpDuties(scene),
-      ...this.stateDuties(),
-      ...(isLast && script.leaseMs !== undefined ? [leaseDuty(scene, script.leaseMs)] : []),
-      ...(watchers === undefined ? [] : [watchDuty(scene, watchers, trustedFromUs)]),
-      processDuty(scene),
-      ...this.voterDuties(),
+      ...this.dumpChecks(context),
+      ...this.stateChecks(),
+      ...(isLast && script.leaseMs !== undefined ? [leaseCheck(context, script.leaseMs)] : []),
+      ...(watchers === undefined ? [] : [watchCheck(context, watchers, trustedFromUs)]),
+      processCheck(context),
+      ...this.voterChecks(),
     ]);
     clients.check(isLast);
     if (!isLast || !engine.running) return;
-    for (const mark of marksOfReadBack(debts.readBack(data.nodes))) engine.world.marks.set(mark, 1);
+    for (const mark of marksOfReadBack(results.readBack(data.nodes))) engine.world.marks.set(mark, 1);
   }
 
-  private collect(duties: readonly Duty[]): Debts {
+  private runChecks(checks: readonly Check[]): FinalChecks {
     const { cluster } = this;
     const fail = ({ site, args, lacking = [] }: Open): void => {
       markFinal(lacking);
       if (lacking.length > 0) cluster.clients!.check(true);
       cluster.demands.stall(site, args);
     };
-    return new Debts(this.run, { excuseOf: (node) => cluster.excuseOf(node), fail }, duties).collect();
+    return new FinalChecks(this.run, { excuseOf: (node) => cluster.excuseOf(node), fail }, checks).runAll();
   }
 
-  private stateDuties(): Duty[] {
+  private stateChecks(): Check[] {
     const { cluster } = this;
-    return cluster.states === undefined ? [] : [stateDuty(cluster, cluster.states)];
+    return cluster.states === undefined ? [] : [stateCheck(cluster, cluster.states)];
   }
 
-  private voterDuties(): Duty[] {
+  private voterChecks(): Check[] {
     const { states } = this.cluster;
     const isOff = this.run.definition.properties?.[READY.voters] === false;
-    return states === undefined || isOff ? [] : [votersDuty(this.cluster, states)];
+    return states === undefined || isOff ? [] : [votersCheck(this.cluster, states)];
   }
 
-  private dumpDuties(scene: Scene): Duty[] {
-    return this.run.definition.workload!.dump ? [dumpDuty(scene)] : [];
+  private dumpChecks(context: CheckContext): Check[] {
+    return this.run.definition.workload!.dump ? [dumpCheck(context)] : [];
   }
 
   /** Demands a write and lets the clients rest. A node that may have been removed is a member if it gets a further write. */
@@ -185,16 +185,16 @@ export class Ending {
     }, FOLLOW_US);
   }
 
-  private beginScene(): Scene | undefined {
+  private newContext(): CheckContext | undefined {
     const { run, cluster } = this;
     const { clients, demands } = cluster;
     if (clients === undefined) return undefined;
     const onStuck = (): void => demands.stall('no-final-read', { last: clients.lastError });
-    this.lasting ??= { run, cluster, reader: new Reader(run, clients, onStuck), habits: this.habitsSoFar(clients) };
+    this.lasting ??= { run, cluster, reader: new Reader(run, clients, onStuck), pattern: this.patternSoFar(clients) };
     return { ...this.lasting, sinceUs: run.engine.world.nowUs };
   }
 
-  private habitsSoFar({ history }: WorkloadClients): Habits {
+  private patternSoFar({ history }: WorkloadClients): ServingPattern {
     const { world, nemesis, plan } = this.run.engine;
     const { members } = this.cluster;
     // The steps with which an operator prepares an incident may move the leader about.
@@ -204,14 +204,15 @@ export class Ending {
     const calm = history.filter(
       ({ node, callUs, returnUs }) => (returnUs ?? callUs) < untilUs && voters.some(({ name }) => name === node),
     );
-    const habits = new Habits(calm);
+    const pattern = new ServingPattern(calm);
     const served = new Set(
       only(history, 'get', 'read', 'list', 'transact')
         .filter(isOk)
         .map(({ node }) => node),
     );
     for (const node of members.serving)
-      if (members.isLearner(node) && !members.hasVoted(node) && served.has(node.name)) habits.volunteers.add(node);
-    return habits;
+      if (members.isLearner(node) && !members.hasVoted(node) && served.has(node.name))
+        pattern.servingNonVoters.add(node);
+    return pattern;
   }
 }

@@ -4,7 +4,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import type { WorkloadClients } from '../clients.ts';
 import type { Steps } from '../workloads/script.ts';
-import { markFinal } from './duty.ts';
+import { markFinal } from './check.ts';
 import { type Contact, Wire } from './wire.ts';
 
 /** An error that comes later than this after the node's last bytes is the client's own timeout, and no refusal. */

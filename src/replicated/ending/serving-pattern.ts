@@ -10,7 +10,7 @@ function takeTurns(successes: readonly Attempt[]): boolean {
 }
 
 /** What a run has shown of who serves clients. It tells a follower that never serves from one that has stopped. */
-export class Habits {
+export class ServingPattern {
   /** All voters have served the final reads at once. */
   allServe = false;
   /** A follower has refused them long after its start, while one node served. */
@@ -18,7 +18,7 @@ export class Habits {
   /** The watches of several nodes have delivered at the same time. */
   severalWatch: boolean;
   /** The learners and passive nodes that have served reads as such. */
-  readonly volunteers = new Set<Machine>();
+  readonly servingNonVoters = new Set<Machine>();
   private readonly calm: ReadonlyMap<string, readonly Attempt[]>;
 
   /** `calm` has the operations on voters that were over before the first fault. */

@@ -4,8 +4,8 @@ import type { Us } from '../../sim/time.ts';
 import type { ClusterRun } from '../../system/run/replication.ts';
 import { hasExited, type Membership } from '../membership.ts';
 import type { NodeStates } from '../states.ts';
-import type { Habits } from './habits.ts';
 import type { Reader } from './reader.ts';
+import type { ServingPattern } from './serving-pattern.ts';
 
 /** What the end of a run needs to know about the nodes. */
 export interface Nodes {
@@ -16,12 +16,12 @@ export interface Nodes {
   excuseOf(node: Machine): Excuse | undefined;
 }
 
-/** What the duties of a system with a workload work with. */
-export interface Scene {
+/** What the checks of a system with a workload work with. */
+export interface CheckContext {
   readonly run: ClusterRun;
   readonly cluster: Nodes;
   readonly reader: Reader;
-  readonly habits: Habits;
+  readonly pattern: ServingPattern;
   /** The end of the faults, or the last restart. */
   readonly sinceUs: Us;
 }

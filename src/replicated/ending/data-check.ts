@@ -1,9 +1,9 @@
 import { isNoMember } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { type Duty, type Open, type Outcome, type Outcomes, unanswered } from './duty.ts';
+import { type Check, type CheckResult, type CheckResults, type Open, unanswered } from './check.ts';
+import { type CheckContext, downtimeOf } from './context.ts';
 import type { Reading } from './reader.ts';
-import { downtimeOf, type Scene } from './scene.ts';
 
 /** Until a node has run for so long, its refusal may only mean that it is still starting. */
 const START_US = 5 * SECOND;
@@ -15,12 +15,12 @@ interface Options {
   isBrief?(node: Machine): boolean;
 }
 
-/** Each member owes a client an answer, and in that answer all acknowledged data. */
-export class DataDuty implements Duty {
+/** Each member must answer a client, and that answer must hold all acknowledged data. */
+export class DataCheck implements Check {
   readonly item = 'data';
   readonly triesExcused = true;
   readonly nodes: readonly Machine[];
-  private readonly scene: Scene;
+  private readonly context: CheckContext;
   private readonly options: Options;
   private readonly readings = new Map<Machine, Reading>();
   /** By node: how many readings in a row have failed. The first may only have met a stale connection. */
@@ -28,29 +28,29 @@ export class DataDuty implements Duty {
   /** Whether any node has returned all data. Before that nobody is excused, because the data may be gone. */
   private isDataThere = false;
 
-  constructor(scene: Scene, options: Options = {}) {
-    this.scene = scene;
+  constructor(context: CheckContext, options: Options = {}) {
+    this.context = context;
     this.options = options;
-    this.nodes = scene.cluster.members.serving;
+    this.nodes = context.cluster.members.serving;
   }
 
-  attempt(open: readonly Machine[], isLast: boolean): Outcomes {
-    const { cluster, habits } = this.scene;
+  attempt(open: readonly Machine[], isLast: boolean): CheckResults {
+    const { cluster, pattern } = this.context;
     const asked = open.filter((node) => cluster.members.asked.includes(node));
     for (const node of asked) this.read(node);
     const { voters, servers } = this;
     const due = voters.filter((node) => cluster.excuseOf(node) === undefined);
-    habits.allServe ||=
+    pattern.allServe ||=
       due.length > 1 &&
       due.every((node) => asked.includes(node) && servers.includes(node) && !this.readings.get(node)!.lacking);
     // Nodes that have served one after the other may each have led at the time.
-    if (!habits.allServe && servers.length > 1 && servers.length < voters.length)
+    if (!pattern.allServe && servers.length > 1 && servers.length < voters.length)
       for (const node of servers.filter((each) => !asked.includes(each))) this.read(node, true);
     return new Map(open.map((node) => [node, asked.includes(node) ? this.judge(node, isLast) : 'spare']));
   }
 
   private get voters(): Machine[] {
-    const { members } = this.scene.cluster;
+    const { members } = this.context.cluster;
     return this.nodes.filter((node) => members.absenceOf(node) === undefined && !this.mayRefuse(node));
   }
 
@@ -59,22 +59,22 @@ export class DataDuty implements Duty {
   }
 
   private mayRefuse(node: Machine): boolean {
-    const { members } = this.scene.cluster;
+    const { members } = this.context.cluster;
     return members.isPassive(node) || members.isLearner(node);
   }
 
   private read(node: Machine, isBrief = this.options.isBrief?.(node) === true): void {
-    const { reader, sinceUs, habits, cluster } = this.scene;
+    const { reader, sinceUs, pattern, cluster } = this.context;
     const reading = reader.read(node, sinceUs, isBrief);
     this.readings.set(node, reading);
     this.failures.set(node, reading.failed ? (this.failures.get(node) ?? 0) + 1 : 0);
     if (reading.failed) return;
     this.isDataThere ||= reading.lacking === undefined && !isNoMember(cluster.excuseOf(node));
-    if (this.mayRefuse(node)) habits.volunteers.add(node);
+    if (this.mayRefuse(node)) pattern.servingNonVoters.add(node);
   }
 
-  private judge(node: Machine, isLast: boolean): Outcome {
-    const { cluster, reader } = this.scene;
+  private judge(node: Machine, isLast: boolean): CheckResult {
+    const { cluster, reader } = this.context;
     const { failed, lacking, part } = this.readings.get(node)!;
     const excuse = cluster.excuseOf(node);
     const unread: Open = { site: 'no-final-read', args: { last: reader.clients.lastError } };
@@ -88,8 +88,8 @@ export class DataDuty implements Duty {
   }
 
   /** For a member that has not served, while another one has. */
-  private judgeUnread(node: Machine, isLast: boolean): Outcome {
-    const { run, cluster, habits } = this.scene;
+  private judgeUnread(node: Machine, isLast: boolean): CheckResult {
+    const { run, cluster, pattern } = this.context;
     const { members, states } = cluster;
     const { failed, part, error } = this.readings.get(node)!;
     const open = (what: string): Open => unanswered(node, downtimeOf(run, node) || `${node.name} ${what}`, error);
@@ -99,16 +99,16 @@ export class DataDuty implements Duty {
     const hasRunLong = run.engine.world.nowUs - node.startedUs >= startUs;
     const isSteady = isLast || this.failures.get(node)! > 1;
     if (members.isPassive(node))
-      return isLast || !failed || !habits.volunteers.has(node) ? 'passive' : open('answers no client');
+      return isLast || !failed || !pattern.servingNonVoters.has(node) ? 'passive' : open('answers no client');
     if (!failed) return part === 'bypassed' || hasState ? 'not-asked' : open('answers no client');
     // A client library may fail at once for a while after it has found a node down.
     const isThere = hasState || part === 'answered' || (part === 'bypassed' && isLast);
     if (!isThere) return open('answers no client');
-    if (members.isLearner(node) && !habits.volunteers.has(node))
+    if (members.isLearner(node) && !pattern.servingNonVoters.has(node))
       return isLast || (isSteady && hasRunLong) ? 'learner' : open('serves no client');
-    if (this.servers.length > 1 || members.isLearner(node) || habits.followersServe(failed.input.op))
+    if (this.servers.length > 1 || members.isLearner(node) || pattern.followersServe(failed.input.op))
       return open('serves no client, although other nodes do');
-    habits.onlyOneServes ||= isLast || (isSteady && hasRunLong);
-    return habits.onlyOneServes && isSteady ? 'leader-only' : open('serves no client');
+    pattern.onlyOneServes ||= isLast || (isSteady && hasRunLong);
+    return pattern.onlyOneServes && isSteady ? 'leader-only' : open('serves no client');
   }
 }

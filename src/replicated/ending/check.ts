@@ -1,9 +1,9 @@
-/** The terms of the list of what each node owes at the end of a run. */
+/** The types of the checks that each node must pass at the end of a run. */
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import type { Excuse } from '../../plan/read-back.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 
-/** An item that is still owed, with the finding that it becomes when its time is over. */
+/** A check that a node has not passed yet, with the finding that it becomes when its time is over. */
 export interface Open {
   readonly site: string;
   readonly args: Readonly<Record<string, string>>;
@@ -11,13 +11,13 @@ export interface Open {
   readonly lacking?: readonly Attempt[];
 }
 
-export type Outcome = 'proved' | Excuse | Open;
-export type Outcomes = Map<Machine, Outcome>;
+export type CheckResult = 'proved' | Excuse | Open;
+export type CheckResults = Map<Machine, CheckResult>;
 
-export const isOpen = (outcome: Outcome | undefined): outcome is Open => typeof outcome === 'object';
+export const isOpen = (outcome: CheckResult | undefined): outcome is Open => typeof outcome === 'object';
 
-/** One kind of item, such as the data or the dump. */
-export interface Duty {
+/** The check of one item, such as the data or the dump. */
+export interface Check {
   readonly item: 'state' | 'voters' | 'data' | 'dump' | 'watch' | 'leases' | 'process';
   readonly nodes: readonly Machine[];
   /** How much longer than the system's `timeoutMs` it may take. */
@@ -27,7 +27,7 @@ export interface Duty {
   /** Where that can be seen without a request: whether another attempt would succeed now. */
   isMet?(): boolean;
   /** Tries once more, and returns an outcome for each of these nodes. With `isLast` their time is over. */
-  attempt(open: readonly Machine[], isLast: boolean): Outcomes;
+  attempt(open: readonly Machine[], isLast: boolean): CheckResults;
 }
 
 export function markFinal(answers: readonly Attempt[]): void {

@@ -1,4 +1,4 @@
-/** What each member owes beside its data: its state, its dump, the end of its watch and of the leases, and a running process. */
+/** The checks of each member beside its data: its state, its dump, the end of its watch and of the leases, and a running process. */
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { difference } from '../../engine/histories/workloads/replicas.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -9,18 +9,18 @@ import { propertyHint } from '../switches.ts';
 import type { Steps } from '../workloads/script.ts';
 import { type Ends, endsIn, type Watchers } from '../workloads/watchers.ts';
 import { isBlind } from './blind-dumps.ts';
-import { type Duty, markFinal, type Outcome, type Outcomes, unanswered } from './duty.ts';
-import { downtimeOf, type Nodes, type Scene } from './scene.ts';
+import { type Check, type CheckResult, type CheckResults, markFinal, unanswered } from './check.ts';
+import { type CheckContext, downtimeOf, type Nodes } from './context.ts';
 
 /** A watch may break by chance, so only so many failures are a refusal. */
 const REFUSALS_MIN = 3;
 
-function forEach(nodes: readonly Machine[], outcomeOf: (node: Machine) => Outcome): Outcomes {
+function forEach(nodes: readonly Machine[], outcomeOf: (node: Machine) => CheckResult): CheckResults {
   return new Map(nodes.map((node) => [node, outcomeOf(node)]));
 }
 
 /** All members must follow one leader at the same time, with all that was committed when each had first been read. */
-export function stateDuty(cluster: Nodes, states: NodeStates): Duty {
+export function stateCheck(cluster: Nodes, states: NodeStates): Check {
   const nodes = cluster.members.quorumGroup;
   let committed: number | undefined;
   const dueNodes = (): Machine[] => nodes.filter((node) => cluster.excuseOf(node) === undefined);
@@ -44,7 +44,7 @@ export function stateDuty(cluster: Nodes, states: NodeStates): Duty {
 }
 
 /** The dumps of one round must all be equal. */
-export function dumpDuty({ cluster, reader }: Scene): Duty {
+export function dumpCheck({ cluster, reader }: CheckContext): Check {
   const { clients } = reader;
   const nodes = cluster.members.serving.filter((node) => !cluster.members.isPassive(node));
   /** The nodes whose latest dump has come from elsewhere. */
@@ -74,29 +74,29 @@ export function dumpDuty({ cluster, reader }: Scene): Duty {
 }
 
 /** A watch on each member must deliver the last change. One that was opened before `trustedFromUs` may be replaced once. */
-export function watchDuty({ cluster, reader, habits }: Scene, watchers: Watchers, trustedFromUs: Us): Duty {
+export function watchCheck({ cluster, reader, pattern }: CheckContext, watchers: Watchers, trustedFromUs: Us): Check {
   const { clients } = reader;
   const { members } = cluster;
   const caughtUp = new Set<Machine>();
   const refusals = new Map<Machine, number>();
   let ends: Ends | undefined;
-  function follow(node: Machine, isLast: boolean): Outcome {
+  function follow(node: Machine, isLast: boolean): CheckResult {
     ends ??= endsIn(clients.checked);
     const progress = reader.perform(watchers.catchUp(node, ends, trustedFromUs), clients.watching);
     const isVoter = !members.isPassive(node) && !members.isLearner(node);
     if (progress === 'caught-up') {
       if (isVoter) caughtUp.add(node);
-      habits.severalWatch ||= caughtUp.size > 1 && !habits.onlyOneServes;
+      pattern.severalWatch ||= caughtUp.size > 1 && !pattern.onlyOneServes;
       return 'proved';
     }
-    if (!isVoter && !habits.volunteers.has(node)) return members.isPassive(node) ? 'passive' : 'learner';
+    if (!isVoter && !pattern.servingNonVoters.has(node)) return members.isPassive(node) ? 'passive' : 'learner';
     const open = unanswered(node, `${node.name} serves no watch`, clients.lastError);
     if (typeof progress === 'object' && !(isLast && progress.isNew && refusals.has(node)))
       return { ...open, lacking: [progress.poll] };
     refusals.set(node, (refusals.get(node) ?? 0) + 1);
     if (caughtUp.size === 0 || (refusals.get(node)! < REFUSALS_MIN && !isLast)) return open;
     if (!isVoter) return members.isPassive(node) ? 'passive' : 'learner';
-    return habits.severalWatch ? open : 'leader-only';
+    return pattern.severalWatch ? open : 'leader-only';
   }
   return {
     item: 'watch',
@@ -106,11 +106,11 @@ export function watchDuty({ cluster, reader, habits }: Scene, watchers: Watchers
 }
 
 /** Each member that serves reads must show that all leases have ended. */
-export function leaseDuty({ cluster, reader, habits }: Scene, leaseMs: number): Duty {
+export function leaseCheck({ cluster, reader, pattern }: CheckContext, leaseMs: number): Check {
   const { clients } = reader;
   const { members } = cluster;
   let haveEnded = false;
-  function look(node: Machine): Outcome {
+  function look(node: Machine): CheckResult {
     const reads = reader.perform(reader.on(node, clients.script.readLeases!()));
     const last = reads?.at(-1);
     const unread = { site: 'no-final-read', args: { last: clients.lastError } };
@@ -122,7 +122,7 @@ export function leaseDuty({ cluster, reader, habits }: Scene, leaseMs: number): 
     if (!haveEnded) return unread;
     if (members.isPassive(node)) return 'passive';
     if (members.isLearner(node)) return 'learner';
-    return habits.followersServe('get')
+    return pattern.followersServe('get')
       ? unanswered(node, `${node.name} serves no client`, clients.lastError)
       : 'leader-only';
   }
@@ -130,8 +130,8 @@ export function leaseDuty({ cluster, reader, habits }: Scene, leaseMs: number): 
 }
 
 /** This also covers the nodes that no client asks, and one that has ended after its last answer. */
-export function processDuty({ run, cluster }: Scene): Duty {
-  const look = (node: Machine): Outcome => {
+export function processCheck({ run, cluster }: CheckContext): Check {
+  const look = (node: Machine): CheckResult => {
     const downtime = downtimeOf(run, node);
     if (downtime === '') return 'proved';
     return cluster.mayBeUnavailable ? 'damaged-quorum' : unanswered(node, downtime);

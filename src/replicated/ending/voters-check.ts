@@ -4,8 +4,8 @@ import { type NodeState, READY } from '../../system/definition/cluster.ts';
 import type { Listing } from '../member-changes.ts';
 import type { NodeStates } from '../states.ts';
 import { propertyHint } from '../switches.ts';
-import type { Duty, Open } from './duty.ts';
-import type { Nodes } from './scene.ts';
+import type { Check, Open } from './check.ts';
+import type { Nodes } from './context.ts';
 
 interface Report {
   readonly name: string;
@@ -53,7 +53,7 @@ function mismatchOf(cluster: Nodes, states: NodeStates): Open['args'] | undefine
 }
 
 /** All members must report the same voters, and those must agree with the changes that were acknowledged. */
-export function votersDuty(cluster: Nodes, states: NodeStates): Duty {
+export function votersCheck(cluster: Nodes, states: NodeStates): Check {
   return {
     item: 'voters',
     nodes: cluster.members.quorumGroup,
