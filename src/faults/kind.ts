@@ -1,7 +1,7 @@
 import type { FaultPlan } from '../plan/plan.ts';
 import type { FaultClass } from '../sim/ledger.ts';
 import type { Recipe } from './recipe.ts';
-import type { Outcome, Strike } from './strike.ts';
+import type { InjectionResult, Strike } from './strike.ts';
 import type { FaultSurface, ZoneName } from './surface.ts';
 
 export const HOUR_US = 3_600_000_000;
@@ -81,7 +81,7 @@ export interface FaultKind<Name extends string = string> extends FaultTraits {
   /** The hosts that it hits now, if those may differ from the `hosts` that its target names. */
   retarget?(fault: FaultPlan, hosts: readonly number[], surface: FaultSurface): readonly number[];
   /** Lets it take effect now; the outcome says how it ends. */
-  strike(strike: Strike): Outcome;
+  strike(strike: Strike): InjectionResult;
 }
 
 /** Keeps the name as a literal type. */

@@ -1,11 +1,11 @@
 import type { FaultKind, FaultTraits } from './kind.ts';
-import type { Outcome, Strike } from './strike.ts';
+import type { InjectionResult, Strike } from './strike.ts';
 
 /** A kind of fault that only one system can suffer. `Own` is what that system puts into `FaultSurface.own`. */
 export interface OwnKind<Own> extends FaultTraits, Pick<FaultKind, 'kind' | 'words' | 'mistake' | 'retarget'> {
   readonly lasts: 'instant' | 'lasting';
   readonly params?: FaultKind['params'];
-  strike(strike: Strike, own: Own): Outcome;
+  strike(strike: Strike, own: Own): InjectionResult;
 }
 
 /** For `System.faults`. Such kinds are of class A: the budget knows nothing of them. */

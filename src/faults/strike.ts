@@ -33,7 +33,7 @@ export function labelKey(fault: FaultPlan): number {
 }
 
 /** What a fault did when it struck. */
-export type Outcome =
+export type InjectionResult =
   | {
       readonly kind: 'fired';
       /** Ends the effect; null where nothing is left to be ended. */
@@ -53,15 +53,19 @@ export type Outcome =
   | { readonly kind: 'refused'; readonly reason: string };
 
 /** Done; `end` undoes it, after the fault's duration unless `endAfterUs` says when. */
-export function fired(end: (() => void) | null = null, endAfterUs: Us = -1, step: (() => Us) | null = null): Outcome {
+export function fired(
+  end: (() => void) | null = null,
+  endAfterUs: Us = -1,
+  step: (() => Us) | null = null,
+): InjectionResult {
   return { kind: 'fired', end, endAfterUs, step };
 }
 
-export function later(reason: string): Outcome {
+export function later(reason: string): InjectionResult {
   return { kind: 'later', reason };
 }
 
-export function refused(reason: string): Outcome {
+export function refused(reason: string): InjectionResult {
   return { kind: 'refused', reason };
 }
 
@@ -128,7 +132,7 @@ export class Strike {
   }
 
   /** Gives a setting of each host the value of a parameter until the fault ends. */
-  override(param: string, usual: number, set: (host: number, value: number) => void): Outcome {
+  override(param: string, usual: number, set: (host: number, value: number) => void): InjectionResult {
     const { kind, label } = this.fault;
     for (const host of this.hosts) set(host, this.layers.push(kind, host, label, this.number(param)));
     return fired(() => {

@@ -3,10 +3,10 @@
 import type { Closable } from '../kernel/calls.ts';
 import { CallFailure, LimitReached } from './abi.ts';
 import type { Caller } from './calls/call.ts';
-import type { Listener, Outcome, Wait } from './waiting.ts';
+import type { Listener, SyscallResult, Wait } from './waiting.ts';
 
 /** Turns the failure of a step into its negative errno. */
-export function outcomeOf({ process }: Caller, step: () => Outcome): Outcome {
+export function outcomeOf({ process }: Caller, step: () => SyscallResult): SyscallResult {
   try {
     return step();
   } catch (error) {
@@ -32,7 +32,7 @@ export class Background implements Listener {
   }
 
   /** Takes a step, in the place of whatever it has been waiting for. */
-  run(step: () => Outcome): void {
+  run(step: () => SyscallResult): void {
     const { host, process } = this.caller;
     this.stop();
     if (!process.job.isAlive) return;
@@ -62,7 +62,7 @@ export class Background implements Listener {
     this.wait = this.timeout = this.waking = null;
   }
 
-  private resume(step: () => Outcome): void {
+  private resume(step: () => SyscallResult): void {
     const { host, thread } = this.caller;
     const { conditions, machine } = host.surroundings;
     host.clock.update();

@@ -19,11 +19,11 @@ export interface Wait {
   /** The call is tried again whenever one of these is notified. */
   readonly on?: readonly WaitQueue[];
   /** Returns undefined while the call must go on waiting. */
-  retry?(): Outcome | undefined;
+  retry?(): SyscallResult | undefined;
   /** On the host's monotonic clock. */
   readonly deadlineNs?: number;
   /** The default result is 0. */
-  onTimeout?(): Outcome;
+  onTimeout?(): SyscallResult;
   /** What a signal with a handler does: end the call with EINTR, do so unless it has SA_RESTART, or wait for its end. */
   readonly signals: 'interrupt' | 'restart' | 'wait';
   /** May return a result in the place of EINTR. */
@@ -31,10 +31,10 @@ export interface Wait {
 }
 
 /** The result of a system call, which is negative for an error, or what it waits for. */
-export type Outcome = number | Wait;
+export type SyscallResult = number | Wait;
 
 /** Goes on with `next` when a step has its result. */
-export function then(outcome: Outcome, next: (result: number) => Outcome): Outcome {
+export function then(outcome: SyscallResult, next: (result: number) => SyscallResult): SyscallResult {
   if (typeof outcome === 'number') return next(outcome);
   return {
     ...outcome,

@@ -27,7 +27,7 @@ export interface Entry extends Pick<Change, 'of' | 'table' | 'sign' | 'id'> {
   readonly was: Change['was'];
 }
 
-export interface Outcome {
+export interface ObservedState {
   readonly entries: readonly Entry[];
   readonly digest: string;
 }
@@ -170,7 +170,7 @@ function entryOf(change: Change, effects: Effects, profile: SystemProfile, hides
 }
 
 /** The digest also tells which rows are linked, because each generated value is named after the places where it stands. */
-export function outcomeOf(effects: Effects, profile: SystemProfile, hides: Hides): Outcome {
+export function outcomeOf(effects: Effects, profile: SystemProfile, hides: Hides): ObservedState {
   const entries = effects.changes.flatMap((change) => entryOf(change, effects, profile, hides));
   const linking = entries.flatMap((entry) =>
     entry.cells.flatMap((cell) => (cell.link === undefined ? [] : [{ entry, cell }])),
@@ -216,7 +216,7 @@ export interface Difference {
 export const textAt = (entry: Entry | undefined, path: string): string | undefined =>
   entry?.cells.find((cell) => cell.path === path)?.text;
 
-export function differencesOf(got: Outcome, allowed: Outcome): Difference[] {
+export function differencesOf(got: ObservedState, allowed: ObservedState): Difference[] {
   const missing = without(allowed.entries, got.entries, lineOf);
   const pathsOf = (one: Entry | undefined, other: Entry | undefined): string[] =>
     [...new Set([one, other].flatMap((each) => each?.cells.map(({ path }) => path) ?? []))].filter(
@@ -239,7 +239,10 @@ export function differencesOf(got: Outcome, allowed: Outcome): Difference[] {
   return [...surplus, ...lacking];
 }
 
-export function nearest<Allowed extends { readonly outcome: Outcome }>(got: Outcome, all: readonly Allowed[]): Allowed {
+export function nearest<Allowed extends { readonly outcome: ObservedState }>(
+  got: ObservedState,
+  all: readonly Allowed[],
+): Allowed {
   const distance = ({ outcome }: Allowed): number =>
     differencesOf(got, outcome).reduce((sum, { paths }) => sum + (paths.length === 0 ? 2 : 1 + paths.length / 100), 0);
   return all.toSorted((one, other) => distance(one) - distance(other))[0]!;

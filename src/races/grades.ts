@@ -1,7 +1,7 @@
 /** How bad a difference is. Teams accept some imperfections, and general evidence tells many of those from bugs. */
 
 import type { Act } from './acts.ts';
-import { columnOf, type Difference, type Entry, type Hides, type Outcome, without } from './compare.ts';
+import { columnOf, type Difference, type Entry, type Hides, type ObservedState, without } from './compare.ts';
 import type { Effects } from './effects.ts';
 import type { SystemProfile } from './profile.ts';
 import { isSecret, plainName, type Reading } from './reads.ts';
@@ -19,7 +19,7 @@ export const isSerious = (grade: Grade | undefined): boolean => SERIOUS.some((ea
 /** An outcome that is correct by definition: that of a serial order, or of a request that nothing interrupts. */
 interface Allowed {
   readonly label: string;
-  readonly outcome: Outcome;
+  readonly outcome: ObservedState;
   readonly statuses: readonly number[];
 }
 
@@ -27,7 +27,7 @@ export interface Judged {
   readonly grade: Grade;
   /** Why it is only a note, where its grade does not say it. */
   readonly reason?: string;
-  readonly got: Outcome;
+  readonly got: ObservedState;
   readonly statuses: readonly number[];
   readonly allowed: readonly Allowed[];
   /** From the nearest allowed outcome, the most telling first. */

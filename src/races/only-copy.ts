@@ -1,5 +1,5 @@
 import type { Contents } from '../servers/data.ts';
-import { type Difference, type Entry, leavesOf, type Outcome, textAt } from './compare.ts';
+import { type Difference, type Entry, leavesOf, type ObservedState, textAt } from './compare.ts';
 
 const KEY = /(^|[_.])id$|Id$/;
 const EMPTY = ['null', '0', '""'];
@@ -15,7 +15,7 @@ function removedFrom(entry: Entry): string[] {
 }
 
 /** Whether a row of another table still has the value, beside an id of the row that has lost it. */
-function remains(value: string, entry: Entry, got: Outcome, before: Contents): boolean {
+function remains(value: string, entry: Entry, got: ObservedState, before: Contents): boolean {
   const ids = leavesOf(entry.was).flatMap(([path, each]) => (/^_?id$/.test(path) ? textOf(each) : []));
   const isGone = (table: string, id: string): boolean =>
     got.entries.some((each) => each.table === table && each.id === id);
@@ -33,7 +33,7 @@ function remains(value: string, entry: Entry, got: Outcome, before: Contents): b
  * The tables that lack a row which would have been the only record of a deleted value, such as the refund of a deleted
  * order. That is lost data even if the service never reads the table.
  */
-export function lackingOnlyCopy(got: Outcome, differences: readonly Difference[], before: Contents): string[] {
+export function lackingOnlyCopy(got: ObservedState, differences: readonly Difference[], before: Contents): string[] {
   const has = ({ cells }: Entry, value: string): boolean =>
     cells.some(({ text }) => text.replace(/"|^"?-/g, '') === value);
   const isOnlyCopy = (missing: Entry): boolean =>

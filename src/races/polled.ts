@@ -2,7 +2,7 @@
  * A worker that polls a table acts on the rows that it finds. If two requests at once have left it the rows that a serial
  * order does, it will do the same work, so the trial need not wait for it.
  */
-import { columnOf, differencesOf, type Hides, type Outcome, textAt } from './compare.ts';
+import { columnOf, differencesOf, type Hides, type ObservedState, textAt } from './compare.ts';
 import { PAUSE_MS, type Serial, type TrialRunner } from './runner.ts';
 
 /** The tables and columns that a request changes by itself, and those that only a poller changes afterwards. */
@@ -11,7 +11,7 @@ export interface Division {
   readonly polled: readonly string[];
 }
 
-const namesOf = ({ entries }: Outcome): string[] =>
+const namesOf = ({ entries }: ObservedState): string[] =>
   entries.flatMap(({ table, cells }) => [table, ...cells.map(({ path }) => columnOf(table, path))]);
 
 /** A timer of the request comes equally late in two runs, and a poller does not. */

@@ -3,7 +3,7 @@ import type { ServerData } from '../servers/data.ts';
 import type { HttpRequest, HttpResponse } from '../system/http/messages.ts';
 import { type Act, Watch } from './acts.ts';
 import { asReceived, textsOf, withRefusal } from './answers.ts';
-import { type Hides, type Outcome, outcomeOf } from './compare.ts';
+import { type Hides, type ObservedState, outcomeOf } from './compare.ts';
 import type { RunDriver } from './driver.ts';
 import { callsAsChanges, changesBetween, type Effects, mailAsChanges } from './effects.ts';
 import { type Isolation, type Saved, SharedSystem } from './isolation.ts';
@@ -141,7 +141,7 @@ export class TrialRunner {
     return new TrialRunner(this.driver, this.profile, this.ignored);
   }
 
-  outcome(effects: Effects, hides?: Hides, profile = this.profile): Outcome {
+  outcome(effects: Effects, hides?: Hides, profile = this.profile): ObservedState {
     return outcomeOf(effects, profile, (entry, path) => {
       const name = path === undefined ? entry.table : `${entry.table}.${path}`;
       return this.ignored.some((pattern) => pattern.test(name)) || hides?.(entry, path) === true;

@@ -1,7 +1,7 @@
 /** The faults that run the actions of an adapter. */
 import { choice, type FaultKind } from '../faults/kind.ts';
 import { ownKind } from '../faults/own-kind.ts';
-import { fired, later, type Outcome, refused, type Strike } from '../faults/strike.ts';
+import { fired, type InjectionResult, later, refused, type Strike } from '../faults/strike.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Definition } from '../system/definition/definition.ts';
 import { ACTION, ADD, actionFaultsOf, changesMembers, PROMOTE, REMOVE } from '../system/definition/hosts.ts';
@@ -26,7 +26,7 @@ function betterNode(cluster: Cluster, name: string, node: Machine): Machine | un
   return members.voters.find(({ id }) => id > node.id) ?? members.voters[0];
 }
 
-function begin(name: string, strike: Strike): Outcome {
+function begin(name: string, strike: Strike): InjectionResult {
   const cluster = clusterOf(strike.world);
   const node = strike.machine(strike.hosts[0]!);
   if (name === REMOVE && !cluster.mayRemove(node)) return refused('a majority of the nodes must stay');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Slot } from '../../src/campaign/order.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
-import type { Deriver, Outcome } from '../../src/engine/deriver.ts';
+import type { Deriver, RunFeedback } from '../../src/engine/deriver.ts';
 import { SEED_WEIGHT } from '../../src/faults/search/weights.ts';
 import { searchOf } from './searches.ts';
 
@@ -15,7 +15,7 @@ function source(kind: string, more: Partial<Deriver['share']> = {}, hasPlan = (_
 }
 
 /** The sources of all runs of a search of 200 seeds. With `width`, so many are under way, and the newest ends first. */
-function sourcesOf(derivers: Deriver[], outcomeOf: (source: string, index: number) => Partial<Outcome>, width = 1) {
+function sourcesOf(derivers: Deriver[], outcomeOf: (source: string, index: number) => Partial<RunFeedback>, width = 1) {
   const search = searchOf(system, 1, 200, derivers);
   const sources: string[] = [];
   const underWay: Slot[] = [];
@@ -64,7 +64,7 @@ describe('the scheduler', () => {
   });
 
   it('makes the same runs with any number of jobs', () => {
-    const outcomeOf = (_source: string, index: number): Partial<Outcome> => ({
+    const outcomeOf = (_source: string, index: number): Partial<RunFeedback> => ({
       events: 20 + ((index * 7_919) % 500),
       reached: [[`point-${(index * index) % 97}`, 1]],
     });

@@ -1,7 +1,7 @@
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import { deriversOf } from '../../src/campaign/search/derivers.ts';
 import { Search } from '../../src/campaign/search/search.ts';
-import type { Deriver, Lesson, Outcome } from '../../src/engine/deriver.ts';
+import type { Deriver, Lesson, RunFeedback } from '../../src/engine/deriver.ts';
 import type { System } from '../../src/engine/system.ts';
 import { planOfSeed } from '../../src/engine/systems/generators.ts';
 import { SORTS, Targets } from '../../src/faults/search/targets.ts';
@@ -15,7 +15,7 @@ export function searchOf(system: System, from: number, to: number, derivers = de
 }
 
 /** All plans of a search whose runs end as `outcomeOf` says. */
-export function plansOf(search: Search, outcomeOf: (index: number) => Partial<Outcome>): RunPlan[] {
+export function plansOf(search: Search, outcomeOf: (index: number) => Partial<RunFeedback>): RunPlan[] {
   const plans: RunPlan[] = [];
   for (let slot = search.next(); slot !== undefined; slot = search.next()) {
     plans.push(search.planOf(slot));

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import type { Outcome } from '../../engine/deriver.ts';
+import type { RunFeedback } from '../../engine/deriver.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
@@ -339,5 +339,5 @@ export class Coordinator {
   }
 }
 
-const outcomeOf = (row: RunRow): Outcome =>
+const outcomeOf = (row: RunRow): RunFeedback =>
   row.planJson === '' ? row : { ...row, isAccepted: wasAccepted(row), plan: JSON.parse(row.planJson) };

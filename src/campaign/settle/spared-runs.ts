@@ -3,7 +3,7 @@
  * So such a run is made again with the files of the entries spared. A run that an accepted crash has ended before its data was
  * read back is made again too, and goes on after the crash. What else fails then is another bug.
  */
-import type { Outcome } from '../../engine/deriver.ts';
+import type { RunFeedback } from '../../engine/deriver.ts';
 import { findSystem } from '../../engine/systems/known.ts';
 import { SPARES_CRASH, SPARES_DATA, sparing } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -22,7 +22,7 @@ function goingOn(plan: RunPlan): RunPlan | undefined {
 /** The run that checks what an accepted failure may have hidden, if there is one. */
 export function sparedPlan(
   waivers: readonly Waiver[],
-  { isAccepted, property, reached }: Pick<Outcome, 'isAccepted' | 'property' | 'reached'>,
+  { isAccepted, property, reached }: Pick<RunFeedback, 'isAccepted' | 'property' | 'reached'>,
   planOf: () => RunPlan,
 ): RunPlan | undefined {
   if (isAccepted && property === CRASH && !countsAsTried({ reached, isAccepted })) return goingOn(planOf());

@@ -3,7 +3,7 @@ import type { FateRule } from '../../sim/network/network.ts';
 import type { TapedPacket } from '../../sim/network/tape.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { choice, defineKind, HOUR_US, number } from '../kind.ts';
-import { fired, type Outcome, type Strike } from '../strike.ts';
+import { fired, type InjectionResult, type Strike } from '../strike.ts';
 import { DIRECTION } from './link.ts';
 
 /** Bounds the cost of a run: each old packet can cause a change of state, which brings more old packets. */
@@ -21,7 +21,7 @@ export const NET_ECHO_ON_CHANGE = defineKind({
   needsTape: true,
   hearsRarePoints: true,
   drawn: [],
-  strike(strike): Outcome {
+  strike(strike): InjectionResult {
     let [changes, echoes] = [0, 0];
     const onRarePoint = (host: number): void => {
       const key = strike.draw(0, ++changes);

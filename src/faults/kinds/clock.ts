@@ -3,7 +3,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { choice, defineKind, number } from '../kind.ts';
 import { between } from '../recipe.ts';
-import { fired, type Outcome, refused, type Strike } from '../strike.ts';
+import { fired, type InjectionResult, refused, type Strike } from '../strike.ts';
 
 const WEEK_MS = 604_800_000;
 const OFFSET_MS = number('ms', -WEEK_MS, WEEK_MS, 1_000);
@@ -57,7 +57,7 @@ function moveClocks(
   strike: Strike,
   move: (clock: Machine['clock'], deltaUs: Us) => void,
   end = () => synchronise(strike),
-): Outcome {
+): InjectionResult {
   const deltaUs = strike.number('ms') * MS;
   if (deltaUs === 0) return refused('ms is 0: the clock would not move');
   for (const host of strike.hosts) move(strike.machine(host).clock, deltaUs);

@@ -1,6 +1,6 @@
 import { defineKind, number, zone } from '../kind.ts';
 import { between, REVEALED } from '../recipe.ts';
-import { fired, later, type Outcome, refused, type Strike } from '../strike.ts';
+import { fired, type InjectionResult, later, refused, type Strike } from '../strike.ts';
 import { disarm, IO_ERROR } from './disk-request.ts';
 import { JOURNAL, WITNESS_ZONE, WITNESSES } from './zones.ts';
 
@@ -95,7 +95,7 @@ interface Place {
  * Bit rot, latent errors and zeroed sectors: damages `units` units of a zone, the one that the plan names or those that
  * a draw by label chooses among the units that hold something and that the budget allows.
  */
-function damageUnits(strike: Strike, damage: (host: number, place: Place) => boolean): Outcome {
+function damageUnits(strike: Strike, damage: (host: number, place: Place) => boolean): InjectionResult {
   const name = strike.choice('zone');
   const wanted = strike.number('units');
   let total = 0;

@@ -3,7 +3,7 @@ import type { FsyncFailure } from '../../sim/disk/sync-faults.ts';
 import { SECOND } from '../../sim/time.ts';
 import { choice, defineKind, number, zone } from '../kind.ts';
 import { between, RESTART, REVEALED } from '../recipe.ts';
-import type { Outcome, Strike } from '../strike.ts';
+import type { InjectionResult, Strike } from '../strike.ts';
 import { ANY_ZONE, JOURNAL, WITNESS_ZONE, WITNESSES, zonePrefix } from './zones.ts';
 
 const COUNT = number('count', 1, 1000, 1);
@@ -138,7 +138,7 @@ export const DISK_MISDIRECTED_READ = defineKind({
 });
 
 /** Lets the fault wait on each disk for a request to a file of its zone. */
-function arm(strike: Strike, set: (faults: DiskFaults, label: string, prefix: string) => void): Outcome {
+function arm(strike: Strike, set: (faults: DiskFaults, label: string, prefix: string) => void): InjectionResult {
   for (const host of strike.hosts) set(strike.disk(host).faults, strike.fault.label, zonePrefix(strike));
   return { kind: 'armed', end: () => disarm(strike) };
 }

@@ -1,5 +1,5 @@
 import { choice, defineKind, HOUR_US, number } from '../kind.ts';
-import { fired, later, type Outcome, refused, type Strike } from '../strike.ts';
+import { fired, type InjectionResult, later, refused, type Strike } from '../strike.ts';
 import type { Maintenance } from '../surface.ts';
 
 /** Steps of an operator in plans without a shell. They are triggered, labelled and shrunk as faults are. */
@@ -7,7 +7,9 @@ const STEP = { faultClass: 'A', lasts: 'instant', targets: 'replicas', drawn: []
 const DOWN = number('downUs', 0, HOUR_US, 200_000);
 
 /** An operator whose command is turned down gives it again for a while. */
-function step(act: (maintenance: Maintenance, host: number, strike: Strike) => string): (strike: Strike) => Outcome {
+function step(
+  act: (maintenance: Maintenance, host: number, strike: Strike) => string,
+): (strike: Strike) => InjectionResult {
   return (strike) => {
     const { maintenance } = strike.surface;
     if (maintenance === undefined) return refused('this run has no maintenance: in a scenario, write it as a step');

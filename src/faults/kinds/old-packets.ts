@@ -1,7 +1,7 @@
 import { scale } from '../../sim/mix.ts';
 import type { TapedPacket } from '../../sim/network/tape.ts';
 import { defineKind, HOUR_US, number } from '../kind.ts';
-import { fired, later, type Outcome, type Strike } from '../strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../strike.ts';
 
 const WITHIN = number('withinUs', 1, HOUR_US, 5_000);
 
@@ -48,7 +48,7 @@ export const NET_REPLAY = defineKind({
     }),
 });
 
-function again(strike: Strike, choose: (kinds: readonly (readonly TapedPacket[])[]) => TapedPacket[]): Outcome {
+function again(strike: Strike, choose: (kinds: readonly (readonly TapedPacket[])[]) => TapedPacket[]): InjectionResult {
   const { network } = strike.world;
   let struck = 0;
   for (const host of strike.hosts) {

@@ -1,7 +1,7 @@
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { choice, defineKind, HOUR_US, number } from '../kind.ts';
 import { ALIKE, between } from '../recipe.ts';
-import { fired, later, type Outcome, type Strike } from '../strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../strike.ts';
 
 const DRAWN = { mode: ['mix', 'unreadable'], bootUs: between(50 * MS, 400 * MS) };
 
@@ -79,7 +79,7 @@ export const HOST_SITE_DOWN = defineKind({
 });
 
 /** Cuts the power of all targets at one instant; it returns after `outageUs`, or at the end of the fault. */
-function losePower(strike: Strike, hosts: readonly number[], outageUs: Us = -1): Outcome {
+function losePower(strike: Strike, hosts: readonly number[], outageUs: Us = -1): InjectionResult {
   const powered = hosts.filter((host) => strike.machine(host).powered);
   if (powered.length === 0) return later('the power is off already');
   const mode = strike.choice('mode') as 'mix' | 'unreadable';

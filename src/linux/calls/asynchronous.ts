@@ -7,7 +7,7 @@ import { EventFile } from '../files/counters.ts';
 import { type OpenFile, SeekableFile } from '../files/open-file.ts';
 import { int, long, pointer, struct, u16, u64, type ValueOf } from '../struct.ts';
 import type { Range } from '../tracing/memory.ts';
-import { type Outcome, WaitQueue } from '../waiting.ts';
+import { type SyscallResult, WaitQueue } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { fsync } from './durability.ts';
 import { read, writeWithFlags } from './transfer.ts';
@@ -32,7 +32,7 @@ function io_setup({ process, thread, memory }: Caller, capacity: number, idAt: n
   return memory.write(idAt, longBytes(id));
 }
 
-function io_destroy({ process, thread }: Caller, id: number): Outcome {
+function io_destroy({ process, thread }: Caller, id: number): SyscallResult {
   const context = process.aioContexts.get(id) ?? fail('EINVAL');
   const retry = (): number | undefined => (context.unfinished === 0 ? 0 : undefined);
   process.aioContexts.delete(id);
@@ -42,7 +42,7 @@ function io_destroy({ process, thread }: Caller, id: number): Outcome {
 }
 
 /** Checks a request as `io_submit` does, and returns the function that starts it. */
-function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: OpenFile): () => Outcome {
+function workOf(caller: Caller, iocb: ValueOf<typeof IOCB>, fd: number, file: OpenFile): () => SyscallResult {
   const operation = iocb.aio_lio_opcode;
   if (!Object.values(IOCB_CMD).includes(operation))
     unsupported(`the AIO operation ${constantName('IOCB_CMD_', operation)}`, 'EINVAL');
@@ -84,7 +84,7 @@ function submitOne(caller: Caller, id: number, iocbAt: number): 0 {
 }
 
 /** Returns how many requests it has taken, or the error of the first one. */
-function io_submit(caller: Caller, id: number, count: number, pointersAt: number): Outcome {
+function io_submit(caller: Caller, id: number, count: number, pointersAt: number): SyscallResult {
   const { process, memory } = caller;
   if (count < 0 || !process.aioContexts.has(id)) fail('EINVAL');
   for (let taken = 0; taken < count && process.job.isAlive; taken++) {
@@ -94,7 +94,14 @@ function io_submit(caller: Caller, id: number, count: number, pointersAt: number
   return count;
 }
 
-function io_getevents(caller: Caller, id: number, min_nr: number, nr: number, at: number, timeAt: number): Outcome {
+function io_getevents(
+  caller: Caller,
+  id: number,
+  min_nr: number,
+  nr: number,
+  at: number,
+  timeAt: number,
+): SyscallResult {
   const { process, memory, host } = caller;
   const { events, changes } = process.aioContexts.get(id) ?? fail('EINVAL');
   if (min_nr < 0 || min_nr > nr) fail('EINVAL');

@@ -2,7 +2,7 @@ import type { Descriptors } from '../files/descriptors.ts';
 import type { Viewer } from '../files/made-up.ts';
 import type { Thread } from '../tasks/tasks.ts';
 import type { Memory } from '../tracing/memory.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 
 /** The thread that makes a system call, with what most calls need of it. */
 export interface Caller extends Viewer {
@@ -11,7 +11,15 @@ export interface Caller extends Viewer {
   readonly descriptors: Descriptors;
 }
 
-export type Handler = (caller: Caller, a: number, b: number, c: number, d: number, e: number, f: number) => Outcome;
+export type Handler = (
+  caller: Caller,
+  a: number,
+  b: number,
+  c: number,
+  d: number,
+  e: number,
+  f: number,
+) => SyscallResult;
 
 /**
  * Simulated system calls by name. The text has a letter for each argument, which says how it is read and printed:

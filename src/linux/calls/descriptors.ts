@@ -10,7 +10,7 @@ import { askInterfaces } from '../net/interfaces.ts';
 import { Socket } from '../net/socket.ts';
 import { roundUp } from '../struct.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
-import type { Listener, Outcome } from '../waiting.ts';
+import type { Listener, SyscallResult } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { fcntlLock, flock, LOCK_COMMANDS } from './locks.ts';
 
@@ -59,7 +59,7 @@ function setOwner({ host }: Caller, file: OpenFile, pid: number): number {
   return 0;
 }
 
-function fcntl(caller: Caller, fd: number, command: number, argument: number): Outcome {
+function fcntl(caller: Caller, fd: number, command: number, argument: number): SyscallResult {
   const { descriptors } = caller;
   const file = descriptors.get(fd);
   const value = argument | 0;

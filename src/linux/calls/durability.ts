@@ -7,7 +7,7 @@ import { DiskFile } from '../files/disk-file.ts';
 import { FLAG, SeekableFile } from '../files/open-file.ts';
 import { changeAt } from '../files/opening.ts';
 import { findExisting } from '../files/paths.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { seekable } from './transfer.ts';
 
@@ -16,7 +16,7 @@ const [SYNC_FILE_RANGE_WAIT_BEFORE, SYNC_FILE_RANGE_WRITE, SYNC_FILE_RANGE_WAIT_
 const [POSIX_FADV_WILLNEED, POSIX_FADV_DONTNEED] = [3, 4];
 
 /** Acts on a file for which the program has no descriptor. */
-function briefly({ process }: Caller, handle: number, action: (file: DiskFile) => Outcome): Outcome {
+function briefly({ process }: Caller, handle: number, action: (file: DiskFile) => SyscallResult): SyscallResult {
   const file = new DiskFile(process.job.storage, handle).hold();
   return then(action(file), (result) => {
     file.release();
@@ -24,7 +24,7 @@ function briefly({ process }: Caller, handle: number, action: (file: DiskFile) =
   });
 }
 
-export function fsync(caller: Caller, fd: number, isDataOnly: boolean): Outcome {
+export function fsync(caller: Caller, fd: number, isDataOnly: boolean): SyscallResult {
   const { storage } = caller.process.job;
   const file = caller.descriptors.get(fd);
   if (file instanceof DiskFile) return file.sync({ isDataOnly });
@@ -49,14 +49,14 @@ function syncfs(caller: Caller, fd: number): number {
   return 0;
 }
 
-function ftruncate({ descriptors }: Caller, fd: number, size: number): Outcome {
+function ftruncate({ descriptors }: Caller, fd: number, size: number): SyscallResult {
   const file = descriptors.get(fd);
   // Some releases of Go's SDK for assertions fall silent if this fails.
   if (file instanceof AssertionFile) return 0;
   return file instanceof DiskFile && file.isWritable && size >= 0 ? file.truncate(size) : fail('EINVAL');
 }
 
-function truncate(caller: Caller, pathAt: number, size: number): Outcome {
+function truncate(caller: Caller, pathAt: number, size: number): SyscallResult {
   if (size < 0) fail('EINVAL');
   const { path } = findExisting(caller, caller.memory.text(pathAt));
   return changeAt(caller, ['open', path, FLAG.O_RDWR], (handle) =>
@@ -64,7 +64,7 @@ function truncate(caller: Caller, pathAt: number, size: number): Outcome {
   );
 }
 
-function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): Outcome {
+function fallocate({ descriptors }: Caller, fd: number, mode: number, offset: number, length: number): SyscallResult {
   const file = seekable(descriptors.get(fd));
   const punches = (mode & FALLOC_FL_PUNCH_HOLE) !== 0;
   if (offset < 0 || length <= 0) fail('EINVAL');

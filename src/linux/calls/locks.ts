@@ -5,7 +5,7 @@ import { fail } from '../abi.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { int, long, struct, u16 } from '../struct.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import type { Caller } from './call.ts';
 
 const [F_GETLK, F_SETLK, F_SETLKW] = [5, 6, 7];
@@ -47,7 +47,7 @@ function take(
   mode: LockMode,
   range: readonly [number, number],
   waits: boolean,
-): Outcome {
+): SyscallResult {
   const retry = (): number | undefined => {
     if (host.surroundings.files.locks.set(file.identity, file, holder, mode, ...range) !== undefined) return undefined;
     host.unlocked.notify();
@@ -56,7 +56,7 @@ function take(
   return retry() ?? (waits ? { on: [host.unlocked], retry, signals: 'restart' } : WOULD_BLOCK);
 }
 
-export function flock(caller: Caller, fd: number, operation: number): Outcome {
+export function flock(caller: Caller, fd: number, operation: number): SyscallResult {
   const file = caller.descriptors.get(fd);
   const mode = FLOCK_MODES[operation & ~LOCK_NB] ?? fail('EINVAL');
   // Linux gives up the old lock before it asks for the new one.
@@ -64,7 +64,7 @@ export function flock(caller: Caller, fd: number, operation: number): Outcome {
   return take(caller, file, holderOf(caller, file), mode, WHOLE_FILE, !(operation & LOCK_NB));
 }
 
-export function fcntlLock(caller: Caller, file: OpenFile, command: number, at: number): Outcome {
+export function fcntlLock(caller: Caller, file: OpenFile, command: number, at: number): SyscallResult {
   const { memory, process, host } = caller;
   const position = file instanceof SeekableFile ? file.position : 0;
   const holder = command >= F_OFD_GETLK ? holderOf(caller, file) : -process.pid;

@@ -7,7 +7,7 @@ import { descriptorsIn, packetInfo, passedDescriptors, rightsMessage } from '../
 import { type Message, SOCK } from '../net/socket.ts';
 import { int, long, pointer, struct } from '../struct.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { destination, socketOf } from './sockets.ts';
 import { offered, whenReady, writeAll } from './transfer.ts';
@@ -31,7 +31,7 @@ function sendto(
   { ranges, files }: { readonly ranges: readonly Range[] } & Pick<Message, 'files'>,
   flags: number,
   [toAt, toLength]: Range,
-): Outcome {
+): SyscallResult {
   const socket = socketOf(caller, fd);
   if (flags & (MSG.OOB | MSG.FASTOPEN)) unsupported(flags & MSG.OOB ? 'MSG_OOB' : 'MSG_FASTOPEN', 'EOPNOTSUPP');
   const peer = toAt === 0 || toLength === 0 ? undefined : destination(caller, socket, toAt, toLength);
@@ -46,7 +46,7 @@ function sendto(
   );
 }
 
-function sendmsg(caller: Caller, fd: number, at: number, flags: number): Outcome {
+function sendmsg(caller: Caller, fd: number, at: number, flags: number): SyscallResult {
   const { memory } = caller;
   const header = memory.get(MSGHDR, at);
   const ranges = memory.ranges(header.msg_iov, header.msg_iovlen);
@@ -62,7 +62,7 @@ function recvfrom(
   ranges: readonly Range[],
   flags: number,
   describe: (message: Message, sender: Uint8Array) => void,
-): Outcome {
+): SyscallResult {
   const socket = socketOf(caller, fd);
   const length = lengthOf(ranges);
   const waits = socket.isBlocking && !(flags & MSG.DONTWAIT);
@@ -85,7 +85,7 @@ function recvfrom(
   return { ...outcome, onTimeout: () => bytes.length || WOULD_BLOCK, onSignal: () => bytes.length || undefined };
 }
 
-function recvmsg(caller: Caller, fd: number, at: number, flags: number): Outcome {
+function recvmsg(caller: Caller, fd: number, at: number, flags: number): SyscallResult {
   const { memory, descriptors } = caller;
   const header = memory.get(MSGHDR, at);
   const ranges = memory.ranges(header.msg_iov, header.msg_iovlen);
@@ -110,9 +110,9 @@ function batch(
   { memory }: Caller,
   at: number,
   count: number,
-  transfer: (at: number, index: number) => Outcome,
-): Outcome {
-  const from = (index: number): Outcome => {
+  transfer: (at: number, index: number) => SyscallResult,
+): SyscallResult {
+  const from = (index: number): SyscallResult => {
     const entryAt = at + index * MMSGHDR.size;
     if (index >= Math.min(count, UIO_MAXIOV)) return index;
     return then(transfer(entryAt, index), (result) => {
@@ -124,7 +124,7 @@ function batch(
   return from(0);
 }
 
-function recvmmsg(caller: Caller, fd: number, at: number, count: number, flags: number, timeAt: number): Outcome {
+function recvmmsg(caller: Caller, fd: number, at: number, count: number, flags: number, timeAt: number): SyscallResult {
   const later = flags & MSG.WAITFORONE || timeAt !== 0 ? flags | MSG.DONTWAIT : flags;
   return batch(caller, at, count, (entryAt, index) => recvmsg(caller, fd, entryAt, index === 0 ? flags : later));
 }

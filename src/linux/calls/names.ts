@@ -8,7 +8,7 @@ import { changeAt, makeSpecialFile, openAt } from '../files/opening.ts';
 import { AT_FDCWD, entryAt, type Found, find, findExisting, namesIn } from '../files/paths.ts';
 import { entryTypeOf } from '../files/status.ts';
 import { chars, long, roundUp, struct, u8, u16 } from '../struct.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls, Handler } from './call.ts';
 import { seekable } from './transfer.ts';
 
@@ -41,23 +41,23 @@ function vacant(caller: Caller, dirfd: number, pathAt: number): string {
   return entry === null ? path : fail('EEXIST');
 }
 
-function openat(caller: Caller, dirfd: number, pathAt: number, flags: number, mode: number): Outcome {
+function openat(caller: Caller, dirfd: number, pathAt: number, flags: number, mode: number): SyscallResult {
   const asked = caller.memory.text(pathAt);
   const follows = !(flags & FLAG.O_NOFOLLOW) && !(flags & FLAG.O_CREAT && flags & FLAG.O_EXCL);
   if (flags & FLAG.O_CREAT && asked.endsWith('/')) fail('EISDIR');
   return openAt(caller, find(caller, asked, follows, dirfd), flags, mode);
 }
 
-function mkdirat(caller: Caller, dirfd: number, pathAt: number, mode: number): Outcome {
+function mkdirat(caller: Caller, dirfd: number, pathAt: number, mode: number): SyscallResult {
   return changeAt(caller, ['mkdir', vacant(caller, dirfd, pathAt), mode & ~caller.process.umask]);
 }
 
-function mknodat(caller: Caller, dirfd: number, pathAt: number, mode: number): Outcome {
+function mknodat(caller: Caller, dirfd: number, pathAt: number, mode: number): SyscallResult {
   if ((mode & S_IFMT) !== S_IFIFO) unsupported('mknod of anything but a named pipe', 'EPERM');
   return makeSpecialFile(caller, vacant(caller, dirfd, pathAt), 'device', mode, () => 0);
 }
 
-function unlinkat(caller: Caller, dirfd: number, pathAt: number, flags: number): Outcome {
+function unlinkat(caller: Caller, dirfd: number, pathAt: number, flags: number): SyscallResult {
   const { path } = existing(caller, dirfd, pathAt);
   if (flags & AT_REMOVEDIR && posix.basename(caller.memory.text(pathAt)) === '.') fail('EINVAL');
   return changeAt(caller, flags & AT_REMOVEDIR ? ['rmdir', path] : ['unlink', path], () => {
@@ -73,7 +73,7 @@ function renameat2(
   newdirfd: number,
   toAt: number,
   flags: number,
-): Outcome {
+): SyscallResult {
   if (flags & ~RENAME_NOREPLACE) unsupported(`renameat2 with ${flagNames('RENAME_', flags)}`, 'EINVAL');
   const from = find(caller, caller.memory.text(pathAt), false, dirfd);
   const to = find(caller, caller.memory.text(toAt), false, newdirfd);
@@ -91,12 +91,19 @@ function renameat2(
   return changeAt(caller, ['rename', from.path, to.path], finish, instead);
 }
 
-function linkat(caller: Caller, dirfd: number, pathAt: number, newdirfd: number, toAt: number, flags: number): Outcome {
+function linkat(
+  caller: Caller,
+  dirfd: number,
+  pathAt: number,
+  newdirfd: number,
+  toAt: number,
+  flags: number,
+): SyscallResult {
   const { path } = existing(caller, dirfd, pathAt, (flags & AT_SYMLINK_FOLLOW) !== 0);
   return changeAt(caller, ['link', path, vacant(caller, newdirfd, toAt)]);
 }
 
-function symlinkat(caller: Caller, targetAt: number, dirfd: number, pathAt: number): Outcome {
+function symlinkat(caller: Caller, targetAt: number, dirfd: number, pathAt: number): SyscallResult {
   return changeAt(caller, ['symlink', vacant(caller, dirfd, pathAt), caller.memory.text(targetAt)]);
 }
 
@@ -141,7 +148,7 @@ function getcwd(caller: Caller, at: number, size: number): number {
 }
 
 /** It is a deleted file on the disk, so it takes space there. */
-function memfd_create(caller: Caller, _nameAt: number, flags: number): Outcome {
+function memfd_create(caller: Caller, _nameAt: number, flags: number): SyscallResult {
   // An image need not have /tmp.
   const path = `${caller.process.job.container ? '/dev/shm' : '/tmp'}/.memfd-${caller.host.nextId()}`;
   const how = FLAG.O_RDWR | FLAG.O_CREAT | FLAG.O_TRUNC | (flags & MFD_CLOEXEC ? FLAG.O_CLOEXEC : 0);

@@ -11,7 +11,7 @@ import { addProcess, addThread, childrenOf, endProcess, endThread } from '../tas
 import { CONTINUED, childSignal, SIGINFO } from '../tasks/signals.ts';
 import type { Process } from '../tasks/tasks.ts';
 import { REGISTER } from '../tracing/tracee.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import { type Caller, type Calls, NO_RESULT } from './call.ts';
 
 // biome-ignore format: a table
@@ -27,7 +27,14 @@ const [P_ALL, P_PID, P_PGID] = [0, 1, 2];
 const MAX_ARG_STRLEN = 131_072;
 export const RUSAGE = struct({ ru_utime: TIMEVAL_NS, ru_stime: TIMEVAL_NS, ru_maxrss: long }, 144);
 
-function clone(caller: Caller, flags: number, stack = 0, parentTidAt = 0, childTidAt = 0, threadPointer = 0): Outcome {
+function clone(
+  caller: Caller,
+  flags: number,
+  stack = 0,
+  parentTidAt = 0,
+  childTidAt = 0,
+  threadPointer = 0,
+): SyscallResult {
   const { host, thread, process } = caller;
   const isThread = (flags & OF_THREAD) === OF_THREAD;
   if (flags & ~KNOWN_FLAGS || (!isThread && flags & OF_THREAD))
@@ -87,7 +94,7 @@ function wait(
   pid: number,
   options: number,
   report: (pid: number, status: number) => number,
-): Outcome {
+): SyscallResult {
   const isMeant = (child: Process): boolean =>
     pid === -1 || (pid > 0 ? child.pid === pid : child.group === (-pid || process.group));
   const kindOf = ({ hasEnded, unreported }: Process): number =>
@@ -107,7 +114,7 @@ function wait(
   return retry() ?? { on: [process.childChanges], retry, signals: 'restart' };
 }
 
-function wait4(caller: Caller, asked: number, statusAt: number, options: number, usageAt: number): Outcome {
+function wait4(caller: Caller, asked: number, statusAt: number, options: number, usageAt: number): SyscallResult {
   return wait(caller, asked, options | WEXITED, (pid, status) => {
     caller.memory.writeIfAsked(statusAt, ints(status));
     caller.memory.writeIfAsked(usageAt, RUSAGE.encode({}));
@@ -115,7 +122,7 @@ function wait4(caller: Caller, asked: number, statusAt: number, options: number,
   });
 }
 
-function waitid(caller: Caller, idtype: number, id: number, infoAt: number, options: number): Outcome {
+function waitid(caller: Caller, idtype: number, id: number, infoAt: number, options: number): SyscallResult {
   const { memory } = caller;
   memory.writeIfAsked(infoAt, SIGINFO.encode({}));
   return wait(caller, { [P_ALL]: -1, [P_PID]: id, [P_PGID]: -id }[idtype] ?? fail('EINVAL'), options, (pid, status) =>

@@ -6,7 +6,7 @@ import { type OpenFile, POLL } from '../files/open-file.ts';
 import { pollDeadline } from '../lateness.ts';
 import { array, type CType, int, roundUp, struct, u16 } from '../struct.ts';
 import { blockDuringCall } from '../tasks/signals.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const [EPOLL_CTL_ADD, EPOLL_CTL_DEL, EPOLL_CTL_MOD] = [1, 2, 3];
@@ -24,7 +24,7 @@ function untilAny(
   timeoutNs: number,
   maskAt: number,
   count: () => number,
-): Outcome {
+): SyscallResult {
   const ready = count();
   if (ready > 0) return ready;
   blockDuringCall(thread, maskAt);
@@ -37,7 +37,7 @@ function untilAny(
   };
 }
 
-function poll(caller: Caller, at: number, nfds: number, timeoutNs: number, maskAt = 0): Outcome {
+function poll(caller: Caller, at: number, nfds: number, timeoutNs: number, maskAt = 0): SyscallResult {
   const { memory, descriptors } = caller;
   const bytes = nfds > descriptors.limit ? fail('EINVAL') : memory.read(at, POLLFD.size * nfds);
   const fds = array(POLLFD, nfds).read(bytes, 0);
@@ -71,7 +71,7 @@ function select(
   timeAt: number,
   timeType: CType<number>,
   maskAt: number,
-): Outcome {
+): SyscallResult {
   const { memory, descriptors, host } = caller;
   // Programs pass their limit on descriptors with a smaller set. Linux reads only as much as its table has.
   const nfds =
@@ -121,7 +121,7 @@ function epoll_pwait(
   maxevents: number,
   timeoutNs: number,
   maskAt: number,
-): Outcome {
+): SyscallResult {
   const epoll = maxevents <= 0 ? fail('EINVAL') : caller.descriptors.getAs(Epoll, fd);
   return untilAny(caller, [epoll], timeoutNs, maskAt, () => {
     const events = epoll.collect(maxevents);

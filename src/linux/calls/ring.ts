@@ -12,7 +12,7 @@ import { afterCatchingUp } from '../ring/timing.ts';
 import { timeAt } from '../ring/waits.ts';
 import { array, int, pointer, struct, u32 } from '../struct.ts';
 import { blockDuringCall } from '../tasks/signals.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 // biome-ignore format: a table
@@ -74,7 +74,7 @@ function io_uring_enter(
   flags: number,
   at: number,
   size: number,
-): Outcome {
+): SyscallResult {
   const { host, process, thread, memory, descriptors } = caller;
   const others = otherFlags(flags, ENTER);
   if (others !== 0) unsupported(`io_uring_enter with ${flagNames('IORING_ENTER_', others)}`, 'EINVAL');
@@ -115,7 +115,7 @@ function io_uring_enter(
   };
 }
 
-function io_uring_register(caller: Caller, fd: number, opcode: number, at: number, count: number): Outcome {
+function io_uring_register(caller: Caller, fd: number, opcode: number, at: number, count: number): SyscallResult {
   const name = constantName('IORING_', opcode);
   const command = COMMANDS[name] ?? unsupported(`io_uring_register with ${name}`, 'EINVAL');
   const ring = ringOf(caller.descriptors.get(fd));

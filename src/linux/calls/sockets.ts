@@ -13,7 +13,7 @@ import { SOCK, Socket } from '../net/socket.ts';
 import { TcpSocket } from '../net/tcp.ts';
 import { UnixSocket } from '../net/unix.ts';
 import { struct, u16 } from '../struct.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { whenReady } from './transfer.ts';
 
@@ -62,7 +62,7 @@ function socketpair(caller: Caller, family: number, type: number, protocol: numb
   return caller.memory.write(at, ints(caller.descriptors.add(one, type), caller.descriptors.add(other, type)));
 }
 
-function bind(caller: Caller, fd: number, at: number, length: number): Outcome {
+function bind(caller: Caller, fd: number, at: number, length: number): SyscallResult {
   const socket = socketOf(caller, fd);
   const asked = socket.decode(caller.memory.read(at, length));
   const bindAs = (address: string): number => {
@@ -76,7 +76,7 @@ function bind(caller: Caller, fd: number, at: number, length: number): Outcome {
     : fail('EADDRINUSE');
 }
 
-function connect(caller: Caller, fd: number, at: number, length: number): Outcome {
+function connect(caller: Caller, fd: number, at: number, length: number): SyscallResult {
   const socket = socketOf(caller, fd);
   const disconnects = socket instanceof UdpSocket && caller.memory.get(SOCKADDR, at).sa_family === AF.UNSPEC;
   if (!disconnects) return socket.connect(destination(caller, socket, at, length));
@@ -89,7 +89,7 @@ function listen(caller: Caller, fd: number): number {
   return 0;
 }
 
-function accept4(caller: Caller, fd: number, at: number, lengthAt: number, flags: number): Outcome {
+function accept4(caller: Caller, fd: number, at: number, lengthAt: number, flags: number): SyscallResult {
   const listener = socketOf(caller, fd);
   if (listener.type === SOCK.DGRAM) fail('EOPNOTSUPP');
   return whenReady(caller, listener, listener.isBlocking, listener.readTimeoutNs, () => {

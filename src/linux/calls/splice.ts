@@ -2,7 +2,7 @@
 import { fail, longBytes } from '../abi.ts';
 import { FLAG, type OpenFile, POLL, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { PipeEnd } from '../files/pipe.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 import { seekable, whenReady, writeAll } from './transfer.ts';
 
@@ -23,7 +23,7 @@ function splice(
   outAt: number,
   len: number,
   flags: number,
-): Outcome {
+): SyscallResult {
   const { descriptors, memory } = caller;
   const [source, target] = [descriptors.get(fd_in), descriptors.get(fd_out)];
   if (len === 0) return 0;
@@ -34,13 +34,13 @@ function splice(
   const waitsFor = (file: OpenFile): boolean =>
     file.isBlocking && !(file instanceof PipeEnd && flags & SPLICE_F_NONBLOCK);
 
-  const put = (bytes: Uint8Array): Outcome => {
+  const put = (bytes: Uint8Array): SyscallResult => {
     if (target instanceof SeekableFile)
       return off_out === undefined ? target.write(bytes) : target.writeAt(off_out, bytes);
     return writeAll(caller, target, bytes, (rest) => target.write(rest) as number, { waits: false });
   };
   // Only what the target takes may leave the source. So a pipe is read afterwards, and anything else up to the room there is.
-  const move = (): Outcome => {
+  const move = (): SyscallResult => {
     const room =
       target instanceof PipeEnd ? Math.min(len, Math.max(1, target.pipe.capacity - target.unreadBytes())) : len;
     if (source instanceof PipeEnd)
@@ -50,7 +50,7 @@ function splice(
     const bytes = off_in === undefined ? source.read(room) : seekable(source).readAt(off_in, room);
     return bytes === null ? WOULD_BLOCK : put(bytes);
   };
-  const whenBothAreReady = (): Outcome => {
+  const whenBothAreReady = (): SyscallResult => {
     for (const [file, events, timeoutNs] of [
       [source, POLL.IN, source.readTimeoutNs],
       [target, POLL.OUT, target.writeTimeoutNs],

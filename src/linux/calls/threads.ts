@@ -4,7 +4,7 @@ import { ERRNO, fail, ints, unsupported } from '../abi.ts';
 import { CLOCK } from '../clock.ts';
 import { constantName } from '../constant-names.ts';
 import { FUTEX_BITSET_MATCH_ANY } from '../tasks/futexes.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const FUTEX = { WAIT: 0, WAKE: 1, REQUEUE: 3, CMP_REQUEUE: 4, WAKE_OP: 5, WAIT_BITSET: 9, WAKE_BITSET: 10 };
@@ -32,7 +32,7 @@ function futex(
   val2: number,
   uaddr2: number,
   val3: number,
-): Outcome {
+): SyscallResult {
   const { thread, memory } = caller;
   const { futexes, clock } = caller.host;
   const operation = futex_op & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
@@ -74,7 +74,7 @@ function futex(
   }
 }
 
-function sched_yield({ host, thread }: Caller): Outcome {
+function sched_yield({ host, thread }: Caller): SyscallResult {
   return {
     deadlineNs: host.clock.nowNs + (YIELD_NS << Math.min(thread.repeats, YIELD_DOUBLINGS_MAX)),
     signals: 'wait',

@@ -7,7 +7,7 @@ import { sleepUntil } from '../lateness.ts';
 import { int, long, struct } from '../struct.ts';
 import { checkedSignal, SI, send, signalOf } from '../tasks/signals.ts';
 import { ALARM_TIMER } from '../tasks/tasks.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const [ITIMER_REAL, ITIMER_VIRTUAL, ITIMER_PROF] = [0, 1, 2];
@@ -54,7 +54,7 @@ function clock_nanosleep(
   flags: number,
   at: number,
   leftAt: number,
-): Outcome {
+): SyscallResult {
   const { clock } = host;
   const ns = at === 0 ? fail('EFAULT') : memory.time(at);
   const endNs = flags & TIMER_ABSTIME ? clock.whenShows(timerClock(id), ns) : clock.nowNs + ns;

@@ -7,7 +7,7 @@ import { DiskFile } from '../files/disk-file.ts';
 import { FLAG, type OpenFile, SeekableFile, WOULD_BLOCK } from '../files/open-file.ts';
 import { SI, send, signalOf } from '../tasks/signals.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
-import { type Outcome, then, type Wait } from '../waiting.ts';
+import { type SyscallResult, then, type Wait } from '../waiting.ts';
 import type { Caller, Calls } from './call.ts';
 
 const COPY_BYTES = 1 << 20;
@@ -22,8 +22,8 @@ export function whenReady(
   file: OpenFile,
   waits: boolean,
   timeoutNs: number,
-  attempt: () => Outcome | undefined,
-): Outcome {
+  attempt: () => SyscallResult | undefined,
+): SyscallResult {
   const first = attempt();
   if (first !== undefined || !waits) return first ?? WOULD_BLOCK;
   const signals: Wait['signals'] = timeoutNs === Infinity ? 'restart' : 'interrupt';
@@ -43,7 +43,7 @@ export function writeAll(
   bytes: Uint8Array,
   put: (rest: Uint8Array) => number,
   { waits = file.isBlocking, signals = true } = {},
-): Outcome {
+): SyscallResult {
   const { process, thread } = caller;
   let done = 0;
   const outcome = whenReady(caller, file, waits, file.writeTimeoutNs, () => {
@@ -89,7 +89,7 @@ function deliver({ host, memory }: Caller, file: OpenFile, ranges: readonly Rang
 }
 
 /** An offset of -1 is the file's own position. */
-export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): Outcome {
+export function read(caller: Caller, fd: number, ranges: readonly Range[], offset = -1): SyscallResult {
   const file = readable(caller, fd);
   const length = lengthOf(ranges);
   checkBuffers(file, ranges);
@@ -100,7 +100,7 @@ export function read(caller: Caller, fd: number, ranges: readonly Range[], offse
   });
 }
 
-function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Outcome {
+function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): SyscallResult {
   const file = caller.descriptors.get(fd);
   if (!file.isWritable) fail('EBADF');
   if (offset !== -1) return seekable(file).writeAt(checkedOffset(offset), bytes);
@@ -109,7 +109,7 @@ function write(caller: Caller, fd: number, bytes: Uint8Array, offset = -1): Outc
     : writeAll(caller, file, bytes, (rest) => file.write(rest) as number);
 }
 
-function pwritev2(caller: Caller, fd: number, at: number, count: number, offset: number, flags = 0): Outcome {
+function pwritev2(caller: Caller, fd: number, at: number, count: number, offset: number, flags = 0): SyscallResult {
   return writeWithFlags(caller, fd, caller.memory.ranges(at, count), offset, flags);
 }
 
@@ -119,7 +119,7 @@ export function writeWithFlags(
   ranges: readonly Range[],
   offset: number,
   flags: number,
-): Outcome {
+): SyscallResult {
   const file = caller.descriptors.get(fd);
   if (flags & ~(RWF_DSYNC | RWF_SYNC)) unsupported(`a write with ${flagNames('RWF_', flags)}`, 'EOPNOTSUPP');
   if (file.isWritable) checkBuffers(file, ranges);
@@ -132,7 +132,7 @@ export function writeWithFlags(
 }
 
 /** Copies from a file. Each pointer is to an offset that takes the place of the file's position, or null. */
-function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: number, length: number): Outcome {
+function copy(caller: Caller, from: number, fromAt: number, to: number, toAt: number, length: number): SyscallResult {
   const { memory } = caller;
   const source = readable(caller, from);
   if (!(source instanceof SeekableFile) || length < 0) fail('EINVAL');
@@ -154,7 +154,7 @@ function copy_file_range(
   to: number,
   toAt: number,
   length: number,
-): Outcome {
+): SyscallResult {
   if ([from, to].some((fd) => caller.descriptors.get(fd).status().kind !== 'file')) fail('EINVAL');
   return copy(caller, from, fromAt, to, toAt, length);
 }

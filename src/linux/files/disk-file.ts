@@ -3,7 +3,7 @@ import { scopeOfWrite } from '../../kernel/file-requests.ts';
 import type { Inode } from '../../kernel/inodes.ts';
 import type { SyncScope } from '../../sim/disk/sector.ts';
 import { checked, fail } from '../abi.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import { FLAG, SeekableFile } from './open-file.ts';
 import type { Status } from './status.ts';
 import type { Storage } from './storage.ts';
@@ -48,7 +48,7 @@ export class DiskFile extends SeekableFile {
     return this.storage.now(['read', this.handle, length, offset]) as Uint8Array;
   }
 
-  override write(bytes: Uint8Array): Outcome {
+  override write(bytes: Uint8Array): SyscallResult {
     if (bytes.length === 0) return 0;
     const offset = this.offsetOfWrite(this.position);
     this.checkAlignment(offset, bytes.length);
@@ -60,13 +60,13 @@ export class DiskFile extends SeekableFile {
     return outcome;
   }
 
-  override writeAt(asked: number, bytes: Uint8Array): Outcome {
+  override writeAt(asked: number, bytes: Uint8Array): SyscallResult {
     const offset = this.offsetOfWrite(asked);
     this.checkAlignment(offset, bytes.length);
     return bytes.length === 0 ? 0 : this.store(offset, bytes, offset);
   }
 
-  truncate(size: number): Outcome {
+  truncate(size: number): SyscallResult {
     const { storage, inode } = this;
     // A truncation may write its last page back, with what a program has stored there.
     storage.mapped.collect(inode, size, 1);
@@ -76,7 +76,7 @@ export class DiskFile extends SeekableFile {
     });
   }
 
-  allocate(offset: number, length: number, how: Allocation): Outcome {
+  allocate(offset: number, length: number, how: Allocation): SyscallResult {
     const { storage, inode } = this;
     storage.mapped.collect(inode, offset, length);
     return storage.change(['fallocate', this.handle, offset, length, how], () => {
@@ -86,7 +86,7 @@ export class DiskFile extends SeekableFile {
     });
   }
 
-  sync(scope: SyncScope = {}): Outcome {
+  sync(scope: SyncScope = {}): SyscallResult {
     const { storage, handle } = this;
     const { fromBytes = 0, untilBytes = Infinity } = scope.range ?? {};
     storage.checked(
@@ -114,15 +114,15 @@ export class DiskFile extends SeekableFile {
   }
 
   /** A `position` of -1 also moves that of the shared kernel. */
-  private store(offset: number, bytes: Uint8Array, position: number): Outcome {
+  private store(offset: number, bytes: Uint8Array, position: number): SyscallResult {
     const { storage, inode } = this;
-    const finish = (count: number): Outcome => {
+    const finish = (count: number): SyscallResult => {
       if (this.flags & FLAG.O_DSYNC) return then(this.sync(scopeOfWrite(this.flags, offset, count)), () => count);
       if (this.flags & FLAG.O_DIRECT) this.writeToDevice(offset, offset + count);
       return count;
     };
     storage.mapped.collect(inode, offset, bytes.length);
-    const write = (): Outcome => storage.change(['write', this.handle, bytes, position], finish);
+    const write = (): SyscallResult => storage.change(['write', this.handle, bytes, position], finish);
     const outcome = this.flags & FLAG.O_DIRECT ? storage.files.journal.directly(this.name, write) : write();
     storage.mapped.refresh(inode, offset, bytes.length);
     return outcome;

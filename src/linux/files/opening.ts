@@ -3,7 +3,7 @@
 import type { ChangingCall, Instead } from '../../kernel/file-requests.ts';
 import { PASSED } from '../../kernel/overlay.ts';
 import { checked, fail, unsupported } from '../abi.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import { DiskFile } from './disk-file.ts';
 import { isKernelPath, type Viewer } from './made-up.ts';
 import { FLAG, type OpenFile } from './open-file.ts';
@@ -18,9 +18,9 @@ const OPENING_FLAGS = FLAG.O_CREAT | FLAG.O_EXCL | FLAG.O_TRUNC | FLAG.O_CLOEXEC
 export function changeAt(
   viewer: Viewer,
   call: ChangingCall,
-  finish?: (result: number) => Outcome,
+  finish?: (result: number) => SyscallResult,
   instead?: Instead,
-): Outcome {
+): SyscallResult {
   const { overlay, storage, container } = viewer.process.job;
   const path = call[1] as string;
   const before = entryAt(viewer, path);
@@ -33,7 +33,7 @@ export function changeAt(
   }
   const answer = overlay.answer(call);
   if (answer !== PASSED) checked(answer);
-  const reportAndFinish = (result: number): Outcome => {
+  const reportAndFinish = (result: number): SyscallResult => {
     viewer.host.watches.changedName(call, before);
     return finish?.(result) ?? 0;
   };
@@ -51,7 +51,7 @@ export function makeSpecialFile(
   kind: 'socket' | 'device',
   mode: number,
   finish: (ino: number) => number,
-): Outcome {
+): SyscallResult {
   const { job, umask } = viewer.process;
   return changeAt(viewer, ['open', path, FLAG.O_CREAT | FLAG.O_EXCL, mode & ~umask], (handle) => {
     const file = new DiskFile(job.storage, handle).hold();
@@ -61,7 +61,7 @@ export function makeSpecialFile(
   });
 }
 
-function openNamedPipe({ host, process }: Viewer, { entry }: Found, flags: number): Outcome {
+function openNamedPipe({ host, process }: Viewer, { entry }: Found, flags: number): SyscallResult {
   const { ino } = entry.status;
   const known = host.namedPipes.get(ino);
   const pipe = known !== undefined && known.readers.size + known.writers.size > 0 ? known : new Pipe(host.nextId());
@@ -77,7 +77,7 @@ function openNamedPipe({ host, process }: Viewer, { entry }: Found, flags: numbe
 }
 
 /** Returns the new descriptor. */
-export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mode: number): Outcome {
+export function openAt(viewer: Viewer, { path, entry }: Place, flags: number, mode: number): SyscallResult {
   const { descriptors, job, umask } = viewer.process;
   const add = (file: OpenFile): number => {
     file.flags = (flags & ~OPENING_FLAGS) | FLAG.O_LARGEFILE;

@@ -5,7 +5,7 @@ import type { Owner } from '../../kernel/owner.ts';
 import { checked, LimitReached } from '../abi.ts';
 import type { Steps } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
-import { type Outcome, WaitQueue } from '../waiting.ts';
+import { type SyscallResult, WaitQueue } from '../waiting.ts';
 import type { Watches } from './inotify.ts';
 import type { MappedFiles } from './mapped-files.ts';
 
@@ -48,7 +48,7 @@ export class Storage {
   }
 
   /** A call that changes the disk. Its thread waits for the device, and faults can hit before and after it. */
-  change(call: ChangingCall, finish: (result: number) => Outcome = () => 0, instead?: Instead): Outcome {
+  change(call: ChangingCall, finish: (result: number) => SyscallResult = () => 0, instead?: Instead): SyscallResult {
     const { host, owner } = this;
     const [name, file] = call;
     const path = typeof file === 'string' ? file : this.pathOf(file);
@@ -76,7 +76,7 @@ export class Storage {
     // Once a process is seen to be dead, none of its calls may take effect any more.
     host.files.begin(owner, call, onDone, () => (done.listeners.size === 0 ? 'EINTR' : instead?.()));
     visit?.('inside');
-    const retry = (): Outcome | undefined => {
+    const retry = (): SyscallResult | undefined => {
       if (answer === undefined) return undefined;
       host.conditions.calls.passes(host.machine.id, 'after', name, path);
       visit?.('after');

@@ -6,7 +6,7 @@ import { OpenFile } from '../files/open-file.ts';
 import { madeUpStatus, type Status } from '../files/status.ts';
 import type { Steps } from '../steps.ts';
 import type { Launch, Surroundings } from '../surroundings.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import { AF, ANYWHERE, inetBytes, readInet } from './addresses.ts';
 
 export const SOCK = { STREAM: 1, DGRAM: 2, RAW: 3, SEQPACKET: 5 } as const;
@@ -56,7 +56,7 @@ export abstract class Socket extends OpenFile {
   /** Null if it would have to wait. A datagram is returned whole, even if it is longer. */
   abstract receive(length: number, peeks: boolean): Message | null;
 
-  connect(_to: Address): Outcome {
+  connect(_to: Address): SyscallResult {
     return fail('EOPNOTSUPP');
   }
 

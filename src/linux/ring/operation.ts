@@ -3,13 +3,13 @@
 import { ERRNO } from '../abi.ts';
 import type { Calls } from '../calls/call.ts';
 import { FLAG, POLL, WOULD_BLOCK } from '../files/open-file.ts';
-import { type Outcome, then, type Wait } from '../waiting.ts';
+import { type SyscallResult, then, type Wait } from '../waiting.ts';
 import { ANY_SLOT } from './file-slots.ts';
 import type { Sqe } from './layout.ts';
 import type { Request } from './request.ts';
 import type { Ring } from './ring.ts';
 
-export type Work = () => Outcome;
+export type Work = () => SyscallResult;
 
 export interface Operation {
   /** For `--strace`, the fields that it uses, and a letter for each as in a table of system calls. */
@@ -28,13 +28,13 @@ export interface Operation {
 export type Operations = Readonly<Record<string, Operation>>;
 
 /** Calls the handler of a system call for a request. */
-export function handle([, handler]: Calls[string], { caller }: Request, ...values: number[]): Outcome {
+export function handle([, handler]: Calls[string], { caller }: Request, ...values: number[]): SyscallResult {
   const at = (index: number): number => values[index] ?? 0;
   return handler(caller, at(0), at(1), at(2), at(3), at(4), at(5));
 }
 
 /** Gives `use` a descriptor for the file of a request. The request decides whether to wait, whatever O_NONBLOCK says. */
-export function withDescriptor(request: Request, waits: boolean, use: (fd: number) => Outcome): Outcome {
+export function withDescriptor(request: Request, waits: boolean, use: (fd: number) => SyscallResult): SyscallResult {
   const file = request.file!;
   const { flags } = file;
   file.flags = waits ? flags & ~FLAG.O_NONBLOCK : flags | FLAG.O_NONBLOCK;
@@ -48,7 +48,7 @@ export function withDescriptor(request: Request, waits: boolean, use: (fd: numbe
 }
 
 /** Waits for the file of a request. Linux goes on in the thread that has submitted it, and cancels it if that has ended. */
-export function onChange(request: Request, retry: () => Outcome | undefined): Wait {
+export function onChange(request: Request, retry: () => SyscallResult | undefined): Wait {
   return {
     on: [request.file!.changes],
     retry: () => (request.caller.thread.hasEnded ? -ERRNO.ECANCELED : retry()),
@@ -57,8 +57,8 @@ export function onChange(request: Request, retry: () => Outcome | undefined): Wa
 }
 
 /** Makes an attempt now, and again whenever the file has one of these events, until it no longer would block. */
-export function whenPossible(request: Request, events: number, attempt: Work): Outcome {
-  const once = (): Outcome | undefined => {
+export function whenPossible(request: Request, events: number, attempt: Work): SyscallResult {
+  const once = (): SyscallResult | undefined => {
     const outcome = attempt();
     return outcome === WOULD_BLOCK ? undefined : outcome;
   };
@@ -78,7 +78,11 @@ export function repeatedly(request: Request, ring: Ring, resultMin: number, atte
 }
 
 /** Moves a new descriptor to the registered files, if the request asks for that. */
-export function installed({ sqe, caller: { descriptors } }: Request, { files }: Ring, opening: Outcome): Outcome {
+export function installed(
+  { sqe, caller: { descriptors } }: Request,
+  { files }: Ring,
+  opening: SyscallResult,
+): SyscallResult {
   if (sqe.file_index === 0) return opening;
   return then(opening, (fd) => {
     if (fd < 0) return fd;

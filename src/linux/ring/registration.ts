@@ -7,7 +7,7 @@ import { constantName } from '../constant-names.ts';
 import { EventFile } from '../files/counters.ts';
 import { array, int, long, pointer, struct, u8, u16, u32, u64 } from '../struct.ts';
 import type { Range } from '../tracing/memory.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import { BufferList, BufferRing } from './buffer-groups.ts';
 import { EBADFD } from './layout.ts';
 import { updateFiles } from './resources.ts';
@@ -15,7 +15,7 @@ import { Ring } from './ring.ts';
 import { OPERATIONS } from './submission.ts';
 import { cancelsAll, timeAt, toCancel } from './waits.ts';
 
-type Command = (caller: Caller, ring: Ring, at: number, count: number) => Outcome;
+type Command = (caller: Caller, ring: Ring, at: number, count: number) => SyscallResult;
 
 const IOVEC = struct({ iov_base: pointer, iov_len: long });
 const RSRC_REGISTER = struct({ nr: u32, flags: u32, resv2: long, data: pointer, tags: pointer });
@@ -170,7 +170,7 @@ function unregisterBufferRing({ memory }: Caller, { bufferGroups }: Ring, at: nu
   return bufferGroups.delete(bgid) ? 0 : fail('ENOENT');
 }
 
-function syncCancel(caller: Caller, ring: Ring, at: number): Outcome {
+function syncCancel(caller: Caller, ring: Ring, at: number): SyscallResult {
   const { addr, fd, flags } = caller.memory.get(SYNC_CANCEL, at);
   const timeoutNs = timeAt(caller.memory, at + SYNC_CANCEL.offsetOf.timeout);
   const found = toCancel(caller, ring, addr, fd, flags);

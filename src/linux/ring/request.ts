@@ -5,7 +5,7 @@ import { Background } from '../background.ts';
 import type { Caller } from '../calls/call.ts';
 import { constantName } from '../constant-names.ts';
 import type { OpenFile } from '../files/open-file.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import { SQE, type Sqe } from './layout.ts';
 import { RequestMemory } from './request-memory.ts';
 
@@ -23,7 +23,7 @@ export class Request implements Closable {
   /** Tells apart the random choices for requests of the same instant. */
   readonly id: number;
   readonly background: Background;
-  work: () => Outcome = () => -ERRNO.ECANCELED;
+  work: () => SyscallResult = () => -ERRNO.ECANCELED;
   /** Whether this result cancels the requests that are linked behind it. */
   isFailure: (result: number) => boolean = (result) => result < 0;
   /** Its line for `--strace`, while somebody listens. */

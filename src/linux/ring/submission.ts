@@ -6,7 +6,7 @@ import { describe, unfinished } from '../call-log.ts';
 import type { Caller } from '../calls/call.ts';
 import { DiskFile } from '../files/disk-file.ts';
 import { Socket } from '../net/socket.ts';
-import type { Outcome } from '../waiting.ts';
+import type { SyscallResult } from '../waiting.ts';
 import { FILE_OPERATIONS } from './file-operations.ts';
 import { IOSQE, otherFlags, SETUP } from './layout.ts';
 import type { Operation, Operations, Work } from './operation.ts';
@@ -30,7 +30,7 @@ function filesOf({ sqe, caller }: Request, ring: Ring): Ring['files'] | Caller['
 }
 
 /** The file is looked up only now, because an earlier request of the chain may have opened it. */
-function begin(request: Request, ring: Ring, { target }: Operation, work: Work): Outcome {
+function begin(request: Request, ring: Ring, { target }: Operation, work: Work): SyscallResult {
   const { sqe, caller, line } = request;
   const { world, machine } = caller.host.surroundings;
   if (target === 'file') request.file = (filesOf(request, ring).find(sqe.fd) ?? fail('EBADF')).hold();

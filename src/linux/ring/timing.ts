@@ -5,7 +5,7 @@
 
 import type { Caller } from '../calls/call.ts';
 import { DiskFile } from '../files/disk-file.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import type { Work } from './operation.ts';
 import type { Request } from './request.ts';
 import type { Ring } from './ring.ts';
@@ -30,9 +30,9 @@ function faultDelayNs({ caller: { host, thread, process }, file, name }: Request
   return delayUs * 1_000;
 }
 
-export function inAnyOrder(request: Request, work: Work): Outcome {
+export function inAnyOrder(request: Request, work: Work): SyscallResult {
   const { clock } = request.caller.host;
-  const completeLater = (result: number): Outcome => ({
+  const completeLater = (result: number): SyscallResult => ({
     deadlineNs: clock.nowNs + randomDelayNs(request),
     onTimeout: () => result,
     signals: 'wait',
@@ -48,7 +48,7 @@ export function inAnyOrder(request: Request, work: Work): Outcome {
  * Finding out that a thread spins costs as much as thousands of system calls. So one that is known to spin on its completion queue
  * mostly returns from a submission only when the disk has caught up, as if it had lost its processor for that time.
  */
-export function afterCatchingUp({ host }: Caller, ring: Ring, result: number): Outcome {
+export function afterCatchingUp({ host }: Caller, ring: Ring, result: number): SyscallResult {
   const onDisk = [...ring.running].filter(({ file }) => file instanceof DiskFile);
   const onlyReads = onDisk.every(({ name }) => name.startsWith('IORING_OP_READ'));
   // A program that answers before its write has completed must still be found out.

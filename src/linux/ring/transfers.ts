@@ -8,7 +8,7 @@ import { flagNames } from '../constant-names.ts';
 import { FLAG, POLL, SeekableFile } from '../files/open-file.ts';
 import { TcpSocket } from '../net/tcp.ts';
 import { lengthOf, type Range } from '../tracing/memory.ts';
-import { type Outcome, then } from '../waiting.ts';
+import { type SyscallResult, then } from '../waiting.ts';
 import { CQE_BUFFER_SHIFT, CQE_F, IOSQE, SETUP } from './layout.ts';
 import {
   handle,
@@ -45,7 +45,7 @@ function rangesOf({ sqe, memory }: Request, ring: Ring, buffers: Buffers): Range
 }
 
 /** Reads into the request's own ranges, or into a provided buffer, which is used up only if there is data. */
-function fill(request: Request, ring: Ring, own: Range[], reading: (ranges: Range[]) => Outcome): Outcome {
+function fill(request: Request, ring: Ring, own: Range[], reading: (ranges: Range[]) => SyscallResult): SyscallResult {
   const { sqe, memory } = request;
   if (!(sqe.flags & IOSQE.BUFFER_SELECT)) return reading(own);
   const group = ring.bufferGroups.get(sqe.buf_index) ?? fail('ENOBUFS');
@@ -66,12 +66,12 @@ function transfer(direction: 'read' | 'write', buffers: Buffers): Operation {
     const ranges = rangesOf(request, ring, buffers);
     const length = lengthOf(ranges);
     request.isFailure = (result) => result < length;
-    const move = (fd: number): Outcome => {
+    const move = (fd: number): SyscallResult => {
       const offset = request.file instanceof SeekableFile ? sqe.off : -1;
       if (reads) return fill(request, ring, ranges, (chosen) => read(caller, fd, chosen, offset));
       return writeWithFlags(caller, fd, ranges, offset, sqe.op_flags & ~(RWF_HIPRI | RWF_NOWAIT));
     };
-    const attempt = (): Outcome => withDescriptor(request, false, move);
+    const attempt = (): SyscallResult => withDescriptor(request, false, move);
     return () => {
       if (ring.setup & SETUP.IOPOLL && !(request.file!.flags & FLAG.O_DIRECT)) fail('EOPNOTSUPP');
       return sqe.op_flags & RWF_NOWAIT ? attempt() : whenPossible(request, reads ? POLL.IN : POLL.OUT, attempt);
@@ -95,7 +95,7 @@ function checkVariant({ sqe, name }: Request, simulated: number): void {
 }
 
 /** Unlike a blocking call, a request ends after a part of its bytes, unless it has MSG_WAITALL. */
-function onSocket(request: Request, events: number, length: number, call: (fd: number) => Outcome): Work {
+function onSocket(request: Request, events: number, length: number, call: (fd: number) => SyscallResult): Work {
   const flags = request.sqe.op_flags;
   if (flags & MSG.WAITALL) request.isFailure = (result) => result < length;
   if (flags & (MSG.WAITALL | MSG.DONTWAIT)) return () => withDescriptor(request, true, call);
@@ -112,7 +112,7 @@ function send(request: Request): Work {
   );
 }
 
-function notingMore(request: Request, receiving: Outcome): Outcome {
+function notingMore(request: Request, receiving: SyscallResult): SyscallResult {
   return then(receiving, (count) => {
     const { file } = request;
     if (count > 0 && file instanceof TcpSocket && file.poll() & POLL.IN) request.cqeFlags |= CQE_F.SOCK_NONEMPTY;
@@ -125,7 +125,7 @@ function recv(request: Request, ring: Ring): Work {
   checkVariant(request, RECVSEND_POLL_FIRST | RECV_MULTISHOT);
   if (flags & IOSQE.BUFFER_SELECT && op_flags & MSG.WAITALL)
     unsupported('IORING_OP_RECV with IOSQE_BUFFER_SELECT and MSG_WAITALL', 'EINVAL');
-  const call = (fd: number): Outcome =>
+  const call = (fd: number): SyscallResult =>
     fill(request, ring, [[addr, len]], ([range]) =>
       notingMore(request, handle(MESSAGE_CALLS['recvfrom']!, request, fd, ...range!, op_flags)),
     );
@@ -167,8 +167,8 @@ function recvmsg(request: Request): Work {
 function accept(request: Request, ring: Ring): Work {
   const { addr, off, op_flags, ioprio } = request.sqe;
   checkVariant(request, ACCEPT_MULTISHOT);
-  const call = (fd: number): Outcome => handle(SOCKET_CALLS['accept4']!, request, fd, addr, off, op_flags);
-  const once = (): Outcome => installed(request, ring, withDescriptor(request, false, call));
+  const call = (fd: number): SyscallResult => handle(SOCKET_CALLS['accept4']!, request, fd, addr, off, op_flags);
+  const once = (): SyscallResult => installed(request, ring, withDescriptor(request, false, call));
   return () => whenPossible(request, POLL.IN, ioprio & ACCEPT_MULTISHOT ? repeatedly(request, ring, 0, once) : once);
 }
 

@@ -6,7 +6,7 @@ import { CLOCK } from '../clock.ts';
 import { flagNames } from '../constant-names.ts';
 import { POLL } from '../files/open-file.ts';
 import type { Memory } from '../tracing/memory.ts';
-import type { Outcome, Wait } from '../waiting.ts';
+import type { SyscallResult, Wait } from '../waiting.ts';
 import { otherFlags } from './layout.ts';
 import { type Operations, onChange, type Work } from './operation.ts';
 import type { Request } from './request.ts';
@@ -89,7 +89,7 @@ function timeoutRemove(request: Request, ring: Ring): Work {
   };
 }
 
-function untilEvent(request: Request, ring: Ring): Outcome {
+function untilEvent(request: Request, ring: Ring): SyscallResult {
   const { sqe, background } = request;
   const wanted = sqe.op_flags | POLL.ERR | POLL.HUP | POLL.RDHUP;
   const look = (): number | undefined => {

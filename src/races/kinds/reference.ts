@@ -1,6 +1,6 @@
 /** Compares a trial with runs that are correct by construction, such as an event that is delivered once. */
 import type { Act } from '../acts.ts';
-import { agreedColumns, differencesOf, type Hides, learnColumns, nearest, type Outcome } from '../compare.ts';
+import { agreedColumns, differencesOf, type Hides, learnColumns, nearest, type ObservedState } from '../compare.ts';
 import { type Account, type Described, type Evidence, type Grade, graded, type Judged } from '../grades.ts';
 import { SystemProfile } from '../profile.ts';
 import { type Observed, SKEW_MS, type TrialOptions } from '../runner.ts';
@@ -44,7 +44,7 @@ export class References<Run extends Observed> {
     for (const [first, ...others] of repeats) for (const other of others) learnColumns(this.profile, first!, other);
   }
 
-  outcome({ effects }: Pick<Observed, 'effects'>, hides?: Hides): Outcome {
+  outcome({ effects }: Pick<Observed, 'effects'>, hides?: Hides): ObservedState {
     return this.setup.runner.outcome(effects, hides, this.profile);
   }
 

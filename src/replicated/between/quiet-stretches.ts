@@ -1,7 +1,7 @@
 /** Checks a cluster between its faults. The next fault, or the healing at the end, would cure many a stall. */
 import { reviveHosts } from '../../engine/liveness.ts';
 import { leaveNote } from '../../engine/narrator.ts';
-import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../../faults/strike.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import { QUIET_CHECKS } from '../../plan/work-marks.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -51,7 +51,7 @@ export class QuietStretches {
     this.steadiness = new Steadiness(run, cluster);
   }
 
-  begin(strike: Strike): Outcome {
+  begin(strike: Strike): InjectionResult {
     if (this.due !== undefined) return later('another quiet stretch is under way');
     const { label } = strike.fault;
     const withholdsWrites = strike.choice('writes') === 'withheld';

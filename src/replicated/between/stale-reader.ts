@@ -1,6 +1,6 @@
 /** Clients that write soon leave a leader that is cut off, and so never see its stale reads. This one stays. */
 import { isOk } from '../../engine/histories/workloads/attempt.ts';
-import { fired, type Outcome, type Strike } from '../../faults/strike.ts';
+import { fired, type InjectionResult, type Strike } from '../../faults/strike.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { Client } from '../client.ts';
@@ -22,7 +22,7 @@ export function stayAndRead(
   clients: WorkloadClients,
   asked: readonly Machine[],
   states: NodeStates | undefined,
-): Outcome {
+): InjectionResult {
   const { world } = strike;
   const node = strike.machine(strike.hosts[0]!);
   const others = asked.filter((each) => each !== node);

@@ -5,7 +5,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { type Attempt, isOk } from '../../engine/histories/workloads/attempt.ts';
 import { leaveNote } from '../../engine/narrator.ts';
-import { later, type Outcome, type Strike } from '../../faults/strike.ts';
+import { type InjectionResult, later, type Strike } from '../../faults/strike.ts';
 import { listText } from '../../report/explain/words.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -51,7 +51,7 @@ export class PowerCut {
     return this.cut?.hasCome === false;
   }
 
-  arm(strike: Strike): Outcome {
+  arm(strike: Strike): InjectionResult {
     if (this.cut !== undefined) return later('another such fault is under way');
     const cut: Cut = { strike, dueUs: strike.world.nowUs + strike.number('withinUs'), hasCome: false, late: [] };
     this.cut = cut;

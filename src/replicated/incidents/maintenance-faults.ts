@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { actionMarks } from '../../system/definition/roles.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
@@ -65,7 +65,7 @@ export class MaintenanceFaults {
     return action !== undefined && this.cluster.clients!.isActing && (call !== undefined || mark === 'file-changed');
   }
 
-  private arm(strike: Strike): Outcome {
+  private arm(strike: Strike): InjectionResult {
     const host = strike.hosts[0]!;
     this.armed.set(host, { strike, left: strike.number('nth'), turn: strike.draw(0, 0) >>> 0 });
     return { kind: 'armed', end: () => void this.armed.delete(host) };

@@ -2,7 +2,7 @@
 
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
-import { type Outcome, refused, type Strike } from '../../faults/strike.ts';
+import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
 import type { SystemDefinition, Tolerances } from '../../system/definition/programs.ts';
 import type { NodeStates } from '../states.ts';
 import { BURST_DONE } from '../workloads/pace.ts';
@@ -71,9 +71,9 @@ export function invariantsOf(definition: SystemDefinition): Record<string, strin
 }
 
 /** By the world of a run, what injects the two faults below. */
-export const WRITE_INJECTORS = new WeakMap<object, (strike: Strike) => Outcome>();
+export const WRITE_INJECTORS = new WeakMap<object, (strike: Strike) => InjectionResult>();
 
-const strike = (given: Strike): Outcome =>
+const strike = (given: Strike): InjectionResult =>
   WRITE_INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario');
 
 export const POWER_LOSS_IN_WRITE: FaultKind = ownKind({
@@ -92,7 +92,7 @@ export const NO_SPACE: FaultKind = ownKind({
   strike,
 });
 
-export const MAINTENANCE_INJECTORS = new WeakMap<object, (strike: Strike) => Outcome>();
+export const MAINTENANCE_INJECTORS = new WeakMap<object, (strike: Strike) => InjectionResult>();
 
 export const CRASH_IN_MAINTENANCE: FaultKind = ownKind({
   kind: 'host.crash-in-maintenance',

@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { killInCall } from '../../system/faults/kill-in-call.ts';
@@ -70,12 +70,12 @@ export class WriteFaults {
     killInCall(this.engine, this.kernels[host]!, label);
   }
 
-  private armPowerLoss(strike: Strike): Outcome {
+  private armPowerLoss(strike: Strike): InjectionResult {
     this.armed.set(strike, { sinceUs: this.engine.world.nowUs, writes: 0 });
     return { kind: 'armed', end: () => void this.armed.delete(strike) };
   }
 
-  private fill(strike: Strike): Outcome {
+  private fill(strike: Strike): InjectionResult {
     const disks = strike.hosts.map((host) => strike.disk(host));
     for (const disk of disks) disk.exhaust(strike.fault.label);
     return {

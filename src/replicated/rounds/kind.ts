@@ -1,7 +1,7 @@
 /** The fault `cluster.round`. The rounds of a run take turns, so that shrinking can drop any of them. */
 import { choice, type FaultKind, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
-import { later, type Outcome, refused } from '../../faults/strike.ts';
+import { type InjectionResult, later, refused } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import {
   type Choices,
@@ -51,7 +51,7 @@ class Rounds {
     engine.lastChecks.push(() => this.round?.isOver === false && this.count(this.round));
   }
 
-  add(fault: FaultPlan): Outcome {
+  add(fault: FaultPlan): InjectionResult {
     const { engine } = this.cluster.run;
     this.waiting.push(fault);
     engine.appoint(engine.world.nowUs + 1, () => this.beginNext());

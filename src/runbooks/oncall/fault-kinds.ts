@@ -1,15 +1,15 @@
 /** The incidents that only scenarios of a user's system have. This file is loaded with every such system, so it stays small. */
 import { type FaultKind, number, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
-import { type Outcome, refused, type Strike } from '../../faults/strike.ts';
+import { type InjectionResult, refused, type Strike } from '../../faults/strike.ts';
 
 /** By the world of a scenario run, what injects them there. */
-export const INJECTORS = new WeakMap<object, (strike: Strike) => Outcome>();
+export const INJECTORS = new WeakMap<object, (strike: Strike) => InjectionResult>();
 
 const text = (name: string, byDefault: string): ParamSpec => ({ kind: 'text', name, default: byDefault });
 
 function incident(kind: string, words: string, params: readonly ParamSpec[]): FaultKind {
-  const strike = (given: Strike): Outcome =>
+  const strike = (given: Strike): InjectionResult =>
     INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario');
   // Nothing ends these but the operator's commands.
   return ownKind({ kind, words, params, lasts: 'instant', strike });

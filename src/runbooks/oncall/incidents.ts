@@ -1,7 +1,7 @@
 /** Injects the faults of fault-kinds.ts. The other application has a host of its own. */
 
 import { partOf } from '../../faults/kind.ts';
-import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../../faults/strike.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { FOREVER_US, type Steps } from '../../platform/host/tool.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -18,7 +18,7 @@ export const INCIDENT_MARKS = { idle: 'postgres-session-left-open', full: 'redis
 /** The keys of one round trip hold at most so many bytes. */
 const BATCH_BYTES = 262_144;
 
-export function inject(site: Site, platform: Platform, files: LargeFiles, strike: Strike): Outcome {
+export function inject(site: Site, platform: Platform, files: LargeFiles, strike: Strike): InjectionResult {
   const { kind, label } = strike.fault;
   const machine = machineAt(site, strike.hosts[0]!);
   const service = serviceOn(site, machine);

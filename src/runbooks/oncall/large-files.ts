@@ -1,6 +1,6 @@
 /** Files that fill a host's disk. Only the shells see them, and the disk has their bytes for as long as they exist. */
 import type { HostTree } from '../../engine/reach.ts';
-import { fired, type Outcome, type Strike } from '../../faults/strike.ts';
+import { fired, type InjectionResult, type Strike } from '../../faults/strike.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND } from '../../sim/time.ts';
@@ -23,7 +23,7 @@ export class LargeFiles {
     return this.site.oneHost || this.site.platform === 'docker';
   }
 
-  inject(machine: Machine, strike: Strike): Outcome {
+  inject(machine: Machine, strike: Strike): InjectionResult {
     const { site, files } = this;
     const { disk } = machine;
     const path = strike.choice('path');

@@ -2,7 +2,7 @@
  * Decides whether a failure proves the runbook wrong. A simulated system has less than the real one, so most failures
  * prove nothing. What is left is a command that could work nowhere, or a name that is very probably a slip.
  */
-import type { Judgement, Outcome } from './judge.ts';
+import type { CommandOutput, Judgement } from './judge.ts';
 import { isNearMiss } from './known-tools.ts';
 
 /** Words that a reader may be meant to replace: `[PID]`, `{id}`, `<a, b>`, `...`, `YOUR_TOKEN` and `YYYY-MM-DD`. */
@@ -34,7 +34,7 @@ const doubted = (judgement: Judgement, doubt: string): Judgement => ({
 });
 
 /** `names`: those of the system's hosts, units, workloads and namespaces. */
-export function ifCertain(judgement: Judgement, { text, stderr }: Outcome, names: readonly string[]): Certain {
+export function ifCertain(judgement: Judgement, { text, stderr }: CommandOutput, names: readonly string[]): Certain {
   const { verdict, kind, message } = judgement;
   if (verdict !== 'wrong' || kind === 'unknown-command' || kind === 'refused') return judgement;
   const code = text.replace(/\s#.*/g, '');

@@ -12,7 +12,7 @@ export interface Judgement {
   readonly message: string;
 }
 
-export interface Outcome {
+export interface CommandOutput {
   readonly text: string;
   readonly code: number;
   readonly stdout: string;
@@ -80,7 +80,7 @@ const judged = (verdict: Verdict, kind: Judgement['kind'], message: string): Jud
 const firstLine = (text: string): string => (text.trim().split('\n')[0] ?? '').replace(/^-?bash: (?:line \d+: )?/, '');
 
 /** Null for a command that worked. */
-export function judge(outcome: Outcome, around: Circumstances): Judgement | null {
+export function judge(outcome: CommandOutput, around: Circumstances): Judgement | null {
   const judgement = ofOutcome(outcome, around);
   const name = /(?:no host |no namespace |Unit |"|container: )([\w.-]+)/.exec(judgement?.message ?? '')?.[1] ?? '';
   if (judgement?.verdict === 'wrong' && judgement.kind === 'unknown-resource') {
@@ -101,7 +101,7 @@ export function judge(outcome: Outcome, around: Circumstances): Judgement | null
   return judged('not-checked', judgement.kind, `${judgement.message} (the runbook describes another system)`);
 }
 
-function ofOutcome(outcome: Outcome, around: Circumstances): Judgement | null {
+function ofOutcome(outcome: CommandOutput, around: Circumstances): Judgement | null {
   const { text, complaints, interruptedAfter } = outcome;
   const all = complaints.map((complaint) => ofComplaint(complaint, text, around));
   if (all[0] !== undefined) return all[0];
@@ -142,7 +142,7 @@ function ofComplaint({ kind, command, printed }: Complaint, text: string, around
     : judged('wrong', kind, `unknown command ${name}; did you mean ${meant}?`);
 }
 
-function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstances): Judgement | null {
+function ofFailure({ text, code, stdout, stderr }: CommandOutput, around: Circumstances): Judgement | null {
   // A bare exit only passes on the exit code of the command before it.
   if (/^\s*(?:exit|logout) *(?:#.*)?$/.test(text)) return null;
   // The author has thought of a failure here.

@@ -8,7 +8,7 @@ import { Terminal } from '../operator/terminal.ts';
 import type { Visit } from '../rehearsal/visit.ts';
 import { type Certain, ifCertain } from './certainty.ts';
 import { programOf, type RunbookCommand } from './commands.ts';
-import { FOLLOWS, type Judgement, judge, type Outcome } from './judge.ts';
+import { type CommandOutput, FOLLOWS, type Judgement, judge } from './judge.ts';
 import { KNOWN_TOOLS } from './known-tools.ts';
 import { Layout, PORTS } from './layout.ts';
 import { fill, givenValue, type Values, variablesNeeded } from './placeholders.ts';
@@ -157,7 +157,7 @@ export class Reader {
   }
 
   /** Types a command, and again as long as another host or a stand-in may help. */
-  private attempt(given: string, shell: Shell): { outcome: Outcome; host: string } {
+  private attempt(given: string, shell: Shell): { outcome: CommandOutput; host: string } {
     let text = asTyped(this.standIns?.before(given) ?? given);
     let terminal = this.terminal;
     for (let tries = 1; ; tries++) {
@@ -191,7 +191,7 @@ export class Reader {
   }
 
   /** journalctl and `systemctl is-active` take any name without an error, and so would hide one that is wrong. */
-  private withMissingUnit(outcome: Outcome, host: string): Outcome {
+  private withMissingUnit(outcome: CommandOutput, host: string): CommandOutput {
     const { text, stderr } = outcome;
     const unit =
       /(?:journalctl[^|;]* (?:-\w*u|--unit)[ =]|systemctl is-(?:active|failed) )(\w[\w@-]*)(?:\.service)?(?![^\s'"])/.exec(
@@ -203,7 +203,7 @@ export class Reader {
   }
 
   /** Runbooks rarely say on which host they are typed. This is the one whose unit or local port a command has missed. */
-  private serverFor({ text, code, stdout, stderr }: Outcome, shell: Shell): string | undefined {
+  private serverFor({ text, code, stdout, stderr }: CommandOutput, shell: Shell): string | undefined {
     const isAtHome = shell.host.name === this.options.host;
     if (
       !this.options.mayMove ||
@@ -259,7 +259,7 @@ export class Reader {
     return `no value for the placeholder ${missing.join(', ')}; ${remedy}`;
   }
 
-  private type(text: string, terminal = this.terminal): Outcome {
+  private type(text: string, terminal = this.terminal): CommandOutput {
     const { shells, engine } = this.visit;
     const complaints: Complaint[] = [];
     const { shell } = terminal;

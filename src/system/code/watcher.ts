@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import type { CallInProgress } from '../../kernel/call-watcher.ts';
 import type { LinuxHost } from '../../linux/host.ts';
 import type { CodeMapping, Process, Thread } from '../../linux/tasks/tasks.ts';
@@ -57,7 +57,7 @@ export class CodeWatcher {
     return [...(this.hosts.get(host)?.processes.values() ?? [])].filter(({ threads }) => threads.size > 0);
   }
 
-  hold(strike: Strike): Outcome {
+  hold(strike: Strike): InjectionResult {
     const holds = new Holds(this.engine, strike, this.stacks);
     this.holds.push(holds);
     for (const { threads, code } of strike.hosts.flatMap((host) => this.processesOn(host))) {

@@ -3,7 +3,7 @@
  * two `writeSync` calls, or the steps of a commit in SQLite.
  */
 import type { Engine } from '../../engine/engine.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import type { CallInProgress, CallVisit, CallWatcher } from '../../kernel/call-watcher.ts';
 import { isAtSite, SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -76,7 +76,7 @@ export class CallFaults implements CallWatcher {
     return this.points.visit(call);
   }
 
-  arm(strike: Strike): Outcome {
+  arm(strike: Strike): InjectionResult {
     const { fault, hosts } = strike;
     if (fault.kind === SWEEP || isAtSite(fault)) return this.points.arm(strike);
     const [call, when, left] = [strike.choice('call'), strike.choice('when'), strike.number('nth')];

@@ -1,7 +1,7 @@
 /** The kinds of faults that hit inside a file call. */
 import { choice, type FaultKind, HOUR_US, number, type ParamSpec } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { CHANGING_CALLS } from '../../kernel/file-requests.ts';
 import { SWEEP } from '../../plan/crash-points.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
@@ -21,7 +21,7 @@ export const INLINED_SITES = 'inlinedSites';
 export const CALL_SETTINGS = { [INLINED_SITES]: 0, [ERRORS_IN_CALLS]: 0, [POINTS_FROM]: -1 };
 
 interface Arming {
-  readonly calls: { arm(strike: Strike): Outcome };
+  readonly calls: { arm(strike: Strike): InjectionResult };
 }
 
 const AT_CALL = { lasts: 'instant', strike: (strike: Strike, { calls }: Arming) => calls.arm(strike) } as const;

@@ -4,7 +4,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { choice, HOUR_US, number } from '../../faults/kind.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { OwnKind } from '../../faults/own-kind.ts';
-import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { placeMistake, THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { scale } from '../../sim/mix.ts';
@@ -173,7 +173,7 @@ function actOn(
   strike: Strike,
   own: ProgramHosts,
   action: (kernel: Kernel) => void,
-): Outcome {
+): InjectionResult {
   // The fault comes before its effects in the trace.
   own.engine.nemesis.onFired(strike.fault.label);
   for (const kernel of kernels) kernel.act(() => action(kernel));

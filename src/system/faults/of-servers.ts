@@ -2,7 +2,7 @@
 
 import { type FaultKind, number } from '../../faults/kind.ts';
 import type { Nemesis } from '../../faults/nemesis.ts';
-import { fired, later, type Outcome, refused, type Strike } from '../../faults/strike.ts';
+import { fired, type InjectionResult, later, refused, type Strike } from '../../faults/strike.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { FaultTarget, Passage, PassageListener, ServerFaults } from '../../servers/faults.ts';
 import type { FaultParams, ServerFault } from '../../servers/server.ts';
@@ -101,7 +101,7 @@ export class ServerFaultsOfRun implements ServerFaults {
     return undefined;
   }
 
-  strike({ fault, hosts: [host = -1] }: Strike): Outcome {
+  strike({ fault, hosts: [host = -1] }: Strike): InjectionResult {
     const target = this.targets.get(host);
     const when = target?.faults.find(({ kind }) => kind === fault.kind)?.when;
     if (target === undefined || when === undefined) return refused(`its host cannot suffer ${fault.kind}`);

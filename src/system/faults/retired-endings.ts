@@ -2,7 +2,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { mixString } from '../../sim/mix.ts';
 
 const AT_SYNC = 'host.power-loss-at-sync';
@@ -46,7 +46,7 @@ export class RetiredEndings {
     this.kill(host, `is lost in the middle of a write to ${path}`);
   }
 
-  arm(strike: Strike): Outcome {
+  arm(strike: Strike): InjectionResult {
     const { kind, label } = strike.fault;
     const key = keyOf({ kind, host: strike.hosts[0]!, file: strike.number('file') });
     const armed = { key, label, left: strike.number('nth') };

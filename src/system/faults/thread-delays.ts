@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { Outcome, Strike } from '../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../faults/strike.ts';
 import { scale } from '../../sim/mix.ts';
 import type { Us } from '../../sim/time.ts';
 
@@ -17,7 +17,7 @@ export class ThreadDelays {
     this.engine = engine;
   }
 
-  arm(strike: Strike): Outcome {
+  arm(strike: Strike): InjectionResult {
     const armed = { strike, calls: 0 };
     this.armed.add(armed);
     return { kind: 'armed', end: () => void this.armed.delete(armed) };

@@ -1,6 +1,6 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
 import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
-import { fired, later, type Outcome, refused, type Strike } from '../../../faults/strike.ts';
+import { fired, type InjectionResult, later, refused, type Strike } from '../../../faults/strike.ts';
 import type { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { NEVER } from '../../infrastructure/runtime/tasks.ts';
@@ -10,7 +10,7 @@ import type { Platform } from '../platform.ts';
 /** A kind that has nothing to strike under systemd. */
 function clusterKind(
   about: Omit<OwnKind<Platform>, 'strike'>,
-  act: (strike: Strike, cluster: Kubernetes, platform: Platform) => Outcome,
+  act: (strike: Strike, cluster: Kubernetes, platform: Platform) => InjectionResult,
 ): FaultKind {
   return ownKind<Platform>({
     ...about,
@@ -20,7 +20,7 @@ function clusterKind(
 }
 
 /** Enters the present lives of the targets into a table: a restart cures them. */
-function afflict(strike: Strike, lives: Map<number, number>): Outcome {
+function afflict(strike: Strike, lives: Map<number, number>): InjectionResult {
   const up = strike.hosts.filter((host) => strike.machine(host).isUp);
   if (up.length === 0) return later('no process runs there');
   for (const host of up) lives.set(host, strike.machine(host).incarnation);

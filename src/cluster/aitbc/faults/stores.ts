@@ -1,6 +1,6 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
 import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
-import { fired, later, type Outcome, type Strike } from '../../../faults/strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../../../faults/strike.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { HOUR, MINUTE, SECOND } from '../../../sim/time.ts';
 import { Postgres } from '../../infrastructure/postgres/server.ts';
@@ -21,7 +21,7 @@ function serverKind<Server extends Postgres | Redis>(
   return ownKind<Platform>({
     ...about,
     lasts: 'lasting',
-    strike(strike, platform): Outcome {
+    strike(strike, platform): InjectionResult {
       const machine = strike.machine(strike.hosts[0] as number);
       const server = serving(machine, sort);
       if (server === null) return later('no such server runs there');

@@ -1,6 +1,6 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
 import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
-import { fired, type Outcome, refused, type Strike } from '../../../faults/strike.ts';
+import { fired, type InjectionResult, refused, type Strike } from '../../../faults/strike.ts';
 import { HOUR, MINUTE } from '../../../sim/time.ts';
 import { ClickHouse } from '../../infrastructure/clickhouse/server.ts';
 import { Connection } from '../../infrastructure/postgres/client.ts';
@@ -23,11 +23,20 @@ const TABLE = number('table', 0, TABLES.length - 1, 0);
 const tableOf = (strike: Strike, { tables }: Installation): string =>
   (tables[strike.number('table') % tables.length] as Table).name;
 
-function launch(site: Installation, argv: readonly string[], program: (application: Application) => Task): Outcome {
+function launch(
+  site: Installation,
+  argv: readonly string[],
+  program: (application: Application) => Task,
+): InjectionResult {
   return within(site, HOST.spark, Spark, (spark) => spark.launch(argv, program));
 }
 
-function setMarket(strike: Strike, { market }: Installation, name: 'percent' | 'lateUs', usual: number): Outcome {
+function setMarket(
+  strike: Strike,
+  { market }: Installation,
+  name: 'percent' | 'lateUs',
+  usual: number,
+): InjectionResult {
   const { layers, fault } = strike;
   market[name] = layers.push(name, HOST.feed, fault.label, strike.number(name));
   return fired(() => {

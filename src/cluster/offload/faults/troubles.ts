@@ -1,6 +1,6 @@
 import { choice } from '../../../faults/kind.ts';
 import { ownKind } from '../../../faults/own-kind.ts';
-import { fired, type Outcome, refused, type Strike } from '../../../faults/strike.ts';
+import { fired, type InjectionResult, refused, type Strike } from '../../../faults/strike.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { HOUR, MS } from '../../../sim/time.ts';
 import { ClickHouse } from '../../infrastructure/clickhouse/server.ts';
@@ -13,7 +13,7 @@ import { HOST, METRICS_PORT, PATH, UNIT } from '../layout.ts';
 import { Scheduler } from '../pipeline/scheduler.ts';
 import { within } from './within.ts';
 
-type Trouble = (site: Installation, machine: Machine, strike: Strike) => Outcome;
+type Trouble = (site: Installation, machine: Machine, strike: Strike) => InjectionResult;
 
 const SLOW_LINK = { latencyUsMin: 245 * MS, latencyUsMean: 250 * MS } as const;
 /** All that max_connections leaves to those who are no superusers. */

@@ -1,4 +1,4 @@
-import { fired, later, type Outcome } from '../../../faults/strike.ts';
+import { fired, type InjectionResult, later } from '../../../faults/strike.ts';
 import type { Installation } from '../installation.ts';
 
 /** Strikes inside a host's process, once that is of this kind and runs. `end` is called only if it still is the same. */
@@ -8,7 +8,7 @@ export function within<Kind extends { isOpen: boolean }>(
   kind: new (...args: never[]) => Kind,
   strike: (running: Kind) => unknown,
   end?: (running: Kind) => unknown,
-): Outcome {
+): InjectionResult {
   const machine = site.machine(host);
   const running = site.open(host, kind);
   if (running === null || machine.paused) return later(`${machine.name} runs nothing that it could hit`);

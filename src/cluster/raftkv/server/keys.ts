@@ -2,7 +2,7 @@ import { NOBODY } from '../../raft/entry.ts';
 import type { Call, Result } from '../observe.ts';
 import { commandOf, isExpired, type Write } from '../store/command.ts';
 import type { Context } from '../store/context.ts';
-import type { Outcome, Store } from '../store/store.ts';
+import type { Store, WriteStatus } from '../store/store.ts';
 import type { Replica } from './replica.ts';
 
 type Respond = (result: Result) => void;
@@ -74,7 +74,7 @@ export class Keys {
     const { key, value, version } = call;
     const ttlUs = call.ttlUs > 0 && replica !== null && guards.waives('ttl-stored') ? 0 : call.ttlUs;
     const command = commandOf({ op, key, value, version, ttlUs, atUs: host.wallUs() }, slab);
-    const done = (outcome: Outcome): void => {
+    const done = (outcome: WriteStatus): void => {
       const item = store.items.get(key);
       const isRefused = outcome === 'refused' || (op === 'expire' && item === undefined);
       if (outcome === 'failed') host.log('error', () => `Failed to apply ${op.toUpperCase()} command: key=${key}`);

@@ -12,8 +12,8 @@ import { snapshotFiles, writeSnapshot } from './snapshots.ts';
 import { type Logged, Wal } from './wal.ts';
 
 /** `refused`: by the key's version or its absence. `failed`: it may yet take effect. */
-export type Outcome = 'done' | 'refused' | 'failed';
-export type Done = (outcome: Outcome) => void;
+export type WriteStatus = 'done' | 'refused' | 'failed';
+export type Done = (outcome: WriteStatus) => void;
 
 interface Queued extends Logged {
   done: Done | undefined;

@@ -1,6 +1,6 @@
 import { choice, type FaultKind, HOUR_US, number } from '../../../faults/kind.ts';
 import { ownKind } from '../../../faults/own-kind.ts';
-import { fired, later, type Outcome, type Strike } from '../../../faults/strike.ts';
+import { fired, type InjectionResult, later, type Strike } from '../../../faults/strike.ts';
 import type { Zone } from '../../../faults/surface.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { RAFT_LOG, RAFT_SNAPSHOT_FOLDER, RAFT_STABLE } from '../layout.ts';
@@ -24,7 +24,7 @@ export const ZONES: readonly Zone[] = [
   zone('raft-snapshots', RAFT_SNAPSHOT_FOLDER),
 ];
 
-function step(act: (operator: DrawnOperator, strike: Strike) => string): (strike: Strike) => Outcome {
+function step(act: (operator: DrawnOperator, strike: Strike) => string): (strike: Strike) => InjectionResult {
   return (strike) => {
     const problem = act(strike.surface.maintenance as DrawnOperator, strike);
     return problem === '' ? fired() : later(problem);

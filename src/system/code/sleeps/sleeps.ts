@@ -1,6 +1,6 @@
 /** The `thread.sleep` faults of one run. Each waits for a thread at its place, or chooses one and writes it into the plan. */
 import type { Engine } from '../../../engine/engine.ts';
-import type { Outcome, Strike } from '../../../faults/strike.ts';
+import type { InjectionResult, Strike } from '../../../faults/strike.ts';
 import type { CodeMapping, Process, Thread } from '../../../linux/tasks/tasks.ts';
 import type { PlaceName } from '../../../plan/own-code.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
@@ -50,7 +50,7 @@ export class Sleeps {
     this.lonePasses = isAllowed && engine.plan.faults.length === 0 ? new Map() : undefined;
   }
 
-  arm(strike: Strike): Outcome {
+  arm(strike: Strike): InjectionResult {
     const { engine } = this;
     const { label } = strike.fault;
     const wanted = { function: strike.choice('function'), place: strike.choice('place') };

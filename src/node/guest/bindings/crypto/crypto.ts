@@ -4,7 +4,7 @@ import { adopt, adoptError, adopting } from '../../runtime/adopt.ts';
 import { unsupported } from '../../runtime/unsupported.ts';
 import { buffers } from '../net/stream.ts';
 import { SecureContext } from '../net/tls.ts';
-import { jobClass, type Outcome } from './jobs.ts';
+import { type CryptoResult, jobClass } from './jobs.ts';
 import { fillRandom, randomBytes } from './seeded.ts';
 import { seededSignature } from './signatures.ts';
 
@@ -49,7 +49,7 @@ function ownClass(Native: Internal): Internal {
   return Object.assign(construct, { prototype });
 }
 
-function realWork(name: string, args: unknown[]): () => Outcome {
+function realWork(name: string, args: unknown[]): () => CryptoResult {
   const job = adopting(() => new (real()[name])(real().kCryptoJobSync, ...args))();
   const run = adopting(
     () => job.run(),
@@ -66,7 +66,7 @@ const keyLength = (): number => ('kKeyFormatRawPublic' in real() ? 5 : 4);
 const viewOf = (data: Internal): Uint8Array =>
   ArrayBuffer.isView(data) ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength) : new Uint8Array(data);
 
-function signWork(args: Internal[]): () => Outcome {
+function signWork(args: Internal[]): () => CryptoResult {
   const work = realWork('SignJob', args);
   const [mode, ...rest] = args;
   const [data, hash, saltBytes, padding, encoding] = rest.slice(keyLength());

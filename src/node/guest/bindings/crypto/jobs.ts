@@ -4,7 +4,7 @@ import { outside } from '../../outside.ts';
 import { inPool, Resource } from '../resources.ts';
 
 /** What a job gives: an error or a result. */
-export type Outcome = [error: unknown, result: unknown];
+export type CryptoResult = [error: unknown, result: unknown];
 
 /** Round figures of our own for the time that a thread needs, from the arguments of a job. */
 const COSTS_US: Readonly<Record<string, (...args: Internal[]) => number>> = {
@@ -18,11 +18,11 @@ const USUAL_US = 30;
  * The class of one of Node's jobs for the thread pool. `prepare` checks the arguments and returns the work, which is
  * done at once. Only its result waits for the simulated pool.
  */
-export function jobClass(name: string, prepare: (args: Internal[]) => () => Outcome): object {
+export function jobClass(name: string, prepare: (args: Internal[]) => () => CryptoResult): object {
   const { kCryptoJobSync, kCryptoJobAsync } = outside.binding('crypto');
   return class Job {
     readonly #mode: number;
-    readonly #work: () => Outcome;
+    readonly #work: () => CryptoResult;
     readonly #costUs: number;
     ondone: Internal;
 

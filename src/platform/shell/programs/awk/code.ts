@@ -136,5 +136,5 @@ export class Cell {
 }
 
 /** Runs a statement; how it ended says what comes next. */
-export type Run = (machine: Machine) => Steps<Outcome>;
-type Outcome = 'on' | 'break' | 'continue' | 'next' | 'exit' | 'return';
+export type Run = (machine: Machine) => Steps<ControlFlow>;
+type ControlFlow = 'on' | 'break' | 'continue' | 'next' | 'exit' | 'return';
