@@ -1,9 +1,10 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { folder } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
 import { REPETITION, sweep } from './support/sweep.ts';
+import { userProject } from './support/user-project.ts';
 
 const README = join(import.meta.dirname, '../README.md');
 const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
@@ -32,4 +33,18 @@ it.each(sweep(SINGLE_RUNS, SHOWN))('%s prints what the README shows', { timeout:
   const ended = typed.split(' && ').map((line) => firedrillIn(cwd, ...line.split(' ').slice(2)));
   for (const { code, err } of ended) expect(code, err).toBe(0);
   for (const part of shown.split(/^\.\.\.\n/m)) expect(ended.at(-1)!.out).toContain(part);
+});
+
+const WITH_THE_BUG = /^\$ BUG=no-fsync npx firedrill (.*)\n([^`]*)/m;
+
+it("the README's first failure exits with 1, and prints what it shows", { ...REPETITION, timeout: 600_000 }, () => {
+  const cwd = userProject();
+  for (const example of ['examples/log', 'examples/raft'])
+    cpSync(join(import.meta.dirname, '..', example), join(cwd, example), { recursive: true });
+  vi.stubEnv('BUG', 'no-fsync');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const [, typed, shown] = WITH_THE_BUG.exec(readFileSync(README, 'utf8'))!;
+  const { code, out, err } = firedrillIn(cwd, ...typed!.split(' '));
+  expect(code, err).toBe(1);
+  for (const part of shown!.split(/^\.\.\.\n/m)) expect(out).toContain(part);
 });
