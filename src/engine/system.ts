@@ -135,6 +135,8 @@ export interface Scope {
   readonly isInMemory: boolean;
   readonly checks: readonly string[];
   readonly turnedOff: readonly string[];
+  /** Both lists for the default screens, whose reader may not know the manual. */
+  readonly plain: Pick<Scope, 'checks' | 'turnedOff'>;
 }
 
 interface OwnScenarios {

@@ -39,7 +39,11 @@ function storeOnce(shards: readonly EndedShard[], ending: Ending, store: Campaig
   const earlier = store.campaigns().find((each) => each.spec.mergedFrom === mergedFrom);
   if (earlier && earlier.state !== 'running' && earlier.spec.prunedFrom === undefined) return earlier.id;
   if (earlier) store.prune(earlier.id, []);
-  const id = store.create({ ...spec, shards: shards.length, mergedFrom }, earlier?.id);
+  const untested = untestedIn(shards);
+  const id = store.create(
+    { ...spec, shards: shards.length, mergedFrom, ...(untested !== '' && { untested }) },
+    earlier?.id,
+  );
   const memories = shards.flatMap(({ database, shard }) => {
     const own = CampaignStore.read(database);
     try {

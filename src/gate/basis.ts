@@ -1,6 +1,6 @@
 /** What a verdict about the user's systems rests on, in the few lines with which every summary begins. */
 
-import type { System } from '../engine/system.ts';
+import type { Scope, System } from '../engine/system.ts';
 import { addedSystems } from '../engine/systems/known.ts';
 import { readBackText } from '../plan/read-back.ts';
 import { countText, listText } from '../report/explain/words.ts';
@@ -53,13 +53,13 @@ const ownSystems = ({ systems }: GateWork): System[] =>
 
 const inSystem = ({ systems }: GateWork, id: string | undefined): string => (systems.size > 1 ? ` in ${id}` : '');
 
-export function scopeOf(work: GateWork): GateScope {
+export function scopeOf(work: GateWork, wordsOf = (scope: Scope): Scope['plain'] => scope.plain): GateScope {
   const { policy, leftOut } = work;
   const own = ownSystems(work);
   return {
-    checks: own.map(({ id, scope }) => listText(scope!.checks) + inSystem(work, id)),
+    checks: own.map(({ id, scope }) => listText(wordsOf(scope!).checks) + inSystem(work, id)),
     leftOut: [
-      ...own.flatMap(({ id, scope }) => scope!.turnedOff.map((words) => words + inSystem(work, id))),
+      ...own.flatMap(({ id, scope }) => wordsOf(scope!).turnedOff.map((words) => words + inSystem(work, id))),
       ...(policy.durability === 'none'
         ? ['durability, which the policy says is not promised, so power losses kept all writes']
         : []),
@@ -76,7 +76,7 @@ export function basisOf(work: GateWork, attestation: Attested, runs: readonly Ga
   const own = ownSystems(work);
   if (own.length === 0) return [];
   const canaries = attestation.canaries.filter(({ system }) => own.some(({ id }) => id === system));
-  const { checks, leftOut, hasCluster } = scopeOf(work);
+  const { checks, leftOut, hasCluster } = scopeOf(work, (scope) => scope);
   const off = [
     ...leftOut,
     ...(attestation.waived.length > 0

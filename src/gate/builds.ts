@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { activeConfig } from '../campaign/active-config.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import type { FilesRead, System } from '../engine/system.ts';
-import { CHANGED, isLookup, KEY_PART, MISSING, NOT_SIMULATED, POD_PART } from '../plan/attested-keys.ts';
+import { CHANGED, isLookup, KEY_PART, LOOKED_FOR, MISSING, NOT_SIMULATED, POD_PART } from '../plan/attested-keys.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { isLoader } from '../plan/real-files.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
@@ -119,7 +119,7 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
       const change = was === undefined || was === MISSING ? 'new' : digest === MISSING ? digest : 'changed';
       return was === digest || (was === undefined && isUnrecorded(path))
         ? []
-        : [{ path, text: `${path} on ${host}: ${change}` }];
+        : [{ host, path, text: `${path} on ${host}: ${change}` }];
     }),
   );
   const ofParts = Object.keys({ ...parts, ...now.parts })
@@ -128,7 +128,11 @@ async function differencesFrom({ system: id, release, parts, files }: Build, eng
       (name) => parts[name] !== now.parts[name] && !isUnrecorded(name) && !ofFiles.some(({ path }) => path === name),
     )
     .map((name) => `${name}: ${name in parts ? (name in now.parts ? 'changed' : 'no longer used') : 'new'}`);
-  const ofPrograms = [...ofFiles.map(({ text }) => text), ...ofParts.filter((text) => !isKey(text))];
+  // One run may only have looked for a file that another has read.
+  const distinct = ofFiles.filter(
+    ({ host, path }) => !ofFiles.some((read) => read.host === host && read.path + LOOKED_FOR === path),
+  );
+  const ofPrograms = [...distinct.map(({ text }) => text), ...ofParts.filter((text) => !isKey(text))];
   // A changed program mostly has a changed key too. An earlier release recorded no keys.
   const areKeysTold = ofPrograms.length === 0 && hasKeys;
   return (areKeysTold ? ofParts : ofPrograms).map((text) => `${id}: ${text}`);

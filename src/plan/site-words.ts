@@ -26,6 +26,9 @@ export const withInnermost = (words: string, count: number): string => words.spl
 /** A function without its package and type. */
 export const bareName = (name: string): string => name.split(/\.(?=[\w(])|::/).at(-1)!;
 
+/** The end of a step that names its function. */
+export const inFunction = (name: string): string => `, in ${bareName(name)}`;
+
 export function readSiteWords(words: string): SiteWords {
   const [own = '', after] = words.split(AFTER);
   const [call = '', stack] = own.split(/ in (?!.* in )/);

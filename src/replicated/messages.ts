@@ -29,3 +29,6 @@ export interface DriverSettings {
 export type Result =
   | { readonly outcome: 'ok'; readonly output: unknown }
   | { readonly outcome: 'not-done' | 'unknown' | 'malformed'; readonly error: string };
+
+/** Node's own error follows this if the import of an adapter fails. Drivers import only types, so a test keeps their copy equal. */
+export const NOT_LOADED = 'cannot be loaded: ';

@@ -100,20 +100,27 @@ function reachedLines({ plan, reached }: RunResult): string[] {
 }
 
 /** Only a run that passed has been checked to its end. */
-function heldLines({ plan, verdict, acknowledged }: RunResult, { checked }: Course): string[] {
+function heldLines({ plan, verdict, acknowledged }: RunResult, { checked }: Course, hasIds: boolean): string[] {
   if (verdict !== 'passed') return [];
   const worded = Object.entries(findSystem(plan.system)?.invariants?.(plan) ?? {}).filter(([id]) =>
     checked.includes(id),
   );
-  if (worded.length === 0) return [`No property failed: ${checked.join(', ')}.`];
+  if (worded.length === 0)
+    return [hasIds ? `No property failed: ${checked.join(', ')}.` : 'No check failed. --verbose lists the checks.'];
   return [
     `Every invariant held over ${acknowledged} acknowledged operations, among them:`,
-    ...worded.map(([id, words]) => `  ${words} (${id})`),
+    ...worded.map(([id, words]) => (hasIds ? `  ${words} (${id})` : `  ${words}`)),
   ];
 }
 
 /** Times are virtual minutes and seconds. */
-export function runCourse(result: RunResult, course: Course, title: string, columns: number): string {
+export function runCourse(
+  result: RunResult,
+  course: Course,
+  title: string,
+  columns: number,
+  isVerbose = false,
+): string {
   const { plan } = result;
   const wrapped = (text: string): string => wrappedCell(plainText(text), columns);
   const all = linesOf(result, course);
@@ -126,7 +133,7 @@ export function runCourse(result: RunResult, course: Course, title: string, colu
     ...lines.map((line) => lineText(line, columns)),
     ...(omitted === 0 ? [] : [`${INDENT}(${omitted} more left out; firedrill tui shows all)`]),
     '',
-    ...[...reachedLines(result), ...heldLines(result, course)].map(wrapped),
+    ...[...reachedLines(result), ...heldLines(result, course, isVerbose)].map(wrapped),
   ]
     .join('\n')
     .trimEnd();

@@ -8,6 +8,7 @@ import type { Explanation } from './explanation.ts';
 import { plainText } from './plain-text.ts';
 import { row } from './screen/parts.ts';
 import type { Screen } from './screen/screen.ts';
+import { REASONS } from './screen/tested.ts';
 
 /** How long a story is: what `src/campaign/reduce/shrink` counts, up to the failure. */
 interface StoryCounts {
@@ -71,6 +72,17 @@ const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
   ['events', 'events'],
 ];
 
+const PLAIN_NAMES: Partial<Record<keyof StoryCounts, string>> = {
+  faults: 'planned faults',
+  events: 'simulation steps',
+};
+
+const PLAIN_ENDS = {
+  runs: 'The limit of runs was reached, and a longer search may find a simpler run that fails.',
+  time: 'Time ran out, and `shrink --for 10m` may find a simpler run that fails.',
+  cancelled: 'The search was interrupted, and this is the simplest failing run so far.',
+} as const;
+
 /** What `shrink` says below the failure: what little would make it pass, and how small it became. */
 export function storyEnding(
   story: Story,
@@ -78,17 +90,16 @@ export function storyEnding(
 ): Pick<Screen, 'rows' | 'details' | 'verdict'> {
   const { original, minimal, runs, ended } = story;
   const neighbours = neighbourLines(story, hostName);
-  const changes = ROWS.filter(([name]) => original[name] !== minimal[name]).map(
-    ([name, text]) => `${text} from ${original[name]} to ${minimal[name]}`,
-  );
-  const outcome =
-    changes.length === 0 ? 'NOT SHRUNK: no smaller run was found' : `SHRUNK: ${changes.slice(0, 2).join(', ')}`;
+  const changed = ROWS.filter(([name]) => original[name] !== minimal[name]).slice(0, 2);
+  const outcome = (names: typeof PLAIN_NAMES): string => {
+    const changes = changed.map(([name, text]) => `${names[name] ?? text} from ${original[name]} to ${minimal[name]}`);
+    return `${changes.length === 0 ? 'NOT SHRUNK: no smaller run was found' : `SHRUNK: ${changes.join(', ')}`}, and the run still fails`;
+  };
+  const note = [...(ended === 'done' ? [] : [PLAIN_ENDS[ended]]), ...neighbourLines(story, hostName, true)];
   return {
-    rows: row('Note', [[...(ended === 'done' ? [] : [`Shrinking was ${endText(ended)}.`]), ...neighbours].join(' ')], {
-      rank: 'limit',
-    }),
+    rows: row('Note', [note.join(' ')], { rank: 'limit' }),
     details: [...neighbours.map(plainText), '', countsTable(story), `${countText(runs, 'run')}; ${endText(ended)}.`],
-    verdict: { tone: 'doubtful', text: `${outcome}, and the run still fails` },
+    verdict: { tone: 'doubtful', text: outcome({}), plain: outcome(PLAIN_NAMES) },
   };
 }
 
@@ -142,11 +153,17 @@ export function decisionText(decision: PlanDecision, hostName: (host: number) =>
 }
 
 /** Only a run that passed is said to pass. A minimal plan often does too little for that, which is said, too. */
-function neighbourLines({ plan, neighbours, minimal, events }: Story, hostName: (host: number) => string): string[] {
+function neighbourLines(
+  { plan, neighbours, minimal, events }: Story,
+  hostName: (host: number) => string,
+  isPlain = false,
+): string[] {
   const sentence = ({ change, passes, inconclusive, instead }: StoryNeighbour): string => {
     const changed = changeText(plan, change, events, hostName);
     const start = `${changed.charAt(0).toUpperCase()}${changed.slice(1)}`;
     if (passes) return `${start} it passes.`;
+    if (inconclusive !== '' && isPlain)
+      return `${start} nothing fails, but that run ${REASONS[inconclusive] ?? 'has no verdict'}.`;
     if (inconclusive !== '') return `${start} nothing fails, but that run is inconclusive (${inconclusive}).`;
     return `${start} it fails in another way, by ${instead}.`;
   };
@@ -158,8 +175,10 @@ function neighbourLines({ plan, neighbours, minimal, events }: Story, hostName: 
     others.find(({ passes }) => passes) ?? others.find(({ inconclusive }) => inconclusive !== '') ?? others[0];
   const ofBug = differing.filter(({ change }) => change.kind === 'without-bug').map(sentence);
   if (nearest !== undefined) return [sentence(nearest), ...ofBug];
-  if (minimal.faults + minimal.steps + minimal.decisions === 0) return ['It fails without any fault.', ...ofBug];
-  if (neighbours.length === 0) return ['The budget ended before single changes to this plan could be tried.'];
+  if (minimal.faults + minimal.steps + minimal.decisions === 0)
+    return [isPlain ? 'The failure needs none of the planned faults.' : 'It fails without any fault.', ...ofBug];
+  if (neighbours.length === 0)
+    return [`The budget ended before single changes to this ${isPlain ? 'run' : 'plan'} could be tried.`];
   return ['It still fails in the same way after each single change that was tried.', ...ofBug];
 }
 

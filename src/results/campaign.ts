@@ -224,7 +224,7 @@ function shortfalls({ state, spec }: CampaignRecord, error: string, hasTested: b
     return [
       `${PARTIAL}: of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`,
     ];
-  const untested = lack || (hasTested ? '' : 'the campaign has no run');
+  const untested = lack || spec.untested || (hasTested ? '' : 'the campaign has no run');
   return [
     ...(error === '' ? [] : [`${STOPPED}: ${error}`]),
     ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),

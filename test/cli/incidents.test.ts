@@ -1,8 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { answerOf, readAnswer } from '../../src/campaign/workers/bullmq/job.ts';
+import { runEnding } from '../../src/cli/run/ending.ts';
 import { scenarioNamed } from '../../src/cluster/registry/incidents.ts';
 import type { RunResult } from '../../src/plan/result.ts';
+import { painter } from '../../src/report/paint.ts';
 import { runCourse } from '../../src/report/run-course.ts';
+import { runVerdicts } from '../../src/report/run-table.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
 import { type Job, selectJobs } from '../../src/scenarios/selection/select.ts';
@@ -60,10 +63,20 @@ describe('the course of a run', () => {
     );
   });
 
+  it('is the screen of a passed run, without the ids of properties', async () => {
+    const runs = [{ result, expected: true, wallMs: 0, bundle: null, again: '' }];
+    const ending = runEnding(runs, new Map(), { exitCode: 0, isOnlyBlock: false }, { colour: false });
+    const screen = `${shown()}\n\n${runVerdicts(runs, painter(false), 80, () => true)}${ending}`;
+    expect(screen).not.toContain('INV-');
+    await expect(screen).toMatchFileSnapshot('../screens/snapshots/run-passed.txt');
+  });
+
   it('claims nothing that the run did not show', () => {
     expect(shown({ verdict: 'failed', alertToRecoveryUs: -1 })).not.toMatch(/held|recovered/);
     const course = { ...result.course!, checked: ['INV-ONE-LEADER'] };
-    expect(runCourse(result, course, '', 80)).not.toContain('INV-COMMIT-LE-OP');
+    const verbose = runCourse(result, course, '', 80, true);
+    expect(verbose).toContain('INV-ONE-LEADER');
+    expect(verbose).not.toContain('INV-COMMIT-LE-OP');
   });
 
   it('fits a screen, however many steps there are', () => {

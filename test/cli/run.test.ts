@@ -213,7 +213,7 @@ describe('an unexpected failure', () => {
     writeFileSync(join(folder, 'reports'), 'a file in the way');
     const { code, out, err } = await start({ seeds: seeds(3, 3) }, fakeEngine({ source: oneScenario('fake-broken') }));
     expect(code).toBe(64);
-    expect(out).toContain('run FAILED: 1 of 1 run failed unexpectedly');
+    expect(out).toContain('run FAILED: 1 of 1 run failed');
     expect(err).toMatch(/cannot write the bundle .*fake-broken-safe-3-00000003\.json: a part of the path is a file/);
     expect(err).toMatch(/remedy: .*--reports/);
     expect(readdirSync(folder)).toEqual(['reports']);

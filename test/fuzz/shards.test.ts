@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -7,6 +8,7 @@ import { register } from '../../src/cluster/registry/registry.ts';
 import { mergedMemory } from '../../src/fuzz/merged-memory.ts';
 import { compiled } from '../linux/kit.ts';
 import { inProcess } from '../support/in-process.ts';
+import { scratch } from '../support/scratch.ts';
 import { storedOf, storeProject } from './kit.ts';
 
 afterAll(() => register());
@@ -51,6 +53,23 @@ it('a merged table counts earlier nights once, and keeps the plan of the shard t
       2,
     ),
   );
+});
+
+it('the report of a merge does not pass if the time of one shard ended before its first run', async () => {
+  const folder = scratch();
+  const run = (line: string) => inProcess(folder, ...line.split(' '));
+  for (const shard of [1, 2]) await run(`fuzz --seeds 1..1 --shard ${shard}/2 --jobs 1 --reports s/${shard}`);
+  const stem = join(folder, 's/2/campaign-2-of-2');
+  const { sha256: _, ...manifest } = JSON.parse(readFileSync(`${stem}.json`, 'utf8'));
+  manifest.ending.nothingTested = 'the time ended';
+  const sha256 = createHash('sha256')
+    .update(JSON.stringify(manifest))
+    .update(readFileSync(`${stem}.db`))
+    .digest('hex');
+  writeFileSync(`${stem}.json`, JSON.stringify({ ...manifest, sha256 }));
+  expect((await run('fuzz --merge s --reports all')).code).toBe(2);
+  const { conclusion } = JSON.parse((await run('report all/campaigns.db --format json')).out);
+  expect(conclusion).toMatchObject({ exitCode: 2, reasons: [expect.stringContaining('in shard 2/2, the time ended')] });
 });
 
 describe('shards of a real store', () => {

@@ -8,6 +8,7 @@ import { gateText } from '../../src/cli/gate/text.ts';
 /** The sizes of screens hold whatever the texts are. */
 import { declareSecret, forgetSecrets } from '../../src/plan/secrets/masking.ts';
 import { shellWord } from '../../src/plan/shell-word.ts';
+import { paramWords } from '../../src/report/explain/param-words.ts';
 import type { Explanation, Step } from '../../src/report/explanation.ts';
 import { widthOf } from '../../src/report/fitted-table.ts';
 import { command, fitted, row } from '../../src/report/screen/parts.ts';
@@ -57,7 +58,9 @@ it.each(LONG)('a passed gate with %s takes 12 lines, and shows each kind of limi
   };
   const screen = gateText({ ...gate, attestation, written: [text] }, PLAIN);
   expectWithin(screen, 12);
-  expect(screen).toMatch(/disk errors; and 9 more.*3 accepted failures.*uncommitted changes.*\ngate PASSED[^\n]*\n$/s);
+  expect(screen).toMatch(
+    /default kinds.*; and \d+ more.*3 accepted failures.*uncommitted changes.*\ngate PASSED[^\n]*\n$/s,
+  );
 });
 
 it.each(LONG)('a night with one failure and %s takes 24 lines below its first', (_, text) => {
@@ -100,7 +103,7 @@ it('a night says what it has shrunk and put off, and lists each symptom of a sig
   const screenOf = (failure: object): string =>
     fuzzText({ ...report, signatures: [failure] }, PLAIN).replace(/\s+/g, ' ');
   expect(screenOf(first)).toMatch(
-    /from 12 faults to 2; no time was left to shrink it further.* Next npx firedrill shrink /,
+    /with 2 of its 12 planned faults; no time was left to simplify it further.* Next npx firedrill shrink /,
   );
   const otherSymptoms = [{ ...first, count: 1, bundle: null, headline: 'n2 crashed' }];
   expect(screenOf({ ...first, otherSymptoms })).toMatch(/NEW n2 crashed.*fuzz FAILED: 2 new failures/);
@@ -116,4 +119,28 @@ it('a gate lists each symptom of a signature', () => {
   };
   const model = { ...gate.model, signatures: [...gate.model.signatures, other] };
   expect(gateText({ ...gate, model }, PLAIN)).toMatch(/^FAILED .*\nFAILED +n2 crashed\n/s);
+});
+
+it('a gate explains the reason for which runs have no verdict', () => {
+  enterRecords();
+  const gate = storedGate('gate-failed');
+  const reasons = [
+    { rule: 'verdict-not-allowed', text: '2 runs are vacuous, first not-excused', replay: null },
+  ] as const;
+  const screen = gateText({ ...gate, attestation: { ...gate.attestation, reasons } }, PLAIN);
+  expect(screen.match(/"\S+" means/g)).toEqual(['"vacuous" means']);
+});
+
+it('a night that is not the newest of its database names its number', () => {
+  enterRecords();
+  expect(fuzzText(readJson('night-passed/fuzz.json'), PLAIN, false)).toContain('--campaign 1 --open');
+});
+
+it.each([
+  ['factorPermille', 30_000, 'factor 30'],
+  ['bytesPerMs', 8, 'bytes 8 per millisecond'],
+  ['stepUsMax', -2_000_000, 'stepMax -2 s'],
+  ['count', 3, 'count 3'],
+])('a step gives %s in its unit', (name, value, words) => {
+  expect(paramWords(name, value)).toBe(words);
 });

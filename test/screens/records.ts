@@ -37,8 +37,11 @@ export function enterRecords(): { bundle: string } {
 
 /** A gate takes this from the config. */
 const SCOPE = {
-  checks: ['the answers of the key-value workload and crashes'],
-  leftOut: ['17 of the 19 usual kinds of faults', 'disk errors'],
+  checks: ['that the key-value test clients get correct answers and that nothing crashes by itself'],
+  leftOut: [
+    '17 of the 19 default kinds of faults, which "faults" in the config does not list',
+    'injected disk errors, which are off by default',
+  ],
   hasCluster: true,
 };
 

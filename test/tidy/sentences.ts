@@ -14,8 +14,6 @@ const READERS: readonly RegExp[] = [
   /^src\/linux\/(crash-place|crash-watch|last-words|passed-on-errors|runtimes|usage-text)\.ts/,
   /^src\/(campaign\/workers\/bullmq\/connection|plan\/user-error|servers\/(mongodb\/aliases|postgres\/scripts|redis\/data-folder))\.ts/,
   /^src\/system\/explain\/(excerpt|printed-words)\.ts/,
-  // The line by which the program of a client says that it cannot load its adapter. Its bytes enter the trace hash.
-  /^src\/replicated\/adapters\/load-check\.ts/,
   // Users' projects, and the templates for them.
   /^src\/setup\/(init\/|record\/(config-changes|data|mysql|sqlite)\.ts)/,
   /^src\/(node\/loading\/|runbooks\/oncall\/platforms\/kubernetes\.ts)/,

@@ -51,7 +51,7 @@ export async function fuzz(
       const shards = readShards(options.merge, context);
       store = openStore(options);
       const merged = await mergeShards(shards, { ...context, store });
-      const code = print(merged, options, out);
+      const code = print(merged, { ...context, store });
       prune(store, merged.campaign.id, options, out);
       return code;
     }
@@ -74,7 +74,7 @@ export async function fuzz(
     });
     const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
     if (codeCoverage?.binaries) store.setBinaries(id, codeCoverage.binaries);
-    const code = print(report, options, out, codeCoverage);
+    const code = print(report, { ...context, store }, codeCoverage);
     writeShard(campaign.record, report, { ...context, store });
     prune(store, id, options, out);
     return code;
@@ -87,7 +87,13 @@ export async function fuzz(
   }
 }
 
-function print(report: FuzzReport, options: FuzzOptions, out: CommandOutput, codeCoverage?: CodeCoverage): number {
+interface PrintContext {
+  readonly options: FuzzOptions;
+  readonly out: CommandOutput;
+  readonly store: CampaignStore;
+}
+
+function print(report: FuzzReport, { options, out, store }: PrintContext, codeCoverage?: CodeCoverage): number {
   if (codeCoverage !== undefined && !options.json) out.stdout(`${coverageText(codeCoverage)}\n`);
   if (options.rare && !options.json) for (const line of markLines(report, columnsOf(out))) out.stdout(`${line}\n`);
   for (const line of new UnsupportedUses().addMarked(report.summary.marks).warning()) out.stderr(`${line}\n`);
@@ -97,7 +103,7 @@ function print(report: FuzzReport, options: FuzzOptions, out: CommandOutput, cod
   } finally {
     // The verdict comes last, and also if the report cannot be kept.
     if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
-    else out.stdout(fuzzText(report, out), 'painted');
+    else out.stdout(fuzzText(report, out, store.campaigns().at(-1)?.id === report.campaign.id), 'painted');
   }
   return report.exitCode;
 }

@@ -1,5 +1,6 @@
 /** What a campaign prints at its end. */
 
+import { basename } from 'node:path';
 import { seenText } from '../../campaign/known-failures/triage.ts';
 import { hasExpired } from '../../campaign/known-failures/waivers.ts';
 import { firedrill } from '../../campaign/project.ts';
@@ -18,22 +19,30 @@ import { painter } from '../../report/paint.ts';
 import type { ShownFailure } from '../../report/screen/block.ts';
 import { type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
-import { ignoredItems, limitItems, outcomesText, readBackItems, workItems } from '../../report/screen/tested.ts';
+import {
+  ignoredItems,
+  limitItems,
+  noFailureText,
+  plainOutcomesText,
+  REASONS,
+  readBackItems,
+  workItems,
+} from '../../report/screen/tested.ts';
 import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { detailLines, percent, resumeWords, unfinishedLines } from './details.ts';
 
-/** The reasons for which a run is inconclusive, in words. */
-const REASONS: Readonly<Record<string, string>> = {
-  vacuous: 'had too little work or too few faults',
-  excused: 'had faults that made recovery impossible',
-};
-
-export function fuzzText(report: FuzzReport, style: ScreenStyle & { readonly columns?: number }): string {
+/** `isNewest` says that the database has no later campaign, so that `report` shows this one by default. */
+export function fuzzText(
+  report: FuzzReport,
+  style: ScreenStyle & { readonly columns?: number },
+  isNewest = true,
+): string {
   const failures = failuresOf(report);
   const { system, db, id } = report.campaign;
   const again = [...report.nondeterministic, ...report.lost][0]?.again;
-  const page = `${firedrill()} report ${targetWords(db)} --campaign ${id} --open`;
+  const which = isNewest && !style.isVerbose ? '' : ` --campaign ${id}`;
+  const page = `${firedrill()} report ${targetWords(db)}${which} --open`;
   const screen = {
     subject: isBuiltIn(system) ? `Subject: ${report.subject}` : undefined,
     failures,
@@ -73,6 +82,24 @@ function shrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
   ];
 }
 
+function plainShrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] {
+  const words = {
+    shrinking: shrunk ? 'simplify it further' : 'simplify it',
+    recording: 'explain it',
+    checks: 'test its causes',
+  };
+  const [before = 0, after] = [shrunk?.before.faults, shrunk?.after.faults];
+  const left = (putOff?.work ?? []).filter((work) => work !== 'shrinking' || after !== 0);
+  const smaller =
+    before === after
+      ? 'simplified, with as many faults'
+      : `still fails with ${after || 'none'} of its ${countText(before, 'planned fault')}`;
+  return [
+    ...(shrunk ? [smaller] : []),
+    ...(left.length > 0 ? [`no time was left to ${listText(left.map((work) => words[work]))}`] : []),
+  ];
+}
+
 function documentOf({ bundle, headline, signature }: ReportedSignature): FailureDocument {
   const saved = bundle && attempt(() => readIntact(bundle).content as unknown as BundleContent, undefined);
   if (!saved) return unexplained(headline ?? signature);
@@ -87,14 +114,14 @@ function documentOf({ bundle, headline, signature }: ReportedSignature): Failure
 function failuresOf(report: FuzzReport): ShownFailure[] {
   const shown = (each: ReportedSignature): ShownFailure => {
     const { triage, count, bundle } = each;
+    const share = `seen in ${count} of ${countText(report.summary.runs, 'run')}`;
+    const history =
+      triage.seen === 'new' ? `not known from earlier searches in ${basename(report.campaign.db)}` : seenText(triage);
     return {
       label: triage.seen === 'new' || triage.seen === 'corpus' ? 'NEW' : 'KNOWN',
       document: documentOf(each),
-      remarks: [
-        `seen in ${count} of ${countText(report.summary.runs, 'run')}`,
-        ...(triage.seen === 'new' ? [] : [seenText(triage)]),
-        ...shrinkingRemarks(each),
-      ],
+      remarks: [share, ...(triage.seen === 'new' ? [] : [history]), ...shrinkingRemarks(each)],
+      plainRemarks: [share, history, ...plainShrinkingRemarks(each)],
       replay: bundle === null ? undefined : commandOn('replay', bundle),
     };
   };
@@ -106,7 +133,7 @@ function testedRows({ summary, session, exercised, races, exitCode }: FuzzReport
   const time = session.runs === summary.runs && `took ${durationText(session.wallMs * 1_000)}`;
   const data = exitCode === EXIT.unexpected ? [] : readBackItems(exercised);
   return [
-    ...row('Tested', [outcomesText(summary), time]),
+    ...row('Tested', [plainOutcomesText(summary), time]),
     ...row('', [...workItems(exercised), races && summaryLines(races)[0]]),
     ...row('Data', data),
   ];
@@ -114,7 +141,7 @@ function testedRows({ summary, session, exercised, races, exitCode }: FuzzReport
 
 function limitRows(report: FuzzReport): Part[] {
   const { summary, exercised, campaign, races, bound, accepted } = report;
-  const scope = findSystem(campaign.system)?.scope;
+  const scope = findSystem(campaign.system)?.scope?.plain;
   const expected = summary.failed - (summary.accepted ?? 0) - summary.unexpected;
   const ignored = [
     !!summary.accepted && `accepted failures in ${countText(summary.accepted, 'run')}`,
@@ -130,13 +157,16 @@ function limitRows(report: FuzzReport): Part[] {
     ...unfinishedLines(report),
     expired > 0 && `the acceptance of ${countText(expired, 'failure')} has expired`,
     ...(hasFailed ? [] : limitItems(exercised, report.firstRunErrors)),
-    bound?.text,
+    bound !== null &&
+      (bound.probabilityMax < 1
+        ? bound.text
+        : 'too few runs to estimate a failure rate: `fuzz --for 10m` searches for ten minutes'),
   ];
   return [
     ...row('Checked', hasFailed ? [] : [scope && listText(scope.checks)]),
     ...row('Left out', hasFailed ? [] : [...(scope?.turnedOff ?? []), ...(races?.leftOut ?? [])], { rank: 'limit' }),
     ...row('Ignored', ignored, { rank: 'limit' }),
-    ...row('Limits', limits, { rank: 'limit' }),
+    ...row('Caveats', limits, { rank: 'limit' }),
   ];
 }
 
@@ -170,10 +200,18 @@ function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdi
   if (exitCode === EXIT.unexpected) return bad('fuzz FAILED: not all runs ended as expected');
   if (lost.length > 0) return bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
   if (exitCode !== EXIT.expected)
-    return { tone: 'doubtful', text: 'fuzz INCONCLUSIVE: no unexpected failure, but too little was shown for a pass' };
+    return {
+      tone: 'doubtful',
+      text: 'fuzz INCONCLUSIVE: no unexpected failure, but too little was shown for a pass',
+      plain: `fuzz INCONCLUSIVE: ${noFailureText(summary)}, but too little was shown for a pass`,
+    };
   const caveat =
     summary.passed === 0 && summary.accepted
       ? ', but no run passed, so an accepted failure may hide others'
       : withoutClientText([findSystem(campaign.system)]);
-  return { tone: caveat === '' ? 'good' : 'doubtful', text: `fuzz PASSED: no unexpected failure${when}${caveat}` };
+  return {
+    tone: caveat === '' ? 'good' : 'doubtful',
+    text: `fuzz PASSED: no unexpected failure${when}${caveat}`,
+    plain: `fuzz PASSED: ${noFailureText(summary)}${when}${caveat}`,
+  };
 }

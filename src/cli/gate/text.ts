@@ -15,7 +15,16 @@ import type { ReportModel, ReportRun, ReportSignature, ReportTotals } from '../.
 import type { ShownFailure } from '../../report/screen/block.ts';
 import { command, type Part, row } from '../../report/screen/parts.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
-import { ignoredItems, limitItems, outcomesText, readBackItems, workItems } from '../../report/screen/tested.ts';
+import {
+  ignoredItems,
+  limitItems,
+  noFailureText,
+  outcomesText,
+  plainOutcomesText,
+  REASONS,
+  readBackItems,
+  workItems,
+} from '../../report/screen/tested.ts';
 import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { detailLines, hasModel, reasonLines } from './details.ts';
@@ -40,6 +49,7 @@ export function gateText(gate: EndedGate, style: ScreenStyle): string {
       ...testedRows(gate),
       ...(failures.length === 0 ? limitRows(gate) : []),
       ...problemRows(others, next),
+      ...row('', reasonMeanings(others), { rank: 'limit' }),
       ...row('Report', [page]),
     ],
     details: detailLines(attestation, model, written),
@@ -81,6 +91,14 @@ function problemRows(reasons: readonly GateReason[], next: string | undefined): 
   });
 }
 
+/** Problems name a reason as a policy's `allow` does, so the word stays and is explained. */
+function reasonMeanings(reasons: readonly GateReason[]): string[] {
+  const words = new Set(reasons.flatMap(({ text }) => text.split(/[^\w-]+/)));
+  return Object.entries(REASONS).flatMap(([word, meaning]) =>
+    words.has(word) ? `"${word}" means that a run ${meaning}` : [],
+  );
+}
+
 function testedRows({ attestation, model }: EndedGate): Part[] {
   const { totals, exercised, upgrade, races = [] } = attestation;
   const judged = model.groups.filter(({ runs, inconclusive }) => runs > inconclusive);
@@ -91,11 +109,14 @@ function testedRows({ attestation, model }: EndedGate): Part[] {
     upgrade && `the upgrade from ${upgrade.from} to ${upgrade.to}${upgrade.rollback ? ' and back' : ''}`,
     ...races.map((search) => summaryLines(search)[0]),
   ];
-  const kinds = `${countText(scenarios, 'scenario')}, ${countText(random, 'run')} with random faults`;
+  const kinds = [
+    scenarios > 0 && countText(scenarios, 'scripted scenario'),
+    random > 0 && `${countText(random, 'run')} with random faults`,
+  ];
   return [
-    ...row('Tested', [outcomesText(totals), kinds]),
+    ...row('Tested', [plainOutcomesText(totals), ...kinds]),
     ...row('', work),
-    ...row('Canaries', canaryItems(attestation), { rank: 'limit' }),
+    ...row('Self-test', canaryItems(attestation), { rank: 'limit' }),
   ];
 }
 
@@ -114,7 +135,7 @@ function canaryItems({ canaries, code, verdict }: Attested): string[] {
 
 function limitRows({ attestation, scope, model }: EndedGate): Part[] {
   const { exercised, waived, config, seeds, notSimulated = [], races = [], restsOn = [] } = attestation;
-  const [data = scope.hasCluster && 'not read back at the end of any run'] = readBackItems(exercised);
+  const [data = scope.hasCluster && 'not checked for lost writes at the end of any run'] = readBackItems(exercised);
   const expected = model.groups.reduce((sum, { declared, failed }) => sum + (declared === '' ? 0 : failed), 0);
   const ignored = [
     waived.length > 0 && countText(waived.length, 'accepted failure'),
@@ -137,18 +158,22 @@ function limitRows({ attestation, scope, model }: EndedGate): Part[] {
     ...row('Retests', attestation.corpus?.toReversed() ?? [], { rank: 'limit' }),
     ...row('Left out', leftOut, { rank: 'limit' }),
     ...row('Ignored', ignored, { rank: 'limit' }),
-    ...row('Limits', limits, { rank: 'limit' }),
+    ...row('Caveats', limits, { rank: 'limit' }),
   ];
 }
 
 function verdictOf(attestation: Attested, failures: number, problems: number): Verdict {
-  const { verdict, exitCode, policy, seeds, runsBySystem = {} } = attestation;
+  const { verdict, exitCode, policy, seeds, totals, runsBySystem = {} } = attestation;
   const commit = (seeds.commit ?? UNKNOWN_COMMIT).replace(/^([0-9a-f]{10})[0-9a-f]{30,}$/, '$1');
   const what = commit === UNKNOWN_COMMIT ? 'this build' : `commit ${commit}`;
   if (verdict === 'passed') {
     const caveat = withoutClientText(Object.keys(runsBySystem).map(findSystem));
     return caveat === ''
-      ? { tone: 'good', text: `gate PASSED: ${what} meets the policy "${policy.name}"` }
+      ? {
+          tone: 'good',
+          text: `gate PASSED: ${what} meets the policy "${policy.name}"`,
+          plain: `gate PASSED: ${what} meets the requirements in ${policy.file}`,
+        }
       : { tone: 'doubtful', text: `gate PASSED${caveat}` };
   }
   const counts = listText([
@@ -159,8 +184,13 @@ function verdictOf(attestation: Attested, failures: number, problems: number): V
     ? {
         tone: 'doubtful',
         text: `gate INCONCLUSIVE: no unexpected failure, but too little was shown to release ${what}`,
+        plain: `gate INCONCLUSIVE: ${noFailureText(totals)}, but too little was shown to release ${what}`,
       }
-    : { tone: 'bad', text: `gate FAILED: ${counts}, so ${what} does not meet the policy "${policy.name}"` };
+    : {
+        tone: 'bad',
+        text: `gate FAILED: ${counts}, so ${what} does not meet the policy "${policy.name}"`,
+        plain: `gate FAILED: ${counts}, so ${what} does not meet the requirements in ${policy.file}`,
+      };
 }
 
 /** A shard has no verdict, so it never says that the gate has passed. */

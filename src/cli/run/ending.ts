@@ -53,8 +53,13 @@ function verdictOf(runs: readonly JudgedRun[], exitCode: number): Verdict {
   if (exitCode === EXIT.nondeterminism)
     return { tone: 'bad', text: 'run FAILED: a run ended differently when it ran again' };
   if (runs.some(({ expected, result }) => !expected && result.verdict !== 'inconclusive')) {
+    const plainly = failed === unexpected && failed === totalsOf(runs).failed ? 'failed' : 'did not end as expected';
     const how = failed === unexpected ? 'failed unexpectedly' : 'did not end as expected';
-    return { tone: 'bad', text: `run FAILED: ${unexpected} of ${all} ${how}` };
+    return {
+      tone: 'bad',
+      text: `run FAILED: ${unexpected} of ${all} ${how}`,
+      plain: `run FAILED: ${unexpected} of ${all} ${plainly}`,
+    };
   }
   if (unexpected > 0) return { tone: 'doubtful', text: `run INCONCLUSIVE: ${unexpected} of ${all} proved nothing` };
   if (exitCode !== EXIT.expected) return { tone: 'doubtful', text: 'run INCONCLUSIVE: see the error above' };

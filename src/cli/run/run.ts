@@ -94,7 +94,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       divergences = await findDivergences(runs, again.reverse(), engine);
     }
     described = await describe(runs, options, engine);
-    course = await courseText(runs, options, engine, columnsOf(out));
+    course = await courseText(runs, options, engine, out);
   } finally {
     failures.release();
     progress?.end();
@@ -166,7 +166,7 @@ async function courseText(
   runs: readonly PoolRun[],
   options: RunCommandOptions,
   engine: Engine,
-  columns: number,
+  out: CommandOutput,
 ): Promise<string | null> {
   if (runs.length !== 1 || options.json || options.table === true || options.without !== null) return null;
   const { result } = runs[0]!;
@@ -174,7 +174,7 @@ async function courseText(
   const entries = options.planFile === null ? (await engine.source()).list() : [];
   const entry = entries.find(({ id }) => id === result.plan.scenario);
   const title = result.plan.variant === 'literal' ? entry?.literal?.title : entry?.title;
-  return runCourse(result, result.course, title ?? '', columns);
+  return runCourse(result, result.course, title ?? '', columnsOf(out), out.isVerbose);
 }
 
 /** Plan files and runs under `--without` are not what a scenario describes, so they get no class. */

@@ -4,10 +4,11 @@ import type { SystemDefinition } from '../../system/definition/programs.ts';
 import { type Parts, runnableOf } from '../../system/prepare/prepare.ts';
 import { runBaseline } from '../../system/prepare/system.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
+import { NOT_LOADED } from '../messages.ts';
 import { adapterOf, runtimeOf } from './placement.ts';
 
 /** Any other error may come from the absence of the cluster. */
-const CERTAIN = /^cannot be loaded: (SyntaxError|.*Cannot find (package|module))/;
+const CERTAIN = new RegExp(`^${NOT_LOADED}(SyntaxError|.*Cannot find (package|module))`);
 
 /** A cluster of Linux programs may need a minute to boot. So a JavaScript adapter is first loaded on a host of its own. */
 export async function requireLoadableAdapter(parts: Parts): Promise<void> {

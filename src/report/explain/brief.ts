@@ -5,7 +5,7 @@ import type { FailedRun, Moment } from '../../engine/narrator.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import { ROUND, storyOf } from '../../plan/rounds.ts';
-import { bareName } from '../../plan/site-words.ts';
+import { inFunction } from '../../plan/site-words.ts';
 import { type Brief, type BriefStep, STEPS_MAX, secondsText } from '../explanation.ts';
 import { type FaultLink, faultLinks, isHarmful, withAllHosts } from './brief-faults.ts';
 import { cut } from './words.ts';
@@ -76,7 +76,7 @@ function stepOf(run: FailedRun, same: readonly Candidate[]): BriefStep {
   } = same[0]!;
   const source = frame?.source;
   const room = WIDTH - (source ? source.length + BEFORE_SOURCE : 0) - (mark ? mark.length + BEFORE_MARK : 0);
-  const located = frame?.name ? `${text}, in ${bareName(frame.name)}` : text;
+  const located = frame?.name ? text + inFunction(frame.name) : text;
   return {
     atUs,
     actor,

@@ -13,6 +13,7 @@ import { durationText } from '../duration.ts';
 import { secondsText } from '../explanation.ts';
 import { shownLines } from './commands.ts';
 import { hitWords } from './hit-words.ts';
+import { paramWords } from './param-words.ts';
 import { countText, cut, listText } from './words.ts';
 
 /** A fault that took effect before the failure. */
@@ -119,6 +120,7 @@ export function faultTurn(
 function described(fault: FaultPlan, kind: FaultKind | null, names: string): string {
   // Plans give an injected kill this cause, although no memory is short.
   if (fault.params['cause'] === 'oom-kill') return 'the server process is killed';
+  if (kind?.describe) return kind.describe(fault.params);
   const words = wordsOf(fault, kind, names);
   return hitWords(fault, words) ?? (words === kind?.words ? words + paramsText(fault, kind) : words);
 }
@@ -193,14 +195,7 @@ function paramsText({ params }: FaultPlan, kind: FaultKind | null): string {
   const hidden = ['script', 'bootUs', 'outageUs', 'site', 'time', 'ifFutile', ...(kind?.stops ? ['withinUs'] : [])];
   const parts = Object.entries(params)
     .filter(([name]) => !hidden.includes(name) && !isUsual(name))
-    .map(([name, value]) => {
-      if (typeof value !== 'number') return `${name} ${value}`;
-      if (name.endsWith('Per65536')) return `${name.slice(0, -8)} ${Math.round(value / 655.36)}%`;
-      const sign = value < 0 ? '-' : '';
-      return /Us(M..)?$/.test(name)
-        ? `${name.replace('Us', '')} ${sign}${durationText(Math.abs(value))}`
-        : `${name} ${value}`;
-    });
+    .map(([name, value]) => paramWords(name, value));
   return parts.length === 0 ? '' : ` (${cut(parts.join(', '), 90)})`;
 }
 

@@ -1,5 +1,6 @@
 /** A failure on the terminal: the block that all commands show. */
 import { countText } from '../../plan/count-text.ts';
+import { inFunction } from '../../plan/site-words.ts';
 import { type BriefStep, explanationLines, secondsText, toneOf } from '../explanation.ts';
 import type { FailureDocument } from '../failure.ts';
 import { widthOf } from '../fitted-table.ts';
@@ -12,6 +13,8 @@ export interface ShownFailure {
   readonly document: FailureDocument;
   /** Such as how many runs had it. */
   readonly remarks?: readonly string[];
+  /** For the default screen, if the remarks have terms that only the manual explains. */
+  readonly plainRemarks?: readonly string[];
   /** The command that repeats it. */
   readonly replay?: string | undefined;
 }
@@ -30,6 +33,13 @@ function tailOf({ text, source = '', mark = '' }: BriefStep, width: number): str
   const [place, words] = [shownText(source), shownText(mark)];
   if (widthOf(shownText(text) + joined(place, words)) <= width) return joined(place, words);
   return joined(clipped(place, SOURCE_WIDTH_MAX, 'end'), clipped(words, MARK_WIDTH_MAX));
+}
+
+/** A step may end with a function of its stack. Without parentheses, a name such as `append` reads as a word. */
+function withParentheses(step: BriefStep): BriefStep {
+  const endings = (step.stack ?? []).map((frame) => inFunction(frame.split(' (')[0]!));
+  const isNamed = /\w$/.test(step.text) && endings.some((ending) => step.text.endsWith(ending));
+  return isNamed ? { ...step, text: `${step.text}()` } : step;
 }
 
 function stepParts(steps: readonly BriefStep[], paint: Painter): Part[] {
@@ -61,16 +71,19 @@ function actorText(actor: string): string {
   return widthOf(joined) <= ACTOR_WIDTH_MAX ? joined : countText(others.length + 1, 'host');
 }
 
-export function blockParts({ label, document, remarks = [] }: ShownFailure, paint: Painter): Part[] {
+export function blockParts(
+  { label, document, remarks = [], plainRemarks = remarks }: ShownFailure,
+  paint: Painter,
+): Part[] {
   const { symptom, facts, steps, faults = [], otherFaults, id, run } = document;
   const tone = label === 'EXPECTED' ? paint.doubtful : paint.bad;
   const others = otherFaults > 0 && `${countText(otherFaults, 'fault')} not shown`;
   return [
     ...row(label, [symptom], { rank: 'headline', most: Math.max(2, 4 - facts.length), tone }),
     ...facts.flatMap((fact) => row('', [fact], { rank: 'fact', least: 0, most: 2 })),
-    ...(steps.length === 0 ? [] : [GAP, ...stepParts(steps, paint), GAP]),
+    ...(steps.length === 0 ? [] : [GAP, ...stepParts(steps.map(withParentheses), paint), GAP]),
     ...row('Faults', faults, { rank: 'fact', least: 0, most: 3 }),
-    ...row('Run', [id === '' ? run : `${id} (${run})`, ...remarks, others], { rank: 'limit' }),
+    ...row('Run', [id === '' ? run : `${id} (${run})`, ...plainRemarks, others], { rank: 'limit' }),
   ];
 }
 

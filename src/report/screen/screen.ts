@@ -11,6 +11,8 @@ const WITH_STEPS_MAX = 3;
 export interface Verdict {
   readonly tone: 'good' | 'doubtful' | 'bad';
   readonly text: string;
+  /** For the default screen, if `text` has terms that only the manual explains. */
+  readonly plain?: string;
 }
 
 export interface Screen {
@@ -46,7 +48,11 @@ function wholeLines({ subject, failures, details, next, verdict }: Screen, paint
 
 function briefLines({ subject, failures, rows, next, verdict, linesMax }: Screen, paint: Painter): string[] {
   const head = subject === undefined ? [] : [paragraph(subject, { most: 4 })];
-  const end = [...rows, ...command('Next', next), paragraph(verdict.text, { tone: paint[verdict.tone] })];
+  const end = [
+    ...rows,
+    ...command('Next', next),
+    paragraph(verdict.plain ?? verdict.text, { tone: paint[verdict.tone] }),
+  ];
   if (failures.length <= 1)
     return fitted([...head, ...failures.flatMap((failure) => blockParts(failure, paint)), ...end], linesMax);
   const blocks = failures.flatMap((failure, index) => {

@@ -7,7 +7,26 @@ import type { ReportTotals } from '../model.ts';
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
 const present = (items: readonly (string | false | undefined)[]): string[] => items.flatMap((item) => item || []);
 
-export function outcomesText(totals: Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'>): string {
+type Outcomes = Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'>;
+
+/** The reasons for which a run is inconclusive, in words. */
+export const REASONS: Readonly<Record<string, string>> = {
+  vacuous: 'had too little work or too few faults',
+  excused: 'had faults that made recovery impossible',
+  'out-of-budget': 'reached the limit of events or of simulated time',
+  'out-of-model': 'had a fault that the model does not allow for',
+};
+
+/** For runs of which none has failed unexpectedly. */
+export const noFailureText = ({ failed }: Outcomes): string =>
+  failed === 0 ? 'no run failed' : 'only accepted or expected failures';
+
+export function plainOutcomesText({ runs, passed, failed, inconclusive }: Outcomes): string {
+  const rest = inconclusive === 0 ? '' : `, ${inconclusive} without a verdict`;
+  return `${countText(runs, 'run')}: ${passed} passed, ${failed} failed${rest}`;
+}
+
+export function outcomesText(totals: Outcomes): string {
   const { runs, passed, failed, inconclusive } = totals;
   return `${countText(runs, 'run')}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive`;
 }
@@ -18,8 +37,8 @@ export function workItems(exercised: Exercised | undefined): string[] {
   const requests = sumOf(routes.map((each) => each.requests));
   return present([
     operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
-    countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'fault'),
-    points && `crashes at ${points.tried} of ${countText(points.reached, 'point')} in the file I/O`,
+    `${countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'fault')} took effect`,
+    points && `crashes injected at ${points.tried} of ${countText(points.reached, 'I/O call site')}`,
     rounds &&
       `${rounds.pairs.tested} of ${rounds.pairs.possible} pairs of conditions under which nodes fail and return`,
   ]);
@@ -30,8 +49,8 @@ export function readBackItems(exercised: Exercised | undefined): string[] {
   if (usual === undefined) return [];
   const fewer = sumOf(others.filter(({ proved, members }) => proved < members).map(({ runs }) => runs));
   const nodes = `${usual.proved} of ${countText(usual.members, 'node')}`;
-  const rest = fewer === 0 ? '' : `, and not from all in ${fewer} more`;
-  return [`read back from ${nodes} at the end of ${countText(usual.runs, 'run')}${rest}`];
+  const rest = fewer === 0 ? '' : `, and not on all in ${fewer} more`;
+  return [`checked for lost writes on ${nodes} at the end of ${countText(usual.runs, 'run')}${rest}`];
 }
 
 /** What has happened and has failed no run. */

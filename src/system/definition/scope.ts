@@ -3,37 +3,52 @@ import type { Scope } from '../../engine/system.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from './definition.ts';
 import type { SystemDefinition } from './programs.ts';
 
+type Row = readonly [words: string, holds: unknown, plain?: string];
+
 const countOf = (parts: object | undefined): number => Object.keys(parts ?? {}).length;
-const holding = (rows: readonly (readonly [words: string, holds: unknown])[]): string[] =>
-  rows.flatMap(([words, holds]) => (holds ? words : []));
+const holding = (rows: readonly Row[]): string[] => rows.flatMap(([words, holds]) => (holds ? words : []));
+const plainly = (rows: readonly Row[]): string[] =>
+  rows.flatMap(([words, holds, plain = words]) => (holds ? plain : []));
 
 export function scopeOf(definition: SystemDefinition): Scope {
   const { workload, clients, journeys, auditors, state, properties = {}, faults = USUAL_FAULTS } = definition;
   const hasClient = workload !== undefined || countOf(clients) + countOf(journeys) + countOf(auditors) > 0;
   const lacks = (kind: string): boolean => !faults.some((each) => each === kind);
   const missing = USUAL_FAULTS.filter(lacks);
+  const checks: Row[] = [
+    [
+      `the answers of the ${workload?.kind} workload`,
+      workload,
+      `that the ${workload?.kind} test clients get correct answers`,
+    ],
+    ["the clients' own assertions", hasClient && !workload],
+    ["the nodes' states", state],
+    ['your properties', Object.values(properties).some(Boolean)],
+    ['atEnd', definition.atEnd],
+    ['the built-in checks of services', definition.checks],
+    ['services that stay down', definition.failOnCrash === 'none', 'that no service stays down'],
+    ['crashes', definition.failOnCrash !== 'none', 'that nothing crashes by itself'],
+  ];
+  const turnedOff: Row[] = [
+    ['random power losses', lacks('host.power-loss')],
+    [
+      `${missing.length} of the ${USUAL_FAULTS.length} usual kinds of faults`,
+      missing.length > 0,
+      `${missing.length} of the ${USUAL_FAULTS.length} default kinds of faults, which "faults" in the config does not list`,
+    ],
+    ['disk errors', workload && DISK_ERRORS.every(lacks), 'injected disk errors, which are off by default'],
+    ['the last restart (finalRestart)', definition.finalRestart === false],
+    ['failing on a crash (failOnCrash)', definition.failOnCrash === 'none'],
+    ['the check for work (requireWork)', definition.requireWork === false],
+    ['the check that writes need a quorum', definition.writesNeedQuorum === false],
+    ...Object.entries(properties).map(([name, value]) => [`the property "${name}"`, value === false] as const),
+  ];
   return {
     hasClient,
     ...(workload && { workload: workload.kind }),
     isInMemory: definition.finalRestart === false,
-    checks: holding([
-      [`the answers of the ${workload?.kind} workload`, workload],
-      ["the clients' own assertions", hasClient && !workload],
-      ["the nodes' states", state],
-      ['your properties', Object.values(properties).some(Boolean)],
-      ['atEnd', definition.atEnd],
-      ['the built-in checks of services', definition.checks],
-      [definition.failOnCrash === 'none' ? 'services that stay down' : 'crashes', true],
-    ]),
-    turnedOff: holding([
-      ['random power losses', lacks('host.power-loss')],
-      [`${missing.length} of the ${USUAL_FAULTS.length} usual kinds of faults`, missing.length > 0],
-      ['disk errors', workload && DISK_ERRORS.every(lacks)],
-      ['the last restart (finalRestart)', definition.finalRestart === false],
-      ['failing on a crash (failOnCrash)', definition.failOnCrash === 'none'],
-      ['the check for work (requireWork)', definition.requireWork === false],
-      ['the check that writes need a quorum', definition.writesNeedQuorum === false],
-      ...Object.entries(properties).map(([name, value]) => [`the property "${name}"`, value === false] as const),
-    ]),
+    checks: holding(checks),
+    turnedOff: holding(turnedOff),
+    plain: { checks: plainly(checks), turnedOff: plainly(turnedOff) },
   };
 }

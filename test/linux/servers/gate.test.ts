@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { entryText } from '../../../src/campaign/known-failures/corpus.ts';
 import { missChance } from '../../../src/campaign/reduce/retest/chance.ts';
+import { sha256 } from '../../../src/gate/attestation.ts';
 import { canaryLines } from '../../../src/gate/canaries.ts';
 import { firedrill, firedrillIn } from '../../support/firedrill.ts';
 import { inProcess } from '../../support/in-process.ts';
@@ -152,6 +153,14 @@ describe.each([
       'app: /app/flags (listed) on a: changed',
       'app: /app/no (looked for) on a: new',
     ]);
+    const path = join(folder, 'reports/attestation.json');
+    const { sha256: _, ...attestation } = JSON.parse(readFileSync(path, 'utf8'));
+    Object.assign(attestation.builds[0].files.a, {
+      '/app/conf/other': '0',
+      '/app/conf/other (looked for)': 'file of 9 bytes',
+    });
+    writeFileSync(path, JSON.stringify({ ...attestation, sha256: sha256(JSON.stringify(attestation)) }));
+    expect(await problemsWith('safe')).toEqual(['app: /app/conf/other on a: changed']);
   });
 
   it('does not pass if it changes while the gate runs', options, async () => {

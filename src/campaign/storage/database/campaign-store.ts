@@ -60,7 +60,7 @@ ORDER BY per.count DESC, signature.text`;
 
 /** The failures of a merge must not look known from its own shards, or from an earlier attempt of the same CI job. */
 const IS_OTHER_SEARCH = `(present.spec ->> 'shards' IS NULL OR (earlier.spec ->> 'shard' IS NULL
-  AND json_remove(earlier.spec, '$.mergedFrom', '$.prunedFrom') != json_remove(present.spec, '$.mergedFrom', '$.prunedFrom')))`;
+  AND json_remove(earlier.spec, '$.mergedFrom', '$.untested', '$.prunedFrom') != json_remove(present.spec, '$.mergedFrom', '$.untested', '$.prunedFrom')))`;
 
 const SELECT_EARLIER = `
 SELECT signature.text AS signature, min(failure.campaign) AS campaign FROM failure

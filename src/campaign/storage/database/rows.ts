@@ -19,6 +19,8 @@ export interface CampaignSpec {
   readonly shards?: number;
   /** A digest of the files of each, with spaces between them. Earlier versions stored none. */
   readonly mergedFrom?: string;
+  /** Why one of those shards has tested nothing. The runs of the others do not show that. */
+  readonly untested?: string;
   /** Of a campaign that has been pruned to its new failures: how many runs it had. */
   readonly prunedFrom?: number;
   readonly unrestricted: boolean;
