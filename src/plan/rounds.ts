@@ -33,7 +33,7 @@ const WORDS = {
     slow: 'is slowed down',
   },
   request: { none: '', 'in-flight': 'during a write', unanswered: 'while a client misses an answer' },
-  action: { none: '', 'under-way': 'during an action', 'while-away': 'and gets an action' },
+  action: { none: '', 'under-way': 'as an action runs', 'while-away': 'and gets an action' },
   leader: { same: '', changed: 'an election' },
   members: { same: '', changed: 'a change of members' },
   writes: { few: '', many: 'many writes' },

@@ -104,14 +104,22 @@ describe('in Chromium', () => {
     enterRecords();
     const model = await night('night-failed');
     const sum = new RoundSum();
-    const possible = [roundMark('levels', { who: 'leader', away: 'cut' }), roundMark('levels', { away: 'kill' })];
+    const possible = [
+      roundMark('levels', { who: 'leader', away: 'cut' }),
+      roundMark('levels', { who: 'follower', away: 'kill' }),
+    ];
     const marks = [...possible, roundMark('round', { who: 'leader', away: 'kill' })];
     sum.add({ verdict: 'passed', reached: marks.map((mark) => [mark, 3]) });
     const { page, heard } = await opened({ ...model, exercised: { ...model.exercised!, rounds: sum.result()! } });
-    expect(await page.locator('.level').allTextContents()).toEqual(['the leader 3', 'is cut off 0', 'is killed 3']);
+    expect(await page.locator('.level').allTextContents()).toEqual([
+      'a follower 0',
+      'the leader 3',
+      'is cut off 0',
+      'is killed 3',
+    ]);
     const text = await page.locator('#page').textContent();
     expect(text).toMatch(
-      /^✗ Fuzz failed: 1 new failure.*Failuresnew .*kv\.c:\d+.*firedrill replay.*3 rounds tested 50 %.*Trend.*Not tried: 1 pair/s,
+      /^✗ Fuzz failed: 1 new failure.*Failuresnew .*kv\.c:\d+.*firedrill replay.*3 rounds tested 25 %.*Trend.*Not tried: 3 pairs/s,
     );
     expect(await page.getByText('not tried there').isVisible()).toBe(false);
     await page.getByText(/^Not tried: faults/).click();

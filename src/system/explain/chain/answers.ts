@@ -92,10 +92,13 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const host = scene.answerTo(wrong.client, wrong.callUs, endOf(wrong))?.host ?? scene.hostOf(wrong.node);
   if (host === undefined) return undefined;
   const isNews = (each: OperationEvent): boolean =>
-    !life || (each.value !== life.value && endOf(each) > life.write.callUs);
+    !life || (each.value !== life.value && (each.returnUs === null || endOf(each) > life.write.callUs));
   const others = operations.filter(isNews).slice(-OPERATIONS_SHOWN);
   const hosts = fate ? [host] : nodes;
-  const marked = markedCalls(scene, hosts, fate ? RANK.detail : RANK.context);
+  // What a node did to its files before the missing write was sent cannot have lost that write.
+  const marked = markedCalls(scene, hosts, fate ? RANK.detail : RANK.context).filter(
+    ({ atUs }) => atUs >= (life?.write.callUs ?? 0),
+  );
   const timesUs = [...others, wrong].map(({ callUs }) => callUs);
   const sinceUs = life?.write.callUs ?? Math.min(...timesUs, ...marked.map(({ atUs }) => atUs));
   const around = aroundAnswer(scene, host, wrong, sinceUs);

@@ -5,13 +5,15 @@ import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
 import { bareName } from '../../../plan/site-words.ts';
 import { durationText } from '../../../report/duration.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { callLink, kindOfName } from './calls.ts';
+import { callLink, fileName, kindOfName } from './calls.ts';
 import { electionsUntil } from './elections.ts';
 import { diskErrors, lossLinks, markedCalls } from './files.ts';
 import { messageIn, recoveryLines, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
 const CALLERS_SHOWN = 4;
+/** The innermost callers of a removal are usually wrappers of the file system. */
+const REMOVERS_SHOWN = 6;
 const FILES_SHOWN = 3;
 /** A node that is silent for longer may only be cut off. */
 const START_US_MAX = 5 * SECOND;
@@ -70,6 +72,21 @@ function ofFiles(scene: Scene, host: number, paths: readonly string[], startedUs
   return [...losses, ...last.toReversed()];
 }
 
+/** A recovery that has thrown data away is the first suspect for a crash soon after it. */
+function removalFacts(scene: Scene, host: number, startedUs: number, toUs: number): string[] {
+  if (startedUs === 0 || toUs - startedUs >= START_US_MAX) return [];
+  const marked = markedCalls(scene, [host], RANK.detail).map(({ place }) => place);
+  const removal = scene.on(host, startedUs, toUs, 'remove').findLast(({ place }) => marked.includes(place));
+  if (removal === undefined) return [];
+  const callers = (callLink(scene, removal, RANK.detail).stack ?? [])
+    .slice(0, REMOVERS_SHOWN)
+    .map(({ name }) => bareName(name));
+  const when = `${durationText(removal.atUs - startedUs)} after its restart`;
+  return [
+    `It had removed ${fileName(removal.event.path)} ${when}${callers.length > 0 ? `, in ${callers.join(' < ')}` : ''}.`,
+  ];
+}
+
 export function ofExit(scene: Scene): Chain | undefined {
   const { records, finding } = scene.run;
   const first = scene.moments.find(({ symptom, place }) => symptom && records[place]?.event?.type === 'exit');
@@ -109,7 +126,7 @@ export function ofExit(scene: Scene): Chain | undefined {
   const end = scene.linkAt(toUs, host, words ? `fails: "${words}"` : 'fails', RANK.symptom);
   return {
     symptom: `${scene.names(host)} failed${isLocal ? ' at its start' : ''}${words && `: ${words}`}`,
-    facts: [...(errors?.facts ?? []), ...lead.facts, ...where, ...start],
+    facts: [...(errors?.facts ?? []), ...lead.facts, ...where, ...removalFacts(scene, host, startedUs, toUs), ...start],
     links: [
       ...(errors?.links ?? []),
       ...lead.links,
