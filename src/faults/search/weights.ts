@@ -8,7 +8,7 @@ export interface Share {
   readonly from: number;
   /** Its turn comes after every so many seeds. The search then waits for earlier results, which may idle some workers. */
   readonly every: number;
-  /** It begins after the first seed if the search is limited by its runs or its time, and not by its seeds. */
+  /** It also makes the second run of a search that is limited by its runs or its time. */
   readonly opens?: true;
 }
 
@@ -16,7 +16,7 @@ export const SEED_WEIGHT = 32;
 
 /** The sources of a system with a workload. */
 export const OF_CLUSTERS = {
-  round: { weight: 112, from: 3, every: 1, opens: true },
+  round: { weight: 112, from: 4, every: 1, opens: true },
   sleep: { weight: 40, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
   storm: { weight: 24, from: 4, every: 1 },
