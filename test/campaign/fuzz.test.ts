@@ -114,7 +114,7 @@ describe('firedrill fuzz', () => {
   it('runs drawn plans and says what no failure means', async () => {
     const { code, report, heard } = await run(['--db', database(), '--seeds', '1..300']);
     expect(code).toBe(0);
-    expect(heard.err).toContain('campaign 1: seeds 1..300 of swarm (random faults)');
+    expect(heard.err).toContain('campaign 1: seeds 1..300 of kimberlite (random faults)');
     expect(report).toMatchObject({
       exitCode: 0,
       campaign: { state: 'finished', strategy: 'portfolio', seedFrom: 1, seedTo: 300, engine: 'local', jobs: 1 },

@@ -63,7 +63,7 @@ describe('triggers and roles', () => {
     const { struck } = await run((script) => {
       script.add('process.crash', following(script.add('process.crash', at(4), inLine(0), {}), MS), inLine(1), {});
     });
-    expect(struck[1]).toMatchObject({ atUs: 4 * SECOND + MS, where: expect.stringMatching(/1$/) });
+    expect(struck[1]).toMatchObject({ atUs: 4 * SECOND + MS, hosts: [1] });
   });
 });
 
