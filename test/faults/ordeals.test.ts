@@ -55,7 +55,7 @@ describe('triggers and roles', () => {
       const crash = script.add('process.crash', at(4), inLine(2), {});
       script.add('process.crash', next('disk-read', crash), REACHER, {});
     });
-    expect(struck[1]?.where).toBe(struck[0]?.where);
+    expect(struck[1].hosts.join()).toBe(struck[0].hosts.join());
     expect(struck[1]?.atUs).toBeGreaterThan(4 * SECOND + HEALTHY.cluster.restartDelayUs);
   });
 
