@@ -80,7 +80,7 @@ it.each(CASES)('%s keeps its failure after %s with %i jobs', { timeout: 200_000 
 it('corpus run keeps the entry that has failed', { timeout: 200_000 }, async () => {
   const cwd = project();
   writeFileSync(join(cwd, 'go'), '');
-  const [, bundle] = /firedrill replay (\S+)/.exec(firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').out)!;
+  const [, bundle] = /firedrill replay (\S+)/.exec(firedrillIn(cwd, 'fuzz', '--seeds', '1', '--jobs', '1').err)!;
   const [path] = /corpus\S+\.json/.exec(firedrillIn(cwd, 'corpus', 'add', bundle!, '--note', 'restarts').out)!;
   writeFileSync(join(cwd, 'corpus/second.json'), readFileSync(join(cwd, path)));
   for (const name of globSync('{go,first,waiting-*}', { cwd })) rmSync(join(cwd, name), { recursive: true });

@@ -133,7 +133,10 @@ describe.skipIf(!needs())('on Linux programs', () => {
     const { code, out, err } = await firedrill('fuzz', '--seeds', '1..3', ...places, ...db);
     expect(code, err).toBe(1);
     expect(err.match(/^failure in .*\n {2}replay: .*/gm)).toEqual([expect.stringMatching(/seed 1: .*n1 crashed/)]);
-    expect(out).toMatch(/^campaign 1: .*\nNEW .*n1\s+crashed.*\nNext .* replay .*\nfuzz FAILED: 1 new failure\n$/s);
+    // On a slow machine the shrinking is put off, and is then the next command.
+    expect(out).toMatch(
+      /^campaign 1: .*\nNEW .*n1\s+crashed.*\nNext .* (replay|shrink) .*\nfuzz FAILED: 1 new failure\n$/s,
+    );
     const [bundle] = globSync(join(folder, 'reports/runs/*.json'));
     // The worker that explains the failure has made no run without faults, and must still know the system's libraries.
     expect(JSON.stringify(JSON.parse(readFileSync(bundle!, 'utf8')).account.listings)).toContain('libc.so');

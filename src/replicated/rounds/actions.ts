@@ -26,7 +26,7 @@ export const learners = ({ cluster: { nodes, members } }: Round): Machine[] =>
 export const canSpareVoter = ({ present, cluster }: Round, gone: number): boolean =>
   2 * (present.length - gone - 1) > cluster.members.voters.length - 1;
 
-export function* endOfAction(round: Round): Waiting {
+function* endOfAction(round: Round): Waiting {
   yield* round.until(() => !round.clients.isActing, round.engine.subject.restUsMax);
 }
 

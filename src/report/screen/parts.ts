@@ -49,7 +49,7 @@ export function clipped(text: string, width: number, kept: 'start' | 'end' = 'st
   return kept === 'start' ? signs.join('').trimEnd() + DOTS : DOTS + signs.join('');
 }
 
-export const wrapped = (text: string, width: number): string[] => wrappedCell(text, width).split('\n');
+const wrapped = (text: string, width: number): string[] => wrappedCell(text, width).split('\n');
 
 /** At most `count` lines. The text is cut where it must be, and `tail` always ends the last line. */
 export function within(text: string, width: number, count: number, tail = ''): string[] {
