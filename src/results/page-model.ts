@@ -48,6 +48,8 @@ function statusOf({ signature, unexpected, known }: ReportSignature, model: Repo
   return isAccepted ? 'accepted' : 'known';
 }
 
+const OWN_FAILURE = { outcome: 'inconclusive', heading: 'no verdict: firedrill itself failed' } as const;
+
 function outcomeOf(exitCode: number): Verdict['outcome'] {
   if (exitCode === EXIT.expected) return 'passed';
   return exitCode === EXIT.inconclusive ? 'inconclusive' : 'failed';
@@ -60,7 +62,9 @@ function gateVerdict(model: ReportModel): Verdict | null {
   const reasons = gate.reasons.filter(
     (reason) => !failedRunOf(reason, model) || !signatures.some(({ replay }) => replay === reason.replay),
   );
-  return { outcome: outcomeOf(gateExit(gate.reasons)), heading: title, reasons };
+  const exitCode = gateExit(gate.reasons);
+  if (exitCode === EXIT.internal) return { ...OWN_FAILURE, reasons };
+  return { outcome: outcomeOf(exitCode), heading: title, reasons };
 }
 
 /** Reports of former releases have no conclusion, and too little to work it out. */
@@ -71,8 +75,7 @@ function campaignVerdict({ conclusion }: ReportModel, failures: readonly ListedF
     return length === 0 ? [] : [countText(length, `${status} failure`)];
   });
   const reasons = conclusion.reasons.map((text) => ({ text, replay: null }));
-  if (conclusion.exitCode === EXIT.internal)
-    return { outcome: 'inconclusive', heading: 'no verdict: firedrill itself failed', reasons };
+  if (conclusion.exitCode === EXIT.internal) return { ...OWN_FAILURE, reasons };
   const outcome = outcomeOf(conclusion.exitCode);
   const heading = `fuzz ${outcome}${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
   return { outcome, heading: heading + (outcome === 'passed' ? (conclusion.caveat ?? '') : ''), reasons };

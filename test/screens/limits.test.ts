@@ -144,3 +144,10 @@ it.each([
 ])('a step gives %s in its unit', (name, value, words) => {
   expect(paramWords(name, value)).toBe(words);
 });
+
+it('a gate does not blame the build for a crash of firedrill', () => {
+  enterRecords();
+  const gate = storedGate('gate-failed');
+  const screen = gateText({ ...gate, attestation: { ...gate.attestation, exitCode: 70 } }, PLAIN);
+  expect(screen).toMatch(/\ngate INCONCLUSIVE: a run crashed or hung its process\n$/);
+});

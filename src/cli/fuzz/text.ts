@@ -196,7 +196,8 @@ function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdi
   );
   const bad = (text: string): Verdict => ({ tone: 'bad', text });
   if (exitCode === EXIT.nondeterminism) return bad('fuzz FAILED: a run ended differently when it ran again');
-  if (counts.length > 0) return bad(`fuzz FAILED: ${listText(counts)}${when}`);
+  const crash = lost.length > 0 ? ', and a run crashed or hung its process' : '';
+  if (counts.length > 0) return bad(`fuzz FAILED: ${listText(counts)}${when}${crash}`);
   if (exitCode === EXIT.unexpected) return bad('fuzz FAILED: not all runs ended as expected');
   if (lost.length > 0) return bad('fuzz INCONCLUSIVE: a run crashed or hung its process');
   if (exitCode !== EXIT.expected)

@@ -176,6 +176,7 @@ function verdictOf(attestation: Attested, failures: number, problems: number): V
         }
       : { tone: 'doubtful', text: `gate PASSED${caveat}` };
   }
+  if (exitCode === EXIT.internal) return { tone: 'bad', text: 'gate INCONCLUSIVE: a run crashed or hung its process' };
   const counts = listText([
     ...(failures > 0 ? [countText(failures, 'failure')] : []),
     ...(problems > 0 ? [countText(problems, 'problem')] : []),

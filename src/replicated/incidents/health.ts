@@ -20,6 +20,7 @@ export class Health {
   private faultUs: Us = 0;
   private disturbedUs: Us = 0;
   private servedUs: Us = 0;
+  private heldBackUs: Us = 0;
   /** What was committed when the first write after the disturbance was acknowledged. All nodes must reach that. */
   private committed: number | undefined;
   private outageUs: Us = 0;
@@ -80,7 +81,8 @@ export class Health {
 
   private measureOutage(lastWrite: Attempt | undefined): void {
     const { world, nemesis } = this.engine;
-    const fromUs = Math.max(nemesis.firstFiredUs, lastWrite?.returnUs ?? 0);
+    if (this.cluster.clients!.areHeldBack) this.heldBackUs = world.nowUs;
+    const fromUs = Math.max(nemesis.firstFiredUs, this.heldBackUs, lastWrite?.returnUs ?? 0);
     if (nemesis.firstFiredUs >= 0) this.outageUs = Math.max(this.outageUs, world.nowUs - fromUs);
   }
 

@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
 import { inputText } from '../../engine/histories/workloads/words.ts';
+import { ROUND } from '../../plan/rounds.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
@@ -45,7 +46,7 @@ export class QuorumChecks {
   /** To be called whenever a host or a link may have changed. */
   update(): void {
     const { world, nemesis } = this.engine;
-    const { history, lastError } = this.cluster.clients!;
+    const { history, lastError, areHeldBack } = this.cluster.clients!;
     for (; this.attemptsSeen < history.length; this.attemptsSeen++) {
       const { callUs, input, node } = history[this.attemptsSeen]!;
       if (callUs > this.lostUs && !READS.includes(input.op) && world.machine(node!)!.isUp)
@@ -53,7 +54,7 @@ export class QuorumChecks {
     }
     if (this.mayHaveQuorum()) this.lostUs = Infinity;
     else if (this.lostUs === Infinity) this.onLoss();
-    if (nemesis.firstFiredUs < 0 || !this.hasHealthyQuorum()) this.excusedUs = world.nowUs;
+    if (nemesis.firstFiredUs < 0 || areHeldBack || !this.hasHealthyQuorum()) this.excusedUs = world.nowUs;
     if (world.nowUs - this.excusedUs > this.outageUsMax)
       this.report(QUORUM_SERVES, 'no-write', {
         waitedUs: this.outageUsMax,
@@ -101,7 +102,7 @@ export class QuorumChecks {
 
   private hasHealthyQuorum(): boolean {
     const { nemesis, world } = this.engine;
-    const hit = [...nemesis.inForce].flatMap(({ hosts }) => hosts);
+    const hit = [...nemesis.inForce].flatMap(({ fault, hosts }) => (fault.kind === ROUND ? [] : hosts));
     const well = this.cluster.nodes.filter(({ id, isUp }) => isUp && !hit.includes(id) && this.isOnDuty(id));
     const reachesAll = (from: Machine): boolean =>
       well.every((to) => from === to || !world.network.isCut(from.id, to.id));

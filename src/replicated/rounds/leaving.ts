@@ -89,6 +89,8 @@ function* takeAway(round: Round, node: Machine): Waiting<Absence> {
 
 /** A short tail may be shorter or longer than a few writes of the successor. A long one reaches beyond the snapshot that the others make meanwhile. */
 function tailOf({ params, draw, definition }: Round): number {
+  // A lock without a lease may stay taken for good after a request that was given up.
+  if (definition.workload!.kind === 'lock') return 0;
   if (params.who === 'short-tail') return draw.pick([1, 3, 9, 12]);
   return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
 }

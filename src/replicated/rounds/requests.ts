@@ -57,7 +57,8 @@ export function* write(round: Round, count: number, via?: Machine, forUs?: Us): 
       // A node that has just lost its leader may never answer, so the first attempts are short.
       for (let turn = 1; isWanted && pace.isBursting; turn++) {
         client.node = serverFor(round, client, via);
-        if (turn <= SHORT_ATTEMPTS) client.nextTimeoutMs = Math.ceil((turn * shortTimeoutUs(round)) / MS);
+        if (turn <= SHORT_ATTEMPTS && round.definition.workload!.kind !== 'lock')
+          client.nextTimeoutMs = Math.ceil((turn * shortTimeoutUs(round)) / MS);
         yield* pace.burstTurn(script, client.draw, fills);
         client.nextTimeoutMs = undefined;
       }
