@@ -155,7 +155,9 @@ describe('policies that keep it shut, each rule once', () => {
     const { code, rules, said } = await tryGate(policy, changes === undefined ? {} : { accepted });
     expect([code, rules], said).toEqual([wanted, [rule]]);
     expect(said).toMatch(
-      new RegExp(`policy: a test .*\n  ${rule}: [^]*\ngate ${wanted === 2 ? 'INCONCLUSIVE' : 'FAILED'}: .*\n$`),
+      new RegExp(
+        `policy: a test .*\n  ${rule}: [^]*\ngate ${wanted === 2 || wanted === 70 ? 'INCONCLUSIVE' : 'FAILED'}: .*\n$`,
+      ),
     );
   });
 

@@ -70,7 +70,7 @@ it.each(LONG)('a night with one failure and %s takes 24 lines below its first', 
   report.signatures[0].triage = { seen: 'noted', note: text };
   const screen = fuzzText({ ...report, lost, owed: 3, problems: [text], firstRunErrors: [text] }, PLAIN);
   expectWithin(screen, 24);
-  expect(screen).toMatch(/\nfuzz FAILED: 1 known failure\n$/);
+  expect(screen).toMatch(/\nfuzz FAILED: 1 known failure, and a run crashed or hung its process\n$/);
 });
 
 it('a canary that could not be judged is no second reason', () => {
