@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleOf, bundleText, readBundle } from '../../src/campaign/storage/bundles/bundle.ts';
 import { CHECKPOINT_EVENTS, divergenceWindow } from '../../src/campaign/storage/bundles/divergence.ts';
+import { adderFor } from '../../src/cli/replay/one-run.ts';
 import type { ReplayOptions } from '../../src/cli/replay/options.ts';
 import { replay } from '../../src/cli/replay/replay.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
@@ -32,6 +33,8 @@ async function bundleFile(name: string, plan: RunPlan, change: (text: string) =>
 async function start(bundle: string, changes: Partial<ReplayOptions> = {}, used = engine) {
   const heard = listen();
   const options = { bundle, fromUs: null, untilUs: null, node: null, kinds: [], json: false, ...changes };
+  // As in the real command, this forgets the files that an earlier replay in this process has compared.
+  adderFor(options);
   const code = await replay(options, heard, used);
   return { code, out: heard.out, err: heard.err };
 }
