@@ -2,6 +2,7 @@
 //
 //   node scripts/measure/regressions.mjs [BUG...] [--store raft|vsr] [--seed 1] [--runs 40] [--incidents LIST] [--without SOURCES]
 //                                        [--workload log|key-value] [--voters 3] [--strategy NAME] [--plans FOLDER] [--verbose]
+//                                        [--state adapter|memory]
 //
 // BUGS.md in the store's folder lists the bugs. The default is all of them, and `none` is the correct store.
 // It prints the run of the first failure for each, and exits with 1 if the correct store fails.
@@ -38,6 +39,7 @@ const { values: options, positionals } = parseArgs({
     strategy: { type: 'string', default: 'portfolio' },
     workload: { type: 'string' },
     voters: { type: 'string', default: '3' },
+    state: { type: 'string' },
     plans: { type: 'string' },
     verbose: { type: 'boolean', default: false },
   },
@@ -90,7 +92,7 @@ async function firstFailure(system, bug) {
 
 const measured = [];
 for (const bug of bugs) {
-  const choices = { bug: bug === CORRECT ? '' : bug, workload: options.workload, voters };
+  const choices = { bug: bug === CORRECT ? '' : bug, workload: options.workload, state: options.state, voters };
   const system = await systemOf(defineSystem(definitionOf(choices)));
   register(system);
   const incidents = await failedIncidents(bug);

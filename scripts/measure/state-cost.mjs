@@ -3,6 +3,7 @@
 //   STATE=memory node scripts/measure/state-cost.mjs CONFIG [PAIRS]
 //
 // The config must import this build of firedrill. Only pairs with equal hashes count, because a known leader can change a run.
+// Seed 0 does not count either, because it pays for the warm-up of the process.
 import { resolve } from 'node:path';
 import { cpuSeconds } from './cpu-seconds.mjs';
 import { built } from './reported-bugs/built.mjs';
@@ -25,7 +26,7 @@ register(await systemOf(defineSystem({ ...common, name: 'read', state, propertie
 
 const { plan } = (await runSeed(plain, 1, false)).result;
 const sums = { plain: 0, read: 0 };
-for (let seed = 1; seed <= Number(pairs); seed++) {
+for (let seed = 0; seed <= Number(pairs); seed++) {
   const runs = {};
   for (const system of seed % 2 === 0 ? ['plain', 'read'] : ['read', 'plain']) {
     const before = cpuSeconds();
@@ -33,7 +34,7 @@ for (let seed = 1; seed <= Number(pairs); seed++) {
     runs[system] = { seconds: cpuSeconds() - before, hash: result.traceHash };
   }
   const isEqual = runs.plain.hash === runs.read.hash;
-  if (isEqual) for (const system of Object.keys(sums)) sums[system] += runs[system].seconds;
+  if (isEqual && seed > 0) for (const system of Object.keys(sums)) sums[system] += runs[system].seconds;
   const times = `${runs.plain.seconds.toFixed(2)} CPU s without, ${runs.read.seconds.toFixed(2)} with`;
   console.log(`seed ${seed}: ${times}, ${isEqual ? 'equal' : 'different'} hashes`);
 }

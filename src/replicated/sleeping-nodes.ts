@@ -23,6 +23,7 @@ export class SleepingNodes {
 
   hasSleptSince(host: number, fromUs: Us): boolean {
     if (this.sleeps.size === 0) return false;
-    return [...this.sleeps.values()].some(({ hosts, untilUs }) => untilUs >= fromUs && hosts.includes(host));
+    for (const { hosts, untilUs } of this.sleeps.values()) if (untilUs >= fromUs && hosts.includes(host)) return true;
+    return false;
   }
 }

@@ -22,10 +22,18 @@ export class StateInvariants {
 
   /** Both states are of the same process. */
   checkRise(node: Machine, state: NodeState, before: NodeState): void {
-    for (const field of ['commit_number', 'term'] as const) {
-      const [was = -Infinity, is = Infinity] = [before[field], state[field]];
-      if (is < was) this.fail(node, READY[field], { was, is });
-    }
+    this.checkCommitRise(node, state, before);
+    this.checkTermRise(node, state, before);
+  }
+
+  checkCommitRise(node: Machine, { commit_number: is = Infinity }: NodeState, before: NodeState): void {
+    const was = before.commit_number ?? -Infinity;
+    if (is < was) this.fail(node, READY.commit_number, { was, is });
+  }
+
+  checkTermRise(node: Machine, { term: is = Infinity }: NodeState, before: NodeState): void {
+    const was = before.term ?? -Infinity;
+    if (is < was) this.fail(node, READY.term, { was, is });
   }
 
   checkLeader(node: Machine, { role, term }: NodeState): void {

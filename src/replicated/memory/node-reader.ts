@@ -4,7 +4,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { NodeState, StateInMemory } from '../../system/definition/cluster.ts';
 import type { NodeStates } from '../states.ts';
 import type { Ballot, Ballots } from './ballots.ts';
-import { plainCountersOf, stateOf, type Values, voteOf } from './formulas.ts';
+import { Formulas } from './formulas.ts';
 import type { Location } from './locator.ts';
 import type { Preset } from './presets.ts';
 import { isInEventLoop, Settling } from './rest.ts';
@@ -27,6 +27,14 @@ interface Sample {
   readonly addresses: string;
 }
 
+const hasSameStanding = (one?: Sample, other?: Sample): boolean =>
+  one?.state.role === other?.state.role &&
+  one?.state.term === other?.state.term &&
+  one?.ballot.vote === other?.ballot.vote;
+
+const hasSameLog = (one?: Sample, other?: Sample): boolean =>
+  one?.state.commit_number === other?.state.commit_number && one?.state.op_number === other?.state.op_number;
+
 /** Reads and checks the state of one node, from a start of its server to the end of that process. */
 export class NodeReader {
   readonly location: Location;
@@ -40,12 +48,15 @@ export class NodeReader {
   private readonly log = new Settling();
   private readonly whole = new Settling();
   private readonly memory: VariableReader;
+  private readonly formulas: Formulas;
   private usedNs = -1;
   private sample: Sample | undefined;
   private atMessage: Sample | undefined;
-  private sent: Sample | undefined;
+  /** The present ballot was sent after it had settled, so further messages prove no more. */
+  private isBallotSent = false;
   private shown: NodeState | undefined;
-  private settled: NodeState = {};
+  private settledStanding: NodeState = {};
+  private settledLog: NodeState = {};
   private restsSinceUs: Us | undefined;
   private updateUsMax: Us = 0;
 
@@ -55,6 +66,7 @@ export class NodeReader {
     this.location = location;
     this.life = life;
     this.memory = new VariableReader(location.base, location.layout.variables);
+    this.formulas = new Formulas(shared.variables, this.memory.integers);
   }
 
   get isSettled(): boolean {
@@ -76,9 +88,9 @@ export class NodeReader {
 
   onSendToPeer(nowUs: Us, couldStore: boolean): void {
     const { sample, standing, node } = this;
-    if (sample === undefined || sample === this.sent) return;
+    if (sample === undefined || this.isBallotSent) return;
     this.shared.ballots.onSend(node, sample.ballot, nowUs, couldStore && standing.isSettled);
-    if (standing.isSettled) this.sent = sample;
+    this.isBallotSent = standing.isSettled;
   }
 
   beginRest(nowUs: Us): void {
@@ -100,13 +112,15 @@ export class NodeReader {
     const forUs = nowUs - restsSinceUs;
     this.restsSinceUs = nowUs;
     if (sample !== undefined && this.standing.rest(forUs, updateUsMax)) {
-      this.checkSettledRise(sample.state, 'term');
+      states.invariants.checkTermRise(node, sample.state, this.settledStanding);
+      this.settledStanding = sample.state;
       states.invariants.checkLeader(node, sample.state);
       ballots.onSettled(node, sample.ballot);
     }
     if (sample !== undefined && this.log.rest(forUs, updateUsMax)) {
       states.invariants.checkBound(node, sample.state);
-      this.checkSettledRise(sample.state, 'commit_number');
+      states.invariants.checkCommitRise(node, sample.state, this.settledLog);
+      this.settledLog = sample.state;
     }
     return this.whole.rest(forUs, updateUsMax);
   }
@@ -125,37 +139,32 @@ export class NodeReader {
     this.shown = state;
   }
 
-  private checkSettledRise(state: NodeState, field: 'term' | 'commit_number'): void {
-    const next = { ...this.settled, [field]: state[field] };
-    this.shared.states.invariants.checkRise(this.node, next, this.settled);
-    this.settled = next;
-  }
-
   private read(): void {
-    const { memory } = this;
+    const { memory, sample: before } = this;
     const { threads, usedNs } = this.location.process;
     // That time grows whenever a thread of the process has run.
     if (usedNs === this.usedNs) return;
     this.usedNs = usedNs;
     if (!memory.refresh(threads.values().next().value!.tracee.control)) return;
     this.mistake = undefined;
-    this.sample = memory.isValid ? this.sampleOf(memory.values, memory.addresses) : undefined;
-    const { state = {}, ballot } = this.sample ?? {};
-    this.standing.see(`${state.role} ${state.term} ${ballot?.vote}`);
-    this.log.see(`${state.commit_number} ${state.op_number}`);
+    this.sample = memory.isValid ? this.sampleOf(memory.addresses) : undefined;
     this.whole.restart();
-    if (ballot !== undefined) this.shared.ballots.onSeen(this.node, ballot);
+    if (!hasSameLog(before, this.sample)) this.log.restart();
+    if (hasSameStanding(before, this.sample)) return;
+    this.standing.restart();
+    this.isBallotSent = false;
+    if (this.sample !== undefined) this.shared.ballots.onSeen(this.node, this.sample.ballot);
   }
 
-  private sampleOf(values: Values, addresses: string): Sample | undefined {
+  private sampleOf(addresses: string): Sample | undefined {
     const { variables, source, states } = this.shared;
-    const named = stateOf(variables, values);
+    const named = this.formulas.state();
     if (named instanceof UserError) this.mistake = named;
     if (named instanceof UserError || named === null) return undefined;
     const given = variables.complete?.(named) ?? named;
     const state = source.read ? states.validated(this.node, () => source.read!(given, this.node.name)) : given;
     if (state === null || state instanceof Error) return undefined;
-    const ballot = { term: state.term ?? 0, vote: voteOf(variables, values), role: state.role, life: this.life };
-    return { state, ballot, addresses, counters: plainCountersOf(variables, values, state) };
+    const ballot = { term: state.term ?? 0, vote: this.formulas.vote(), role: state.role, life: this.life };
+    return { state, ballot, addresses, counters: this.formulas.plainCountersOf(state) };
   }
 }

@@ -21,13 +21,7 @@ export function isInEventLoop({ threads }: Process): boolean {
 /** Measures for how long a node has rested while some of its values stayed the same. */
 export class Settling {
   isSettled = false;
-  private values = '';
   private restedUs: Us = 0;
-
-  see(values: string): void {
-    if (values !== this.values) this.restart();
-    this.values = values;
-  }
 
   restart(): void {
     this.restedUs = 0;

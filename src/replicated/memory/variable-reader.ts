@@ -2,7 +2,7 @@ import { PAGE_BYTES } from '../../linux/abi.ts';
 import { readLong } from '../../linux/struct.ts';
 import type { Variable } from '../../linux/symbols/variable-paths.ts';
 import type { RealThread } from '../../linux/tracing/real-thread.ts';
-import type { Values } from './formulas.ts';
+import type { Integer } from './formulas.ts';
 
 /** Neighbouring integers, which one call fetches. They are at these offsets from a base, or from a pointer. */
 interface Span {
@@ -22,39 +22,48 @@ interface Slot {
 
 const pointerIn = ({ span, offset }: Slot): number => readLong(span.bytes, offset - span.from);
 
+/** Programs use the largest unsigned number of 64 bits for "none", so it counts as -1. */
+class SlotInteger implements Integer {
+  private readonly slot: Slot;
+  private readonly isSigned: boolean;
+
+  constructor(slot: Slot, isSigned: boolean) {
+    this.slot = slot;
+    this.isSigned = isSigned;
+  }
+
+  get value(): number {
+    const { length, low, high } = this.slot;
+    if (length === 8) return high * 0x1_0000_0000 + (low >>> 0);
+    return this.isSigned || low >= 0 ? low : Number(BigInt.asUintN(8 * length, BigInt(low)));
+  }
+
+  exact(): bigint {
+    const { length, low, high } = this.slot;
+    return length === 8 ? (BigInt(high) << 32n) + BigInt(low >>> 0) : BigInt(this.value);
+  }
+}
+
 /** Reads the same variables thousands of times in a run. They seldom change, so that case allocates nothing. */
 export class VariableReader {
   /** False while a pointer on the way is null or invalid. */
   isValid = false;
+  /** A text that changes when a pointer on the way does. */
+  addresses = '';
+  /** By path. */
+  readonly integers = new Map<string, Integer>();
   private readonly base: number;
   /** A span follows the one that has its pointer. */
   private readonly spans: Span[] = [];
   private readonly slots: Slot[] = [];
-  private readonly variables: { path: string; slot: Slot; isSigned: boolean }[] = [];
 
   constructor(base: number, variables: ReadonlyMap<string, Variable>) {
     this.base = base;
     for (const [path, { offsets, bytes, isSigned }] of variables) {
       let pointer: Slot | undefined;
       for (const offset of offsets.slice(0, -1)) pointer = this.slotAt(pointer, offset, 8);
-      this.variables.push({ path, slot: this.slotAt(pointer, offsets.at(-1)!, bytes), isSigned });
+      this.integers.set(path, new SlotInteger(this.slotAt(pointer, offsets.at(-1)!, bytes), isSigned));
     }
-  }
-
-  /** Programs use the largest unsigned number of 64 bits for "none", so it counts as -1. */
-  get values(): Values {
-    const values = new Map<string, bigint>();
-    for (const { path, slot, isSigned } of this.variables) {
-      const { span, offset, length, low } = slot;
-      if (length === 8) values.set(path, span.bytes.readBigInt64LE(offset - span.from));
-      else values.set(path, isSigned ? BigInt(low) : BigInt.asUintN(8 * length, BigInt(low)));
-    }
-    return values;
-  }
-
-  /** A text that changes when a pointer on the way does. */
-  get addresses(): string {
-    return this.spans.map(({ pointer }) => pointer && pointerIn(pointer)).join();
   }
 
   /** Returns whether anything has changed. */
@@ -71,6 +80,8 @@ export class VariableReader {
       slot.low = low;
       slot.high = high;
     }
+    if (hasChanged && this.spans.some(({ pointer }) => pointer !== undefined))
+      this.addresses = this.spans.map(({ pointer }) => pointer && pointerIn(pointer)).join();
     return hasChanged;
   }
 

@@ -118,7 +118,8 @@ export class MemoryWatch {
     this.settle(host, reader);
     reader.publish();
     // The user's properties may compare any variables of any nodes.
-    if (!this.areClaimsDue || [...this.readers].some(([id, each]) => !each.isSettled && this.locator.on(id))) return;
+    if (!this.areClaimsDue) return;
+    for (const [id, each] of this.readers) if (!each.isSettled && this.locator.on(id)) return;
     this.areClaimsDue = false;
     this.cluster.claims.check(host);
   }
