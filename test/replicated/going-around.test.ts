@@ -41,6 +41,12 @@ describe('the runs of a known failure', () => {
     expect(avoidedAfter(lesson([CRASH], 'lost', true))).toEqual(['process.crash']);
   });
 
+  it('count by their cost, so that one busy livelock is enough', () => {
+    const passed = Array.from({ length: 10 }, () => lesson([CRASH]));
+    expect(avoidedAfter(...passed, { ...lesson([CRASH], 'stuck'), cost: 4 })).toEqual(['process.crash']);
+    expect(avoidedAfter(...passed, { ...lesson([PAUSE], 'stuck'), cost: 1.9 })).toEqual([]);
+  });
+
   it('correct a wrong guess', () => {
     const both = lesson([CRASH, PAUSE], 'lost');
     expect(avoidedAfter(both, both)).toEqual(['process.crash']);

@@ -16,6 +16,8 @@ const SHARE_MIN = 1 / 5;
 const CAUSES_MAX = 4;
 /** Two runs for crash points share many sites by chance. Each is cheap to leave out, until further runs tell them apart. */
 const SITES_MAX = 16;
+/** No failed run counts for more runs than these. */
+const WEIGHT_MAX = 8;
 
 const PLAIN_KEYS = keysOf(PLAIN);
 
@@ -38,6 +40,7 @@ export class KnownFailures {
   /** How many runs have had each thing that can be left out. */
   private readonly runs = new Map<string, number>();
   private readonly sites = new Map<string, string>();
+  private readonly passed = { runs: 0, cost: 0 };
 
   /** `kinds` are the kinds of faults that a plan can do without. */
   constructor(kinds: readonly string[], choices: readonly Choice[] = []) {
@@ -63,10 +66,11 @@ export class KnownFailures {
       ...(marks.has(LAST_RESTARTS) ? [LAST_RESTART_KEY] : []),
     ]);
     for (const [id, words] of sites) this.sites.set(id, words);
-    for (const key of keys) this.runs.set(key, (this.runs.get(key) ?? 0) + 1);
+    const weight = this.weigh(lesson);
+    for (const key of keys) this.runs.set(key, (this.runs.get(key) ?? 0) + weight);
     if (verdict !== 'failed' || signature === '') return;
     const failure = this.failures.get(signature) ?? { runs: [], isAccepted, isInWatch: marks.has(FAILED_IN_WATCH) };
-    failure.runs.push(keys);
+    for (let count = 0; count < weight; count++) failure.runs.push(keys);
     this.failures.set(signature, failure);
   }
 
@@ -79,6 +83,18 @@ export class KnownFailures {
     return [...this.failures].flatMap(([signature, failure]) =>
       this.causesOf(failure).map((key) => ({ key, words: this.wordsOf(key), failure: signature })),
     );
+  }
+
+  /** A failed run counts for as many passed runs as it has cost. A livelock keeps the nodes busy until the timeout. */
+  private weigh({ verdict, cost }: Lesson): number {
+    const { passed } = this;
+    if (verdict === 'failed') {
+      const usualCost = passed.cost / passed.runs || Infinity;
+      return Math.min(WEIGHT_MAX, Math.floor(cost / usualCost) || 1);
+    }
+    passed.runs++;
+    passed.cost += cost;
+    return 1;
   }
 
   /** Takes what best explains the failed runs, and then the same for those that are left. */
