@@ -78,13 +78,16 @@ interface SortMemory {
   readonly runs: readonly { plan: RunPlan; depth: number; passed: readonly (readonly [string, number])[] }[];
 }
 
+export const isKeyOfShard = (key: string, shard: Shard): boolean =>
+  isInShard(stream(0, key).int(0, shard.count - 1), shard);
+
 /** The one table of a search. Its sources enter what runs have reached, and go for what has been tried least. */
 export class Targets {
   private readonly sorts = new Map(
     SORTS.map((sort) => [sort, { byKey: new Map<string, Target>(), all: [] as Target[] }]),
   );
 
-  private readonly shard: Shard;
+  readonly shard: Shard;
   private readonly owned = new Map<string, boolean>();
 
   constructor(shard = WHOLE) {
@@ -101,7 +104,7 @@ export class Targets {
   isOwn(key: string): boolean {
     const { shard, owned } = this;
     if (shard.count === 1) return true;
-    if (!owned.has(key)) owned.set(key, isInShard(stream(0, key).int(0, shard.count - 1), shard));
+    if (!owned.has(key)) owned.set(key, isKeyOfShard(key, shard));
     return owned.get(key)!;
   }
 

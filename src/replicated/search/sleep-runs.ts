@@ -85,6 +85,8 @@ export class SleepRuns implements Deriver {
 
   derive(_name: string, drawOf: (label: string) => Stream, targets: Targets): RunPlan {
     const sleepTries = Object.fromEntries(targets.all('sleep').map(({ key, tries }) => [key, tries]));
-    return { ...this.planOfSeed(drawOf(this.kind).int(1, 0x7fff_ffff)), sleepTries };
+    const plan = { ...this.planOfSeed(drawOf(this.kind).int(1, 0x7fff_ffff)), sleepTries };
+    // The table lacks the untried places, so only the run can tell whose they are.
+    return targets.shard.count > 1 ? { ...plan, sleepShard: targets.shard } : plan;
   }
 }

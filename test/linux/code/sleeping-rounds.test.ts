@@ -48,6 +48,8 @@ it('a thread of the leader sleeps until its successor has begun, and the search 
   expect(sleepsOf(result)).toEqual([[expect.stringMatching(/^leader janitor lock \d$/), 1]]);
   source.learn!({ ...result, derived: 'sleep-1', cost: 1, plan: () => result.plan }, targets);
   expect(Object.entries(source.derive('sleep-2', draw, targets)!.sleepTries!)).toEqual(sleepsOf(result));
+  const shard = { index: 1, count: 2 };
+  expect(source.derive('sleep-3', draw, new Targets(shard))!.sleepShard).toEqual(shard);
 });
 
 it('the fault adds a source, and changes no seed of a cluster', REPETITION, async () => {

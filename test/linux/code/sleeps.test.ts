@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { System } from '../../../src/engine/system.ts';
 import { runHere, systemOf } from '../../../src/explore/seeds.ts';
+import { Targets } from '../../../src/faults/search/targets.ts';
 import { defineSystem } from '../../../src/library/node.ts';
 import { binaryAt } from '../../../src/linux/symbols/binaries.ts';
 import type { FaultPlan, RunPlan } from '../../../src/plan/plan.ts';
@@ -60,6 +61,17 @@ it('an event ends a sleep', async () => {
   const endsOn = { kind: 'on', mark: 'struck:sleeper', nth: 1, host: -1, delayUs: 290 * MS } as const;
   const { sleptMs } = await run(await systemOf(defined('reign')), [sleeper({ place: 'wait' }, { endsOn })]);
   expect(Math.round(sleptMs)).toBe(300);
+});
+
+it('a shard takes its own place among those with equal tries', async () => {
+  const system = await systemOf(defined('reign'));
+  const shards = Array.from({ length: 64 }, (_, index) => ({ index, count: 64 }));
+  for (const key of ['lock 1', 'lock 2', 'wait 1'].map((place) => `follower lead ${place}`)) {
+    const sleepShard = shards.find((shard) => new Targets(shard).isOwn(key))!;
+    const { result } = await run(system, [sleeper({})], { sleepShard });
+    expect(sleepsOf(result)).toEqual([[key, 1]]);
+    expect(result.plan).not.toHaveProperty('sleepShard');
+  }
 });
 
 it('a run takes the least tried place, and its plan repeats it without the table', async () => {

@@ -1,5 +1,6 @@
 /** The `thread.sleep` faults of one run. Each waits for a thread at its place, or chooses one and writes it into the plan. */
 import type { Engine } from '../../../engine/engine.ts';
+import { isKeyOfShard } from '../../../faults/search/targets.ts';
 import type { InjectionResult, Strike } from '../../../faults/strike.ts';
 import type { CodeMapping, Process, Thread } from '../../../linux/tasks/tasks.ts';
 import type { PlaceName } from '../../../plan/own-code.ts';
@@ -84,7 +85,7 @@ export class Sleeps {
 
   /** The plan that gives the same run without the search's table. */
   writtenInto(given: RunPlan): RunPlan {
-    const { sleepTries, ...plan } = given;
+    const { sleepTries, sleepShard: _, ...plan } = given;
     if (this.chosen.size === 0 && sleepTries === undefined) return given;
     const faults = plan.faults.map((fault) => ({
       ...fault,
@@ -95,11 +96,21 @@ export class Sleeps {
 
   private choiceFor(strike: Strike): LeastTried {
     const { plan, world } = this.engine;
+    const fractions = new Map<string, number>();
     const rankOf = (key: string): number => {
       const tries = (plan.sleepTries?.[key] ?? 0) + (world.marks.get(workMark('slept', key)) ?? 0);
-      return tries + scale(strike.draw(0, mixString(0, key)), 0, RANKS - 1) / RANKS;
+      if (!fractions.has(key)) fractions.set(key, this.fractionOf(strike, key));
+      return tries + fractions.get(key)!;
     };
     return new LeastTried(world.nowUs, Math.min(LOOK_US_MAX, strike.number('withinUs') / 4 || Infinity), rankOf);
+  }
+
+  /** Orders the places with equal tries: those of the run's shard come first, and otherwise the order is random. */
+  private fractionOf(strike: Strike, key: string): number {
+    const { sleepShard } = this.engine.plan;
+    const fraction = scale(strike.draw(0, mixString(0, key)), 0, RANKS - 1) / RANKS;
+    if (sleepShard === undefined) return fraction;
+    return (fraction + (isKeyOfShard(key, sleepShard) ? 0 : 1)) / 2;
   }
 
   private watchFor(waiting: Waiting, thread: Thread, code: CodeMapping, own: OwnBinary): void {
