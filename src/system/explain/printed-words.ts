@@ -12,3 +12,6 @@ export const COUNTS_VOTES = /\b\d+ (\w+ )?votes\b|\btally\b/i;
 export const BECOMES_LEADER =
   /\b(bec[ao]m(e|es|ing)|entering|elected( as)?|is now) (the )?(new )?(leader|primary)\b|^leading\b/i;
 export const ABOUT_RECOVERY = /recover|restor|repair|\btorn\b|truncat/i;
+export const ABOUT_TRANSFER =
+  /\b(sen[dt]|stream|transfer|receiv|install)\w* ?(\w+ ){0,2}(snapshot|checkpoint)|(snapshot|state) transfer/i;
+export const FAILS = /\b(fail(ed|s|ure)?|abort(ed|ing)?)\b/i;

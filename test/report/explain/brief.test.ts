@@ -207,6 +207,62 @@ it('a node that stays behind has what the leader still sends', () => {
   expect(explained('INV-RECOVERS', 'nodes converge', { pending: 'n2 lags' }, rows)).toMatchSnapshot();
 });
 
+const lagAfter = (...rows: Row[]): string =>
+  explained('INV-RECOVERS', 'nodes converge', { pending: 'n2 lags' }, [
+    ...leads(100, N1, 1),
+    state(200, N2, 'follower', 1, 5),
+    ...rows,
+    state(9_000, N1, 'leader', 1, 30),
+  ]);
+
+it.each([
+  'E | transport: failed to send snapshot to 2',
+  '[ERROR] raft: failed to install snapshot: id=7',
+  'WARN state transfer to n2 aborted',
+])('a node that stays behind has the transfer that was not repeated after "%s"', (line) => {
+  const failed = prints(1_000, N1, line);
+  expect(lagAfter(failed)).toMatch(/n1 logged a failed transfer of a snapshot, and no new attempt in the 8 s since/);
+  expect(lagAfter(failed, prints(2_000, N1, 'INFO sending a snapshot to n3'))).toContain('no new attempt');
+  expect(lagAfter(failed, prints(2_000, N1, 'INFO sending a snapshot to n2'))).not.toContain('no new attempt');
+  expect(lagAfter(failed, prints(8_000, N1, line))).not.toContain('no new attempt');
+});
+
+it('a node that stays behind and logs nothing has its last write', () => {
+  const part: Row = [900, N2, { type: 'write', path: '/data/snap.part', values: [], stack: [at('on_chunk', 7)] }];
+  expect(lagAfter(part)).toContain('n2: writes snap.part, in on_chunk  store.c:7  <- its last write');
+});
+
+/** n2 writes v100 as a leader that is cut off, and later gives a wrong answer. */
+const afterTail = (problem: string, ...rows: Row[]): string =>
+  explained('INV-WORKLOAD', 'not linearizable', { problem }, [
+    ...leads(50, N2, 1),
+    fault(90, N2, 'net.partition'),
+    writes(100, N2, 'v100'),
+    outcome(600, 'v100', false),
+    ...leads(900, N1, 2),
+    ...rows,
+    ...contradiction(N1, N3),
+  ]);
+const snapshot = (ms: number, value: string): Row => [ms, N2, { type: 'write', path: '/data/snap', values: [value] }];
+
+it("a former leader's tail that outlives a snapshot has that snapshot", () => {
+  const sent = prints(1_990, N1, 'INFO sending a snapshot to n2');
+  expect(afterTail('v101 is gone', sent, snapshot(2_000, 'v101'), snapshot(2_100, 'v100'))).toMatchSnapshot();
+});
+
+it('a tail that is read has the commit number that rose without newer entries', () => {
+  const rows = [state(2_000, N2, 'follower', 2, 6), writes(2_500, N2, 'v101')];
+  expect(afterTail('get returned v100', ...rows)).toContain('raised its commit number before it had written any newer');
+});
+
+it.each<[string, string, Row[]]>([
+  ['was replaced', 'v101 is gone', [snapshot(2_000, 'v101')]],
+  ['reached another node', 'get returned v100', [writes(101, N1, 'v1007'), snapshot(2_000, 'v101')]],
+  ['is on a node that has not rejoined', 'get returned v100', []],
+])('a tail that %s is not mentioned', (_how, problem, rows) => {
+  expect(afterTail(problem, ...rows)).not.toContain('alone');
+});
+
 it('an outage has the threads at a lock, and neither idle threads nor all of many faults', () => {
   const waiters = [
     { stack: [at('apply', 40)], isAtLock: true },

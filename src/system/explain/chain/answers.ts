@@ -13,6 +13,7 @@ import { markedCalls } from './files.ts';
 import { fateOf } from './lost-write.ts';
 import { recoveryLines, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
+import { staleTail } from './stale-tail.ts';
 
 const OPERATIONS_SHOWN = 3;
 
@@ -102,9 +103,10 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const timesUs = [...others, wrong].map(({ callUs }) => callUs);
   const sinceUs = life?.write.callUs ?? Math.min(...timesUs, ...marked.map(({ atUs }) => atUs));
   const around = aroundAnswer(scene, host, wrong, sinceUs);
+  const tail = isDuplicate(scene) ? undefined : staleTail(scene, [host], Infinity, endOf(wrong));
   return {
-    facts: [...around.facts, ...(fate?.facts ?? [])],
-    links: [...(fate?.links ?? []), ...others.map(linkOf), ...marked, ...around.links],
+    facts: [...(tail?.facts ?? []), ...around.facts, ...(fate?.facts ?? [])],
+    links: [...(tail?.links ?? []), ...(fate?.links ?? []), ...others.map(linkOf), ...marked, ...around.links],
     end: { ...linkOf(wrong), afterFaultOn: host },
     sinceUs,
     hosts,
@@ -122,13 +124,16 @@ export function ofDifference(scene: Scene): Chain | undefined {
   const elections = electionsUntil(scene, sinceUs, shown.atUs);
   const restarted = hosts.filter((host) => scene.on(host, sinceUs, shown.atUs, 'stop', 'exit').length > 0);
   const commits = new Set(hosts.map((host) => scene.stateOf(host, shown.atUs)?.commit));
+  const tail = staleTail(scene, hosts, sinceUs, shown.atUs);
   return {
     facts: [
       ...elections.facts,
+      ...(tail?.facts ?? []),
       ...(commits.size === 1 && !commits.has(undefined) ? [`Both nodes reported commit ${[...commits][0]}.`] : []),
       `${scene.names(...restarted) || 'Neither'} had restarted between ${secondsText(sinceUs)} and the comparison.`,
     ],
     links: [
+      ...(tail?.links ?? []),
       ...earlier,
       ...markedCalls(scene, hosts, RANK.context),
       ...elections.links,

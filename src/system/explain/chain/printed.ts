@@ -3,7 +3,7 @@ import type { EventOf, Placed } from '../../../engine/recorded-events.ts';
 import { kindOfLine, levelOf, withoutTime } from '../../../plan/line-kinds.ts';
 import { withoutColours } from '../../../plan/log-line.ts';
 import { firstDisturbance } from '../new-lines.ts';
-import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY } from '../printed-words.ts';
+import { ABOUT_DATA, ABOUT_PEERS, ABOUT_RECOVERY, ABOUT_TRANSFER } from '../printed-words.ts';
 import type { Scene } from './scene.ts';
 
 type Print = Placed<EventOf<'print'>>;
@@ -76,4 +76,23 @@ export function lastError(scene: Scene, hosts: readonly number[], fromUs: number
     .all('print')
     .filter(({ host, atUs, event }) => hosts.includes(host) && atUs >= fromUs && levelOf(event.line) === 'error');
   return errors.slice(-1).map((line) => printLink(line, RANK.context));
+}
+
+/** The last line of a leader or its follower about the transfer of a snapshot, unless it names a third node. */
+export function lastTransfer(
+  scene: Scene,
+  leader: number,
+  host: number,
+  fromUs: number,
+  toUs: number,
+): Print | undefined {
+  const others = scene.nodes.filter((node) => node !== leader && node !== host).map(scene.run.nameOf);
+  const isOfOther = (line: string): boolean =>
+    messageIn(line)
+      .split(/[^\w-]+/)
+      .some((word) => others.includes(word));
+  return [leader, host]
+    .flatMap((each) => scene.on(each, fromUs, toUs, 'print'))
+    .sort((one, other) => one.place - other.place)
+    .findLast(({ event: { line } }) => ABOUT_TRANSFER.test(line) && !isOfOther(line));
 }

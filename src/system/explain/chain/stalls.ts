@@ -1,16 +1,22 @@
 /** The chains of a cluster that acknowledges no writes, and of a node that stays behind. */
 
 import { type Chain, type Link, RANK } from '../../../engine/chain.ts';
+import { levelOf } from '../../../plan/line-kinds.ts';
 import { durationText } from '../../../report/duration.ts';
 import { countText } from '../../../report/explain/words.ts';
 import { secondsText } from '../../../report/explanation.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { READY } from '../../definition/cluster.ts';
 import { outageBegin } from '../outage.ts';
+import { FAILS } from '../printed-words.ts';
 import { namedHosts } from '../restart.ts';
+import { callLink } from './calls.ts';
 import { electionsUntil, wonUs } from './elections.ts';
-import { lastError, unusualLines } from './printed.ts';
-import type { Scene } from './scene.ts';
+import { lastError, lastTransfer, printLink, unusualLines } from './printed.ts';
+import type { Part, Scene } from './scene.ts';
+
+/** A shorter silence may be the pause between two attempts. */
+const RETRY_US = 5 * SECOND;
 
 /** Threads that wait for a lock at the end. Idle ones say nothing. */
 function lockLinks(scene: Scene, hosts: readonly number[]): Link[] {
@@ -54,6 +60,28 @@ function trafficFacts(scene: Scene, leader: number, host: number, calmUs: number
   ];
 }
 
+/** A transfer that has failed and is never mentioned again points to the code that handles its outcome. */
+function brokenTransfer(scene: Scene, leader: number, host: number, fromUs: number): Part {
+  const toUs = scene.run.finding.atUs;
+  const line = lastTransfer(scene, leader, host, fromUs, toUs);
+  if (line === undefined || toUs - line.atUs < RETRY_US) return { facts: [], links: [] };
+  const links = [{ ...printLink(line, RANK.evidence), mark: 'no transfer logged after it' }];
+  if (levelOf(line.event.line) !== 'error' && !FAILS.test(line.event.line)) return { facts: [], links };
+  const since = durationText(toUs - line.atUs);
+  return {
+    facts: [
+      `${scene.names(line.host)} logged a failed transfer of a snapshot, and no new attempt in the ${since} since.`,
+    ],
+    links,
+  };
+}
+
+/** Where programs log nothing, this shows how far the node has come, such as to the middle of a snapshot. */
+function lastWrite(scene: Scene, host: number, fromUs: number): Link[] {
+  const last = scene.on(host, fromUs, Infinity, 'write').slice(-1);
+  return last.map((write) => ({ ...callLink(scene, write, RANK.context), mark: 'its last write', beforeStop: true }));
+}
+
 function stateText(scene: Scene, host: number): string {
   const { role, term, commit, op } = scene.stateOf(host, Infinity) ?? {};
   const numbers = Object.entries({ term, 'log up to': op, commit }).filter(([, value]) => value !== undefined);
@@ -92,16 +120,19 @@ export function ofLag(scene: Scene): Chain | undefined {
   // A new leader begins anew with each follower, so earlier lines say little.
   const ledUs = Math.max(sinceUs, ...scene.on(leader, 0, toUs, 'election').map((each) => wonUs(scene, each)));
   const hosts = [...new Set([host, leader])];
+  const transfer = brokenTransfer(scene, leader, host, ledUs);
   return {
     symptom: isBehind
       ? `${scene.names(host)} did not catch up: it stayed at commit ${commitOf(host)}, while the leader ${scene.names(leader)} reached ${commitOf(leader)}`
       : undefined,
-    facts: [...elections.facts, ...(isBehind ? trafficFacts(scene, leader, host, calmUs) : [])],
+    facts: [...elections.facts, ...(isBehind ? [...transfer.facts, ...trafficFacts(scene, leader, host, calmUs)] : [])],
     links: [
-      ...(isBehind ? [stops] : []),
+      ...(isBehind ? [stops, ...transfer.links] : []),
       ...lockLinks(scene, hosts),
-      ...elections.links,
+      // Once a transfer of this leader has failed, its predecessors say nothing.
+      ...elections.links.filter(({ rank }) => transfer.facts.length === 0 || rank === RANK.evidence),
       ...lastError(scene, hosts, ledUs),
+      ...(isBehind ? lastWrite(scene, host, ledUs) : []),
       ...hosts.flatMap((each) => unusualLines(scene, [each], each === leader ? ledUs : calmUs, toUs, 2)),
     ],
     end: {
