@@ -1,5 +1,5 @@
 /** Measures what the start of a system and its work cost in `firedrill boot`, and finds the changes that would save most. */
-import { JVM_MARK, WITHOUT_ARCHIVE } from '../plan/jvm-marks.ts';
+import { JVM_MARK, NO_ARCHIVE_MARK } from '../plan/jvm-marks.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { countText } from '../report/explain/words.ts';
 import { CALL_ROW } from '../sim/call-results.ts';
@@ -151,9 +151,9 @@ export class CostMeter {
 
   private *ofStart({ cpuSeconds, systemCalls }: Phase, ofStarts: number): Generator<Weighed> {
     const { definition, subject } = this;
-    const lacking = jvmNotesIn(subject.world.marks).find((note) => note.includes(WITHOUT_ARCHIVE));
+    const lacking = subject.world.marks.keys().find((mark) => mark.startsWith(NO_ARCHIVE_MARK));
     if (lacking !== undefined) {
-      const text = `Let the JVM have a class archive. It has none, because ${lacking.split(WITHOUT_ARCHIVE)[1]}`;
+      const text = `Let the JVM have a class archive. It has none, because ${masked(lacking.slice(NO_ARCHIVE_MARK.length))}.`;
       yield { kind: 'class-archive', text, seconds: ARCHIVE_SHARE * ofStarts };
     }
     const clients = definition.workload === undefined ? [] : clientNames(definition.workload);

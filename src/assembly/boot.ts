@@ -23,7 +23,6 @@ import { certificateError } from '../system/prepare/certificates.ts';
 import { type Parts, runnableOf } from '../system/prepare/prepare.ts';
 import { type Builder, runBaseline } from '../system/prepare/system.ts';
 import type { UnsupportedUse } from '../system/results.ts';
-import { SEE_BOOT } from '../system/run/come-up.ts';
 import { type HostDiagnosis, watchHosts } from '../system/run/diagnosis.ts';
 import type { ProgramsSubject } from '../system/run/programs-subject.ts';
 import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
@@ -118,7 +117,7 @@ function pendingOf(engine: Engine, subject: ProgramsSubject, definition: SystemD
 /** Why the run has ended early. */
 function failureOf({ findings: [finding], world, limitReached, exhausted }: Engine, subject: ProgramsSubject): string {
   const { mistake } = subject.evidence;
-  if (mistake !== null) return mistake.remedy === SEE_BOOT ? mistake.problem : mistake.message;
+  if (mistake !== null) return mistake.diagnosis?.code === 'not-ready' ? mistake.problem : mistake.message;
   return finding ? findingText(finding, (host) => world.machines[host]!.name) : limitReached || exhausted;
 }
 

@@ -1,6 +1,5 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
-import { LIMIT_REACHED } from '../plan/result.ts';
 import { errorOfRun } from '../plan/run-error.ts';
 import { hasSecrets, masked, maskedData } from '../plan/secrets/masking.ts';
 import { withoutAlerts } from '../plan/without.ts';
@@ -184,7 +183,7 @@ function pendingText(
     case 'vacuous':
       return ending.vacuous;
     case 'out-of-budget':
-      if (limitReached !== '') return LIMIT_REACHED + limitReached;
+      if (limitReached !== '') return `the run was given up, because ${limitReached}`;
       return subject.undecided?.() === true && subject.drive !== undefined ? ending.vacuous : ending.pending;
     case 'out-of-model': {
       const [first] = budget.outOfModel;
@@ -237,5 +236,6 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
     alertToRecoveryUs: ending.alertToRecoveryUs,
     ...(plan.alerts === null || nemesis.firstFiredUs < 0 ? {} : { firstFaultUs: nemesis.firstFiredUs }),
     pending: pendingText(engine, reason, ending),
+    ...(reason === 'out-of-budget' && engine.limitReached !== '' && { isGivenUp: true }),
   };
 }

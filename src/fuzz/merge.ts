@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import { copyRuns } from '../campaign/storage/database/copy.ts';
 import { shardText } from '../plan/shard.ts';
+import { hadNoSeed } from '../report/clients/older-files.ts';
 import { FuzzBundles } from './bundles.ts';
 import { conclude, type Ending, type FuzzContext } from './conclusion.ts';
 import { mergedMemory } from './merged-memory.ts';
 import { pruneEarlierAttempts } from './pruning.ts';
-import { type FuzzReport, NO_RUN } from './report.ts';
+import type { FuzzReport } from './report.ts';
 import { copyBundleFiles } from './shard-bundles.ts';
 import type { EndedShard } from './shard-files.ts';
 
@@ -61,7 +62,7 @@ function storeOnce(shards: readonly EndedShard[], ending: Ending, store: Campaig
 
 /** The runs of the others must not hide a shard whose time ended before its first result. */
 function untestedIn(shards: readonly EndedShard[]): string {
-  const empty = shards.find(({ ending }) => ending.nothingTested && ending.nothingTested !== NO_RUN);
+  const empty = shards.find(({ ending }) => ending.nothingTested && !hadNoSeed(ending.nothingTested));
   return empty === undefined ? '' : `in shard ${shardText(empty.shard)}, ${empty.ending.nothingTested}`;
 }
 

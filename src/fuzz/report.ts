@@ -75,6 +75,8 @@ export interface FuzzReport {
   readonly firstRunErrors: readonly string[];
   /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
   readonly nothingTested: string;
+  /** It has no run although nothing has hindered it, like a shard where there are more shards than seeds. */
+  readonly isMerelyEmpty?: true;
   /** Runs with an accepted failure that do not count, because the campaign ended before it had looked behind that. */
   readonly owed?: number | undefined;
   /** `--fail-fast` has ended it early. */
@@ -114,13 +116,10 @@ export interface ReportParts
   readonly problems: readonly string[];
 }
 
-/** A shard may rightly say this, if there are more shards than seeds. */
-export const NO_RUN = 'nothing was tested: the campaign has no run';
-
 export function fuzzReport(parts: ReportParts): FuzzReport {
   const { record, summary, session, problems, exercised, races, firstRunErrors = [], excusedBundles = [] } = parts;
   const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
-  const nothingTested = parts.nothingTested || (isEmpty ? NO_RUN : '');
+  const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
   const { campaignSeed: _, firstRun: _shownApart, untested: _inNothingTested, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
@@ -134,6 +133,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     ...(races && { races }),
     firstRunErrors,
     nothingTested,
+    ...(isEmpty && !parts.nothingTested && { isMerelyEmpty: true }),
     ...(parts.owed && { owed: parts.owed }),
     ...(parts.failedFast && { failedFast: true }),
     bound: boundOf(summary),

@@ -90,7 +90,7 @@ export function writeShard({ id, spec }: CampaignRecord, report: FuzzReport, con
   } = report;
   if (spec.shard === undefined || (state === 'interrupted' && !failedFast)) return;
   // The merge judges the runs of all shards together.
-  const nothingTested = summary.runs === 0 ? report.nothingTested : '';
+  const nothingTested = summary.runs === 0 && !report.isMerelyEmpty ? report.nothingTested : '';
   const {
     store,
     out,

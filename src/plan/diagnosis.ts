@@ -10,7 +10,7 @@ export type Diagnosis =
   | { readonly code: 'exits'; readonly status: number }
   /** An adapter, a Maelstrom node or `state` has given an answer of the wrong form. */
   | { readonly code: 'wrong-answer' }
-  | { readonly code: 'long-turn' | 'never-ends' | 'not-listening' };
+  | { readonly code: 'long-turn' | 'never-ends' | 'not-listening' | 'not-ready' | 'needs-kubernetes-api' };
 
 /** A migration that has not succeeded was still running, unless the run's first finding says something else. */
 export const diagnosisOfMigration = (finding: { readonly args: object } | undefined): Diagnosis | undefined =>

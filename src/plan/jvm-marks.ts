@@ -3,5 +3,5 @@
 /** A sentence for the user follows. */
 export const JVM_MARK = 'jvm:';
 
-/** In such a sentence, the reason follows for which the user could get a class archive and has none. */
-export const WITHOUT_ARCHIVE = 'It has no class archive, because ';
+/** The reason follows for which the user could get a class archive and has none. */
+export const NO_ARCHIVE_MARK = 'jvm-no-archive:';

@@ -126,7 +126,6 @@ export interface RunResult {
   readonly firstFaultUs?: Us;
   /** What did not converge, in one line; empty when all did. */
   readonly pending: string;
+  /** A program has passed a limit of the simulation, which `pending` names. */
+  readonly isGivenUp?: true;
 }
-
-/** How `pending` begins when a program has passed a limit of the simulation. */
-export const LIMIT_REACHED = 'the run was given up, because ';

@@ -65,6 +65,13 @@ export interface ReportModel {
   readonly trend?: readonly TrendRow[];
   /** What could not be had, in words; a reader must see them. */
   readonly problems: readonly string[];
+  /** Those of a campaign's problems that keep it from passing. */
+  readonly shortfalls?: readonly Shortfall[];
+}
+
+export interface Shortfall {
+  readonly kind: 'stopped' | 'untested' | 'partial';
+  readonly text: string;
 }
 
 /** The verdict of a campaign, by its stored runs and the failures that are accepted now. */

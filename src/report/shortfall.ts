@@ -1,19 +1,22 @@
-import type { ReportModel } from './model.ts';
+import { formerShortfalls } from './clients/older-files.ts';
+import type { ReportModel, Shortfall } from './model.ts';
 
-/** A report's problem that begins with one of these words decides its heading. */
-export const PARTIAL = 'PARTIAL';
-export const STOPPED = 'STOPPED BY AN ERROR';
-export const NOTHING_TESTED = 'NOTHING TESTED';
+/** The gravest comes first. */
+const HEADINGS: readonly (readonly [Shortfall['kind'], string])[] = [
+  ['stopped', 'Stopped by an error'],
+  ['untested', 'Nothing was tested'],
+  ['partial', 'Partial'],
+];
 
 /** Why a campaign's report must not read as a pass, whatever its runs say; undefined where nothing is missing. */
-export function shortfallOf(model: ReportModel): { heading: string; text: string } | undefined {
-  const { kind, totals, problems, races } = model;
-  if (kind !== 'campaign') return undefined;
-  const stopped = problems.find((problem) => problem.startsWith(STOPPED));
-  if (stopped !== undefined) return { heading: 'Stopped by an error', text: stopped };
-  const untested = problems.find((problem) => problem.startsWith(NOTHING_TESTED));
-  if (untested !== undefined || (totals.runs === 0 && races === undefined))
-    return { heading: 'Nothing was tested', text: untested ?? 'the campaign has no run' };
-  const partial = problems.find((problem) => problem.startsWith(PARTIAL));
-  return partial === undefined ? undefined : { heading: 'Partial', text: partial };
+export function shortfallOf(model: ReportModel): (Shortfall & { heading: string }) | undefined {
+  const { totals, problems, races, shortfalls = formerShortfalls(problems) } = model;
+  if (model.kind !== 'campaign') return undefined;
+  const all: Shortfall[] = [...shortfalls];
+  if (totals.runs === 0 && races === undefined) all.push({ kind: 'untested', text: 'the campaign has no run' });
+  for (const [kind, heading] of HEADINGS) {
+    const shortfall = all.find((each) => each.kind === kind);
+    if (shortfall !== undefined) return { ...shortfall, heading };
+  }
+  return undefined;
 }

@@ -27,13 +27,12 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
 import { LastChecks } from '../plan/tried.ts';
 import { ignoreUserError, UserError } from '../plan/user-error.ts';
+import { hadTriedRaces } from '../report/clients/older-files.ts';
 import { ExerciseSum } from '../report/exercised.ts';
 import { propertyMeaning, reasonMeaning } from '../report/findings.ts';
-import type { ReportDetail, ReportModel, ReportRun, ReportSignature } from '../report/model.ts';
+import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall } from '../report/model.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
 import { recordingBeside } from '../report/recording/load.ts';
-import { NOTHING_TESTED, PARTIAL, STOPPED } from '../report/shortfall.ts';
-import { TRIED_NOTHING } from '../system/explain/race-summary.ts';
 import { ReportAssembly } from './assemble.ts';
 import { conclusionOf } from './campaign-conclusion.ts';
 import { coverageOf, marksOf } from './campaign-coverage.ts';
@@ -80,7 +79,8 @@ async function modelOf(
   if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
   const { summary, work, indexOf, notes, races, hasTested, lack } = addRuns(assembly, store, record, context, accepted);
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
-  const problems = shortfalls(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack);
+  const shortfalls = shortfallsOf(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack);
+  const problems = shortfalls.map(({ text }) => text);
   const restsOn = { exercised: work, firstRunErrors: firstRun?.errors ?? [] };
   const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];
   const conclusion = conclusionOf(record.spec, summary, work, [...problems, ...owed]);
@@ -102,6 +102,7 @@ async function modelOf(
     ...model,
     made: { ...model.made, ...(record.spec.project && { firedrill: record.spec.firedrill, node: record.spec.node }) },
     signatures,
+    shortfalls,
     ...restsOn,
     conclusion: { ...conclusion, caveat: withoutClientText([findSystem(record.spec.system)]) },
     trend: trendOf(store, record.spec.system, record.id),
@@ -146,7 +147,7 @@ function addRuns(
     if (!isRaceFinding(row, races)) lastChecks.add(row);
     assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
   });
-  const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
+  const hasTested = last >= 0 || indexOf.size > 0 || hadTriedRaces(races);
   const loggedErrors = logged.report(dirname(store.path), () => {}).list;
   const work = { ...exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
   return { summary, work, indexOf, notes, races, hasTested, lack: lastChecks.lack };
@@ -219,17 +220,17 @@ function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstR
   return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
 }
 
-function shortfalls({ state, spec }: CampaignRecord, error: string, hasTested: boolean, lack: string): string[] {
-  if (spec.prunedFrom !== undefined)
-    return [
-      `${PARTIAL}: of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`,
-    ];
+function shortfallsOf({ state, spec }: CampaignRecord, error: string, hasTested: boolean, lack: string): Shortfall[] {
+  if (spec.prunedFrom !== undefined) {
+    const text = `PARTIAL: of its ${countText(spec.prunedFrom, 'run')}, the database has kept only the first of each new failure`;
+    return [{ kind: 'partial', text }];
+  }
   const untested = lack || spec.untested || (hasTested ? '' : 'the campaign has no run');
-  return [
-    ...(error === '' ? [] : [`${STOPPED}: ${error}`]),
-    ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),
-    ...(untested === '' ? [] : [`${NOTHING_TESTED}: ${untested}`]),
-  ];
+  const all: Shortfall[] = [];
+  if (error !== '') all.push({ kind: 'stopped', text: `STOPPED BY AN ERROR: ${error}` });
+  if (state !== 'finished') all.push({ kind: 'partial', text: `PARTIAL: the campaign is ${state}` });
+  if (untested !== '') all.push({ kind: 'untested', text: `NOTHING TESTED: ${untested}` });
+  return all;
 }
 
 function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOptions): CampaignRecord {

@@ -34,7 +34,7 @@ async function resultOf(plan: RunPlan): Promise<RunResult> {
       await new Promise((settle) => setTimeout(settle, 1_000_000));
       break;
     case 'fake-slow':
-      writeFileSync(2, 'still running fake-slow\n');
+      writeFileSync(2, 'progress:still running fake-slow\n');
       await new Promise((settle) => setTimeout(settle, 1_000_000));
       break;
     case 'fake-throw':

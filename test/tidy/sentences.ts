@@ -1,33 +1,22 @@
 /** Finds code that matches words which firedrill itself writes. A better wording would change what such code decides. */
 import type { Node } from 'oxc-parser';
+import { isFixed } from './fixed-words.ts';
 import { at, type Finding, literalName, type Source, walk } from './source.ts';
 
 /** These imitate other programs, so their words are not firedrill's. */
 const IMITATIONS = /^src\/(platform\/|cluster\/infrastructure\/|node\/guest\/(?!trace)|scenarios\/operator\/linux)/;
 
-/** These read texts whose words firedrill is not free to change. */
-const READERS: readonly RegExp[] = [
-  // Older files, and the names and forms that files keep.
-  /^src\/report\/(clients\/older-files|explain\/needed-hits)\.ts/,
-  /^src\/(campaign\/known-failures\/identity\/width|replicated\/circumstances)\.ts/,
-  // What users' programs, their runtimes and real servers print, which firedrill's messages may happen to say too.
-  /^src\/linux\/(crash-place|crash-watch|last-words|passed-on-errors|runtimes|usage-text)\.ts/,
-  /^src\/(campaign\/workers\/bullmq\/connection|plan\/user-error|servers\/(mongodb\/aliases|postgres\/scripts|redis\/data-folder))\.ts/,
-  /^src\/system\/explain\/(excerpt|printed-words)\.ts/,
-  // Users' projects, and the templates for them.
-  /^src\/setup\/(init\/|record\/(config-changes|data|mysql|sqlite)\.ts)/,
-  /^src\/(node\/loading\/|runbooks\/oncall\/platforms\/kubernetes\.ts)/,
-  // Runbooks, and the output of the simulated tools and of the modelled products.
-  /^src\/((scenarios|cli)\/runbook\/|scenarios\/operator\/ssh|cluster\/\w+\/(narrator|pipeline\/exporter)\.ts)/,
-];
+/** Older files have only sentences. */
+const OLDER_FILES = /\/older-files\.ts$/;
 
 const SEARCHES = /^(includes|startsWith|endsWith|indexOf|lastIndexOf|split|replace|replaceAll|match|matchAll|search)$/;
 /** Sites, marks and signatures are stored names, although some of them read like sentences. */
 const STORED_NAME = /^(site|mark|signature)$/;
 /** Other values that are compared as a whole are members of unions, which the compiler checks. */
 const SENTENCE = /^(text|headline|sentence|problem|pending|remedy|message|note|summary|symptom)$/;
-/** The texts of records and steps, for which even a constant that their writer shares is no substitute for a type. */
-const RECORDED = /^(text|headline)$/;
+/** A constant that the writer of a sentence shares is no substitute for a type. */
+const CONSTANT = /^[A-Z_]+$/;
+const SHOUTED = /^[A-Z][A-Z ]{3,}$/;
 const TWO_WORDS = /[a-z]{2}[,:;]? [a-z]/;
 const ONE_WORD = /^ ?[a-z]{4,}:? $|^ [a-z]{4,}$/;
 
@@ -53,9 +42,14 @@ function piecesOf(node: Node): string[] {
 }
 
 /** If the node compares a text with a pattern, these two. */
-function comparisonIn(node: Node): [text: Node | undefined, pattern: Node | undefined] | undefined {
-  if (node.type === 'BinaryExpression' && /^[!=]==$/.test(node.operator) && SENTENCE.test(nameOf(node.left)))
-    return [node.left, node.right];
+function comparisonIn(
+  node: Node,
+  parent: Node | undefined,
+): [text: Node | undefined, pattern: Node | undefined] | undefined {
+  if (node.type === 'BinaryExpression' && /^[!=]==$/.test(node.operator))
+    return SENTENCE.test(nameOf(node.left)) || CONSTANT.test(nameOf(node.right)) ? [node.left, node.right] : undefined;
+  if (node.type === 'SwitchCase' && parent?.type === 'SwitchStatement' && SENTENCE.test(nameOf(parent.discriminant)))
+    return [parent.discriminant, node.test ?? undefined];
   if (node.type === 'NewExpression' && nameOf(node.callee) === 'RegExp') return [undefined, node.arguments[0]];
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
   const method = nameOf(node.callee);
@@ -74,19 +68,22 @@ class Texts {
     const subjects = new Map<string, string>();
     const expressions: [name: string, node: Node][] = [];
     walk(source.program, (node, ancestors) => {
-      const [text, pattern] = comparisonIn(node) ?? [];
+      const [text, pattern] = comparisonIn(node, ancestors.at(-1)) ?? [];
       if (pattern !== undefined) {
         compared.add(pattern);
         if (nameOf(pattern) !== '') subjects.set(nameOf(pattern), nameOf(text));
         this.patterns.push({ source, node: pattern, subject: nameOf(text) });
       }
+      if (node.type === 'VariableDeclarator' && CONSTANT.test(nameOf(node.id)))
+        this.constants.set(`${source.path} ${nameOf(node.id)}`, []);
       if ((node.type !== 'Literal' && node.type !== 'TemplateLiteral') || compared.has(node)) return;
       const parent = ancestors.at(-1)!;
       const name = parent.type === 'VariableDeclarator' ? nameOf(parent.id) : '';
       if ('regex' in node) expressions.push([name, node]);
-      else this.written.push(...piecesOf(node).filter((piece) => piece.includes(' ')));
-      if (/^[A-Z_]+$/.test(name)) this.constants.set(`${source.path} ${name}`, 'regex' in node ? [] : piecesOf(node));
-      if (ancestors[1]?.type === 'ExportNamedDeclaration' && /^[A-Z_]+$/.test(name) && !('regex' in node))
+      else if (!IMITATIONS.test(source.path))
+        this.written.push(...piecesOf(node).filter((piece) => piece.includes(' ')));
+      if (CONSTANT.test(name)) this.constants.set(`${source.path} ${name}`, 'regex' in node ? [] : piecesOf(node));
+      if (ancestors[1]?.type === 'ExportNamedDeclaration' && CONSTANT.test(name) && !('regex' in node))
         this.constants.set(name, piecesOf(node));
     });
     for (const [name, node] of expressions) this.patterns.push({ source, node, subject: subjects.get(name) ?? '' });
@@ -95,13 +92,15 @@ class Texts {
 
 export function sentenceFindings(sources: readonly Source[]): Finding[] {
   const texts = new Texts();
-  for (const source of sources) if (!IMITATIONS.test(source.path)) texts.read(source);
+  for (const source of sources) texts.read(source);
   const written = `\n${texts.written.join('\n')}\n`;
   return texts.patterns.flatMap(({ source, node, subject }) => {
-    if (STORED_NAME.test(subject) || READERS.some((paths) => paths.test(source.path))) return [];
-    const name = RECORDED.test(subject) ? nameOf(node) : '';
+    if (STORED_NAME.test(subject) || OLDER_FILES.test(source.path)) return [];
+    const name = nameOf(node);
     const pieces = texts.constants.get(`${source.path} ${name}`) ?? texts.constants.get(name) ?? piecesOf(node);
     const own = pieces.find((piece) => {
+      if (isFixed(source.path, piece)) return false;
+      if (name !== '' && SHOUTED.test(piece)) return SENTENCE.test(subject);
       if (TWO_WORDS.test(piece)) return written.includes(piece);
       // A single word is common, so it counts only where a text begins or ends with it.
       const atEdge = piece.endsWith(' ') ? `\n${piece}` : `${piece}\n`;

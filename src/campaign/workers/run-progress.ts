@@ -8,6 +8,8 @@ import { runTitle } from '../../plan/run-name.ts';
 import { SECOND } from '../../sim/time.ts';
 
 const PREFIX = 'still running ';
+/** Tells progress from all else that a worker prints. */
+const TAG = 'progress:';
 /** Well below the time after which a campaign takes a worker for hung. */
 const EVERY_MS = 5_000;
 const SHOWN_EVERY_MS = 15_000;
@@ -28,13 +30,13 @@ export function showRunProgress(tell: (line: string) => void): void {
 
 /** For a worker, whose standard error its parent reads. */
 export function sendRunProgress(): void {
-  listener = (line) => writeSync(2, `${line}\n`);
+  listener = (line) => writeSync(2, `${TAG}${line}\n`);
 }
 
 /** Passes on the progress in what a worker has printed, and returns whether there was any. */
 export function hearRunProgress(printed: string): boolean {
-  const line = printed.split('\n').findLast((each) => each.startsWith(PREFIX));
-  if (line !== undefined) listener?.(line);
+  const line = printed.split('\n').findLast((each) => each.startsWith(TAG));
+  if (line !== undefined) listener?.(line.slice(TAG.length));
   return line !== undefined;
 }
 

@@ -181,8 +181,7 @@ function onPlatform(
 /** One or two names that the system lacks may be slips. More are not, in a runbook that hardly names any of its services. */
 function describesAnotherSystem(text: string, { plan, problems, namingItsParts }: Result): boolean {
   const missed = problems.filter(
-    ({ kind, message }) =>
-      (kind === 'unknown-resource' && !/column/.test(message)) || / host .* outside|^the namespace /.test(message),
+    ({ kind, message, lacked }) => (kind === 'unknown-resource' && !/column/.test(message)) || lacked !== undefined,
   );
   // A placeholder without a value keeps its command from showing which names are missing.
   const hidden = missed.length < 2 ? [] : problems.filter(({ kind }) => kind === 'placeholder');

@@ -1,3 +1,5 @@
+import type { Gap, GapSubject } from '../options/gap.ts';
+
 /** What a command printed and how it ended; the shape of a whole script's result, too. */
 export interface CommandResult {
   readonly stdout: string;
@@ -5,6 +7,7 @@ export interface CommandResult {
   readonly code: number;
   /** Why the step fails in which the command stands, whatever its script makes of the exit code. */
   readonly complaint?: 'unknown-command' | 'unknown-option' | 'not-modelled' | 'refused';
+  readonly gap?: Gap;
   /** A program that goes on in this one's place, with its input and output, and gives the exit code (`kubectl exec`). */
   readonly exec?: { readonly host: string; readonly argv: readonly string[]; readonly withoutInput?: boolean };
 }
@@ -96,13 +99,14 @@ export function wrongUse(code: number, stderr: string): CommandResult {
 }
 
 /** The real tool does this and ours does not: firedrill's gap. */
-export function notModelled(command: string, what: string): CommandResult {
-  return { ...failed(127, `${command}: ${what} is not modelled\n`), complaint: 'not-modelled' };
+export function notModelled(command: string, what: string, subject?: GapSubject): CommandResult {
+  const gap = { by: command, what, ...subject };
+  return { ...failed(127, `${command}: ${what} is not modelled\n`), complaint: 'not-modelled', gap };
 }
 
 /** What a result of {@link notModelled} names; null for any other. */
-export function gapIn({ stderr }: CommandResult): string | null {
-  return /^[^:]*: (.*) is not modelled\n$/.exec(stderr)?.[1] ?? null;
+export function gapIn({ gap }: CommandResult): string | null {
+  return gap?.what ?? null;
 }
 
 /** A guard of the simulated product does not let the command do its work. */

@@ -1,5 +1,6 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import type { GapSubject } from '../options/gap.ts';
 import { Arguments, optionsOf, type Syntax } from './arguments.ts';
 import {
   type CommandContext,
@@ -110,8 +111,8 @@ export function fail(code: number, text: string): never {
 }
 
 /** Ends a tool that was asked for more than the model has. */
-export function gap({ name }: { readonly name: string }, what: string): never {
-  throw new Ending(notModelled(name, what));
+export function gap({ name }: { readonly name: string }, what: string, subject?: GapSubject): never {
+  throw new Ending(notModelled(name, what, subject));
 }
 
 export function lines(texts: readonly string[]): string {

@@ -8,9 +8,10 @@ import { cookieHeader, pairOf, withCookies } from './cookies.ts';
 
 /** Longer than the built-in checks wait, so that they see a request that is never answered. */
 export const PATIENCE_US = 180 * SECOND;
-export const TIMED_OUT = `no answer in ${PATIENCE_US / SECOND} s`;
-/** Begins the error of a request that never left, and so can be sent again. */
-export const NOT_CONNECTED = 'cannot connect';
+const TIMED_OUT = `no answer in ${PATIENCE_US / SECOND} s`;
+
+export const notConnected = (url: URL, why: string): HttpResponse =>
+  noAnswer(`cannot connect to ${url.host} (${why})`, 'unsent');
 
 const REDIRECTS_MAX = 10;
 const BODY_SHOWN_MAX = 100;
@@ -20,7 +21,7 @@ export interface Way {
   /** The file and line that traces show. */
   readonly site: string;
   /** Where a URL leads, or why it leads nowhere. */
-  route(url: URL): (Address & { readonly host: number }) | string;
+  route(url: URL): (Address & { readonly host: number }) | HttpResponse;
   /** Called within an event of the user's host. */
   onEnd?(): void;
 }
@@ -38,7 +39,7 @@ export class Call {
   constructor(way: Way, request: HttpRequest) {
     this.way = way;
     this.way.kernel.act(() => {
-      this.timer = way.kernel.agenda.after(PATIENCE_US, () => this.end(noAnswer(TIMED_OUT)));
+      this.timer = way.kernel.agenda.after(PATIENCE_US, () => this.end(noAnswer(TIMED_OUT, 'timeout')));
       this.send(request);
     });
   }
@@ -52,8 +53,8 @@ export class Call {
     const { kernel, site } = this.way;
     const url = new URL(request.url);
     const to = this.way.route(url);
-    if (typeof to === 'string') {
-      this.end(noAnswer(to));
+    if ('status' in to) {
+      this.end(to);
       return;
     }
     if (kernel.world.trace.recording) {
@@ -66,7 +67,7 @@ export class Call {
       if (this.connection !== end) return;
       const response = responseIn(text, request.method, error !== undefined);
       if (response !== undefined) this.answered(request, response);
-      else if (error !== undefined) this.end(noAnswer(isOpen ? error : `${NOT_CONNECTED} to ${url.host} (${error})`));
+      else if (error !== undefined) this.end(isOpen ? noAnswer(error) : notConnected(url, error));
     };
     const owner = { isAlive: true, writesWhole: true, opened: new Set<Closable>(), enter: (go: () => void) => go() };
     const end = kernel.sockets.connect(owner, to, {

@@ -8,7 +8,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Kernel } from '../../supervisor/kernel.ts';
 import { type HttpRequest, type HttpResponse, noAnswer } from '../../system/http/messages.ts';
 import { HEAD_START_US } from '../../system/planner/episodes.ts';
-import { Call, NOT_CONNECTED, PATIENCE_US, type Way } from './call.ts';
+import { Call, notConnected, PATIENCE_US, type Way } from './call.ts';
 import { learnFreshPlaces } from './fresh.ts';
 import type { Journey, Played, Step } from './journey.ts';
 import { MissingValue, Player } from './player.ts';
@@ -211,8 +211,8 @@ export class JourneyRun {
     const url = new URL(request.url);
     for (let looks = 0; looks < BOOT_LOOKS_MAX && !this.isCrashLoop(); looks++) {
       const to = this.route(url);
-      if (typeof to === 'string' && !to.startsWith(NOT_CONNECTED)) return false;
-      const isThere = typeof to !== 'string' && this.listens(to.host, to.port);
+      if ('status' in to && to.failure !== 'unsent') return false;
+      const isThere = 'host' in to && this.listens(to.host, to.port);
       yield isThere ? WARM_UP_US : BOOT_LOOK_US;
       if (isThere) return true;
     }
@@ -238,11 +238,11 @@ export class JourneyRun {
     const named = to ?? (isLocal ? undefined : url.hostname);
     if (named !== undefined) {
       const host = engine.world.machine(named)?.id;
-      if (host === undefined) return `the system has no host ${named}`;
+      if (host === undefined) return noAnswer(`the system has no host ${named}`);
       return { address: isLocal ? LOOPBACK : addressOf(host), port, host };
     }
     const host = listeners.get(port) ?? services.find((each) => this.listens(each, port));
-    if (host === undefined) return `${NOT_CONNECTED} to ${url.host} (no service listens on this port)`;
+    if (host === undefined) return notConnected(url, 'no service listens on this port');
     if (this.isFirst) listeners.set(port, host);
     return { address: LOOPBACK, port, host };
   }

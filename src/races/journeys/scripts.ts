@@ -1,7 +1,6 @@
 /** What users do, written as generators: a run is synchronous, so they cannot be async functions. */
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { type HttpRequest, type HttpResponse, noAnswer } from '../../system/http/messages.ts';
-import { NOT_CONNECTED, TIMED_OUT } from './call.ts';
 import { isExpected, type Played, type Step } from './journey.ts';
 import { MissingValue, type Player } from './player.ts';
 
@@ -19,7 +18,7 @@ const CONNECTS_MAX = 12;
 const PAUSE_US_MAX = 8 * SECOND;
 const RETRIES_MAX = 2;
 
-const isUnsent = ({ error }: HttpResponse): boolean => error?.startsWith(NOT_CONNECTED) === true;
+const isUnsent = ({ failure }: HttpResponse): boolean => failure === 'unsent';
 
 /** Sends a request, and again for as long as it cannot even connect. */
 export function* deliver(sending: Sending, connectsMax = CONNECTS_MAX): Script<HttpResponse> {
@@ -53,7 +52,7 @@ export function* playStep(player: Player, step: Step, retries = 0, connectsMax?:
   return { step, request, response, isExpected: isExpected(step, response) };
 }
 
-const isHopeless = (response: HttpResponse): boolean => response.error === TIMED_OUT || isUnsent(response);
+const isHopeless = (response: HttpResponse): boolean => response.failure === 'timeout' || isUnsent(response);
 
 const isWorthRetrying = (step: Step, response: HttpResponse): boolean =>
   (response.status === 0 || response.status >= 500) && !isExpected(step, response) && !isHopeless(response);

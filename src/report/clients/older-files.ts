@@ -1,4 +1,4 @@
-/** Older recordings and bundles have only sentences, where newer ones have fields. These patterns must never change. */
+/** Older files have only sentences, where newer ones have fields. These patterns must never change. */
 
 interface StoredStep {
   readonly text: string;
@@ -26,4 +26,31 @@ export function formerTopic(text: string): 'output' | 'answer' | undefined {
   const what = text.slice(text.indexOf(': ') + 2).replace(/^\[\d+\] /, '');
   const isOutput = /^(prints |starts again$|exits with |gets SIG|crashes: |is denied |is lost )/.test(what);
   return isOutput || text.startsWith('kubelet: ') ? 'output' : undefined;
+}
+
+const SHORTFALLS = [
+  ['stopped', /^STOPPED BY AN ERROR/],
+  ['untested', /^NOTHING TESTED/],
+  ['partial', /^PARTIAL/],
+] as const;
+
+/** Of the problems in the report of a campaign. */
+export function formerShortfalls(
+  problems: readonly string[],
+): { kind: (typeof SHORTFALLS)[number][0]; text: string }[] {
+  return problems.flatMap((text) => SHORTFALLS.flatMap(([kind, words]) => (words.test(text) ? { kind, text } : [])));
+}
+
+export function wasGivenUp(pending: string): boolean {
+  return pending.startsWith('the run was given up, because ');
+}
+
+/** A shard said this if there were more shards than seeds. */
+export function hadNoSeed(nothingTested: string): boolean {
+  return nothingTested === 'nothing was tested: the campaign has no run';
+}
+
+/** The database keeps only the lines of a search for races, so a test holds their writer to this beginning. */
+export function hadTriedRaces(lines: readonly string[]): boolean {
+  return lines[0]?.startsWith('The search for races tried nothing') === false;
 }

@@ -27,7 +27,7 @@ export function junitReport(model: ReportModel): string {
 function shortfallSuite(model: ReportModel): XmlElement[] {
   const shortfall = shortfallOf(model);
   if (shortfall === undefined) return [];
-  const mark = element(shortfall.heading === 'Partial' ? 'skipped' : 'error', { message: shortfall.text });
+  const mark = element(shortfall.kind === 'partial' ? 'skipped' : 'error', { message: shortfall.text });
   const cases = [testCase('campaign', 'runs to its end and tests something', '0.000', [mark])];
   return [element('testsuite', { name: 'campaign', ...countsOf(cases) }, cases)];
 }

@@ -56,13 +56,13 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
         return typeof steps === 'number' ? steps : yield* steps;
       }
       noticeCall(shell, name, args);
-      const { stdout, stderr, code, complaint, exec } = yield* run(
+      const { stdout, stderr, code, complaint, gap, exec } = yield* run(
         shell,
         command,
         args,
         contextOf(shell, reach.fleet, hostOf),
       );
-      if (complaint !== undefined) complain(shell, complaint, [name, ...args], (stderr || stdout).trimEnd(), code);
+      if (complaint !== undefined) complain(shell, complaint, [name, ...args], (stderr || stdout).trimEnd(), code, gap);
       yield* shell.print(stdout);
       if (stderr !== '') yield* shell.warn(stderr);
       if (exec === undefined) return code;

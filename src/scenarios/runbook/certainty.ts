@@ -18,9 +18,9 @@ const WORKS_ELSEWHERE =
   /\bredis-cli\b.* (?:sentinel|(?:json|ft|ts|bf)\.\w+)\b|\b(?:date\b[^|;]* -[vj]|stat -f|top\b[^|;]* -l|base64 -D|sed -i '')/i;
 /** Only the shell takes part, so the system is not the reason. */
 const SHELL_ALONE = /^\s*(?:\(\(.*\)\)|(?:(?:while|until|do|done|true|false|exit|sleep|\d+|:)(?:[\s;]+|$))+)\s*$/;
-/** The name in a message about something that the system lacks. */
+/** The name in a tool's error about something that the system lacks. */
 const MISSING =
-  /(?:no host |no namespace |the label [^=]+=|Unit (?:file )?|found for |state for |container:? (?!named)|service: |"(?=[\w.-]+"))([\w@-]+)|(port \d+|returned error: 404|Connection refused)/;
+  /(?:Unit (?:file )?|found for |state for |container:? (?!named)|service: |"(?=[\w.-]+"))([\w@-]+)|(port \d+|returned error: 404|Connection refused)/;
 
 export interface Certain extends Judgement {
   /** What the system lacks. The other commands decide whether that is the runbook's mistake. */
@@ -58,7 +58,7 @@ export function ifCertain(judgement: Judgement, { text, stderr }: CommandOutput,
 
 function ofMissing(judgement: Judgement, stderr: string, names: readonly string[]): Certain {
   const { message } = judgement;
-  const missing = MISSING.exec(message)?.slice(1).find(Boolean) ?? message;
+  const missing = judgement.lacked?.name ?? MISSING.exec(message)?.slice(1).find(Boolean) ?? message;
   const meant = names.find((name) => isNearMiss(missing, name));
   if (meant !== undefined) return { ...judgement, message: `${message}; did you mean ${meant}?` };
   if (stderr.includes('Perhaps you meant')) return judgement;
@@ -79,7 +79,7 @@ export function weighMissing<Problem extends Certain>(problems: readonly Problem
   const isAlone = new Set(problems.flatMap(({ missing }) => missing ?? [])).size === 1;
   const haveAllRun = problems.every(({ verdict, kind }) => verdict === 'wrong' || kind === 'never-ends');
   const isSure = mention === 'system' || (isAlone && (haveAllRun || mention === 'service'));
-  return problems.map(({ missing, ...problem }) => {
+  return problems.map(({ missing, lacked: _notInReports, ...problem }) => {
     const doubt = 'the simulated system may have less than the one that the runbook describes';
     return (missing === undefined || isSure ? problem : { ...problem, ...doubted(problem, doubt) }) as Problem;
   });

@@ -10,6 +10,8 @@ export interface Judgement {
   readonly verdict: Verdict;
   readonly kind: Complaint['kind'] | 'unknown-resource' | 'placeholder' | 'fails' | 'never-ends' | 'not-run';
   readonly message: string;
+  /** What the system lacks, where the checker has found that out and no tool's error names it. */
+  readonly lacked?: { readonly kind: 'host' | 'namespace' | 'label'; readonly name: string };
 }
 
 export interface CommandOutput {
@@ -44,6 +46,8 @@ export interface Circumstances {
   readonly excuse: string | null;
   /** The same for a server that does not answer. */
   readonly disturbance: string | null;
+  /** That disturbance is an earlier command, and not the incident. */
+  readonly isSelfDisturbed: boolean;
 }
 
 /** Commands that go on until their reader presses Ctrl-C. */
@@ -82,8 +86,8 @@ const firstLine = (text: string): string => (text.trim().split('\n')[0] ?? '').r
 /** Null for a command that worked. */
 export function judge(outcome: CommandOutput, around: Circumstances): Judgement | null {
   const judgement = ofOutcome(outcome, around);
-  const name = /(?:no host |no namespace |Unit |"|container: )([\w.-]+)/.exec(judgement?.message ?? '')?.[1] ?? '';
-  if (judgement?.verdict === 'wrong' && judgement.kind === 'unknown-resource') {
+  if (judgement?.verdict === 'wrong' && judgement.kind === 'unknown-resource' && judgement.lacked?.kind !== 'label') {
+    const name = judgement.lacked?.name ?? /(?:Unit |"|container: )([\w.-]+)/.exec(judgement.message)?.[1] ?? '';
     const doubt = EXAMPLE.test(name)
       ? `if ${name} is a placeholder, write <${name}>`
       : around.isOfKind(name)
@@ -115,16 +119,16 @@ function ofOutcome(outcome: CommandOutput, around: Circumstances): Judgement | n
     : judged('not-checked', 'never-ends', `the command did not end; ${cut} (${excuse})`);
 }
 
-function ofComplaint({ kind, command, printed }: Complaint, text: string, around: Circumstances): Judgement {
+function ofComplaint({ kind, command, printed, gap }: Complaint, text: string, around: Circumstances): Judgement {
   const { commands, disturbance, excuse } = around;
-  if (kind === 'not-modelled' && /^kubectl.*resource type/.test(printed) && !around.hasAny('pods'))
+  if (gap?.resourceType !== undefined && !around.hasAny('pods'))
     return judged('not-checked', 'unknown-resource', NO_KUBERNETES);
-  if (kind === 'not-modelled') return judged(kind, kind, firstLine(printed).replace(/ is not modelled$/, ''));
+  if (kind === 'not-modelled') return judged(kind, kind, firstLine(gap ? `${gap.by}: ${gap.what}` : printed));
   const plugin = PLUGIN.exec(printed)?.[1];
   if (plugin !== undefined) return judged('not-modelled', 'not-modelled', `the plugin kubectl ${plugin}`);
   if (kind === 'syntax' && !commands.includes(programOf(text)) && !/^\s*(?:if|for|while|until|case|\w+=)\b/.test(text))
     return judged('not-checked', kind, 'this line does not look like a shell command');
-  const earlier = disturbance?.startsWith('line') === true ? disturbance : excuse;
+  const earlier = around.isSelfDisturbed ? disturbance : excuse;
   if (kind === 'refused' && earlier !== null) return judged('not-checked', kind, `${firstLine(printed)} (${earlier})`);
   if (kind === 'unknown-option' && /\$\(|`/.test(text) && /requires an argument|missing/.test(printed))
     return judged('not-checked', kind, `${firstLine(printed)} (the command that computes it may have found nothing)`);
@@ -162,12 +166,7 @@ function ofFailure({ text, code, stdout, stderr }: CommandOutput, around: Circum
   if (resource !== undefined) return ofResource(resource, text, around);
   const unmatched = ofEmptyList(text, stderr, around);
   if (unmatched !== null) return unmatched;
-  if (host !== undefined) {
-    const name = NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '';
-    return name.includes('.') || (KNOWN_TOOLS.has(name) && !/postgres|redis/.test(name))
-      ? judged('not-modelled', 'not-modelled', `the host ${name}, which is outside the simulated system`)
-      : judged('wrong', 'unknown-resource', `the system has no host ${name}`);
-  }
+  if (host !== undefined) return ofHost(NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '');
   const kernelFile = /\/(?:proc|sys)\/[\w./-]+/.exec(file ?? '')?.[0];
   if (kernelFile !== undefined) return judged('not-modelled', 'not-modelled', kernelFile);
   if (file !== undefined)
@@ -194,19 +193,32 @@ function ofFailure({ text, code, stdout, stderr }: CommandOutput, around: Circum
   return excuse === null ? judged('wrong', 'fails', message) : judged('not-checked', 'fails', `${message} (${excuse})`);
 }
 
+/** `name` may have a port. */
+function ofHost(name: string): Judgement {
+  const isOutside = name.includes('.') || (KNOWN_TOOLS.has(name) && !/postgres|redis/.test(name));
+  const judgement = isOutside
+    ? judged('not-modelled', 'not-modelled', `the host ${name}, which is outside the simulated system`)
+    : judged('wrong', 'unknown-resource', `the system has no host ${name}`);
+  return { ...judgement, lacked: { kind: 'host', name: name.split(':')[0]! } };
+}
+
 /** kubectl finds nothing for a wrong namespace or label, and calls that no error. */
 function ofEmptyList(text: string, stderr: string, around: Circumstances): Judgement | null {
   const namespace = /^No resources found in (\S+) namespace/m.exec(stderr)?.[1];
   if (namespace === undefined) return null;
   if (!around.hasAny('pods')) return judged('not-checked', 'unknown-resource', NO_KUBERNETES);
-  if (!around.hasNamespace(namespace)) return ofResource(`the system has no namespace ${namespace}`, text, around);
+  if (!around.hasNamespace(namespace))
+    return {
+      lacked: { kind: 'namespace', name: namespace },
+      ...ofResource(`the system has no namespace ${namespace}`, text, around),
+    };
   const [, label, key] =
     /\b(?:logs|pods?|po)\b[^|]* (?:-l|--selector)[ =]["']?(([\w./-]+)=[\w.-]+)["']?(?:\s|$)/.exec(text) ?? [];
   if (label === undefined || text.includes('--field-selector')) return null;
   const said = `no pod in the namespace ${namespace} has the label ${label}`;
   const excuse = key === around.appLabel ? around.disturbance : `simulated pods have only the label ${around.appLabel}`;
   return excuse === null
-    ? ofResource(said, text, around)
+    ? { lacked: { kind: 'label', name: label.split('=')[1]! }, ...ofResource(said, text, around) }
     : judged('not-checked', 'unknown-resource', `${said} (${excuse})`);
 }
 
@@ -230,7 +242,11 @@ function ofResource(
   if (name !== undefined && hasAny('pods'))
     return judged('not-checked', 'unknown-resource', `${said} (the system's services run on Kubernetes here)`);
   const shared = SHARED_NAMESPACE.exec(text)?.[1];
-  if (shared !== undefined) return judged('not-modelled', 'not-modelled', `the namespace ${shared}`);
+  if (shared !== undefined)
+    return {
+      ...judged('not-modelled', 'not-modelled', `the namespace ${shared}`),
+      lacked: { kind: 'namespace', name: shared },
+    };
   const [, type, object = ''] = /\(NotFound\): (\w+)\S* "([a-z]*)/.exec(said) ?? [];
   if (KNOWN_TOOLS.has(object) && !/^(?:postgres|redis|node)/.test(object))
     return judged('not-modelled', 'not-modelled', `${object}, which does not run in this system`);

@@ -53,7 +53,8 @@ export class Reader {
   private readonly options: ReaderOptions;
   private terminal: Terminal<unknown>;
   private printed = { 1: '', 2: '' };
-  private disturbance: string | null;
+  /** The last command after which a server may rightly not answer. */
+  private disturbingLine: number | null = null;
   /** Variables whose command did not work, with its line. */
   private readonly spoiled = new Map<string, number>();
   private isOver = false;
@@ -63,7 +64,6 @@ export class Reader {
   constructor(visit: Visit, options: ReaderOptions) {
     this.visit = visit;
     this.options = options;
-    this.disturbance = options.inIncident ? 'the incident may be the reason' : null;
     this.terminal = this.logIn();
     this.layout = new Layout(visit, options.host);
     this.standIns = options.withStandIns ? new StandIns(this.layout) : null;
@@ -92,7 +92,7 @@ export class Reader {
           : { verdict: 'not-checked', kind: 'not-run', message: `it is meant for the login of line ${lostLogin}` };
       if (/^\s*(?:exit|logout)\b/.test(written)) lostLogin = null;
       if (judgement === null && DISTURBS.test(written)) {
-        this.disturbance = `line ${line} may be the reason`;
+        this.disturbingLine = line;
         // What has been restarted may also stand in for the next name, so it gets time to come back.
         if (this.standIns !== null && /restart|delete|undo|set |patch|scale/.test(written)) this.layout.ask('sleep 30');
       }
@@ -152,8 +152,14 @@ export class Reader {
       unit: (this.visit.shells.reach.fleet as Partial<HostFleet>).unit,
       excuse,
       disturbance: this.disturbance,
+      isSelfDisturbed: this.disturbingLine !== null,
     });
     return judgement && ifCertain(judgement, outcome, this.layout.names());
+  }
+
+  private get disturbance(): string | null {
+    if (this.disturbingLine !== null) return `line ${this.disturbingLine} may be the reason`;
+    return this.options.inIncident ? 'the incident may be the reason' : null;
   }
 
   /** Types a command, and again as long as another host or a stand-in may help. */
@@ -165,12 +171,7 @@ export class Reader {
       const outcome = this.withMissingUnit(this.type(text, terminal), there.host.name);
       const result = { outcome, host: terminal === this.terminal ? shell.host.name : there.host.name };
       if (terminal !== this.terminal) copyVariables(there, shell);
-      if (
-        tries === TRIES_MAX ||
-        this.isOver ||
-        outcome.complaints.some(({ printed }) => !/the unit |does not exist|^kill: /.test(printed))
-      )
-        return result;
+      if (tries === TRIES_MAX || this.isOver || !outcome.complaints.every(isAboutName)) return result;
       // Only the message tells whose failure it is.
       if (outcome.code !== 0 && outcome.stderr === '' && text.includes(' 2>/dev/null')) {
         text = text.replaceAll(' 2>/dev/null', '');
@@ -183,8 +184,8 @@ export class Reader {
         copyVariables(shell, terminal.shell);
         continue;
       }
-      const next =
-        this.standIns?.after(text, outcome.stderr + (outcome.code === 0 ? '' : outcome.stdout), there) ?? null;
+      const errors = outcome.stderr + (outcome.code === 0 ? '' : outcome.stdout);
+      const next = this.standIns?.after(text, errors, there, unmodelledUnit(outcome.complaints)) ?? null;
       if (next === null) return result;
       text = next;
     }
@@ -203,7 +204,7 @@ export class Reader {
   }
 
   /** Runbooks rarely say on which host they are typed. This is the one whose unit or local port a command has missed. */
-  private serverFor({ text, code, stdout, stderr }: CommandOutput, shell: Shell): string | undefined {
+  private serverFor({ text, code, stdout, stderr, complaints }: CommandOutput, shell: Shell): string | undefined {
     const isAtHome = shell.host.name === this.options.host;
     if (
       !this.options.mayMove ||
@@ -212,7 +213,8 @@ export class Reader {
     )
       return undefined;
     const said = stderr + (code === 0 ? '' : stdout);
-    const unit = /(?:Unit (?:file )?|No files found for |file state for |the unit )([\w@-]+)/.exec(said)?.[1];
+    const unit =
+      unmodelledUnit(complaints) ?? /(?:Unit (?:file )?|No files found for |file state for )([\w@-]+)/.exec(said)?.[1];
     if (unit !== undefined) return this.layout.hostWithUnit(unit)?.name;
     const asked = /\b(?:lsof|fuser)\b[^|;]*?[: ](\d{2,5})\b/.exec(text)?.[1];
     if (asked !== undefined && code !== 0) return this.layout.hostWithPort(Number(asked))?.name;
@@ -287,6 +289,15 @@ export class Reader {
         terminal.shell?.variables.replace(name, { text: toBytes(value), exported: true });
     return terminal;
   }
+}
+
+/** Another host or a stand-in may have the unit, the table or the process that a command has missed. */
+function isAboutName({ gap, printed }: Complaint): boolean {
+  return gap?.unit !== undefined || /does not exist|^kill: /.test(printed);
+}
+
+function unmodelledUnit(complaints: readonly Complaint[]): string | undefined {
+  return complaints.find(({ gap }) => gap?.unit !== undefined)?.gap?.unit;
 }
 
 /** Those that a runbook may have set. The others describe the login itself. */

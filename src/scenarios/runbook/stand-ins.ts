@@ -93,7 +93,7 @@ export class StandIns {
   }
 
   /** The command to try after one that printed these errors; null when no stand-in helps. */
-  after(text: string, errors: string, shell: Shell): string | null {
+  after(text: string, errors: string, shell: Shell, unmodelledUnit?: string): string | null {
     const found = (pattern: RegExp): string[] => pattern.exec(errors)?.slice(1).filter(Boolean) ?? [];
     const swap = (kind: string, name: string, by: string | undefined, ...before: string[]): string | null =>
       by === undefined || by === name ? null : this.swap(text, shell, { kind, name, by }, before);
@@ -122,8 +122,8 @@ export class StandIns {
         box,
         layout.containerOf(this.roleIn(text.replace(/.*? exec /, ' -- ')), /compose/.test(text)),
       );
-    const [unit] = found(
-      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)|the unit (\S+?)(?:\.service)? is not|(?:No files found|file state) for (\S+)\.service/,
+    const [unit = unmodelledUnit] = found(
+      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)|(?:No files found|file state) for (\S+)\.service/,
     );
     if (unit !== undefined) {
       const server = layout.serverOf(roleOf(unit) ?? 'service') ?? layout.serverOf('service');

@@ -4,8 +4,6 @@ import type { RaceSearch } from '../results.ts';
 /** The part of a time limit that the search may use when seeds follow. */
 export const RACES_SHARE = 0.75;
 
-export const TRIED_NOTHING = 'The search for races tried nothing';
-
 const NOTES_MAX = 12;
 const OTHERS_MAX = 4;
 
@@ -32,7 +30,7 @@ function linesOf(search: RaceSearch, notesMax: number): string[] {
   return [
     hasSearched(search)
       ? `The search for races tried ${tried}: ${countText(findings.length, 'finding')}, ${countText(notes.length, 'note')}.`
-      : `${TRIED_NOTHING}: ${nothing}.`,
+      : `The search for races tried nothing: ${nothing}.`,
     ...search.exercised,
     ...(further.length === 0 ? [] : [`Further trials: ${further.join(', ')}.`]),
     ...(search.inferred ?? []).map((each) => `Inferred: ${each}.`),

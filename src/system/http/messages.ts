@@ -16,9 +16,17 @@ export interface HttpResponse {
   readonly headers: readonly Header[];
   readonly body: string;
   readonly error?: string;
+  /** A request that is `unsent` never left, and so can be sent again. */
+  readonly failure?: 'unsent' | 'timeout';
 }
 
-export const noAnswer = (error: string): HttpResponse => ({ status: 0, headers: [], body: '', error });
+export const noAnswer = (error: string, failure?: HttpResponse['failure']): HttpResponse => ({
+  status: 0,
+  headers: [],
+  body: '',
+  error,
+  ...(failure && { failure }),
+});
 
 /** `name` is in lower case. */
 export function headerOf(headers: readonly Header[], name: string): string | undefined {

@@ -10,7 +10,7 @@ import type { Unit } from '../../supervisor/unit.ts';
 import type { PodAction } from '../definition/pods.ts';
 import { headerOf } from '../http/messages.ts';
 import { undecodedIn } from '../http/wire.ts';
-import { OLDER_TLS, TlsClient } from './tls-client.ts';
+import { OlderTls, TlsClient } from './tls-client.ts';
 
 const SHOWN_LENGTH_MAX = 200;
 /** As in Go's HTTP client, which the kubelet uses. */
@@ -86,7 +86,7 @@ function decrypted({ around, machine }: Kernel, tls: TlsClient, bytes: Uint8Arra
     const { message } = error as Error;
     const remedy =
       'allow TLS 1.3 in the server, or list the key, such as readinessProbe, under `ignore` of kubernetes()';
-    if (message === OLDER_TLS) around.diedOf(machine.id, `${OLDER_TLS} is not simulated`, remedy);
+    if (error instanceof OlderTls) around.diedOf(machine.id, `${message} is not simulated`, remedy);
     return `has failed in TLS: ${message}`;
   }
 }

@@ -28,7 +28,11 @@ const NOTHING = Buffer.alloc(0);
 const FIXED = Buffer.alloc(32, 7);
 const X25519_IN_PKCS8 = Buffer.from('302e020100300506032b656e04220420', 'hex');
 
-export const OLDER_TLS = 'a probe or a hook for a server without TLS 1.3';
+export class OlderTls extends Error {
+  constructor() {
+    super('a probe or a hook for a server without TLS 1.3');
+  }
+}
 
 type Suite = (typeof SUITES)[number];
 
@@ -167,7 +171,7 @@ export class TlsClient {
   private readAlert(code: number | undefined): void {
     const isOlder = this.receiving === undefined && (code === ALERT.protocolVersion || code === ALERT.handshakeFailure);
     this.hasEnded = true;
-    if (code !== ALERT.close) throw new Error(isOlder ? OLDER_TLS : `the server sent the alert ${code}`);
+    if (code !== ALERT.close) throw isOlder ? new OlderTls() : new Error(`the server sent the alert ${code}`);
   }
 
   private readMessages(content: Buffer): void {
@@ -185,7 +189,7 @@ export class TlsClient {
   private readHello(hello: Buffer): void {
     const suiteAt = 4 + 2 + 32 + 1;
     const suite = SUITES.find(({ id }) => id === hello.readUInt16BE(suiteAt));
-    if (suite === undefined) throw new Error(OLDER_TLS);
+    if (suite === undefined) throw new OlderTls();
     let at = suiteAt + 5;
     while (hello.readUInt16BE(at) !== EXTENSION.keyShare) at += 4 + hello.readUInt16BE(at + 2);
     const theirs = hello.subarray(at + 8, at + 8 + hello.readUInt16BE(at + 6));

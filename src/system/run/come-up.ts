@@ -12,7 +12,7 @@ import type { Evidence } from './evidence.ts';
 import type { ClusterPhases } from './replication.ts';
 
 const LOOK_US = 10 * MS;
-export const SEE_BOOT = '`firedrill boot` shows what each node does; if the boot only needs longer, raise `timeoutMs`';
+const SEE_BOOT = '`firedrill boot` shows what each node does; if the boot only needs longer, raise `timeoutMs`';
 
 interface Booting {
   readonly engine: Engine;
@@ -34,9 +34,8 @@ function giveUp({ engine, evidence, startup }: Booting, pending: string): void {
     return;
   }
   const problem = `the system is not ready after ${subject.restUsMax / SECOND} s without faults: ${pending}`;
-  evidence.abandon(
-    new UserError(printed === undefined ? problem : `${problem}\n${SETUP_HOST} printed: ${printed}`, SEE_BOOT),
-  );
+  const whole = printed === undefined ? problem : `${problem}\n${SETUP_HOST} printed: ${printed}`;
+  evidence.abandon(new UserError(whole, SEE_BOOT, { code: 'not-ready' }));
 }
 
 function waitUntilNone(run: Booting, pending: () => string): boolean {

@@ -27,7 +27,7 @@ const RECOVERY_US_MAX = 15 * SECOND;
 const EXCUSED_LINES_MAX = 50;
 
 /** Stands before a fact in the place of a `code`, for a message that is listed under `logLines.givesUp`. */
-const GAVE_UP = 'gave up ';
+const GAVE_UP = 'gave-up:';
 
 export const ON_EXCUSED_NODE = 'on a damaged or removed node';
 export const IN_RUNBOOK = 'in the incident of a runbook';

@@ -68,7 +68,8 @@ export class DeployedSubject extends ProgramsSubject {
       return super.guarded(drive, looping);
     } catch (error) {
       const obstacles = obstaclesIn(this.world.marks);
-      if (!(error instanceof UserError) || error.remedy === WITHOUT_API || obstacles.length === 0) throw error;
+      if (!(error instanceof UserError) || error.diagnosis?.code === 'needs-kubernetes-api' || obstacles.length === 0)
+        throw error;
       throw new UserError([error.problem, ...obstacles].join('\n'), error.remedy, error.diagnosis);
     }
   }
@@ -76,7 +77,9 @@ export class DeployedSubject extends ProgramsSubject {
   override failed(host: number, unit: Unit, code: number): void {
     const { nowUs } = this.world;
     if (nowUs - (this.apiCallUs.get(host) ?? -Infinity) < GIVING_UP_US && this.engine.nemesis.firstFiredUs < 0)
-      this.diedOf(host, `a pod: ${API_CALL} is not simulated, and the program then exited with ${code}`, WITHOUT_API);
+      this.diedOf(host, `a pod: ${API_CALL} is not simulated, and the program then exited with ${code}`, WITHOUT_API, {
+        code: 'needs-kubernetes-api',
+      });
     super.failed(host, unit, code);
   }
 

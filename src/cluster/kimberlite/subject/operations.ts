@@ -84,14 +84,12 @@ function startDaemons(engine: Engine, { cluster, compaction, kubernetes }: Kimbe
   if (kubernetes !== null) engine.repeat(SECOND, launch(kubernetes));
 }
 
-const LAGS = ' lags';
-
 /** Full redundancy is every member normal and caught up, one primary, and a request of a client that it answers. */
 function lackOf(simulation: Simulation, caughtUp: CaughtUp | null, answered: boolean): Lack | null {
-  const pending = healthyReason(simulation);
+  const { pending, isLag } = healthOf(simulation);
   // A replica that lags goes by that name where the scenario asks for it, whatever the last instant happens to show.
   const lags = caughtUp === null ? null : { pending: 'a replica lags', property: caughtUp.id };
-  if (pending !== '') return lags !== null && pending.endsWith(LAGS) ? lags : { pending };
+  if (pending !== '') return lags !== null && isLag ? lags : { pending };
   const steady = caughtUp?.look() ?? true;
   // After a change of name clients come when their name server's answer expires: no target counts that (AMB-DNS).
   if (!answered && !simulation.world.marks.has('dns-changed')) return { pending: 'no request is answered' };
@@ -107,23 +105,22 @@ function wrongRelease({ plan, cluster }: Simulation, host: number): string {
 }
 
 /** As at rest, but clients go on working: their requests in flight do not count. */
-function healthyReason(simulation: Simulation): string {
+function healthOf(simulation: Simulation): { pending: string; isLag?: true } {
   const { cluster } = simulation;
   const joining = simulation.plan.deployment?.joining ?? -1;
-  if (joining >= 0 && !simulation.members.includes(joining)) return 'new-node has not joined';
+  if (joining >= 0 && !simulation.members.includes(joining)) return { pending: 'new-node has not joined' };
   for (const host of simulation.members) {
     const status = cluster.nodes[host]?.status;
-    if (cluster.observation(host) === null) return `replica ${host} is down`;
-    if (status !== 'normal') return `replica ${host} is ${status}`;
+    if (cluster.observation(host) === null) return { pending: `replica ${host} is down` };
+    if (status !== 'normal') return { pending: `replica ${host} is ${status}` };
     const wrong = wrongRelease(simulation, host);
-    if (wrong !== '') return wrong;
+    if (wrong !== '') return { pending: wrong };
     const seen = cluster.observation(host);
     if (seen !== null && seen.commitMax - seen.commit > simulation.plan.cluster.pipelineMax)
-      return `replica ${host}${LAGS}`;
+      return { pending: `replica ${host} lags`, isLag: true };
   }
   const primary = cluster.nodes[cluster.primaryHost()]?.vsr.replica;
-  if (primary === undefined) return 'no primary';
-  return primary.clock.isSynchronised(primary.host.monotonicUs())
-    ? ''
-    : 'the primary has no clock epoch and refuses writes';
+  if (primary === undefined) return { pending: 'no primary' };
+  const hasEpoch = primary.clock.isSynchronised(primary.host.monotonicUs());
+  return { pending: hasEpoch ? '' : 'the primary has no clock epoch and refuses writes' };
 }

@@ -1,3 +1,5 @@
+import type { Gap } from '../../options/gap.ts';
+
 /**
  * Ways out of what runs, thrown up to where they are meant for. They are no errors, and need no stack.
  */
@@ -94,6 +96,10 @@ class NotModelled extends WrongUse {
 /** To be thrown for what a real host does and this one does not. */
 export function notModelled(what: string): WrongUse {
   return new NotModelled(what);
+}
+
+export function gapOf(error: WrongUse, by: string): Gap | undefined {
+  return error instanceof NotModelled ? { by, what: error.what } : undefined;
 }
 
 /** What a reading of arguments finds not to be modelled; null when it finds nothing, or another mistake. */

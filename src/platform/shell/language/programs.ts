@@ -4,7 +4,7 @@ import { absolutePath } from '../kernel/file-tree.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { SIGPIPE, Signalled } from '../kernel/signals.ts';
 import { toText } from '../text/bytes.ts';
-import { Failure, notModelled, WrongUse } from './leave.ts';
+import { Failure, gapOf, notModelled, WrongUse } from './leave.ts';
 import { mayDiffer, noticePosix, printError } from './notices.ts';
 import { freshShell } from './parameters.ts';
 import { ended, finish, spawn } from './processes.ts';
@@ -99,7 +99,7 @@ function* failed(shell: Shell, name: string, words: readonly string[], error: un
   if (!(error instanceof Failure)) throw error;
   const hint = HINTED.test(error.message) ? `\nTry '${name} --help' for more information.` : '';
   const printed = `${name}: ${error.message}${hint}`;
-  if (error instanceof WrongUse) complain(shell, error.kind, words, printed, error.code);
+  if (error instanceof WrongUse) complain(shell, error.kind, words, printed, error.code, gapOf(error, name));
   yield* printError(shell, printed);
   return error.code;
 }
@@ -112,9 +112,10 @@ export function* reportFailure(shell: Shell, words: readonly string[], error: un
       : error;
   if (!(failure instanceof Failure)) throw failure;
   noticePosix(shell, words[0] ?? '');
-  const printed = [shell.place, ...words.slice(0, 1), failure.message].join(': ');
-  if (failure instanceof WrongUse)
-    complain(shell, failure.kind, words.length > 0 ? words : [shell.statement], printed, failure.code);
+  const by = [shell.place, ...words.slice(0, 1)].join(': ');
+  const printed = `${by}: ${failure.message}`;
+  const command = words.length > 0 ? words : [shell.statement];
+  if (failure instanceof WrongUse) complain(shell, failure.kind, command, printed, failure.code, gapOf(failure, by));
   yield* printError(shell, printed);
   shell.status = failure.code;
 }
@@ -125,9 +126,10 @@ export function complain(
   words: readonly string[],
   printed: string,
   code: number,
+  gap?: Complaint['gap'],
 ): void {
-  const inner = shell.isInner ? { inner: shell.statement } : {};
-  shell.complain({ kind, host: shell.host.name, line: shell.line, ...inner, command: words.join(' '), printed, code });
+  const more = { ...(shell.isInner && { inner: shell.statement }), ...(gap && { gap }) };
+  shell.complain({ kind, host: shell.host.name, line: shell.line, ...more, command: words.join(' '), printed, code });
 }
 
 /** What programs that start another say when there is none. */

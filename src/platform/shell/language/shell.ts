@@ -1,3 +1,4 @@
+import type { Gap } from '../../options/gap.ts';
 import type { TreeNode } from '../kernel/file-nodes.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath, type FileTree } from '../kernel/file-tree.ts';
@@ -35,6 +36,7 @@ export interface Complaint {
   /** The command with its arguments. */
   readonly command: string;
   readonly printed: string;
+  readonly gap?: Gap;
   readonly code: number;
 }
 
@@ -269,8 +271,9 @@ export class Shell {
     const node = this.tree.find(path) ?? this.tree.find(absolutePath(path, '..'));
     if (node === null || ((node.owner === user ? node.mode >> 6 : node.mode) & 0o6) === 0o6) return;
     const { line, statement: command } = this;
-    const printed = `${this.name}: line ${line}: what ${user} may do with ${path} is not modelled`;
-    this.complain({ kind: 'not-modelled', host: this.host.name, line, command, printed, code: 127 });
+    const gap = { by: `${this.name}: line ${line}`, what: `what ${user} may do with ${path}` };
+    const printed = `${gap.by}: ${gap.what} is not modelled`;
+    this.complain({ kind: 'not-modelled', host: this.host.name, line, command, printed, gap, code: 127 });
   }
 
   /** Counts work, in commands. Whoever finds none left is killed: virtual time ends no loop in good time. */

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { Viewer } from '../../../linux/files/made-up.ts';
 import type { LinuxHost } from '../../../linux/host.ts';
 import { argumentsFor } from '../../../linux/tasks/exec.ts';
-import { JVM_MARK, WITHOUT_ARCHIVE } from '../../../plan/jvm-marks.ts';
+import { JVM_MARK, NO_ARCHIVE_MARK } from '../../../plan/jvm-marks.ts';
 import { UserError } from '../../../plan/user-error.ts';
 import { digestOf } from '../digests.ts';
 import { type Archive, archiveFor } from './archive.ts';
@@ -20,7 +20,8 @@ function sentenceOf(main: string, options: readonly string[], archive: Archive |
   const ofArchive = typeof archive === 'string' ? [] : [`an archive of ${archive.classCount} classes`];
   const added = [...ofArchive, ...(options.length === 0 ? [] : [options.join(' ')])].join(', and ') || 'nothing';
   const first = `firedrill added to the JVM of ${posix.basename(main)}: ${added}.`;
-  if (typeof archive === 'string') return archive === '' ? first : `${first} ${WITHOUT_ARCHIVE}${archive}.`;
+  if (typeof archive === 'string')
+    return archive === '' ? first : `${first} It has no class archive, because ${archive}.`;
   return archive.classPath === undefined ? first : `${first} Its JAR files were moved to the front of its class path.`;
 }
 
@@ -43,6 +44,7 @@ function withAdditions(viewer: Viewer, java: string, argv: readonly Buffer[], va
     const mark = JVM_MARK + sentenceOf(command.main, options, archive);
     const { marks } = job.surroundings.world;
     marks.set(mark, (marks.get(mark) ?? 0) + 1);
+    if (typeof archive === 'string' && archive !== '') marks.set(NO_ARCHIVE_MARK + archive, 1);
   }
   const buffers = (words: readonly string[]): Buffer[] => words.map((word) => Buffer.from(word));
   if (typeof archive === 'string') return argv.toSpliced(1, 0, ...buffers(options));

@@ -20,7 +20,7 @@ const JOURNALD_CONF = '/etc/systemd/journald.conf';
 
 function find({ args, fleet, machine }: Call, word: string): Unit | undefined {
   const unit = unitsOf(fleet, machine).find(({ name }) => name === unitName(word));
-  return unit === undefined && UNMODELLED.test(unitName(word)) ? gap(args, `the unit ${word}`) : unit;
+  return unit === undefined && UNMODELLED.test(unitName(word)) ? unitGap(args, word) : unit;
 }
 
 const mainProcess = (call: Call, { pid }: Unit): HostProcess | undefined =>
@@ -137,7 +137,7 @@ function propertiesText(call: Call, unit: Unit): string {
 }
 
 const show: Verb = (call, words) =>
-  ok(words.map((word) => propertiesText(call, find(call, word) ?? gap(call.args, `the unit ${word}`))).join('\n'));
+  ok(words.map((word) => propertiesText(call, find(call, word) ?? unitGap(call.args, word))).join('\n'));
 
 const cat: Verb = (call, words) => {
   const texts = words.flatMap((word) => {
@@ -260,3 +260,7 @@ export const systemctl = tool(
     return 'code' in result ? result : yield* result;
   },
 );
+
+function unitGap(args: Call['args'], word: string): never {
+  return gap(args, `the unit ${word}`, { unit: word.replace(/\.service$/, '') });
+}

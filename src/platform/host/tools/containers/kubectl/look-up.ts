@@ -9,7 +9,7 @@ export function kindOf({ api, args }: ApiCall, type: string): Kind {
   return (
     api.kinds.find(({ names }) =>
       names.includes(type.toLowerCase().replace(/\.(?:apps|batch|policy|[a-z.]+\.k8s\.io)$/, '')),
-    ) ?? gap(args, `the resource type "${type}"`)
+    ) ?? gap(args, `the resource type "${type}"`, { resourceType: type })
   );
 }
 
