@@ -151,7 +151,7 @@ export class CostMeter {
 
   private *ofStart({ cpuSeconds, systemCalls }: Phase, ofStarts: number): Generator<Weighed> {
     const { definition, subject } = this;
-    const lacking = subject.world.marks.keys().find((mark) => mark.startsWith(NO_ARCHIVE_MARK));
+    const lacking = [...subject.world.marks.keys()].find((mark) => mark.startsWith(NO_ARCHIVE_MARK));
     if (lacking !== undefined) {
       const text = `Let the JVM have a class archive. It has none, because ${masked(lacking.slice(NO_ARCHIVE_MARK.length))}.`;
       yield { kind: 'class-archive', text, seconds: ARCHIVE_SHARE * ofStarts };

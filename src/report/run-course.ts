@@ -2,6 +2,7 @@
 
 import { findSystem } from '../cluster/registry/registry.ts';
 import type { CommandRecord, Course, RunResult } from '../plan/result.ts';
+import { alertWords } from './alert-words.ts';
 import { durationText } from './duration.ts';
 import { scenarioWords } from './failure.ts';
 import { findingText, hostNames } from './findings.ts';
@@ -49,7 +50,11 @@ function linesOf(result: RunResult, course: Course): Line[] {
   });
   const fired = result.alerts.filter(({ firingUs }) => firingUs >= 0);
   for (const [atUs, alerts] of Map.groupBy(fired, ({ firingUs }) => firingUs)) {
-    lines.push({ atUs, kind: 'alert', text: [...new Set(alerts.map(({ name }) => name))].join(', ') });
+    lines.push({
+      atUs,
+      kind: 'alert',
+      text: [...new Set(alerts.map(({ name }) => alertWords(plan.system, name)))].join(', '),
+    });
   }
   for (const command of result.commands) {
     const kind = plan.operator?.steps.find(({ id }) => id === command.step)?.phase;
@@ -94,9 +99,10 @@ function lineText({ atUs, kind, text }: Line, columns: number): string {
 }
 
 /** The scenario's required coverage points show that the faults had their effect, such as a write that really tore. */
-function reachedLines({ plan, reached }: RunResult): string[] {
+function reachedLines({ plan, reached }: RunResult, hasIds: boolean): string[] {
   const points = plan.mustReach.filter((point) => !point.includes(':') && reached.some(([name]) => name === point));
-  return points.length === 0 ? [] : [`Reached: ${points.join(', ')}`];
+  const shown = hasIds ? points : points.map((point) => point.replaceAll('-', ' '));
+  return points.length === 0 ? [] : [`Required events that took place: ${shown.join(', ')}.`];
 }
 
 /** Only a run that passed has been checked to its end. */
@@ -133,7 +139,7 @@ export function runCourse(
     ...lines.map((line) => lineText(line, columns)),
     ...(omitted === 0 ? [] : [`${INDENT}(${omitted} more left out; firedrill tui shows all)`]),
     '',
-    ...[...reachedLines(result), ...heldLines(result, course, isVerbose)].map(wrapped),
+    ...[...reachedLines(result, isVerbose), ...heldLines(result, course, isVerbose)].map(wrapped),
   ]
     .join('\n')
     .trimEnd();

@@ -25,6 +25,7 @@ import { findSystem } from '../engine/systems/known.ts';
 import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
+import { maskedData } from '../plan/secrets/masking.ts';
 import { LastChecks } from '../plan/tried.ts';
 import { ignoreUserError, UserError } from '../plan/user-error.ts';
 import { hadTriedRaces } from '../report/clients/older-files.ts';
@@ -79,7 +80,7 @@ async function modelOf(
   if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
   const { summary, work, indexOf, notes, races, hasTested, lack } = addRuns(assembly, store, record, context, accepted);
   const firstRun = record.spec.firstRun ?? firstRunOf(record, context);
-  const shortfalls = shortfallsOf(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack);
+  const shortfalls = maskedData(shortfallsOf(record, store.errorOf(record.id), hasTested, firstRun?.noWork || lack));
   const problems = shortfalls.map(({ text }) => text);
   const restsOn = { exercised: work, firstRunErrors: firstRun?.errors ?? [] };
   const owed = owedRuns(store, record.id, accepted).length === 0 ? [] : [ACCEPTED_LATER];

@@ -87,7 +87,7 @@ function testedLines({ exercised, gate }: ReportModel): string[] {
     Work: workItems(exercised),
     Data: gate?.basis === undefined ? readBackItems(exercised) : [],
     Ignored: ignoredItems(exercised),
-    Limits: limitItems(exercised),
+    Caveats: limitItems(exercised),
   };
   return Object.entries(rows).flatMap(([label, items]) => (items.length === 0 ? [] : `${label}: ${items.join('; ')}`));
 }

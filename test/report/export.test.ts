@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { hadTriedRaces } from '../../src/report/clients/older-files.ts';
 import { githubReport } from '../../src/report/export/github.ts';
 import { junitReport } from '../../src/report/export/junit.ts';
 import { MARKDOWN_BYTES_MAX, markdownReport } from '../../src/report/export/markdown.ts';
@@ -13,6 +14,7 @@ import { windowAround } from '../../src/report/trace-window.ts';
 import { detailOfTrace } from '../../src/results/detail.ts';
 import { runOfResult } from '../../src/results/run.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { reportLines } from '../../src/system/explain/race-summary.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { ROOT } from '../tidy/source.ts';
 import { documentRun, failedRun, HOSTILE, modelOf } from './export-model.ts';
@@ -94,6 +96,27 @@ describe('markdown', () => {
     expect(written).toMatch(/^# gate passed: a test\n/);
     expect(written).toContain(', 1 not as expected but allowed by the policy; ');
     expect(markdownReport(modelOf([unexpected]))).toMatch(/^# 1 run did not end as expected: /);
+  });
+
+  const ofCampaign = (more: object): string =>
+    markdownReport({ ...modelOf([documentRun()]), kind: 'campaign', ...more });
+
+  it('an inconclusive campaign does not read as a pass', () => {
+    const conclusion = { exitCode: 2, reasons: ['Too many runs were excused.'] };
+    expect(ofCampaign({ conclusion })).toMatch(/^# Not passed.*- Too many runs were excused/s);
+  });
+
+  it('the kind of a shortfall decides the heading, and its words only in an older report', () => {
+    const problems = ['PARTIAL: the campaign is interrupted'];
+    expect(ofCampaign({ problems, shortfalls: [{ kind: 'stopped', text: 'any words' }] })).toMatch(/^# Stopped by/);
+    expect(ofCampaign({ problems })).toMatch(/^# Partial/);
+  });
+
+  it('the stored lines of a search for races say whether it has tried anything', () => {
+    const lists = { findings: [], notes: [], leftOut: [], notCompared: [], unknownIgnores: [], exercised: [] };
+    const search = { ...lists, writes: 0, pairs: 0, interruptions: 0 };
+    const tried = [0, 1].map((interleavings) => hadTriedRaces(reportLines({ ...search, interleavings } as never)));
+    expect(tried).toEqual([false, true]);
   });
 
   it('tables have as many cells as their head', () => {

@@ -116,7 +116,7 @@ function testedRows({ attestation, model }: EndedGate): Part[] {
   return [
     ...row('Tested', [plainOutcomesText(totals), ...kinds]),
     ...row('', work),
-    ...row('Self-test', canaryItems(attestation), { rank: 'limit' }),
+    ...row('Canaries', canaryItems(attestation), { rank: 'limit' }),
   ];
 }
 

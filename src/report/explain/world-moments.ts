@@ -5,6 +5,7 @@ import { isOfType } from '../../engine/recorded-events.ts';
 import type { AlertRecord } from '../../plan/result.ts';
 import type { TakenDecision } from '../../sim/decisions.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';
+import { alertWords } from '../alert-words.ts';
 import { secondsText } from '../explanation.ts';
 import { decisionText } from '../story.ts';
 
@@ -19,7 +20,7 @@ const ENDINGS: Readonly<Record<string, string>> = {
 };
 
 /** What any system shows: processes that end or start again, alerts, and the phases of firedrill's own checks. */
-export function worldMoments({ records, finding }: FailedRun, alerts: readonly AlertRecord[] = []): Moment[] {
+export function worldMoments({ plan, records, finding }: FailedRun, alerts: readonly AlertRecord[] = []): Moment[] {
   // A process that ends at the instant of a fault or a phase is already explained by it.
   const explained = new Set(
     records
@@ -37,7 +38,7 @@ export function worldMoments({ records, finding }: FailedRun, alerts: readonly A
       const id = text.slice(ALERT_MARK.length);
       const isNamed = Object.values(finding.args).some((value) => String(value).split(' ').includes(id));
       // A finding names an alert by its id, and `run` by its name.
-      const name = isNamed ? id : (alerts.find((alert) => alert.id === id)?.name ?? id);
+      const name = isNamed ? id : alertWords(plan.system, alerts.find((alert) => alert.id === id)?.name ?? id);
       moments.push({ place, host, kind: 'alert', text: `alert ${name} fires`, weight: isNamed ? 10 : alertWeight });
     } else if (isOfType(event, 'phase', 'healing')) {
       const weight = event.type === 'phase' || finding.site.startsWith('not-converged') ? 6 : 1;

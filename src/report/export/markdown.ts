@@ -2,7 +2,7 @@ import { countText } from '../../plan/count-text.ts';
 import { binaryCoverageLines, briefCoverageLines } from '../binary-coverage.ts';
 import { durationText } from '../duration.ts';
 import { type BriefStep, comparisonLines, type Explanation, secondsText } from '../explanation.ts';
-import { type FailureDocument, failureOf } from '../failure.ts';
+import { type FailureDocument, failureOf, scenarioWords } from '../failure.ts';
 import { errorLines } from '../first-run.ts';
 import { headlineWithNode } from '../headline.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
@@ -54,6 +54,10 @@ function summaryParts(model: ReportModel): string[] {
     headPart(model),
     gatePart(model),
     problemsPart(model),
+    ...model.signatures
+      .filter((each, place) => each.unexpected || place === 0)
+      .slice(0, EXPLAINED_MAX)
+      .map(stepsPart),
     signaturesPart(model),
     linesPart('The upgrade', model.upgrade),
     linesPart('The search for races', model.races),
@@ -62,10 +66,6 @@ function summaryParts(model: ReportModel): string[] {
       model.binaries?.flatMap(model.gate ? briefCoverageLines : binaryCoverageLines),
     ),
     exercisedPart(model),
-    ...model.signatures
-      .filter((each, place) => each.unexpected || place === 0)
-      .slice(0, EXPLAINED_MAX)
-      .map(stepsPart),
     groupsPart(model),
     recoveryPart(model),
     findingsPart(model),
@@ -96,7 +96,7 @@ function headPart(model: ReportModel): string {
   const { runs, passed, failed, inconclusive, unexpected, byReason } = totals;
   const asDeclared =
     unexpected === 0
-      ? (shortfallOf(model)?.heading ?? 'As expected')
+      ? (shortfallOf(model)?.heading ?? (model.conclusion?.exitCode ? 'Not passed' : 'As expected'))
       : `${unexpected} ${unexpected === 1 ? 'run' : 'runs'} did not end as expected`;
   const reasons = byReason.map(([reason, count]) => `${count} ${reason}`).join(', ');
   return [
@@ -127,7 +127,8 @@ function gatePart({ gate }: ReportModel): string {
   ].join('\n');
 }
 
-function problemsPart({ problems }: ReportModel): string {
+function problemsPart(model: ReportModel): string {
+  const problems = [...new Set([...model.problems, ...(model.conclusion?.reasons ?? [])])];
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
 }
 
@@ -194,20 +195,20 @@ function signaturesPart({ signatures }: ReportModel): string {
     ({ signature, meaning, count, unexpected, note, seeds, derived, replay, shrink, detail }: ReportSignature) =>
       row([
         String(count),
-        unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'declared',
+        unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'expected',
         `${code(signature)}<br>${safe((detail && headlineWithNode(detail)) ?? meaning)}`,
         safe(derived ?? String(seeds[0] ?? '')),
         [replay, shrink].flatMap((line) => (line === null ? [] : [code(line)])).join('<br>'),
       ]),
   );
-  return table('## Failures by signature', ['failures', '', 'signature', 'first seed', 'again'], rows);
+  return table('## Failures by signature', ['failures', '', 'signature', 'first run', 'commands'], rows);
 }
 
 function groupsPart({ groups }: ReportModel): string {
   const worst = [...groups].sort((one, other) => other.unexpected - one.unexpected);
   const rows = worst.map((group: ReportGroup) =>
     row([
-      `${safe(group.scenario)} ${safe(group.variant)}${group.profile === 'intended' ? '' : ` ${safe(group.profile)}`}`,
+      `${safe(scenarioWords(group))}${group.profile === 'intended' ? '' : ` ${safe(group.profile)}`}`,
       `${group.seedFrom}..${group.seedTo}`,
       String(group.passed),
       `${group.failed}${group.declared === '' ? '' : ` (expected: ${safe(group.declared)})`}`,
@@ -289,7 +290,7 @@ function mutantsPart({ mutants, gate }: ReportModel): string {
 
 function marksPart({ marks }: ReportModel): string {
   const rows = marks.filter(({ rare }) => rare).map(({ mark, runs }) => row([code(mark), String(runs)]));
-  return rows.length === 0 ? '' : table('## Rare marks', ['mark', 'runs'], rows);
+  return rows.length === 0 ? '' : table('## Rare coverage points', ['coverage point', 'runs'], rows);
 }
 
 function table(title: string, head: readonly string[], rows: readonly string[]): string {

@@ -22,7 +22,7 @@ export const noFailureText = ({ failed }: Outcomes): string =>
   failed === 0 ? 'no run failed' : 'only accepted or expected failures';
 
 export function plainOutcomesText({ runs, passed, failed, inconclusive }: Outcomes): string {
-  const rest = inconclusive === 0 ? '' : `, ${inconclusive} without a verdict`;
+  const rest = inconclusive === 0 ? '' : `, ${inconclusive} inconclusive`;
   return `${countText(runs, 'run')}: ${passed} passed, ${failed} failed${rest}`;
 }
 
@@ -38,7 +38,8 @@ export function workItems(exercised: Exercised | undefined): string[] {
   return present([
     operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
     `${countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'fault')} took effect`,
-    points && `crashes injected at ${points.tried} of ${countText(points.reached, 'I/O call site')}`,
+    points &&
+      `${points.tried} of ${countText(points.reached, 'crash point')} around I/O ${points.tried === 1 ? 'was' : 'were'} tried`,
     rounds &&
       `${rounds.pairs.tested} of ${rounds.pairs.possible} pairs of conditions under which nodes fail and return`,
   ]);

@@ -240,6 +240,7 @@ const afterTail = (problem: string, ...rows: Row[]): string =>
     writes(100, N2, 'v100'),
     outcome(600, 'v100', false),
     ...leads(900, N1, 2),
+    state(1_500, N2, 'follower', 1, 5),
     ...rows,
     ...contradiction(N1, N3),
   ]);

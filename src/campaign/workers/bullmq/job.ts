@@ -97,6 +97,7 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
     })
     .exactOptional(),
   firstFaultUs: z.int().exactOptional(),
+  isGivenUp: z.literal(true).exactOptional(),
   alerts: z.array(
     z.strictObject({
       id: z.string(),

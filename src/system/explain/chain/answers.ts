@@ -104,8 +104,10 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
   const sinceUs = life?.write.callUs ?? Math.min(...timesUs, ...marked.map(({ atUs }) => atUs));
   const around = aroundAnswer(scene, host, wrong, sinceUs);
   const tail = isDuplicate(scene) ? undefined : staleTail(scene, [host], Infinity, endOf(wrong));
+  // A storage engine may rewrite dead entries, so a tail must not hide what a leader knew when it answered.
+  const parts = scene.stateOf(host, endOf(wrong))?.role === 'leader' ? [around, tail, fate] : [tail, around, fate];
   return {
-    facts: [...(tail?.facts ?? []), ...around.facts, ...(fate?.facts ?? [])],
+    facts: parts.flatMap((part) => part?.facts ?? []),
     links: [...(tail?.links ?? []), ...(fate?.links ?? []), ...others.map(linkOf), ...marked, ...around.links],
     end: { ...linkOf(wrong), afterFaultOn: host },
     sinceUs,

@@ -65,7 +65,7 @@ function brokenTransfer(scene: Scene, leader: number, host: number, fromUs: numb
   const toUs = scene.run.finding.atUs;
   const line = lastTransfer(scene, leader, host, fromUs, toUs);
   if (line === undefined || toUs - line.atUs < RETRY_US) return { facts: [], links: [] };
-  const links = [{ ...printLink(line, RANK.evidence), mark: 'no transfer logged after it' }];
+  const links = [{ ...printLink(line, RANK.evidence), mark: 'not mentioned again' }];
   if (levelOf(line.event.line) !== 'error' && !FAILS.test(line.event.line)) return { facts: [], links };
   const since = durationText(toUs - line.atUs);
   return {
