@@ -14,6 +14,7 @@ const FROM_START: Pick<FaultPlan, 'trigger' | 'target'> = { trigger: { kind: 'at
 
 interface Try {
   readonly nth: number;
+  readonly cost: number;
   readonly plan: RunPlan;
   /** The crash point that it is for. */
   readonly point?: string;
@@ -38,23 +39,23 @@ export class RiskRuns implements Deriver {
     for (const key of urgent) if (hit.has(key)) this.hit.add(key);
     const unseen = urgent.filter((key) => !this.counts.has(key));
     if (lesson.verdict !== 'passed' || risks.length + unseen.length === 0) return;
-    const plan = lesson.plan();
+    const [plan, cost] = [lesson.plan(), lesson.cost];
     for (const point of unseen) {
       this.counts.set(point, 1);
       // The first try of a value's risk is more likely to fail.
-      this.waiting.push({ nth: 2, point, plan: withHitAt(point, plan) });
+      this.waiting.push({ nth: 2, cost, point, plan: withHitAt(point, plan) });
     }
     for (const risk of plan.faults.some(({ kind }) => kind === POWER_CUT) ? [] : risks) {
       const nth = (this.counts.get(markOfRisk(risk)) ?? 0) + 1;
       this.counts.set(markOfRisk(risk), nth);
-      if (nth <= TRIES_MAX) this.waiting.push({ nth, plan: this.withCutAt(risk, plan) });
+      if (nth <= TRIES_MAX) this.waiting.push({ nth, cost, plan: this.withCutAt(risk, plan) });
     }
   }
 
   /** The added fault changes nothing while it waits, so the run comes to the same moment again. */
   derive(): RunPlan | null {
     this.waiting = this.waiting.filter(({ point = '' }) => !this.hit.has(point));
-    return this.waiting.sort((one, other) => one.nth - other.nth).shift()?.plan ?? null;
+    return this.waiting.sort((one, other) => one.nth - other.nth || one.cost - other.cost).shift()?.plan ?? null;
   }
 
   private withCutAt(risk: Risk, plan: RunPlan): RunPlan {

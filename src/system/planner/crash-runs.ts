@@ -21,6 +21,8 @@ const EARLY_SHARE = 1 / 8;
 const REVISITS = 8;
 /** Repeating an activity is not worth a run for fewer new points. */
 const YIELD_MIN = 3;
+/** One in so many runs of a cluster may go for I/O errors alone. */
+const ERRORS_EVERY = 3;
 
 /** What a run is made for. */
 interface Purpose {
@@ -31,6 +33,7 @@ interface Purpose {
   readonly wanted: readonly Target[];
   readonly expected: readonly Target[];
   readonly activity?: { yield: number };
+  readonly isForErrors?: true;
   /** What differs from the usual fault of such a run. */
   readonly sweep?: Partial<FaultPlan>;
 }
@@ -47,6 +50,7 @@ export class CrashRuns implements Deriver {
   private hitsMax: number;
   private recent: readonly Run[] = [];
   private runs = 0;
+  private derived = 0;
 
   /** An exhaustive search goes on after the last seed, until no point is open. */
   constructor(plans: CrashPlans, activities: readonly ((seed: number) => RunPlan)[], isExhaustive: boolean) {
@@ -87,17 +91,30 @@ export class CrashRuns implements Deriver {
       all.filter((each) => !each.isTriedNow && each.misses < MISSES_MAX && each.run && !taken.has(each)),
     );
     const purpose =
+      this.atErrors(open, draw) ??
       this.inActivity(open, draw) ??
       this.atSyncs(draw) ??
       this.repetition(open, all, draw) ??
       this.again(targets.ownFirst(all), draw);
     if (purpose === undefined) return null;
+    this.derived++;
     this.underWay.set(name, purpose);
     const { plan } = purpose;
     const label = `points-${draw.int(0, 0x7fff_ffff).toString(36)}`;
     const sweep = { ...this.plans.sweepOfTable(plan, label, draw), ...purpose.sweep };
     const params = { ...sweep.params, hits: this.hitsMax };
     return { ...plan, faults: [...plan.faults, { ...sweep, params }], crashTable: tableFor(purpose, targets, label) };
+  }
+
+  /** Few sites can have an I/O error. One run reaches them all, unless hits at the many other points keep ending the work. */
+  private atErrors(open: readonly Target[], draw: Stream): Purpose | undefined {
+    const errors = open.filter(({ key }) => partsOfKey(key).fault === 'error');
+    if (this.activities.length === 0 || this.derived % ERRORS_EVERY > 0 || errors.length < YIELD_MIN) return undefined;
+    // Each run passes the sites of the boot and of the log, so the rare ones decide.
+    const worthOf = ({ passed, cost }: Run): number =>
+      errors.reduce((sum, { key, runs }) => sum + (passed.has(key) ? 1 / runs : 0), 0) / Math.sqrt(cost);
+    const [best] = errors.map(({ run }) => run!).sort((one, other) => worthOf(other) - worthOf(one));
+    return { ...this.repeating(best!, errors, draw), isForErrors: true };
   }
 
   /** A hit ends the work that it interrupts, so each point of a snapshot transfer needs a transfer of its own. */
@@ -153,15 +170,16 @@ export class CrashRuns implements Deriver {
   }
 }
 
-function tableFor({ first, wanted, expected, activity }: Purpose, targets: Targets, label: string): CrashTablePlan {
+function tableFor(purpose: Purpose, targets: Targets, label: string): CrashTablePlan {
+  const { first, wanted, expected, activity, isForErrors = false } = purpose;
   const points = targets.all('crash point');
   // A common point waits, so that the system gets to its rare work.
   const oneInOf = ({ passes, runs }: Target): number => Math.max(1, Math.ceil((EARLY_SHARE * passes) / (runs || 1)));
   return {
     label,
     from: first?.key ?? '',
-    takesUnseen: true,
-    revisits: activity === undefined ? REVISITS : 0,
+    takesUnseen: !isForErrors,
+    revisits: activity === undefined && !isForErrors ? REVISITS : 0,
     open: Object.fromEntries([...expected, ...wanted].map((point) => [point.key, oneInOf(point)])),
     tries: Object.fromEntries([...points, ...targets.all('circumstance')].map(({ key, tries }) => [key, tries])),
     usualTries: rarestFirst(points)[points.length >> 1]?.tries ?? 0,
