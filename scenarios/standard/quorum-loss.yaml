@@ -21,7 +21,7 @@ inject:
     fault: cluster.round
     target: all-replicas
     on: {mark: cluster-healthy, after_fault: all-apart}
-    params: {who: short-tail, back: election}
+    params: {who: short-tail, request: in-flight, link: reset, back: election, restart: "yes"}
     only_with: [net.partition]
 must_reach: [every-fault-took-effect, write-tried-without-quorum]
 properties: [INV-WRITE-NEEDS-QUORUM]

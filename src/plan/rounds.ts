@@ -37,7 +37,7 @@ const WORDS = {
   leader: { same: '', changed: 'an election' },
   members: { same: '', changed: 'a change of members' },
   writes: { few: '', many: 'many writes' },
-  link: { fast: '', slow: 'over a slow link' },
+  link: { fast: '', slow: 'over a slow link', reset: 'over new connections' },
   traffic: { idle: '', reads: 'while a client reads', usual: 'under load' },
   back: {
     clean: '',

@@ -1,11 +1,13 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/explore/seeds.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import { DISK_ERRORS, defineSystem, USUAL_FAULTS } from '../../src/library/node.ts';
 import { RoundSum } from '../../src/plan/round-sum.ts';
 import { combinationsOf, keysOf, PLAIN, ROUND, roundMark, roundsIn, storyOf } from '../../src/plan/rounds.ts';
+import { WorkloadClients } from '../../src/replicated/clients.ts';
 import { kindsOfWay, possibleLevels } from '../../src/replicated/rounds/levels.ts';
+import { Round } from '../../src/replicated/rounds/round.ts';
 import { CoveringArray } from '../../src/replicated/search/covering-array.ts';
 import { KnownFailures } from '../../src/replicated/search/known-failures.ts';
 import { stream } from '../../src/sim/random.ts';
@@ -33,6 +35,12 @@ function planWith(system, ...rounds) {
 const resultOf = async (system, plan) => (await runOn(system, plan, { recording: false })).result;
 const kindsIn = ({ reached }) => reached.flatMap(([mark]) => /^fault:(.*)/.exec(mark)?.[1] ?? []);
 
+function watch(type, method) {
+  const spy = vi.spyOn(type.prototype, method);
+  onTestFinished(() => spy.mockRestore());
+  return spy.mock;
+}
+
 describe('the levels', () => {
   it('make each allowed fault a way to be away', () => {
     expect(new Set(ALL.away.flatMap((way) => kindsOfWay(KINDS, way)))).toEqual(new Set(KINDS));
@@ -56,7 +64,7 @@ describe('the levels', () => {
     const sum = new RoundSum();
     sum.add(runWith([PLAIN], { verdict: 'inconclusive' }));
     sum.add(runWith([{ who: 'leader', away: 'kill', writes: 'many' }]));
-    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 882 }, triples: { tested: 1 } });
+    expect(sum.result()).toMatchObject({ rounds: 1, pairs: { tested: 3, possible: 925 }, triples: { tested: 1 } });
   });
 
   it('that have no alternative make no pairs', () => {
@@ -94,6 +102,15 @@ describe('the covering array', () => {
     const targets = new Targets({ index: 1, count: 2 });
     const pairs = roundsOf(3, targets).flatMap((round) => combinationsOf(keysOf(round), 2));
     expect(pairs.filter((pair) => targets.isOwn(pair)).length).toBeGreaterThan(0.6 * pairs.length);
+  });
+
+  it('has the three repairs of a log in each plan', async () => {
+    const system = await systemOf(sketched({ state: () => ({}), more: { faults: USUAL_FAULTS.slice(0, 9) } }));
+    for (const seed of [1, 2, 3]) {
+      const rounds = strategyOf('returns', { system })(seed).faults.map(({ params }) => ({ ...PLAIN, ...params }));
+      const repairs = [0, 2, 4].map((at) => `${rounds[at].who} ${rounds[at].writes} ${rounds[at].restart}`);
+      expect(repairs.sort()).toEqual(['follower many yes', 'long-tail many yes', 'short-tail few yes']);
+    }
   });
 
   it('goes on from the last night', async () => {
@@ -145,6 +162,40 @@ describe('a round', () => {
     const later = puts.slice(puts.findIndex((key) => !ofBurst.includes(key)));
     expect(later.slice(0, 2)).toEqual([later[0], later[0]]);
     expect(ofBurst).not.toContain(later[0]);
+  });
+
+  it('leaves out its restart if that could cure a stall', async () => {
+    let stopsAt = Infinity;
+    function state({ node, hasRestarted, store }) {
+      if (hasRestarted) stopsAt = Infinity;
+      return { commit_number: Math.min(store.log.length, node === 'n3' ? stopsAt : Infinity) };
+    }
+    const system = await systemOf(sketched({ workload: { kind: 'log', burstMax: 60 }, state, more: { faults } }));
+    stopsAt = 35;
+    const result = await resultOf(
+      system,
+      planWith(system, { who: 'leader', writes: 'many', restart: 'yes', proof: 'lead' }),
+    );
+    expect(result.findings.map(({ site }) => site)).toEqual(['nodes converge']);
+  });
+
+  it('leaves a learner and a waiting client with a leader that it cuts off', async () => {
+    const state = ({ node }) => node === 'n4' && { role: 'learner' };
+    const system = await systemOf(sketched({ size: 4, state, more: { faults, learners: ['n4'] } }));
+    const [orders, injected] = [watch(WorkloadClients, 'next'), watch(Round, 'inject')];
+    await resultOf(system, planWith(system, { who: 'short-tail' }));
+    expect(injected.calls[0][1].map(({ name }) => name)).toEqual(['n1', 'n4']);
+    const patient = orders.results.map(({ value }) => value).filter(({ timeoutMs }) => timeoutMs === 8_000);
+    expect(patient).toMatchObject([{ node: 'n1', input: { op: 'append' } }]);
+  });
+
+  it('holds the other voters back when a node with a tail comes back to an election', async () => {
+    const system = await systemOf(defineSystem({ ...definition, faults: [...faults, 'process.pause', 'net.reset'] }));
+    const params = { who: 'short-tail', link: 'reset', back: 'election' };
+    const result = await resultOf(system, planWith(system, params));
+    expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
+    expect(kindsIn(result)).toEqual(expect.arrayContaining(['net.reset', 'process.crash', 'process.pause']));
+    expect(result.verdict).toBe('passed');
   });
 
   const groups = {

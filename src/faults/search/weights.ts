@@ -16,8 +16,8 @@ export const SEED_WEIGHT = 32;
 
 /** The sources of a system with a workload. */
 export const OF_CLUSTERS = {
-  round: { weight: 112, from: 4, every: 1, opens: true },
-  sleep: { weight: 40, from: 3, every: 1 },
+  round: { weight: 152, from: 4, every: 1, opens: true },
+  sleep: { weight: 56, from: 3, every: 1 },
   crash: { weight: 40, from: 3, every: 1 },
   storm: { weight: 24, from: 4, every: 1 },
   risk: { weight: 40, from: 3, every: 1 },

@@ -49,6 +49,10 @@ export class Ending {
     this.cluster = cluster;
   }
 
+  get votersAgree(): boolean {
+    return this.voterChecks().every((check) => check.isMet!());
+  }
+
   /** Demands a write, and that all members have it. A hit at a crash point calls the demand off. */
   catchUp(isHit: () => boolean): void {
     const { clients, demands } = this.cluster;
@@ -83,7 +87,7 @@ export class Ending {
     this.converge();
     if (!demands.wait(() => claims.awaited() === undefined)) demands.stall(claims.awaited()!, { holds: 'never' });
     // A follower may hear only with the next write that a change of the members is committed.
-    if (!this.voterChecks().every((check) => check.isMet!())) this.write();
+    if (!this.votersAgree) this.write();
     if (context === undefined) {
       this.runChecks(this.voterChecks());
       return;

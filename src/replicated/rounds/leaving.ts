@@ -6,12 +6,13 @@ import { paramsOf, recipesOf } from '../../system/planner/draw.ts';
 import { burstMaxOf } from '../load.ts';
 import { STRONG_PARAMS } from '../search/repertoire.ts';
 import { act, admit, beginAction, canAct, learners, outsiders, targetOf } from './actions.ts';
-import { actionsOf, CUT, KILL, kindsOfWay, POWER_LOSS } from './levels.ts';
-import { flood, loseAnswer, write, writeInFlight } from './requests.ts';
+import { actionsOf, CUT, KILL, kindsOfWay, PAUSE, POWER_LOSS } from './levels.ts';
+import { flood, loseAnswer, write, writeInFlight, writePatiently } from './requests.ts';
 import type { Round, RoundParams, Waiting } from './round.ts';
 
 /** Each unanswered write makes the history harder to check. */
 const TAIL_MAX = 150;
+const SHORT_TAILS = [1, 3, 12, 16];
 const STEP = 'clock.step';
 const DIRECTIONS: Readonly<Record<string, string>> = { cut: 'both', deaf: 'in', mute: 'out' };
 /** A node may keep up with the others in spite of these. */
@@ -71,7 +72,7 @@ function* takeAway(round: Round, node: Machine): Waiting<Absence> {
   let fault = tail > 0 && stopsAtOnce ? undefined : injectFault(round, node);
   const needsCut = tail > 0 || away === 'clock' || (leads && stopsAtOnce && traffic === 'reads');
   let keeper = needsCut && !(away in DIRECTIONS) ? keepAway(round, node) : '';
-  if (tail > 0) round.reach('who', (yield* flood(round, node, tail)) && leads);
+  if (tail > 0) round.reach('who', (yield* writeTail(round, node, tail)) && leads);
   fault ??= injectFault(round, node);
   if (PARTIAL.includes(away) && tail === 0) yield* writeUntilHit(round, fault);
   if (away === 'shutdown') yield* round.until(() => !node.isUp, round.timings.writesUs(1));
@@ -87,16 +88,38 @@ function* takeAway(round: Round, node: Machine): Waiting<Absence> {
   return { node, fault, keeper: round.hasHit(keeper) ? keeper : fault };
 }
 
+function* writeTail(round: Round, node: Machine, count: number): Waiting<boolean> {
+  const { away, who } = round.params;
+  const { script } = round.clients;
+  // A node that wrongly applies these writes then differs for good.
+  script.chooseKeys?.('fresh');
+  if (who === 'short-tail' && (away in DIRECTIONS || away === 'pause')) yield* writePatiently(round, node);
+  const wasSent = yield* flood(round, node, count);
+  script.chooseKeys?.('usual');
+  return wasSent;
+}
+
+/** A leader must not count the answers of learners and former members, so they stay on its side unless the round needs them. */
+function cutOff(round: Round, node: Machine): string {
+  const { away, members, action } = round.params;
+  const hasCompany = node === round.leader && away === 'cut' && members === 'same' && action === 'none';
+  const company = hasCompany ? [...learners(round), ...outsiders(round)] : [];
+  if (company.length === 0) return round.cut(node, DIRECTIONS[away]);
+  for (const each of company) round.absent.add(each);
+  return round.inject(CUT, [node, ...company], { shape: 'symmetric' });
+}
+
 /** A short tail may be shorter or longer than a few writes of the successor. A long one reaches beyond the snapshot that the others make meanwhile. */
 function tailOf({ params, draw, definition }: Round): number {
   // A lock without a lease may stay taken for good after a request that was given up.
   if (definition.workload!.kind === 'lock') return 0;
-  if (params.who === 'short-tail') return draw.pick([1, 3, 9, 12]);
+  // In an election, a tail matters if it makes the longest log.
+  if (params.who === 'short-tail') return params.back === 'election' ? SHORT_TAILS.at(-1)! : draw.pick(SHORT_TAILS);
   return params.who === 'long-tail' ? Math.min(TAIL_MAX, Math.ceil(1.5 * burstMaxOf(definition.workload!)) + 5) : 0;
 }
 
 export function keepAway(round: Round, node: Machine): string {
-  const kind = [CUT, 'process.pause', 'host.down'].find((each) => round.kinds.includes(each)) ?? CUT;
+  const kind = [CUT, PAUSE, 'host.down'].find((each) => round.kinds.includes(each)) ?? CUT;
   return round.inject(kind, [node], STRONG_PARAMS[kind]!);
 }
 
@@ -116,7 +139,7 @@ function injectFault(round: Round, node: Machine): string {
   const kinds = kindsOfWay(round.kinds, params.away);
   const kind = kinds.includes(params.awayFault) ? params.awayFault : round.pick(kinds);
   if (kind === undefined) return '';
-  if (kind === CUT) return round.cut(node, DIRECTIONS[params.away]);
+  if (kind === CUT) return cutOff(round, node);
   // No supervisor restarts a process that has exited.
   if (kind === KILL) return round.inject(kind, [node], { cause: 'exit' });
   if (kind === POWER_LOSS) return round.losePower([node], Infinity);

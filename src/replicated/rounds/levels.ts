@@ -10,6 +10,8 @@ export const CUT = 'net.partition';
 export const KILL = 'process.crash';
 export const POWER_LOSS = 'host.power-loss';
 export const DELAY = 'net.degrade';
+export const PAUSE = 'process.pause';
+export const RESET = 'net.reset';
 
 /** What only a run can show about a system. */
 export interface Observed {
@@ -23,7 +25,7 @@ export interface Observed {
 const WAYS: Readonly<Record<string, readonly Levels['away'][]>> = {
   [CUT]: ['cut', 'deaf', 'mute'],
   [KILL]: ['kill'],
-  'process.pause': ['pause'],
+  [PAUSE]: ['pause'],
   'process.terminate': ['shutdown'],
   'thread.delay': ['slow'],
   host: ['power'],
@@ -73,7 +75,7 @@ export function possibleLevels(definition: Definition<unknown>, observed: Observ
     leader: { changed: hasLeader && (hasTransfer || canKill) },
     members: { changed: canAdd || canRemove || canPromote },
     writes: { many: canBurst },
-    link: { slow: kinds.includes(DELAY) },
+    link: { slow: kinds.includes(DELAY), reset: kinds.includes(RESET) },
     traffic: { reads: hasData },
     back: { cut: canCut, kill: canKill, 'crash-points': hasCrashPoints, election: hasLeader && canCut },
     restart: { yes: canKill || kinds.includes(POWER_LOSS) },

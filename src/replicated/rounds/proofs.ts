@@ -1,5 +1,6 @@
 /** The last step of a round. Peers hide what a node has got wrong until it leads, or until its copy is the only one. */
 import type { Machine } from '../../sim/host/machine.ts';
+import { changesMembers } from '../../system/definition/hosts.ts';
 import { STRONG_PARAMS } from '../search/repertoire.ts';
 import { act, canAct } from './actions.ts';
 import { CUT, KILL, POWER_LOSS } from './levels.ts';
@@ -8,7 +9,16 @@ import { catchUpTest } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
 
 export function* prove(round: Round, node: Machine): Waiting {
-  const { proof, restart } = round.params;
+  const { proof, restart, members, actionName } = round.params;
+  const mayLead = round.present.includes(node) && round.cluster.states?.hasElected === true;
+  const mustLead = mayLead && proof === 'lead';
+  // A restart repairs what is wrong only in memory, so the node proves itself on both sides of it.
+  // What it has got wrong about the members shows only when it leads.
+  if (mustLead ? restart === 'yes' : mayLead && (members === 'changed' || changesMembers(actionName))) {
+    yield* proveLead(round, node);
+    if (!(yield* allFollow(round))) return;
+  } else if (restart === 'yes' && proof !== 'quorum') yield* readKeys(round, node);
+
   const group = round.cluster.members.activeGroups.find((each) => each.includes(node));
   round.reach('restart', restart === 'no');
   if (proof === 'quorum' && group !== undefined) return yield* proveQuorum(round, node, group);
@@ -16,9 +26,20 @@ export function* prove(round: Round, node: Machine): Waiting {
     restartNode(round, node);
     yield* awaitStart(round, node);
   }
-  if (proof === 'lead' && round.present.includes(node)) yield* proveLead(round, node);
-  else yield* readKeys(round, node);
+  yield* mustLead ? proveLead(round, node) : readKeys(round, node);
   round.reach('proof', proof === 'converge');
+}
+
+/** If they do not, the check after the round must see that before a further fault cures it. */
+function* allFollow(round: Round): Waiting<boolean> {
+  const { cluster, timings } = round;
+  const { states, members } = cluster;
+  if (states === undefined) return true;
+  const { committed } = states;
+  // Some systems pass a commit on only with the next write.
+  yield* write(round, 2);
+  const agree = (): boolean => !states.disagreement(members.voters, committed + 1) && cluster.ending.votersAgree;
+  return yield* round.until(agree, timings.electionUs);
 }
 
 /** The others may lose power with it, and then cannot repair it from their memory. */
@@ -61,7 +82,7 @@ function* proveLead(round: Round, node: Machine): Waiting {
       bringBack();
     }
   }
-  round.reach('proof', round.leader === node);
+  round.reach('proof', params.proof === 'lead' && round.leader === node);
   yield* readKeys(round, node);
   yield* write(round, 2);
 }

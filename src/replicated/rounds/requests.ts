@@ -75,8 +75,6 @@ export function* flood(round: Round, node: Machine, count: number): Waiting<bool
   const clients = freeClients(round);
   const timeoutMs = 8;
   let left = count;
-  // A node that wrongly applies these writes then differs for good.
-  round.clients.script.chooseKeys?.('fresh');
   const tasks = clients.map((client) =>
     assign(round, client, function* () {
       while (!round.isOver && left-- > 0) {
@@ -89,8 +87,24 @@ export function* flood(round: Round, node: Machine, count: number): Waiting<bool
   const isSent = (): boolean => left <= 0 && tasks.some((isDone) => isDone());
   const wasSent = yield* round.until(isSent, round.timings.writesUs(1) + count * timeoutMs * MS);
   left = 0;
-  round.clients.script.chooseKeys?.('usual');
   return wasSent;
+}
+
+/**
+ * One client waits for its answer while the node is away. The node must not take another entry at the same place in the log
+ * for this write. The round needs the other clients.
+ */
+export function* writePatiently(round: Round, node: Machine): Waiting {
+  const [client, ...others] = freeClients(round);
+  if (others.length < 2) return;
+  let isSent = false;
+  assign(round, client!, function* () {
+    client!.node = serverFor(round, client!, node);
+    client!.nextTimeoutMs = Math.ceil(Math.min(round.timings.faultUs, round.engine.subject.restUsMax / 2) / MS);
+    isSent = true;
+    yield* round.clients.script.write(client!.draw);
+  });
+  yield* round.until(() => isSent, round.timings.writesUs(1));
 }
 
 /** Lets a client open its connection and its session with one write, run `between`, and then send a second write. */

@@ -3,9 +3,10 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS } from '../../sim/time.ts';
 import { hasData } from '../ending/wire.ts';
 import { admit, outsiders } from './actions.ts';
+import { elect, loseLeader } from './election.ts';
 import { type Absence, isAway } from './leaving.ts';
-import { DELAY } from './levels.ts';
-import { keepReading, type Reading, shortTimeoutUs, write, writeInFlight } from './requests.ts';
+import { DELAY, RESET } from './levels.ts';
+import { type Reading, shortTimeoutUs, write } from './requests.ts';
 import type { Round, Waiting } from './round.ts';
 
 const HITS_MAX = 6;
@@ -33,15 +34,16 @@ export function* comeBack(round: Round, absence: Absence, reading: Reading): Wai
     yield* round.sleep(round.timings.writesUs(1));
     yield* admit(round, node);
   }
-  const old = back === 'election' ? yield* loseLeader(round) : undefined;
+  const lost = back === 'election' ? yield* loseLeader(round) : undefined;
   round.end(...earlier);
   round.absent.clear();
   round.clients.isWorking = traffic === 'usual';
-  round.reach('link', lags && (slow === undefined || round.hasHit(slow)));
+  const hasLink = link === 'reset' ? resetConnections(round, node) : slow === undefined || round.hasHit(slow);
+  round.reach('link', lags && hasLink);
   round.reach('traffic', lags && (traffic !== 'reads' || reading.reads > 0));
   const isThere = catchUpTest(round, node, committed);
   const isDisturbed =
-    old === undefined ? yield* disturb(round, node, isThere) : yield* elect(round, old, node, reading);
+    lost === undefined ? yield* disturb(round, node, isThere) : yield* elect(round, lost, node, reading);
   round.reach('back', lags && (back === 'clean' || isDisturbed));
   const hasCaughtUp = yield* catchUp(round, isThere);
   reading.isOver = true;
@@ -81,30 +83,14 @@ function slowLink(round: Round, node: Machine): string {
   return round.inject(DELAY, [node], { links: 'peers', direction: round.draw.pick(['in', 'both']), ...latency });
 }
 
-/** The leader acknowledges a last write, and no other node hears that it is committed. */
-function* loseLeader(round: Round): Waiting<Machine | undefined> {
-  const old = round.leader;
-  if (old === undefined) return undefined;
-  if (round.hasQuorum) yield* writeInFlight(round, old);
-  const label = round.cut(old, 'out');
-  yield* round.sleep(20 * MS + round.timings.writeUs);
-  round.cut(old, 'in');
-  return round.hasHit(label) ? old : undefined;
-}
-
-function* elect(round: Round, old: Machine, node: Machine, reading: Reading): Waiting<boolean> {
-  const cuts = round.labels.slice(-2);
-  round.absent.add(old);
-  const successor = (): Machine | undefined =>
-    round.leader ?? round.pick(round.present.filter((each) => each !== node));
-  // A new leader may not know at first what is committed.
-  if (round.params.traffic === 'reads') keepReading(round, reading, successor, 25);
-  yield* round.awaitLeader();
-  yield* round.sleep(round.timings.writesUs(1));
-  if (round.leader !== undefined) return true;
-  round.end(...cuts);
-  round.absent.clear();
-  return false;
+/**
+ * An open connection delivers in the end all that a partition or a pause has held up, so the node would only be late.
+ * Returns whether none of its old connections is left.
+ */
+function resetConnections(round: Round, node: Machine): boolean {
+  const label = round.inject(RESET, [node], { connections: 'all' }, 0);
+  round.end(label);
+  return round.hasHit(label) || !node.isUp || node.startedUs === round.nowUs;
 }
 
 /** Returns whether a fault has hit the node before it was seen to have caught up. */

@@ -4,7 +4,7 @@ import { EVERYBODY } from '../../faults/script.ts';
 import { Targets } from '../../faults/search/targets.ts';
 import { OF_CLUSTERS } from '../../faults/search/weights.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import { type Choices, DIMENSIONS, type Levels, PLAIN, ROUND, roundsIn } from '../../plan/rounds.ts';
+import { type Choices, DIMENSIONS, type Dimension, type Levels, PLAIN, ROUND, roundsIn } from '../../plan/rounds.ts';
 import { countsAsTried } from '../../plan/tried.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { ADD, clientNames, PROMOTE, REMOVE } from '../../system/definition/hosts.ts';
@@ -16,7 +16,34 @@ import { CoveringArray, pairsAndTriples } from './covering-array.ts';
 import type { Repertoire } from './repertoire.ts';
 
 const STRATEGY = 'returns';
-const ROUNDS = 4;
+
+/**
+ * The three hard ways to repair a log: cut its tail off, replace it by a snapshot, or both. Many levels undo these, as when
+ * an action removes the node. So every other round has one of them, and varies only the levels that leave it intact.
+ */
+const REPAIRS: readonly Partial<Choices>[] = [
+  // Further writes would soon bring a snapshot, which covers the repaired part of the log.
+  { who: ['short-tail'], writes: ['few'], request: ['in-flight'], members: ['same'], traffic: ['idle', 'reads'] },
+  { who: ['follower'], writes: ['many'], request: ['in-flight'] },
+  { who: ['long-tail'], writes: ['many'], link: ['reset'] },
+];
+const IN_REPAIRS: Partial<Choices> = {
+  away: ['cut', 'pause', 'kill'],
+  action: ['none'],
+  leader: ['same'],
+  restart: ['yes'],
+};
+const ROUNDS = 2 * REPAIRS.length;
+
+/** A dimension keeps all its levels if it has none of the wanted ones. */
+function narrowed(choices: Choices, wanted: Partial<Choices>): Choices {
+  const levelsFor = (name: Dimension): readonly string[] => {
+    const all: readonly string[] = choices[name];
+    const kept = wanted[name]?.filter((level) => all.includes(level)) ?? [];
+    return kept.length > 0 ? kept : all;
+  };
+  return Object.fromEntries(DIMENSIONS.map((name) => [name, levelsFor(name)])) as unknown as Choices;
+}
 
 export class RoundPlans {
   private readonly repertoire: Repertoire;
@@ -51,7 +78,10 @@ export class RoundPlans {
 
   choose(array: CoveringArray, draw: Stream, targets: Targets): Levels[] {
     const rounds: Levels[] = [];
-    while (rounds.length < ROUNDS) rounds.push(array.next(this.choicesAfter(rounds), draw, targets));
+    for (const repair of draw.shuffle(REPAIRS)) {
+      rounds.push(array.next(narrowed(this.choicesAfter(rounds), { ...IN_REPAIRS, ...repair }), draw, targets));
+      rounds.push(array.next(this.choicesAfter(rounds), draw, targets));
+    }
     return rounds;
   }
 
@@ -67,8 +97,6 @@ export class RoundPlans {
     return {
       ...possible,
       who: possible.who.filter((who) => (who === 'newcomer' ? mayJoin || hasLearner : who !== 'removed' || mayLeave)),
-      // An action often undoes another level, as when it removes a leader with its tail.
-      action: earlier.length % 2 === 1 ? possible.action : [PLAIN.action],
       members: mayJoin || mayLeave ? possible.members : [PLAIN.members],
       writes: mayBurst ? possible.writes : [PLAIN.writes],
     };

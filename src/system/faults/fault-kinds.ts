@@ -43,18 +43,22 @@ interface ProgramFault extends OwnKind<ProgramHosts> {
 export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'net.reset',
-    words: 'one connection is reset at both ends',
+    words: 'a connection is reset at both ends',
     disturbs: 'network',
     lasts: 'instant',
     hits: 'if-present',
+    params: [choice('connections', ['one', 'all'], 'one')],
     canHit: ({ accepted, connects }) => accepted.size > 0 || connects === true,
     strike(strike, own) {
       for (const kernel of kernelsOf(strike, own)) {
         const open = [...kernel.sockets.connections.values()].filter(
           ({ isEstablished, peer }) => isEstablished && peer !== kernel.machine.id,
         );
-        if (open.length > 0)
-          return actOn([kernel], strike, own, () => open[scale(strike.draw(0, 0), 0, open.length - 1)]!.sever());
+        if (open.length === 0) continue;
+        const one = open[scale(strike.draw(0, 0), 0, open.length - 1)]!;
+        return actOn([kernel], strike, own, () => {
+          for (const connection of strike.fault.params['connections'] === 'all' ? open : [one]) connection.sever();
+        });
       }
       return later('no connection is open there');
     },
