@@ -176,7 +176,7 @@ function end(engine: Engine, subject: ProgramsSubject): BootEnding {
   const cluster = clusterOf(world);
   const listens = (id: number): boolean => Boolean(subject.installations[id]!.kernel?.sockets.ports.length);
   const listening = subject.servers.filter((id) => listens(id) && !cluster.isExcused(id));
-  if (cluster.recovers() && subject.restartServices([]) && cluster.survives())
+  if (cluster.recovers() && subject.phases.restart() && cluster.survives())
     engine.advanceUntil(() => listening.every(listens), LOOK_US, world.nowUs + subject.restUsMax);
   const silent = world.machines[listening.find((id) => !listens(id)) ?? -1];
   const problem = engine.running ? silent && `${silent.name} listens on no TCP port` : failureOf(engine, subject);

@@ -1,7 +1,20 @@
+/**
+ * One run of a built-in model with random faults. `runDrawn` has the order.
+ *
+ *   1. Faults        All processes start, and the clients work while the nemesis injects the faults of the plan.
+ *   2. Healing       The faults end. A core of the voters must converge, even if the others stay dead or cut off.
+ *                    Then the others return, and all must converge.
+ *   3. Cold restart  All servers lose power at once. They must converge again, and still have all that they had.
+ *   4. Last checks   Each property checks what it could not decide earlier.
+ *
+ * The properties hear every event, so any phase can end the run with a finding. A model that does not converge fails,
+ * unless the injected damage has made that impossible. A user's system has its own phases, in src/system/run/phases.ts.
+ */
+
 import { SETTING_LABEL } from '../faults/script.ts';
 import { STRUCK_MARK } from '../faults/triggers.ts';
 import type { Certificate, Course, RunResult } from '../plan/result.ts';
-import { coldRestart } from './cold-restart.ts';
+import { DOMAIN, mix2 } from '../sim/mix.ts';
 import type { Engine } from './engine.ts';
 import {
   awaitVoters,
@@ -13,6 +26,7 @@ import {
   heal,
   thaw,
 } from './liveness.ts';
+import { leaveNote } from './narrator.ts';
 
 /** How a run ended, before it is put into words. */
 export interface Ending {
@@ -64,6 +78,23 @@ export function runDrawn(engine: Engine): Ending {
   if (cold !== '') return ended(...judgeStuck(engine, all, `after the cold restart: ${cold}`));
   engine.end();
   return ended('');
+}
+
+/**
+ * The end of every run (R10): all servers lose power at one instant, restart from their disks and converge; then the
+ * system says whether everything that it had is still there. Returns what did not converge; differences are findings.
+ */
+export function coldRestart(engine: Engine): string {
+  const { world, subject } = engine;
+  const remembered = subject.remember?.() ?? { missing: '', audit: () => '' };
+  if (remembered.missing !== '') return `${remembered.missing} before the cold restart`;
+  const mode = mix2(world.seed, DOMAIN.powerLossTear, 77, 0) % 2 === 0 ? 'mix' : 'unreadable';
+  leaveNote(world, 'phase', 'cuts the power of all servers and starts them again, to see what is durable');
+  for (const host of subject.servers) world.machines[host]?.powerLoss('epilogue', mode);
+  for (const host of subject.servers) world.machines[host]?.powerOn(300_000);
+  const pending = converge(engine, subject.members, CALM_AGAIN_PERCENT);
+  if (pending !== '' || engine.failed) return pending;
+  return remembered.audit();
 }
 
 /** A core that did not converge: excused only with a certificate for what it lacks (R11), otherwise a failure. */

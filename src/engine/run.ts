@@ -11,7 +11,7 @@ import { type Ending, runDrawn } from './drawn-run.ts';
 import { Engine } from './engine.ts';
 import { sharedBootOf } from './shared-boot.ts';
 import type { Subject } from './subject.ts';
-import type { Observer, System } from './system.ts';
+import type { Observer, RunnableSystem } from './system.ts';
 
 /** What a run is asked to do beside its plan. */
 export interface RunOptions {
@@ -61,7 +61,12 @@ export interface DrivenRun {
 }
 
 /** Runs a plan of this system: `run(plan)` is a function. Nothing in it waits for a promise. */
-export function runSystem(system: System, plan: RunPlan, options: RunOptions, drive: Drive = runDrawn): DrivenRun {
+export function runSystem(
+  system: RunnableSystem,
+  plan: RunPlan,
+  options: RunOptions,
+  drive: Drive = runDrawn,
+): DrivenRun {
   const limited =
     options.untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: options.untilEvent } };
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
@@ -136,7 +141,7 @@ function pause(engine: Engine, { atUs, act }: NonNullable<RunOptions['pauses']>)
 }
 
 /** An engine with the plan's system, built and not yet started. */
-export function begin(system: System, plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
+export function begin(system: RunnableSystem, plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
   const only = plan.endsOnlyAt === undefined ? null : { property: plan.endsOnlyAt };
   const { recordOnly = plan.mutant !== null || only !== null, stopAt = only } = options;
   const { recording, coverage = false, observer = null } = options;
@@ -157,7 +162,7 @@ function decisionsOf(plan: RunPlan, record: boolean): Decisions | null {
  * An excuse must be true (R12): the same plan without the faults that the certificates name has to converge. Where it
  * does not, the excused run has failed.
  */
-function counterfactual(system: System, plan: RunPlan, engine: Engine, ending: Ending): void {
+function counterfactual(system: RunnableSystem, plan: RunPlan, engine: Engine, ending: Ending): void {
   const named = new Set(ending.excused.map((certificate) => certificate.label));
   const innocent = { ...plan, faults: plan.faults.filter((fault) => !named.has(fault.label)) };
   const again = begin(system, innocent, { recording: false, recordOnly: false }, decisionsOf(plan, false));

@@ -39,53 +39,36 @@ export interface Launch {
 }
 
 /**
- * What a system is to firedrill: faults, alerts, the operator's shell, campaigns, shrinking, screens and reports ask here
- * and know no system by name. `src/cluster/registry/registry.ts` lists all.
+ * A built-in model or a user's system. Other layers ask here, and know no system by name. Each part below serves one kind
+ * of caller. `src/cluster/registry/registry.ts` lists the models.
  */
-export interface System {
+export interface System
+  extends RunnableSystem,
+    SearchableSystem,
+    ScenarioTerms,
+    DescribedSystem,
+    SystemCode,
+    ConfiguredSystem {}
+
+/** What the engine needs to run a plan. */
+export interface RunnableSystem {
   readonly id: string;
-  /** The numbers that its nodes report, where a first run has shown that. They replace the heads of a subject's screen. */
-  readonly heads?: Screen['heads'] | undefined;
-  /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
-  readonly digest?: string;
-  /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
-  readonly environment?: Readonly<Record<string, string>>;
-  /** What its Linux programs have seen of the real files. */
-  readonly realFiles?: RealFiles;
-  launches?(plan: RunPlan): readonly Launch[];
-  readonly firstRun?: FirstRun;
-  /** Whether `atEnd` may change variables of the config. In a further job, such a change would be lost. */
-  needsOneProcess?(): boolean;
-  /** Whether a user's definition has one of the ready workloads. */
-  readonly hasWorkload?: boolean;
-  /** Of a user's system of programs. */
-  readonly scope?: Scope;
-  /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
-  scripts?(): readonly CompiledScript[];
-  /** The executables and libraries with the code of the user's services. */
-  binaries?(): readonly UserBinary[];
-  /** Of a user's system of programs: what its config says in the place of its scenarios. */
-  readonly own?: OwnScenarios;
-  /** What the system is, in a few words. */
-  readonly about?: string;
-  /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
-  subject(profiles: string): string;
-  /** What the properties that judge all of its runs come to, for `explain`. */
-  readonly promise?: string;
-  /** What its main properties state about a run of this plan, by id. `run` prints these below a pass. */
-  invariants?(plan: RunPlan): Readonly<Record<string, string>>;
+  /** Its own settings with their defaults; a name ends in its unit. Scenarios and plans change them under `settings`. */
+  readonly settings?: Settings;
+  /** Kinds of faults that only it can suffer (`ownKind`). */
+  readonly faults?: readonly FaultKind[];
   /** The hosts of a plan's world, in their order. */
   hosts(plan: Pick<RunPlan, 'cluster'>): readonly HostEntry[];
-  /** Other names by which a step may name its host. */
-  aliases?(plan: RunPlan): readonly string[];
-  /** What keeps it from being built as a well-formed plan says, such as a body larger than a slot. */
-  limits?(plan: RunPlan): readonly PlanMistake[];
+  /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
+  build(engine: Engine, options: BuildOptions): Subject;
+}
+
+/** What a search needs to generate plans, to derive further ones and to shrink them. */
+export interface SearchableSystem {
   /** The plan of its plain generator; `replicaCount` where a gate tries a configuration. */
   draw(seed: number, replicaCount?: number): RunPlan;
   /** The same with the product and its procedures as their documents have them, unsafe or not: `fuzz --variant literal`. */
   drawLiteral?(seed: number): RunPlan;
-  /** How faithful to its documents or its code it can be (R30). Absent: `intended` and `as_built`. */
-  readonly profiles?: readonly ['intended', ...string[]];
   /** What campaigns draw their plans with. Absent: {@link draw} alone. */
   readonly generators?: readonly Generator[];
   /**
@@ -99,31 +82,78 @@ export interface System {
   derivers?(): Deriver[];
   /** What they have learned stays valid for as long as this digest is the same, also when the code changes. */
   readonly planningDigest?: string;
-  /** Its own settings with their defaults; a name ends in its unit. Scenarios and plans change them under `settings`. */
-  readonly settings?: Settings;
+  readonly shrinking?: Shrinking;
+  /** The fixed plans that `bench` times. */
+  readonly workloads?: readonly Workload[];
+}
+
+/** What scenarios and plans may name. They are validated against this before they run. */
+interface ScenarioTerms {
+  /** How faithful to its documents or its code it can be (R30). Absent: `intended` and `as_built`. */
+  readonly profiles?: readonly ['intended', ...string[]];
+  /** Other names by which a step may name its host. */
+  aliases?(plan: RunPlan): readonly string[];
+  /** What keeps it from being built as a well-formed plan says, such as a body larger than a slot. */
+  limits?(plan: RunPlan): readonly PlanMistake[];
   /** Marks that a campaign misses where no run reaches them. Given, a scenario may name only these and `otherMarks`. */
   readonly marks?: readonly KnownMark[];
   readonly otherMarks?: readonly string[];
-  /** Kinds of faults that only it can suffer (`ownKind`). */
-  readonly faults?: readonly FaultKind[];
   /** Keys of scenario files that it never reads, as in `cluster.slot`. `lint` warns of them. */
   readonly ignores?: readonly string[];
   /** What plans may switch off (`guards_off`). */
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */
   readonly mutants: readonly PlantedBug[];
+  /** The parts of its disks that faults can name; `FaultSurface.zones` says where they lie. */
+  readonly zones?: readonly ZoneName[];
+  /** Of a user's system of programs: what its config says in the place of its scenarios. */
+  readonly own?: OwnScenarios;
+}
+
+/** What reports, explanations and views say about a system. */
+export interface DescribedSystem {
+  /** What the system is, in a few words. */
+  readonly about?: string;
+  /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
+  subject(profiles: string): string;
+  /** What the properties that judge all of its runs come to, for `explain`. */
+  readonly promise?: string;
+  /** What its main properties state about a run of this plan, by id. `run` prints these below a pass. */
+  invariants?(plan: RunPlan): Readonly<Record<string, string>>;
   /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
   readonly meanings: Readonly<Record<string, string>>;
   /** Its words for the explanation of a failure. Absent: faults, commands, alerts and the finding are all there is. */
   readonly narrator?: Narrator;
-  readonly shrinking?: Shrinking;
+  /** The numbers that its nodes report, where a first run has shown that. They replace the heads of a subject's screen. */
+  readonly heads?: Screen['heads'] | undefined;
+  launches?(plan: RunPlan): readonly Launch[];
   /** Begins to take down what the clients of one run call and are answered (`--history`). */
   history?(): History;
-  /** The parts of its disks that faults can name; `FaultSurface.zones` says where they lie. */
-  readonly zones?: readonly ZoneName[];
-  readonly workloads?: readonly Workload[];
-  /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
-  build(engine: Engine, options: BuildOptions): Subject;
+}
+
+/** The code of a user's system, which bundles and attestations identify and coverage counts. Models have none of this. */
+export interface SystemCode {
+  /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
+  readonly digest?: string;
+  /** Only with Linux programs: the digests of the binaries and libraries by path, the `processor` and the `kernel`. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** What its Linux programs have seen of the real files. */
+  readonly realFiles?: RealFiles;
+  /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
+  scripts?(): readonly CompiledScript[];
+  /** The executables and libraries with the code of the user's services. */
+  binaries?(): readonly UserBinary[];
+}
+
+/** What `explore`, `fuzz` and `gate` must know about a user's definition before they run it or trust a pass. */
+interface ConfiguredSystem {
+  readonly firstRun?: FirstRun;
+  /** Whether `atEnd` may change variables of the config. In a further job, such a change would be lost. */
+  needsOneProcess?(): boolean;
+  /** Whether a user's definition has one of the ready workloads. */
+  readonly hasWorkload?: boolean;
+  /** Of a user's system of programs. */
+  readonly scope?: Scope;
 }
 
 /** What a verdict about a system rests on. The lists are in words. */

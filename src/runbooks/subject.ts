@@ -343,9 +343,10 @@ export class ScenarioSubject extends DeployedSubject {
     // A start that is already due still happens.
     if (this.ownClients.length > 0 || this.cluster?.clients === undefined) engine.advance(world.nowUs + this.pauseUs);
     if (operations?.load !== undefined) for (const host of this.ownClients) this.machine(host).stop('stop');
-    else if (!this.demand(this.clients, 'client-does-not-end')) return;
+    else if (!this.phases.demand(this.clients, 'client-does-not-end')) return;
     if (this.cluster?.recovers() === false) return;
-    if (!engine.advance(world.nowUs + Math.max(this.settleUs, settleMs * MS)) || !this.restart()) return;
+    if (!engine.advance(world.nowUs + Math.max(this.settleUs, settleMs * MS))) return;
+    if (!this.phases.restart() || !this.phases.checkData()) return;
     const view = { ...this.view, clientRequests: this.traffic.requests() };
     if (atEnd !== undefined) this.judging = this.evidence.atEnd({ services: {}, atEnd }, view);
   }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { remember } from '../../src/cluster/kimberlite/subject/epilogue.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
-import { coldRestart } from '../../src/engine/cold-restart.ts';
+import { coldRestart } from '../../src/engine/drawn-run.ts';
 import { heal } from '../../src/engine/liveness.ts';
 import type { Machine } from '../../src/sim/host/machine.ts';
 import { clearSectors } from '../support/clear-sectors.ts';

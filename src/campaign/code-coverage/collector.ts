@@ -5,7 +5,7 @@ import { type Profiler, Session } from 'node:inspector/promises';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { CompiledScript, System } from '../../engine/system.ts';
+import type { CompiledScript, SystemCode } from '../../engine/system.ts';
 import { writeUnmasked } from '../../plan/input/write-file.ts';
 import { type Probe, probesOf } from './probes.ts';
 
@@ -31,7 +31,7 @@ export class Collector {
   }
 
   /** After each run, because a worker is ended without notice. */
-  async take(system: System): Promise<void> {
+  async take(system: SystemCode): Promise<void> {
     const { result } = await this.session.post('Profiler.takePreciseCoverage');
     const compiled = system.scripts && new Map(system.scripts().map((script) => [script.name, script]));
     for (const { url, functions } of result) {

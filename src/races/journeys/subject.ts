@@ -34,7 +34,7 @@ export class JourneySubject extends DeployedSubject {
       engine,
       services: this.servers,
       kernel: (host: number) => this.kernels[host],
-      waitFor: this.waitFor.bind(this),
+      waitFor: this.phases.waitFor,
     };
     this.journeys = new JourneyRun(around, journey, baseline === null);
   }
@@ -64,7 +64,7 @@ export class JourneySubject extends DeployedSubject {
     return this.journeys.isLearning;
   }
 
-  protected override converges(): boolean {
+  override converges(): boolean {
     return this.outOfReach(() => {
       this.journeys.learn();
       return super.converges();
@@ -76,7 +76,7 @@ export class JourneySubject extends DeployedSubject {
     return super.boot(machine);
   }
 
-  protected override startAgain(host: number): void {
+  override startAgain(host: number): void {
     this.journeys.begin(host);
     super.startAgain(host);
   }

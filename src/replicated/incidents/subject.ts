@@ -104,8 +104,7 @@ export class ClusterSubject extends ScenarioSubject {
   }
 
   /** Faults wait for the cluster to become healthy, and have not heard of that during the boot. */
-  override comeUp(): void {
-    super.comeUp();
+  afterBoot(): void {
     this.health.disturb();
   }
 

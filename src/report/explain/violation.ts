@@ -1,7 +1,7 @@
 import { MEANINGS } from '../../engine/meanings.ts';
 import type { FailedRun } from '../../engine/narrator.ts';
 import { eventsOf } from '../../engine/recorded-events.ts';
-import type { System } from '../../engine/system.ts';
+import type { DescribedSystem } from '../../engine/system.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { type Finding, shownArgs } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -28,7 +28,11 @@ const ABOUT_MAX = 140;
 const SILENT: readonly string[] = ['incarnation', 'epoch', 'atS', 'circumstance'];
 
 /** The violated property in plain words, and the facts of the finding that the sentence does not use. */
-export function violationOf(system: System, finding: Finding, nameOf: FailedRun['nameOf']): [string, string[]] {
+export function violationOf(
+  system: DescribedSystem,
+  finding: Finding,
+  nameOf: FailedRun['nameOf'],
+): [string, string[]] {
   const { property, site, args } = finding;
   const [check = site] = site.split(':');
   const own = system.narrator?.violations ?? {};

@@ -1,5 +1,4 @@
-import { coldRestart } from '../../engine/cold-restart.ts';
-import { type Ending, judgeStuck, vacuity } from '../../engine/drawn-run.ts';
+import { coldRestart, type Ending, judgeStuck, vacuity } from '../../engine/drawn-run.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { converge, heal } from '../../engine/liveness.ts';
 import type { Lack } from '../../engine/property.ts';
