@@ -8,9 +8,9 @@ export interface Look {
   readonly role?: string;
   /** Number of the present leadership: a view, a term; 0 where nobody is elected. */
   readonly term: number;
-  /** What it has, and how much of that is settled for good. */
-  readonly held: number;
-  readonly settled: number;
+  /** The last entry of its log, and the last one that it knows to be committed. */
+  readonly opNumber: number;
+  readonly commitNumber: number;
 }
 
 export interface ClientLook {
@@ -38,7 +38,7 @@ export interface Column {
 /** What the terminal view shows of a system's servers. */
 export interface Screen {
   /** What the system calls the numbers of a {@link Look}. */
-  readonly heads: Readonly<Record<'term' | 'held' | 'settled', string>>;
+  readonly heads: Readonly<Record<'term' | 'opNumber' | 'commitNumber', string>>;
   readonly columns: readonly Column[];
 }
 

@@ -49,7 +49,7 @@ export interface Subject {
   /** null while it does not run, or has not read its disk. */
   look(server: number): Look | null;
   lookAtClient(client: number): ClientLook | null;
-  /** How many operations are settled for good. */
+  /** How many operations are committed. */
   committed(): number;
 
   /** Sets up what a rehearsal needs, before anything has started. Absent: the system has drawn plans only. */

@@ -87,8 +87,8 @@ export class NodeStates {
     const headOf = (field: keyof NodeState, head: string): string => (this.has(field) ? head : '');
     return {
       term: headOf('term', 'term'),
-      held: headOf('op_number', 'op'),
-      settled: headOf('commit_number', 'commit'),
+      opNumber: headOf('op_number', 'op'),
+      commitNumber: headOf('commit_number', 'commit'),
     };
   }
 
@@ -174,9 +174,9 @@ export class NodeStates {
   look(node: Machine): Look | null {
     const state = !this.nodes.includes(node) && node.isUp ? {} : this.current.get(node.name);
     if (state === undefined) return null;
-    const { role = '-', term = 0, commit_number: settled = 0, op_number: held = 0 } = state;
+    const { role = '-', term = 0, commit_number: commitNumber = 0, op_number: opNumber = 0 } = state;
     const phase = role === 'candidate' ? 'view-change' : 'normal';
-    return { phase, leads: role === 'leader', role, term, held, settled };
+    return { phase, leads: role === 'leader', role, term, opNumber, commitNumber };
   }
 
   /** Why these nodes do not yet follow one leader, with all that was `committed`; '' when they do. */

@@ -31,7 +31,7 @@ export class PlatformSubject implements Subject {
   readonly surface: FaultSurface;
   readonly properties: readonly Property[];
   readonly sliceUs = SECOND;
-  readonly screen = { heads: { term: 'era', held: 'held', settled: 'final' }, columns: [] };
+  readonly screen = { heads: { term: 'era', opNumber: 'held', commitNumber: 'final' }, columns: [] };
   private readonly rows: AckedRows;
   private readonly clients: readonly Machine[];
 
@@ -138,19 +138,19 @@ export class PlatformSubject implements Subject {
       role: this.platform.purposeOf(machine),
       leads: false,
       term: 0,
-      held: 0,
-      settled: 0,
+      opNumber: 0,
+      commitNumber: 0,
     } as const;
     if (server instanceof ChainNode)
-      return { ...plain, term: server.tip.body.slot, held: server.tip.height, settled: server.head.height };
+      return { ...plain, term: server.tip.body.slot, opNumber: server.tip.height, commitNumber: server.head.height };
     if (!(server instanceof Postgres)) return plain;
     const { isPrimary, timeline, wal, replayed } = server.instance;
     return {
       phase: server.isOpen ? 'normal' : 'recovering',
       leads: isPrimary,
       term: timeline,
-      held: wal.length,
-      settled: isPrimary ? wal.length : replayed,
+      opNumber: wal.length,
+      commitNumber: isPrimary ? wal.length : replayed,
     };
   }
 

@@ -5,6 +5,7 @@ import type { Link } from '../../sim/network/link.ts';
 import type { StateLayout } from '../tui/recording/layout.ts';
 import { FLAG, LINK_WORDS, NO_STATE, PROCESS_WORDS } from '../tui/recording/words.ts';
 import type { RecordingWriter } from '../tui/recording/writer.ts';
+import { withCurrentNames } from './former-names.ts';
 import { columnsOf } from './parts.ts';
 
 /** Reads the observable state of a run into the cells of a recording. It only ever reads. */
@@ -79,11 +80,12 @@ export class StateSampler {
     writer.set(base + 2, this.word(this.statusOf(machine, look)));
     writer.set(base + 3, this.word(look?.phase ?? '-'));
     if (look !== null) {
-      writer.set(base + 4, look.term);
-      writer.set(base + 5, look.held);
-      writer.set(base + 6, look.settled);
-      if (look.settled > this.committed) {
-        this.committed = look.settled;
+      const { term, opNumber, commitNumber } = withCurrentNames(look);
+      writer.set(base + 4, term);
+      writer.set(base + 5, opNumber);
+      writer.set(base + 6, commitNumber);
+      if (commitNumber > this.committed) {
+        this.committed = commitNumber;
         writer.flag(FLAG.commit);
       }
     }

@@ -49,7 +49,7 @@ export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise
     return { result, recorded, trace: traceModel(result, records, []), applied: recorder.applied };
   recorder.end();
   const { layout, writer } = recorder.made;
-  const { term: view, held: op, settled: commit } = layout.parts.heads;
+  const { term: view, opNumber: op, commitNumber: commit } = layout.parts.heads;
   const trace = traceModel(result, records, statesOf(layout, writer.chunks), { view, op, commit });
   return { result, recorded, trace, applied: recorder.applied, ...(calls && { watched: { plan, recorder, calls } }) };
 }
@@ -62,7 +62,7 @@ function statesOf(layout: StateLayout, chunks: readonly Chunk[]): TraceState[] {
   const moved = new Set<number>();
   const hostOf = new Map<number, number>();
   for (let host = 0; host < serverCount; host++) {
-    for (const name of ['role', 'status', 'phase', 'term', 'held', 'settled'] as const)
+    for (const name of ['role', 'status', 'phase', 'term', 'opNumber', 'commitNumber'] as const)
       hostOf.set(layout.server(host, name), host);
   }
   const stateOf = (host: number, atUs: number): TraceState => {
@@ -78,8 +78,8 @@ function statesOf(layout: StateLayout, chunks: readonly Chunk[]): TraceState[] {
       role,
       doing,
       view: value('term'),
-      op: value('held'),
-      commit: value('settled'),
+      op: value('opNumber'),
+      commit: value('commitNumber'),
     };
   };
   // A server that is starting is still down, and says so only once.

@@ -19,7 +19,7 @@ function layoutOf(servers: readonly string[]): StateLayout {
       { name: 'operator', kind: 'operator' },
       { name: 'monitor', kind: 'monitor' },
     ],
-    heads: { term: 'view', held: 'op', settled: 'commit' },
+    heads: { term: 'view', opNumber: 'op', commitNumber: 'commit' },
     columns: [
       { head: 'jrnl', width: 6, unit: 'per-mille' },
       { head: 'disk', width: 5, unit: 'per-mille' },
@@ -80,7 +80,7 @@ export function smallRun(
     }
     const cells: [number, number][] = [
       [layout.server(host, 'process'), 1],
-      [layout.server(host, 'held'), event],
+      [layout.server(host, 'opNumber'), event],
     ];
     if (event === 40) cells.push([layout.fault(0), 1], [layout.link(1, 0), 4]);
     writeEvents(writer, [{ rows, cells }]);

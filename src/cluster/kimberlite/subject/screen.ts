@@ -16,7 +16,7 @@ export function screenOf(cluster: KimberliteCluster): Screen {
   };
   const { journalSlots } = cluster.plan.cluster;
   return {
-    heads: { term: 'view', held: 'op', settled: 'commit' },
+    heads: { term: 'view', opNumber: 'op', commitNumber: 'commit' },
     columns: [
       {
         head: 'jrnl',
@@ -34,7 +34,7 @@ export function lookOf(cluster: KimberliteCluster, server: number): Look | null 
   if (seen === null) return null;
   const { status: phase, isPrimary, view, op, commit } = seen;
   const status = cluster.nodes[server]?.status ?? phase;
-  const look = { phase, status, leads: isPrimary, term: view, held: op, settled: commit };
+  const look = { phase, status, leads: isPrimary, term: view, opNumber: op, commitNumber: commit };
   return status === 'standby' || status === 'removed' ? { ...look, role: status } : look;
 }
 

@@ -23,7 +23,7 @@ import { Scheduler } from '../pipeline/scheduler.ts';
 export class Pipeline implements Subject {
   /** The bound of the lag: a row that is old enough is in the cold table two intervals after the last fault. */
   readonly restUsMax = 2 * INTERVAL_US + BUFFER_US;
-  readonly screen = { heads: { term: 'starts', held: 'warm', settled: 'cold' }, columns: [] };
+  readonly screen = { heads: { term: 'starts', opNumber: 'warm', commitNumber: 'cold' }, columns: [] };
   readonly sliceUs: Us;
   readonly world: World;
   readonly servers: readonly number[];
@@ -113,8 +113,8 @@ export class Pipeline implements Subject {
       role: leads ? 'scheduler' : 'service',
       status: isBusy ? 'busy' : 'up',
       term: site.machine(host).incarnation,
-      held: this.engine.acknowledged,
-      settled: this.committed(),
+      opNumber: this.engine.acknowledged,
+      commitNumber: this.committed(),
     };
   }
 

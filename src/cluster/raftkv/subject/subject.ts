@@ -41,7 +41,7 @@ export class RaftKv implements Cluster {
   readonly installations: readonly Installation[];
   readonly load: Load;
   readonly screen: Screen = {
-    heads: { term: 'term', held: 'last', settled: 'commit' },
+    heads: { term: 'term', opNumber: 'last', commitNumber: 'commit' },
     columns: [
       { head: 'snap', width: 7, read: (host) => this.status(host)?.raft?.snapshotIndex ?? null },
       { head: 'keys', width: 7, read: (host) => this.status(host)?.items.size ?? null },
@@ -181,8 +181,8 @@ export class RaftKv implements Cluster {
       leads,
       role: state,
       term,
-      held: lastIndex,
-      settled: commitIndex,
+      opNumber: lastIndex,
+      commitNumber: commitIndex,
     };
   }
 

@@ -10,8 +10,8 @@ const NARROW = 56;
 /** The numbers that every system has, with their widths. */
 const NUMBERS = [
   ['term', 4],
-  ['held', 6],
-  ['settled', 7],
+  ['opNumber', 6],
+  ['commitNumber', 7],
 ] as const;
 
 /** One line a server: what it is, where it stands, what it has in use. `>` marks the host of the present event. */

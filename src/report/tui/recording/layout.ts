@@ -24,7 +24,7 @@ export interface RecordedParts {
 }
 
 /** Cells of a server, in order; those of the columns follow. */
-const SERVER_CELLS = ['process', 'role', 'status', 'phase', 'term', 'held', 'settled'] as const;
+const SERVER_CELLS = ['process', 'role', 'status', 'phase', 'term', 'opNumber', 'commitNumber'] as const;
 /** Cells of a client: number of the request in flight (0: none), operations answered, operations of unknown outcome. */
 const CLIENT_CELLS = ['process', 'inFlight', 'acknowledged', 'unknown'] as const;
 

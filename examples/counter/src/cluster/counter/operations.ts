@@ -15,7 +15,7 @@ export function operationsOf({ plan, world, subject }: Engine): Operations {
   });
   const scrape = (host: number): MetricSample[] | null => {
     const look = world.machines[host]?.paused ? null : subject.look(host);
-    return look === null ? null : [{ name: 'counter_total', labels: [], value: look.settled }];
+    return look === null ? null : [{ name: 'counter_total', labels: [], value: look.commitNumber }];
   };
   return {
     reach: reachOf({

@@ -23,7 +23,7 @@ export class Counter implements Subject {
   readonly servers = SERVERS;
   readonly members = SERVERS;
   readonly restUsMax = 30 * SECOND;
-  readonly screen = { heads: { term: 'term', held: 'count', settled: 'stored' }, columns: [] };
+  readonly screen = { heads: { term: 'term', opNumber: 'count', commitNumber: 'stored' }, columns: [] };
   readonly world: World;
   readonly surface: FaultSurface;
   readonly properties: readonly Property[];
@@ -93,7 +93,7 @@ export class Counter implements Subject {
   look(host: number): Look | null {
     const server = this.world.machines[host]?.process;
     if (!(server instanceof Server && server.isOpen)) return null;
-    return { phase: 'normal', leads: host === PRIMARY, term: 0, held: server.held, settled: server.total };
+    return { phase: 'normal', leads: host === PRIMARY, term: 0, opNumber: server.held, commitNumber: server.total };
   }
 
   lookAtClient(host: number): ClientLook | null {
@@ -102,7 +102,7 @@ export class Counter implements Subject {
   }
 
   committed(): number {
-    return Math.min(...SERVERS.map((host) => this.look(host)?.settled ?? 0));
+    return Math.min(...SERVERS.map((host) => this.look(host)?.commitNumber ?? 0));
   }
 
   operate(): Operations {
