@@ -1,21 +1,27 @@
+import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { folder } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
+import { program } from './support/programs.ts';
 import { REPETITION, sweep } from './support/sweep.ts';
 import { userProject } from './support/user-project.ts';
 
 const README = join(import.meta.dirname, '../README.md');
 const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
 
-// When the run changes: FIREDRILL_SWEEPS=whole npx vitest run test/readme.test.ts --update, and read whether the words still fit.
-it('a guide shows the failure that the command prints', { ...REPETITION, timeout: 300_000 }, async () => {
-  const [cwd, guide] = [folder(), readFileSync(GUIDE, 'utf8')];
-  firedrillIn(cwd, ...'run scn2-a-restart-all --variant literal --seed 1 --bundle'.split(' '));
-  const { code, out } = firedrillIn(cwd, 'replay');
-  expect([code, out]).toEqual([0, expect.stringMatching(/without\s+op\s+93/)]);
-  await expect(guide.replace(/(?<=```console\n)[^`]*/, () => out)).toMatchFileSnapshot(GUIDE);
+// Times and values depend on the compiler, but the source lines and the arrows do not.
+it('a guide shows the cause that the command prints', { ...REPETITION, timeout: 300_000 }, () => {
+  program('cc');
+  const cwd = userProject();
+  cpSync(join(import.meta.dirname, 'fixtures/linux/regressions'), cwd, { recursive: true });
+  execFileSync('sh', ['firedrill.build.sh'], { cwd });
+  vi.stubEnv('BUG', 'ack-before-sync');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { code, out, err } = firedrillIn(cwd, ...'run torn-writes --seed 1'.split(' '));
+  expect(code, err).toBe(1);
+  for (const place of readFileSync(GUIDE, 'utf8').match(/store\/raft\.c:.*/g)!) expect(out).toContain(place);
 });
 
 // Other commands need a server, and the test of their example runs them.

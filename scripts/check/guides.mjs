@@ -55,7 +55,8 @@ export function guides() {
 /** Has what the guides use of a clone. A link takes the place of the installation, and a fixed commit keeps a gate's seeds. */
 function freshFolder() {
   const folder = mkdtempSync(join(tmpdir(), 'firedrill-guide-'));
-  cpSync(join(root, 'examples'), join(folder, 'examples'), { recursive: true });
+  for (const path of ['examples', 'test/fixtures/linux/regressions'])
+    cpSync(join(root, path), join(folder, path), { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
   symlinkSync(root, join(folder, 'node_modules/firedrill'));
@@ -106,7 +107,7 @@ function passes(path) {
   const text = read(path);
   const commands = commandsOf(text);
   if (commands.length === 0) return true;
-  const named = /the\s+folder\s+`(examples\/[\w-]+)`\s+of\s+a\s+clone/.exec(text)?.[1] ?? '.';
+  const named = /the\s+folder\s+`([\w/-]+)`\s+of\s+a\s+clone/.exec(text)?.[1] ?? '.';
   // The fresh folder would hide this, because firedrill is installed there.
   if (named !== '.' && existsSync(join(root, named, 'package.json')))
     throw new Error(
