@@ -1,9 +1,9 @@
 /** How a campaign ends by its stored runs. `fuzz` and the campaign's report both ask here, so that they agree. */
 import type { CampaignSpec } from '../campaign/storage/database/rows.ts';
-import type { CampaignSummary } from '../campaign/storage/summary.ts';
 import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { InconclusiveReason } from '../plan/result.ts';
+import type { CampaignSummary } from '../records/campaign-summary.ts';
 import type { Exercised } from '../report/exercised.ts';
 import { countText } from '../report/explain/words.ts';
 import { reasonMeaning } from '../report/findings.ts';

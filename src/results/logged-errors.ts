@@ -1,6 +1,6 @@
 import { bundleOf, writeBundle } from '../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
-import type { LoggedError, LoggedErrorSum } from '../campaign/storage/logged-errors.ts';
+import type { LoggedError, LoggedErrorSum } from '../records/logged-errors.ts';
 import type { Exercised } from '../report/exercised.ts';
 
 /** Saves a bundle for each error that passed runs have logged, and adds them to the summary. */

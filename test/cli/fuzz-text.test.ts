@@ -2,13 +2,13 @@ import { render } from 'ink-testing-library';
 import { createElement } from 'react';
 import { describe, expect, it } from 'vitest';
 import type { TriagedSignature } from '../../src/campaign/known-failures/triage.ts';
-import type { CampaignSummary } from '../../src/campaign/storage/summary.ts';
 import { markLines } from '../../src/cli/fuzz/details.ts';
 import { progressLine, progressLines, roundedText, sparkline } from '../../src/cli/fuzz/progress-text.ts';
 import { fuzzText } from '../../src/cli/fuzz/text.ts';
 import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
 import type { FuzzProgressState } from '../../src/fuzz/meter.ts';
 import { fuzzReport, type ReportParts } from '../../src/fuzz/report.ts';
+import type { CampaignSummary } from '../../src/records/campaign-summary.ts';
 import { SPEC } from '../campaign/coordinator-kit.ts';
 
 const state: FuzzProgressState = {

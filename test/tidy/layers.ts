@@ -41,7 +41,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|results|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign)\//,
+      /^src\/(cli|records|results|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign)\//,
       USERS_SYSTEMS,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,

@@ -1,7 +1,6 @@
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { firedrill } from '../../campaign/project.ts';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
-import { LoggedErrorSum } from '../../campaign/storage/logged-errors.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool, type PoolRun } from '../../campaign/workers/pool.ts';
@@ -13,6 +12,7 @@ import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
+import { LoggedErrorSum } from '../../records/logged-errors.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { ExerciseSum, excusedLines } from '../../report/exercised.ts';

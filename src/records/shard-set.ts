@@ -2,9 +2,9 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { countText } from '../../plan/count-text.ts';
-import { type Shard, shardText } from '../../plan/shard.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { countText } from '../plan/count-text.ts';
+import { type Shard, shardText } from '../plan/shard.ts';
+import { systemReason, UserError } from '../plan/user-error.ts';
 
 const WHOLES = { gate: 'gate', fuzz: 'campaign' } as const;
 type Command = keyof typeof WHOLES;

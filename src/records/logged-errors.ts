@@ -2,10 +2,10 @@
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { kindOfLine } from '../../plan/line-kinds.ts';
-import { type LoggedKind, loggedIn } from '../../plan/logged-marks.ts';
-import type { RunResult } from '../../plan/result.ts';
-import { isUserError } from '../../plan/user-error.ts';
+import { kindOfLine } from '../plan/line-kinds.ts';
+import { type LoggedKind, loggedIn } from '../plan/logged-marks.ts';
+import type { RunResult } from '../plan/result.ts';
+import { isUserError } from '../plan/user-error.ts';
 
 /** An ordinary error line is listed if at most this share of the passed runs has it, or only one. */
 const RARE_SHARE = 0.1;

@@ -1,10 +1,10 @@
-import { isLost } from '../../plan/result.ts';
-import { hasMissedAim, type MarkedRun } from '../../plan/tried.ts';
-import { isWorkMark } from '../../plan/work-marks.ts';
-import { type SourceCount, SourceSum } from '../search/source-sum.ts';
-import { type CampaignStore, FIRST_INDEX } from './database/campaign-store.ts';
-import type { RunRow } from './database/rows.ts';
-import { derivedName, NONDETERMINISM } from './run-row.ts';
+import { type SourceCount, SourceSum } from '../campaign/search/source-sum.ts';
+import { type CampaignStore, FIRST_INDEX } from '../campaign/storage/database/campaign-store.ts';
+import type { RunRow } from '../campaign/storage/database/rows.ts';
+import { derivedName, NONDETERMINISM } from '../campaign/storage/run-row.ts';
+import { isLost } from '../plan/result.ts';
+import { hasMissedAim, type MarkedRun } from '../plan/tried.ts';
+import { isWorkMark } from '../plan/work-marks.ts';
 
 /** Shares of inconclusive runs above which a campaign proves too little (R19). A reason without a bar allows none. */
 const BARS: readonly { readonly reason: string; readonly share: number }[] = [
