@@ -230,7 +230,7 @@ class Exploration {
     const isOver = (): boolean =>
       this.mustStop ||
       this.isLate ||
-      (tally.runs > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs));
+      (tally.seeds > 0 && (this.elapsedMs >= timeMs || performance.now() >= this.endsMs));
     const interrupt = new Promise((done) => this.watcher.signal?.addEventListener('abort', done));
     const take = async (slot: Slot, plan: RunPlan, ofWorker: Promise<RunResult | undefined>): Promise<void> => {
       if (this.jobs.count > 0 && this.hasComparedJobs && !isOver()) await Promise.race([ofWorker, interrupt]);
@@ -249,7 +249,7 @@ class Exploration {
         await this.hear(slot, each.run.result);
       }
       if (typeof count === 'number' || slot.index + 1 !== PACE_SEEDS) return;
-      const bySeeds = ((seeds - tally.runs) * (this.elapsedMs - fromMs)) / tally.runs;
+      const bySeeds = ((seeds - tally.seeds) * (this.elapsedMs - fromMs)) / tally.seeds;
       jobs.start(jobsThatPay(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs)), config);
     };
     // Results are taken in the order of the runs, so that nothing that is reported depends on the jobs.
@@ -302,12 +302,12 @@ class Exploration {
     const { tally, budget } = this;
     // Once a search without a last seed goes around a failure, a range of seeds no longer gives the same runs.
     this.isOwnOrder ||= budget.seeds === Infinity && result.plan.avoids !== undefined;
-    const range = this.isOwnOrder ? {} : { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.runs - 1}` };
+    const range = this.isOwnOrder ? {} : { seeds: `${budget.firstSeed}..${budget.firstSeed + tally.seeds - 1}` };
     const source = derived ? range : { seed };
     if (result.verdict === 'failed') await this.findings.add(result, source, this.all);
     await this.hearSignals();
     const hasLimit = Number.isFinite(budget.seeds);
-    const seeds = hasLimit ? `${tally.runs} of ${countText(budget.seeds, 'seed')}` : countText(tally.runs, 'seed');
+    const seeds = hasLimit ? `${tally.seeds} of ${countText(budget.seeds, 'seed')}` : countText(tally.seeds, 'seed');
     if (!this.mustStop) await this.pause(seeds);
   }
 
@@ -338,7 +338,7 @@ class Exploration {
     if (first !== undefined) {
       const message =
         this.all || others.length > 0 || this.isRace(first) ? this.listText(findings.list) : first.message;
-      const exercised = this.all ? tally.exercised.result().lines : [];
+      const exercised = this.all ? tally.totals.exercised.result().lines : [];
       const failure = new RunFailure(
         [message, ...exercised, ...notes].join('\n'),
         first.seed,
@@ -348,13 +348,13 @@ class Exploration {
       throw Object.assign(failure, races && { races });
     }
     if (this.isInterrupted)
-      throw new NothingProved(`interrupted after ${countText(tally.runs, 'run')}, with no failure so far`);
-    if (tally.runs === 0 && this.isLate && !(races && hasSearched(races))) throw new OutOfTime('the first runs');
+      throw new NothingProved(`interrupted after ${countText(tally.seeds, 'run')}, with no failure so far`);
+    if (tally.seeds === 0 && this.isLate && !(races && hasSearched(races))) throw new OutOfTime('the first runs');
     const { firstRun } = this.system;
     if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
     if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');
     const sums = { ...tally.end(budget.isReplay || this.only === 'races'), ...(races && { races }) };
-    for (const line of tally.uses.warning()) this.watcher.progress(line);
+    for (const line of tally.totals.unsupportedUses().warning()) this.watcher.progress(line);
     for (const line of notes) this.watcher.tell(line);
     const acceptedFailures = accepted
       .counts(scenarios)
@@ -370,7 +370,7 @@ class Exploration {
   private listText(failures: readonly FoundFailure[]): string {
     const parts = [
       ...(this.races ? ['the search for races'] : []),
-      ...(this.races && this.tally.runs === 0 ? [] : [countText(this.tally.runs + this.tally.derived, 'run')]),
+      ...(this.races && this.tally.seeds === 0 ? [] : [countText(this.tally.totals.counts.runs, 'run')]),
     ];
     const runs = `${parts.join(' and ')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
     const rows = failures.map((failure, at) => {

@@ -4,13 +4,9 @@ import type { KeptEntry } from '../campaign/known-failures/corpus.ts';
 import { Triage } from '../campaign/known-failures/triage.ts';
 import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../campaign/storage/database/rows.ts';
-import { isRaceFinding } from '../campaign/storage/run-row.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
-import { LastChecks } from '../plan/tried.ts';
-import { summarise } from '../records/campaign-summary.ts';
-import { LoggedErrorSum } from '../records/logged-errors.ts';
-import { ExerciseSum } from '../report/exercised.ts';
+import { CampaignTotals, countedRuns } from '../records/campaign-summary.ts';
 import { noWorkText } from '../report/first-run.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from '../results/engine.ts';
@@ -45,19 +41,15 @@ export async function conclude(
   context: FuzzContext,
   ending: Ending,
   again: Again,
-  logged = new LoggedErrorSum(),
+  totals = new CampaignTotals(),
 ): Promise<FuzzReport> {
   const { options, engine, store, accepted } = context;
   const { id, spec } = record;
   const { bundles } = again;
   store.setState(id, ending.state);
-  const exercised = new ExerciseSum();
   const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
-  const [lastChecks, races] = [new LastChecks(spec.unrestricted), store.racesOf(id)];
-  const summary = summarise(store, id, store.storedTo(id), isAccepted, (row) => {
-    exercised.add(logged.add(row));
-    if (!isRaceFinding(row, races)) lastChecks.add(row);
-  });
+  for (const run of countedRuns(store, id, isAccepted)) totals.add(run);
+  const summary = totals.summary(store, id);
   const isWhole = ending.state === 'finished' && summary.runs > 0 && (options.only ?? spec.shard) === undefined;
   const noWork = noWorkText(systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun);
   const { session } = ending;
@@ -79,11 +71,11 @@ export async function conclude(
     signatures,
     lost: oddRuns(store, id, summary.lost, bundles),
     nondeterministic: oddRuns(store, id, summary.nondeterministic, bundles),
-    exercised: withLoggedErrors(exercised.result(), logged, options.reports, engine.versions),
+    exercised: withLoggedErrors(totals, options.reports, engine.versions),
     firstRunErrors: systemOf(spec.system).firstRun?.errors ?? [],
     nothingTested:
       noWork ||
-      lastChecks.lack ||
+      totals.lastChecks.lack(spec.unrestricted) ||
       (summary.runs === 0 || spec.shards !== undefined ? (ending.nothingTested ?? '') : ''),
     accepted: { counts: accepted.counts(spec.scenarios), lines: accepted.lines(spec.scenarios, isWhole) },
     scenarios: (await engine.source()).list(),

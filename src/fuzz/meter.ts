@@ -3,6 +3,7 @@ import type { Triage } from '../campaign/known-failures/triage.ts';
 import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../campaign/storage/database/rows.ts';
 import { type CrashPointCount, CrashPointSum } from '../plan/crash-point-sum.ts';
+import { VerdictCounts } from '../report/verdict-counts.ts';
 
 /** Where a campaign stands, for whoever watches it. */
 export interface FuzzProgressState {
@@ -72,13 +73,10 @@ export class FuzzMeter {
   private readonly limits: Limits;
   private readonly startedMs: number;
   /** What earlier sessions had done. */
-  private readonly before: { readonly atMs: number; readonly runs: number; readonly events: number };
+  private readonly before: Readonly<Record<'atMs' | 'runs' | 'events' | 'inconclusive', number>>;
   private readonly crashPoints = new CrashPointSum();
   private derived = 0;
-  private runs = 0;
-  private events = 0;
-  private virtualUs = 0;
-  private inconclusive: number;
+  private readonly counts = new VerdictCounts();
   private features: readonly number[];
 
   constructor(store: CampaignStore, id: number, triage: Triage, limits: Limits, nowMs: number) {
@@ -88,21 +86,16 @@ export class FuzzMeter {
     this.limits = limits;
     this.startedMs = nowMs;
     const last = store.throughputOf(id).at(-1);
-    const totals = store.totals(id);
-    this.before = { atMs: last?.atMs ?? 0, runs: totals.runs, events: last?.events ?? 0 };
-    this.inconclusive = totals.inconclusive;
+    const { runs, inconclusive } = store.totals(id);
+    this.before = { atMs: last?.atMs ?? 0, runs, events: last?.events ?? 0, inconclusive };
     this.features = store.throughputOf(id).map((point) => point.features);
   }
 
   /** `derived` counts the runs that the search has added to the seeds so far. */
   add(row: RunRow, derived: number): void {
-    const { events, virtualUs, verdict, reached } = row;
-    this.crashPoints.add({ reached, verdict, isAccepted: wasAccepted(row) });
+    this.crashPoints.add({ ...row, isAccepted: wasAccepted(row) });
     this.derived = derived;
-    this.runs++;
-    this.events += events;
-    this.virtualUs += virtualUs;
-    if (verdict === 'inconclusive') this.inconclusive++;
+    this.counts.add(row);
   }
 
   /** Notes where the campaign stands in the store, for its curve. */
@@ -112,31 +105,32 @@ export class FuzzMeter {
     const { atMs, runs, events } = this.before;
     this.store.throughput(this.id, {
       atMs: atMs + nowMs - this.startedMs,
-      runs: runs + this.runs,
-      events: events + this.events,
+      runs: runs + this.counts.runs,
+      events: events + this.counts.events,
       features,
     });
   }
 
   session(nowMs: number): SessionFigures {
-    return { runs: this.runs, wallMs: nowMs - this.startedMs, events: this.events, virtualUs: this.virtualUs };
+    const { runs, events, virtualUs } = this.counts;
+    return { runs, wallMs: nowMs - this.startedMs, events, virtualUs };
   }
 
   state(nowMs: number): FuzzProgressState {
     const seconds = Math.max(1, nowMs - this.startedMs) / 1_000;
-    const runs = this.before.runs + this.runs;
+    const runs = this.before.runs + this.counts.runs;
     const { seeds, runsMax, endsMs } = this.limits;
     const total = seeds < 0 ? -1 : Math.min(runsMax, seeds + this.derived);
-    const left = this.runs === 0 ? -1 : ((total - runs) * seconds) / this.runs;
+    const left = this.counts.runs === 0 ? -1 : ((total - runs) * seconds) / this.counts.runs;
     return {
       runs,
       total,
-      runsPerSecond: this.runs / seconds,
-      eventsPerSecond: this.events / seconds,
-      virtualPerSecond: this.virtualUs / 1_000_000 / seconds,
+      runsPerSecond: this.counts.runs / seconds,
+      eventsPerSecond: this.counts.events / seconds,
+      virtualPerSecond: this.counts.virtualUs / 1_000_000 / seconds,
       features: this.features.at(-1) ?? 0,
       curve: thinned(this.features),
-      inconclusive: this.inconclusive,
+      inconclusive: this.before.inconclusive + this.counts.inconclusive,
       crashPoints: this.crashPoints.result(),
       isResumed: this.before.runs > 0,
       signatures: this.triage

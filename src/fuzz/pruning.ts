@@ -1,9 +1,8 @@
 /** Bounds the database that one night passes on to the next. It stays able to say which failures are new. */
 import { failuresOfRow } from '../campaign/known-failures/accepted-runs.ts';
-import { type CampaignStore, FIRST_INDEX } from '../campaign/storage/database/campaign-store.ts';
+import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../campaign/storage/database/rows.ts';
 
-const CHUNK = 1_024;
 /** A campaign that has been running for longer was killed. */
 const RUNNING_MS_MAX = 7 * 86_400_000;
 
@@ -47,14 +46,12 @@ export function pruneEarlierAttempts(store: CampaignStore, merge: CampaignRecord
 /** The indexes of the runs with a failure that is not among those `seen`, which gains them. */
 function firstsOf(store: CampaignStore, { id, spec }: CampaignRecord, seen: Set<string>): number[] {
   const firsts: number[] = [];
-  const end = store.storedTo(id);
-  for (let from = FIRST_INDEX; from < end; from += CHUNK)
-    for (const row of store.runs(id, from, from + CHUNK - 1)) {
-      const before = seen.size;
-      // The failures of a shard are not known to a merge, so they cannot stand for those of one.
-      for (const kind of kindsOf(row)) seen.add(JSON.stringify([spec.system, spec.shard === undefined, kind]));
-      if (seen.size > before) firsts.push(row.index);
-    }
+  for (const row of store.allRuns(id)) {
+    const before = seen.size;
+    // The failures of a shard are not known to a merge, so they cannot stand for those of one.
+    for (const kind of kindsOf(row)) seen.add(JSON.stringify([spec.system, spec.shard === undefined, kind]));
+    if (seen.size > before) firsts.push(row.index);
+  }
   return firsts;
 }
 

@@ -17,7 +17,7 @@ import { ignoreOutOfTime, OutOfTime } from '../plan/out-of-time.ts';
 import type { RunResult } from '../plan/result.ts';
 import { masked } from '../plan/secrets/masking.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
-import { LoggedErrorSum } from '../records/logged-errors.ts';
+import { CampaignTotals } from '../records/campaign-summary.ts';
 import { untestedText } from '../results/time-limit.ts';
 import { RACES_SHARE, reportLines } from '../system/explain/race-summary.ts';
 import type { RaceSearch } from '../system/results.ts';
@@ -41,7 +41,8 @@ interface SessionContext extends FuzzContext {
 interface Session extends SessionContext {
   readonly bundles: FuzzBundles;
   readonly meter: FuzzMeter;
-  readonly logged: LoggedErrorSum;
+  /** They get the stored runs at the end. Until then they only keep the results for the bundles of logged errors. */
+  readonly totals: CampaignTotals;
   readonly endsMs: number;
   readonly news: FuzzNews;
 }
@@ -89,7 +90,7 @@ export async function runSession(
       signal,
       shrink,
     };
-    return await conclude(record, context, ending, again, session.logged);
+    return await conclude(record, context, ending, again, session.totals);
   } catch (error) {
     // What ended it is told by the caller; the campaign can be resumed when that is mended.
     markInterrupted(store, record.id, error);
@@ -133,7 +134,7 @@ function sessionOf({ record, order, runsMax }: OpenCampaign, context: SessionCon
     performance.now(),
   );
   const news = new FuzzNews({ ...context, bundles, beganMs, endsMs, versions }, record.id);
-  return { ...context, bundles, endsMs, meter, news, logged: new LoggedErrorSum() };
+  return { ...context, bundles, endsMs, meter, news, totals: new CampaignTotals() };
 }
 
 const hasFailedFast = ({ options, news }: Session): boolean =>
@@ -230,7 +231,7 @@ async function run(
         meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);
         session.news.requests.heard(found);
-        session.logged.offer(found.result);
+        session.totals.logged.offer(found.result);
       },
     });
     const end = await coordinator.run();

@@ -8,7 +8,6 @@ import type { ReportContext } from '../results/context.ts';
 import { gateExit } from '../results/gate-exit.ts';
 import { withoutClientText } from '../results/without-client.ts';
 import { reportLines } from '../system/explain/race-summary.ts';
-import { UnsupportedUses } from '../system/run/unsupported-uses.ts';
 import type { Attestation, Attested } from './attestation.ts';
 import { basisOf, type GateScope, scopeOf } from './basis.ts';
 import { type Builds, changedIn, noticesOf } from './builds.ts';
@@ -53,7 +52,6 @@ interface Sums {
   /** The runs of scenarios, if they are compared with the last release. */
   readonly compared: readonly RunResult[];
   readonly repeated: number;
-  readonly uses: UnsupportedUses;
 }
 
 function sumsOf({ work, context, today, accepted }: Judging, shards: readonly GateRecords[]): Sums {
@@ -61,13 +59,9 @@ function sumsOf({ work, context, today, accepted }: Judging, shards: readonly Ga
   const ledger = new GateLedger(context, work, longestMs(shards), explained);
   const { packed, repeated } = distinctRuns(shards);
   const compared: RunResult[] = [];
-  const uses = new UnsupportedUses();
   for (const each of packed) {
     const runs = unpackRuns(each);
-    for (const gated of runs) {
-      ledger.add(gated);
-      uses.addMarked(gated.result.reached);
-    }
+    for (const gated of runs) ledger.add(gated);
     if (work.upgrade !== null && runs[0]!.run.variant === 'safe') compared.push(runs[0]!.result);
   }
   if (packed.length === 0) {
@@ -84,7 +78,7 @@ function sumsOf({ work, context, today, accepted }: Judging, shards: readonly Ga
     accepted: accepted?.baseline ?? null,
     acceptedFailures: work.acceptedFailures.waivers,
   };
-  return { ledger, evidence, compared, repeated, uses };
+  return { ledger, evidence, compared, repeated };
 }
 
 const longestMs = (shards: readonly GateRecords[]): number => Math.max(...shards.map(({ wallMs }) => wallMs));
@@ -93,18 +87,18 @@ const longestMs = (shards: readonly GateRecords[]): number => Math.max(...shards
 export function judgeShard(judging: Judging, records: GateRecords): Pick<Attested, 'reasons' | 'exitCode' | 'totals'> {
   const { ledger, evidence } = sumsOf(judging, [records]);
   const reasons = runReasons(judging.work.policy, evidence);
-  return { reasons, exitCode: gateExit(reasons), totals: ledger.totals() };
+  return { reasons, exitCode: gateExit(reasons), totals: ledger.totals.counts.result() };
 }
 
 export function judge(judging: Judging, shards: readonly GateRecords[]): Judgement {
   const { work, context, builds } = judging;
   const { versions } = context.engine;
-  const { ledger, evidence, compared, repeated, uses } = sumsOf(judging, shards);
+  const { ledger, evidence, compared, repeated } = sumsOf(judging, shards);
   const failed = evidence.runs.filter(
     (run) => run.verdict === 'failed' && !run.expected && !isWaived(work.waivers, run),
   );
   const canaries = canaryRows(shards, new Set(failed.map(({ signature }) => signature)), context);
-  const own = ownCode(ledger.judged, ledger.tried, evidence.systems);
+  const own = ownCode(ledger.judged, evidence.systems);
   const code = coverageOf(
     work.policy,
     shards.flatMap((each) => each.code),
@@ -134,7 +128,7 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
     seeds: seedsOf(work, shards, repeated),
     ...ledger.attested(),
     ...(notSimulated.length > 0 && { notSimulated }),
-    totals: ledger.totals(),
+    totals: ledger.totals.counts.result(),
     ...(corpus.lines.length > 0 && { corpus: corpus.lines }),
     ...ledger.restsOn(),
     ...(races.length > 0 && { races }),
@@ -146,7 +140,10 @@ export function judge(judging: Judging, shards: readonly GateRecords[]): Judgeme
   const basis = basisOf(work, facts, evidence.runs);
   const attestation = { ...facts, ...(basis.length > 0 && { basis }) };
   const warnings = [
-    ...uses.warning().filter((line) => !notSimulated.includes(line)),
+    ...ledger.totals
+      .unsupportedUses()
+      .warning()
+      .filter((line) => !notSimulated.includes(line)),
     ...(isWhole ? own.warnings : []).map((text) => `firedrill: warning: ${text}`),
   ];
   const report = (): Promise<ReportModel> => reportOf(judging, attestation, ledger, canaries);

@@ -13,14 +13,11 @@ export interface OwnCode {
   readonly warnings: readonly string[];
 }
 
-/** `judged`: the ids of all systems with a run that passed or failed. `tried`: of all that ran. */
-export function ownCode(
-  judged: ReadonlySet<string>,
-  tried: ReadonlySet<string>,
-  systems: readonly GatedSystem[] = [],
-): OwnCode {
+/** `judged`: the ids of all systems with a run that passed or failed. */
+export function ownCode(judged: ReadonlySet<string>, systems: readonly GatedSystem[] = []): OwnCode {
   // The gate has another reason for a system that does no work.
   const idle = systems.filter(({ noWork }) => noWork !== '').map(({ id }) => id);
+  const tried = new Set(systems.filter(({ runs }) => runs > 0).map(({ id }) => id));
   const config = activeConfig();
   const code = addedSystems()
     .filter(({ id }) => judged.has(id))

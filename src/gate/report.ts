@@ -42,8 +42,8 @@ export async function gateModel(parts: GateParts): Promise<ReportModel> {
       title: `gate ${gateExit(reasons) === EXIT.inconclusive ? 'inconclusive' : verdict}: ${cited.name}`,
       source: cited.file,
       coverage: features < 0 ? null : { features, points: [] },
-      marks: ledger
-        .marksReached()
+      marks: ledger.totals
+        .marksIn('checkedRuns')
         .map(([mark, runs]) => ({ mark, runs, rare: false, onlyElsewhere: '', scenarios: [] })),
       mutants: canaries,
       gate: { verdict, policy: cited.file, policySha256: cited.sha256, reasons },

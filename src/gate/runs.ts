@@ -2,14 +2,13 @@ import { createHash } from 'node:crypto';
 import { activeConfig } from '../campaign/active-config.ts';
 import { signatureOf } from '../campaign/known-failures/signature.ts';
 import { differingCallLines } from '../campaign/settle/differing-call.ts';
-import { type ConfirmedRun, hasDrifted } from '../campaign/settle/settle.ts';
-import { NONDETERMINISM } from '../campaign/storage/run-row.ts';
+import { type ConfirmedRun, confirmedEnd } from '../campaign/settle/settle.ts';
 import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../cluster/registry/registry.ts';
 import type { System } from '../engine/system.ts';
-import { isExpected } from '../plan/expected.ts';
 import { SHARED_MEMORY_LOST } from '../plan/losses.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
-import { isLost, type RunResult } from '../plan/result.ts';
+import type { RunResult } from '../plan/result.ts';
+import { NONDETERMINISM } from '../plan/run-record.ts';
 import { explanation } from '../report/findings.ts';
 import { againOf } from '../results/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
@@ -107,13 +106,8 @@ export function drawnSystems({ drawn, rehearsals }: GatePolicy): readonly System
 }
 
 export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>): GatedRun {
-  const { second } = first;
-  const result = second !== null && isLost(second.result) ? second.result : first.result;
-  const drifts = hasDrifted(first);
-  const judged: RunResult = drifts
-    ? { ...result, verdict: 'inconclusive', property: '', pending: 'it ended differently when it was run again' }
-    : result;
-  const { plan, verdict, property, alertToRecoveryUs } = judged;
+  const { judged, end } = confirmedEnd(first);
+  const { plan, alertToRecoveryUs } = judged;
   const { scenario, variant, profile, seed } = plan;
   const run: GateRun = {
     scenario,
@@ -121,16 +115,13 @@ export function gatedRun(first: Pick<ConfirmedRun, 'run' | 'result' | 'second'>)
     profile,
     seed,
     derived: plan.derived,
-    verdict,
-    reason: drifts ? NONDETERMINISM : judged.reason,
-    property,
-    signature: drifts ? '' : signatureOf(judged),
-    expected: !drifts && isExpected(judged),
+    ...end,
+    signature: signatureOf(judged),
     recoveryUs: alertToRecoveryUs,
     alerts: alertTimes(judged),
     again: againOf(plan),
-    ...(drifts && {
-      difference: differingCallLines(first.run, second!)
+    ...(end.reason === NONDETERMINISM && {
+      difference: differingCallLines(first.run, first.second!)
         .map((line) => line.trim())
         .join(' '),
     }),

@@ -23,15 +23,9 @@ export function countsAsTried({ reached, verdict, isAccepted = false }: MarkedRu
 
 /** Notices a search that has checked nothing, because its runs have ended too early. */
 export class LastChecks {
-  private readonly isUnrestricted: boolean;
   private cutShort = 0;
   private inconclusive = 0;
   private wereReached = false;
-
-  /** Beyond the fault budget, nothing else limits the share of inconclusive runs. */
-  constructor(isUnrestricted = false) {
-    this.isUnrestricted = isUnrestricted;
-  }
 
   add(run: MarkedRun): void {
     this.wereReached ||= run.verdict === 'passed' || countsAsTried(run);
@@ -39,11 +33,14 @@ export class LastChecks {
     if (run.verdict === 'inconclusive') this.inconclusive++;
   }
 
-  /** Why the search is inconclusive, or '' if a run has reached them. */
-  get lack(): string {
+  /**
+   * Why the search is inconclusive, or '' if a run has reached them. Beyond the fault budget, nothing else limits the
+   * share of inconclusive runs.
+   */
+  lack(isUnrestricted = false): string {
     if (this.wereReached) return '';
     if (this.cutShort === 0)
-      return this.isUnrestricted && this.inconclusive > 0
+      return isUnrestricted && this.inconclusive > 0
         ? 'every run was inconclusive; make more runs, or search without --unrestricted'
         : '';
     const runs = this.cutShort === 1 ? '1 run' : `${this.cutShort} runs`;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { kindOfLine } from '../plan/line-kinds.ts';
 import { type LoggedKind, loggedIn } from '../plan/logged-marks.ts';
 import type { RunResult } from '../plan/result.ts';
+import type { RunRecord } from '../plan/run-record.ts';
 import { isUserError } from '../plan/user-error.ts';
 
 /** An ordinary error line is listed if at most this share of the passed runs has it, or only one. */
@@ -32,9 +33,8 @@ export class LoggedErrorSum {
   private readonly firsts = new Map<string, RunResult>();
   private passed = 0;
 
-  /** Returns the run, for the next sum. */
-  add<Run extends { readonly verdict: string; readonly reached: RunResult['reached'] }>(run: Run): Run {
-    if (run.verdict !== 'passed') return run;
+  add(run: Pick<RunRecord, 'verdict' | 'reached'>): void {
+    if (run.verdict !== 'passed') return;
     this.passed++;
     for (const [mark, count] of run.reached) {
       const logged = loggedIn(mark);
@@ -42,7 +42,6 @@ export class LoggedErrorSum {
       const before = this.counts.get(mark) ?? { count: 0, runs: 0 };
       this.counts.set(mark, { ...logged, count: before.count + count, runs: before.runs + 1 });
     }
-    return run;
   }
 
   /** Keeps the run for a bundle, if it is the first with one of its lines. */

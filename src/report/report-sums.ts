@@ -1,10 +1,12 @@
+import { isUnreliable } from '../plan/run-record.ts';
 import type { ReportGroup, ReportRun, ReportTiming, ReportTotals } from './model.ts';
 import { RUN_ROWS_MAX, SAMPLES_MAX } from './model.ts';
+import { VerdictCounts } from './verdict-counts.ts';
 
 /** How bad the end of a run is: 0 is worst. */
 export function rankOf({ verdict, reason, expected }: Pick<ReportRun, 'verdict' | 'reason' | 'expected'>): number {
   if (verdict === 'failed' && !expected) return 0;
-  if (reason === 'nondeterminism' || reason === 'crashed' || reason === 'hung') return 1;
+  if (isUnreliable({ reason })) return 1;
   if (!expected && verdict !== 'inconclusive') return 2;
   if (verdict === 'inconclusive') return 3;
   return verdict === 'failed' ? 4 : 5;
@@ -12,9 +14,9 @@ export function rankOf({ verdict, reason, expected }: Pick<ReportRun, 'verdict' 
 
 const RANKS = 6;
 
-interface Group extends Omit<ReportGroup, 'replay'> {
+interface Group extends Omit<ReportGroup, keyof ReportTotals> {
   rank: number;
-  replay: string;
+  counts: VerdictCounts;
 }
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -25,28 +27,18 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
  */
 export class ReportSums {
   private readonly titles: ReadonlyMap<string, string>;
-  private readonly sums: Writable<Omit<ReportTotals, 'byReason'>>;
-  private readonly reasons: Map<string, number>;
-  private readonly groupOf: Map<string, Writable<Group>>;
-  private readonly kept: ReportRun[][];
+  private readonly counts = new VerdictCounts();
+  private readonly groupOf = new Map<string, Writable<Group>>();
+  private readonly kept: ReportRun[][] = Array.from({ length: RANKS }, () => []);
 
   /** `titles`: of the scenarios, by id. */
   constructor(titles: ReadonlyMap<string, string>) {
     this.titles = titles;
-    this.sums = { runs: 0, passed: 0, failed: 0, inconclusive: 0, unexpected: 0, events: 0, virtualUs: 0 };
-    this.reasons = new Map();
-    this.groupOf = new Map();
-    this.kept = Array.from({ length: RANKS }, () => []);
   }
 
   /** `declared`: the property by which the run's variant is expected to fail, or ''. */
   add(run: ReportRun, declared: string): void {
-    const { sums } = this;
-    sums.runs++;
-    sums.events += run.events;
-    sums.virtualUs += run.virtualUs;
-    count(sums, run);
-    if (run.reason !== '') this.reasons.set(run.reason, (this.reasons.get(run.reason) ?? 0) + 1);
+    this.counts.add(run);
     const rank = rankOf(run);
     const rows = this.kept[rank]!;
     if (rows.length < RUN_ROWS_MAX) rows.push(run);
@@ -59,13 +51,12 @@ export class ReportSums {
     let group = this.groupOf.get(key);
     if (group === undefined) {
       const title = this.titles.get(scenario) ?? '';
-      const zero = { runs: 0, passed: 0, failed: 0, inconclusive: 0, unexpected: 0, wallMs: 0 };
+      const zero = { counts: new VerdictCounts(), wallMs: 0 };
       group = { scenario, title, variant, profile, ...zero, seedFrom: seed, seedTo: seed, declared, replay, rank };
       this.groupOf.set(key, group);
     }
-    group.runs++;
     group.wallMs += run.wallMs;
-    count(group, run);
+    group.counts.add(run);
     // A derived run may have a seed of an earlier campaign.
     if (run.derived === undefined) {
       group.seedFrom = Math.min(group.seedFrom, seed);
@@ -77,29 +68,22 @@ export class ReportSums {
   }
 
   totals(): ReportTotals {
-    return { ...this.sums, byReason: [...this.reasons].sort(([one], [other]) => (one < other ? -1 : 1)) };
+    return this.counts.result();
   }
 
   /** In the order in which the groups were met. */
   groups(): ReportGroup[] {
-    return [...this.groupOf.values()].map(({ rank: _, ...group }) => group);
+    return [...this.groupOf.values()].map(({ rank: _, counts, ...group }) => {
+      const { runs, passed, failed, inconclusive, unexpected } = counts;
+      return { ...group, runs, passed, failed, inconclusive, unexpected };
+    });
   }
 
   /** The worst runs, and how many have no row. */
   rows(): { readonly runs: readonly ReportRun[]; readonly leftOut: number } {
     const runs = this.kept.flat().slice(0, RUN_ROWS_MAX);
-    return { runs, leftOut: this.sums.runs - runs.length };
+    return { runs, leftOut: this.counts.runs - runs.length };
   }
-}
-
-function count(
-  sums: Writable<Pick<ReportTotals, 'passed' | 'failed' | 'inconclusive' | 'unexpected'>>,
-  { verdict, expected }: ReportRun,
-): void {
-  if (verdict === 'passed') sums.passed++;
-  else if (verdict === 'failed') sums.failed++;
-  else sums.inconclusive++;
-  if (!expected) sums.unexpected++;
 }
 
 /** Durations of all runs against a target; negative ones are runs without. */

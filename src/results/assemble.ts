@@ -1,12 +1,6 @@
 import type { LiteralFinding } from '../plan/classified.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
-import {
-  REPORT_VERSION,
-  type ReportDetail,
-  type ReportModel,
-  type ReportRun,
-  type ReportTotals,
-} from '../report/model.ts';
+import { REPORT_VERSION, type ReportDetail, type ReportModel, type ReportRun } from '../report/model.ts';
 import { ReportSums } from '../report/report-sums.ts';
 import { type Simulated, subjectOf } from '../report/subject.ts';
 import { type AssemblyContext, declaredProperty, ScenarioSums } from './context.ts';
@@ -59,10 +53,6 @@ export class ReportAssembly {
 
   subject(): string {
     return this.givenSubject ?? `Subject: ${subjectOf([...this.ran.values()])}`;
-  }
-
-  totals(): ReportTotals {
-    return this.sums.totals();
   }
 
   /** `detailOf` makes a run again and shows it in full; null where that cannot be done. */

@@ -14,7 +14,7 @@ import { bundlePath, writeBundle } from '../campaign/storage/bundles/bundle.ts';
 import { hasRecording } from '../campaign/storage/bundles/recording-file.ts';
 import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../campaign/storage/database/rows.ts';
-import { derivedName, isRaceFinding } from '../campaign/storage/run-row.ts';
+import { derivedName } from '../campaign/storage/run-row.ts';
 import { DEFAULT_NAMES } from '../campaign/strategy.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
@@ -24,12 +24,9 @@ import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
-import { LastChecks } from '../plan/tried.ts';
 import { ignoreUserError, UserError } from '../plan/user-error.ts';
-import { type CampaignSummary, summarise } from '../records/campaign-summary.ts';
-import { LoggedErrorSum } from '../records/logged-errors.ts';
+import { type CampaignSummary, CampaignTotals, countedRuns } from '../records/campaign-summary.ts';
 import { hadTriedRaces } from '../report/clients/older-files.ts';
-import { ExerciseSum } from '../report/exercised.ts';
 import { propertyMeaning, reasonMeaning } from '../report/findings.ts';
 import type { ReportDetail, ReportModel, ReportRun, ReportSignature, Shortfall } from '../report/model.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
@@ -132,26 +129,25 @@ function addRuns(
 ): StoredRuns {
   const indexOf = new Map<string, number>();
   const notes = new Map<string, string>();
-  const [exercised, lastChecks] = [new ExerciseSum(), new LastChecks(record.spec.unrestricted)];
-  const [logged, symptoms] = [new LoggedErrorSum(), new Symptoms()];
+  const totals = new CampaignTotals();
+  const symptoms = new Symptoms();
   const races = store.racesOf(record.id);
-  const last = lastIndex(store, record.id);
   const isAccepted = (row: RunRow): boolean => {
     const note = acceptanceOf(row, accepted);
     if (note !== undefined) notes.set(row.signature, note);
     return note !== undefined;
   };
-  const summary = summarise(store, record.id, last + 1, isAccepted, (row) => {
+  for (const row of countedRuns(store, record.id, isAccepted)) {
     const run = runOfRow(row, record, context);
     if (run.signature !== '') indexOf.set(run.id, row.index);
-    exercised.add(logged.add(row));
-    if (!isRaceFinding(row, races)) lastChecks.add(row);
+    totals.add(row);
     assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
-  });
-  const hasTested = last >= 0 || indexOf.size > 0 || hadTriedRaces(races);
-  const loggedErrors = logged.report(dirname(store.path), () => {}).list;
-  const work = { ...exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
-  return { summary, work, indexOf, notes, races, hasTested, lack: lastChecks.lack };
+  }
+  const hasTested = store.storedIndexes(record.id).size > 0 || indexOf.size > 0 || hadTriedRaces(races);
+  const loggedErrors = totals.logged.report(dirname(store.path), () => {}).list;
+  const work = { ...totals.exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
+  const lack = totals.lastChecks.lack(record.spec.unrestricted);
+  return { summary: totals.summary(store, record.id), work, indexOf, notes, races, hasTested, lack };
 }
 
 /** The artifact of a CI job is often read where its config or its programs are missing. */
@@ -240,10 +236,6 @@ function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOption
   if (found !== undefined) return found;
   if (all.length === 0) throw new UserError(`${db} holds no campaign`, 'run firedrill fuzz first');
   throw new UserError(`${db} holds no campaign ${campaign}`, `it has ${all.map(({ id }) => id).join(', ')}`);
-}
-
-function lastIndex(store: CampaignStore, id: number): number {
-  return [...store.storedIndexes(id)].reduce((last, index) => Math.max(last, index), -1);
 }
 
 function runOfRow(row: RunRow, { spec }: CampaignRecord, context: CampaignContext): ReportRun {

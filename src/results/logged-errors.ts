@@ -1,15 +1,18 @@
 import { bundleOf, writeBundle } from '../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
-import type { LoggedError, LoggedErrorSum } from '../records/logged-errors.ts';
+import type { LoggedError } from '../records/logged-errors.ts';
+import type { RunTotals } from '../records/totals.ts';
 import type { Exercised } from '../report/exercised.ts';
 
 /** Saves a bundle for each error that passed runs have logged, and adds them to the summary. */
 export function withLoggedErrors(
-  exercised: Exercised,
-  logged: LoggedErrorSum,
+  totals: RunTotals,
   reports: string,
   versions: Versions,
 ): Exercised & { readonly loggedErrors?: readonly LoggedError[] } {
-  const { list, lines } = logged.report(reports, (path, result) => writeBundle(path, bundleOf(result, versions)));
+  const exercised = totals.exercised.result();
+  const { list, lines } = totals.logged.report(reports, (path, result) =>
+    writeBundle(path, bundleOf(result, versions)),
+  );
   return list.length === 0 ? exercised : { ...exercised, lines: [...exercised.lines, ...lines], loggedErrors: list };
 }

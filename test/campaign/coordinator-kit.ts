@@ -9,6 +9,7 @@ import { plansOf } from '../../src/campaign/workers/expand.ts';
 import type { PoolRun } from '../../src/campaign/workers/pool.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
+import { CampaignTotals, countedRuns } from '../../src/records/campaign-summary.ts';
 import { sampleResult } from '../support/sample-plan.ts';
 
 export const SPEC: CampaignSpec = {
@@ -113,4 +114,10 @@ export function campaignIn(path: string, spec: CampaignSpec = SPEC): Campaign {
 /** What must be equal in equal campaigns. */
 export function comparable(rows: readonly RunRow[]): Omit<RunRow, 'wallMs'>[] {
   return rows.map(({ wallMs: _, ...rest }) => rest);
+}
+
+export function summaryOf(store: CampaignStore, id: number) {
+  const totals = new CampaignTotals();
+  for (const run of countedRuns(store, id, () => false)) totals.add(run);
+  return totals.summary(store, id);
 }

@@ -7,10 +7,9 @@ import type { Deriver } from '../../src/engine/deriver.ts';
 import { systemOf } from '../../src/engine/systems/known.ts';
 import { Targets } from '../../src/faults/search/targets.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { summarise } from '../../src/records/campaign-summary.ts';
 import { failedResult } from '../support/sample-plan.ts';
 import { scratch } from '../support/scratch.ts';
-import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
+import { campaignIn, comparable, PretendedEngine, SPEC, summaryOf } from './coordinator-kit.ts';
 import { searchOf } from './searches.ts';
 
 const system = systemOf('kimberlite');
@@ -58,7 +57,7 @@ it.each([true, false])('a vacuous run is within the limit only if it is derived:
   const result = ({ derived }: RunPlan) =>
     Boolean(derived) === isDerived ? { verdict: 'inconclusive', reason: 'vacuous' } : {};
   await campaign.run(new PretendedEngine({ result }), { search: searchOf(system, 1, 8, [crashes()]) });
-  const { bars, inconclusive } = summarise(campaign.store, campaign.id, 99, () => false, Boolean);
+  const { bars, inconclusive } = summaryOf(campaign.store, campaign.id);
   expect([inconclusive > 0, bars.every(({ within }) => within)]).toEqual([true, isDerived]);
 });
 

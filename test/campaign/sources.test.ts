@@ -8,9 +8,8 @@ import { strategyOf } from '../../src/campaign/strategy.ts';
 import { systemOf } from '../../src/cluster/registry/registry.ts';
 import type { Deriver } from '../../src/engine/deriver.ts';
 import { SYSTEM_CALLS } from '../../src/plan/work-marks.ts';
-import { summarise } from '../../src/records/campaign-summary.ts';
 import { scratch } from '../support/scratch.ts';
-import { campaignIn, PretendedEngine, SPEC } from './coordinator-kit.ts';
+import { campaignIn, PretendedEngine, SPEC, summaryOf } from './coordinator-kit.ts';
 import { searchOf } from './searches.ts';
 
 const system = systemOf('kimberlite');
@@ -34,7 +33,7 @@ async function storedCampaign(path: string): Promise<void> {
 
 function contentOf(store: CampaignStore) {
   const rows = store.runs(1, 0, 99);
-  const summary = summarise(store, 1, rows.length, () => false, Boolean);
+  const summary = summaryOf(store, 1);
   store.close();
   return { rows, summary, names: rows.flatMap((row) => derivedName(row) ?? []) };
 }

@@ -87,7 +87,9 @@ describe('while a node is cut off', () => {
     ['a healthy quorum', outage, { outageMs: 2_000 }, 'quorum-makes-no-progress', [1, 2]],
   ])('%s is listed, and fails only a promise', async (words, sketch, promises, site, excusing) => {
     const sum = new LoggedErrorSum();
-    sum.offer(sum.add(await resultOf(sketch, cutting(2))));
+    const observed = await resultOf(sketch, cutting(2));
+    sum.add(observed);
+    sum.offer(observed);
     const bundles: string[] = [];
     const { lines } = sum.report('reports', (path) => bundles.push(path));
     expect(lines).toEqual([expect.stringMatching(/^Noticed in runs that passed/), expect.stringContaining(words)]);

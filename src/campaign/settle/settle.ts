@@ -3,6 +3,7 @@ import { systemOf } from '../../engine/systems/known.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isLost, type RunResult } from '../../plan/result.ts';
+import { NONDETERMINISM, type RunRecord, recordOf } from '../../plan/run-record.ts';
 import { withOpenFirst } from '../known-failures/accepted-runs.ts';
 import { failuresOf, type KeyedFailure, type Waiver, waives } from '../known-failures/waivers.ts';
 import type { PoolRun } from '../workers/pool.ts';
@@ -62,8 +63,29 @@ function named(run: PoolRun, waivers: readonly Waiver[]): FirstRun {
 }
 
 /** Whether the second run has ended differently (R28). One that has lost its worker shows no difference. */
-export function hasDrifted({ run, second }: Pick<ConfirmedRun, 'run' | 'second'>): boolean {
+function hasDrifted({ run, second }: Pick<ConfirmedRun, 'run' | 'second'>): boolean {
   return second !== null && !isLost(second.result) && !sameOutcome(run.result, second.result);
+}
+
+/** How a run counts after its second run, and the result that explains that. It has no verdict unless both agree. */
+export function confirmedEnd(confirmed: Omit<ConfirmedRun, 'isAccepted'>): {
+  readonly judged: RunResult;
+  readonly end: Pick<RunRecord, 'verdict' | 'reason' | 'property' | 'expected'>;
+} {
+  const { result, second } = confirmed;
+  if (hasDrifted(confirmed))
+    return {
+      judged: {
+        ...result,
+        verdict: 'inconclusive',
+        property: '',
+        pending: 'it ended differently when it was run again',
+      },
+      end: { verdict: 'inconclusive', reason: NONDETERMINISM, property: '', expected: false },
+    };
+  const judged = second !== null && isLost(second.result) ? second.result : result;
+  const { verdict, reason, property, expected } = recordOf(judged);
+  return { judged, end: { verdict, reason, property, expected } };
 }
 
 /** Whether somebody has to look at this run: its failure is not accepted, or it was lost, or it did not repeat. */

@@ -1,19 +1,15 @@
-import { isExpected } from '../../plan/expected.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { isLost } from '../../plan/result.ts';
+import { isUnreliable, NONDETERMINISM, recordOf } from '../../plan/run-record.ts';
 import { siteOf } from '../known-failures/signature.ts';
 import { narrowSignatureOf } from '../known-failures/waivers.ts';
 import { SEED, type Slot } from '../order.ts';
 import { differingCallLines } from '../settle/differing-call.ts';
-import { sameOutcome } from '../settle/second-run.ts';
+import { confirmedEnd } from '../settle/settle.ts';
 import { SPARED } from '../settle/spared-runs.ts';
 import { GENERATION, LITERAL, STRATEGIES } from '../strategy.ts';
 import { planHash, REHEARSED } from '../workers/expand.ts';
 import type { PoolRun } from '../workers/pool.ts';
 import { type RunRow, UNREPEATED_END } from './database/rows.ts';
-
-/** Stored as the reason of a run whose repetition ended otherwise: no verdict about the system (R28). */
-export const NONDETERMINISM = 'nondeterminism';
 
 /** Findings and certificates that are stored of one run. */
 const FINDINGS_MAX = 8;
@@ -26,12 +22,11 @@ const ORIGINS_OF_SEEDS: readonly string[] = [...STRATEGIES, LITERAL, REHEARSED];
 export function rowOf(slot: Omit<Slot, 'derived'>, origin: string, run: PoolRun, second: PoolRun | null): RunRow {
   const { result, wallMs } = run;
   const planJson = JSON.stringify(result.plan);
-  const lost = second !== null && isLost(second.result);
-  const drifts = second !== null && !lost && !sameOutcome(result, second.result);
-  const judged = lost ? second.result : result;
-  const differs = drifts ? { verdict: 'inconclusive', reason: NONDETERMINISM, property: '' } : judged;
-  const kept = run.sent !== undefined || drifts || judged.verdict === 'failed' || isLost(judged);
+  const { judged, end } = confirmedEnd({ run, result, second });
+  const kept = run.sent !== undefined || end.verdict === 'failed' || isUnreliable(end);
   return {
+    ...recordOf(result),
+    ...end,
     index: slot.index,
     seed: slot.seed,
     scenario: slot.scenario,
@@ -39,23 +34,13 @@ export function rowOf(slot: Omit<Slot, 'derived'>, origin: string, run: PoolRun,
     generation: Math.floor(slot.index / GENERATION),
     origin,
     planHash: planHash(planJson),
-    verdict: differs.verdict,
-    reason: differs.reason,
-    property: differs.property,
-    site: drifts ? '' : siteOf(judged),
-    signature: drifts ? '' : narrowSignatureOf(judged),
-    traceHash: result.traceHash,
-    events: result.events,
-    virtualUs: result.virtualUs,
-    acknowledged: result.acknowledged,
-    faultsFired: result.faultsFired.length,
+    site: siteOf(judged),
+    signature: narrowSignatureOf(judged),
     ...(result.alertToRecoveryUs < 0 ? {} : { recoveryUs: result.alertToRecoveryUs }),
     wallMs,
-    expected: !drifts && isExpected(judged),
     coverage: result.coverage ?? [],
-    reached: result.reached,
     planJson: kept ? planJson : '',
-    detail: drifts ? differenceText(run, second) : detailText(judged),
+    detail: end.reason === NONDETERMINISM ? differenceText(run, second!) : detailText(judged),
   };
 }
 
@@ -72,10 +57,6 @@ export function derivedName(row: Sourced & Partial<Pick<RunRow, 'planJson'>>): s
   if (sourceOf(row) === SEED) return undefined;
   return (row.planJson && JSON.parse(row.planJson).derived) || `${sourceOf(row)}-${row.index}`;
 }
-
-/** The search for races stores only its findings, so they do not show how far its runs have got. */
-export const isRaceFinding = ({ index, source }: Sourced, races: readonly string[]): boolean =>
-  races.length > 0 && index < 0 && source !== SPARED;
 
 /** A failure whose second run was interrupted. A resumed campaign makes that run, and replaces the row. */
 export const asUnrepeated = (row: RunRow): RunRow => ({ ...row, detail: row.detail.replace(/\}$/, UNREPEATED_END) });

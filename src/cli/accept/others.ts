@@ -15,7 +15,6 @@ import { findSystem } from '../../engine/systems/known.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 
-const CHUNK = 1_024;
 const SHOWN_MAX = 5;
 
 export interface Comparison {
@@ -29,17 +28,15 @@ export interface Comparison {
 }
 
 async function ofCampaign(db: string, scenario: string): Promise<{ name: string; failures: Matched[] } | undefined> {
-  const { CampaignStore, FIRST_INDEX } = await import('../../campaign/storage/database/campaign-store.ts');
+  const { CampaignStore } = await import('../../campaign/storage/database/campaign-store.ts');
   const store = CampaignStore.read(db);
   try {
     const record = store
       .campaigns()
       .findLast(({ id, spec }) => spec.scenarios.includes(scenario) && store.totals(id).failed > 0);
     if (record === undefined || findSystem(record.spec.system) === undefined) return undefined;
-    const last = [...store.storedIndexes(record.id)].reduce((most, index) => Math.max(most, index), 0);
     const failures: Matched[] = [];
-    for (let from = FIRST_INDEX; from <= last; from += CHUNK)
-      failures.push(...store.runs(record.id, from, from + CHUNK - 1).flatMap(failuresOfRow));
+    for (const row of store.allRuns(record.id)) failures.push(...failuresOfRow(row));
     return { name: `campaign ${record.id} of ${db}`, failures };
   } finally {
     store.close();

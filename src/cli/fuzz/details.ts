@@ -4,7 +4,6 @@ import { covers } from '../../campaign/known-failures/signature.ts';
 import { seenText } from '../../campaign/known-failures/triage.ts';
 import type { SourceCount } from '../../campaign/search/source-sum.ts';
 import type { CampaignSpec } from '../../campaign/storage/database/rows.ts';
-import { NONDETERMINISM } from '../../campaign/storage/run-row.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
@@ -12,6 +11,7 @@ import { type FuzzReport, listedFailures, type ReportedOdd } from '../../fuzz/re
 import { countText } from '../../plan/count-text.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
+import { NONDETERMINISM } from '../../plan/run-record.ts';
 import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';

@@ -1,10 +1,11 @@
 import type { KeyedFailure, Waiver } from '../../campaign/known-failures/waivers.ts';
 import type { CrashPointCount } from '../../plan/crash-point-sum.ts';
 import type { ReadBack } from '../../plan/read-back.ts';
+import type { RunRecord } from '../../plan/run-record.ts';
 import type { Shard } from '../../plan/shard.ts';
 
 /** One run as a gate judges it. Times are virtual microseconds; -1: none. */
-export interface GateRun {
+export interface GateRun extends Pick<RunRecord, 'verdict' | 'reason' | 'property' | 'expected'> {
   readonly scenario: string;
   readonly variant: string;
   readonly profile: string;
@@ -12,14 +13,10 @@ export interface GateRun {
   readonly derived?: string | undefined;
   /** A shard has run this seed in the place of one that was cut short, although the gate may be above `waived_max`. */
   readonly isFurtherOfShard?: true;
-  readonly verdict: string;
-  readonly reason: string;
-  readonly property: string;
   /** Of a failure; a shrunk run keeps property and site, so it has the same one. */
   readonly signature: string;
   /** All failures of a failed run. Absent: its signature is the only one. */
   readonly failures?: readonly Pick<KeyedFailure, 'key' | 'exact'>[];
-  readonly expected: boolean;
   readonly recoveryUs: number;
   /** From the first fault to each alert that had to fire and did. */
   readonly alerts: readonly { readonly id: string; readonly severity: string; readonly afterUs: number }[];

@@ -3,7 +3,9 @@ import { hasExpired, type Waiver, waives } from '../../campaign/known-failures/w
 import { SPARED } from '../../campaign/settle/spared-runs.ts';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { countText } from '../../plan/count-text.ts';
+import { isLost } from '../../plan/result.ts';
 import { runName, runTitle } from '../../plan/run-name.ts';
+import { isUnreliable } from '../../plan/run-record.ts';
 import { shardText } from '../../plan/shard.ts';
 import { hasMissedAim } from '../../plan/tried.ts';
 import { GATE_RULES, type GateRule } from '../../results/gate-exit.ts';
@@ -83,8 +85,9 @@ function lostRuns({ runs }: GateEvidence): GateReason[] {
       const where = run.difference ? `. ${run.difference}` : '';
       return [reason('nondeterminism', `${name(run)} ended differently when it was run again${where}`, run.again)];
     }
-    const lost = run.reason === 'crashed' || run.reason === 'hung';
-    return lost ? [reason('lost-run', `${name(run)} ${run.reason}: it says nothing about the system`, run.again)] : [];
+    return isLost(run)
+      ? [reason('lost-run', `${name(run)} ${run.reason}: it says nothing about the system`, run.again)]
+      : [];
   });
 }
 
@@ -109,13 +112,10 @@ function waiversOf({ waivers }: GatePolicy, { acceptedFailures = [] }: GateEvide
 /** One reason for each signature in each scenario, with the number of its runs. */
 function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   const waivers = waiversOf(policy, evidence);
-  const failures = new Map<string, GateRun[]>();
-  const passes = new Map<string, GateRun[]>();
-  for (const run of evidence.runs) {
-    if (run.expected || isWaived(waivers, run)) continue;
-    if (run.verdict === 'failed') add(failures, `${run.scenario} ${run.variant}: ${run.signature}`, run);
-    else if (run.verdict === 'passed') add(passes, `${run.scenario} ${run.variant}`, run);
-  }
+  const unexpected = evidence.runs.filter((run) => !run.expected && !isWaived(waivers, run));
+  const { failed = [], passed = [] } = Object.groupBy(unexpected, ({ verdict }) => verdict);
+  const failures = Map.groupBy(failed, (run) => `${run.scenario} ${run.variant}: ${run.signature}`);
+  const passes = Map.groupBy(passed, (run) => `${run.scenario} ${run.variant}`);
   return [
     ...[...failures].map(([what, list]) => {
       const { seed, derived, again, placed } = list[0]!;
@@ -130,12 +130,6 @@ function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[
       ),
     ),
   ];
-}
-
-function add(lists: Map<string, GateRun[]>, key: string, run: GateRun): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [run]);
-  else list.push(run);
 }
 
 /** A required variant must have been judged at least once; what proved nothing proves nothing here either. */
@@ -213,11 +207,9 @@ function mostlyWaived(policy: GatePolicy, evidence: GateEvidence): GateReason[] 
 
 function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, evidence: GateEvidence): GateReason[] {
   const runs = evidence.runs.filter((run) => !hasMissedAim(run));
-  const LOST = ['crashed', 'hung', 'nondeterminism'];
-  const vague = runs.filter((run) => run.verdict === 'inconclusive' && !LOST.includes(run.reason));
-  const refused = new Map<string, GateRun[]>();
-  for (const run of vague) if (!allow.some((word) => word === run.reason)) add(refused, run.reason, run);
-  const reasons = [...refused].map(([why, list]) =>
+  const vague = runs.filter((run) => run.verdict === 'inconclusive' && !isUnreliable(run));
+  const refused = vague.filter((run) => !allow.some((word) => word === run.reason));
+  const reasons = [...Map.groupBy(refused, (run) => run.reason)].map(([why, list]) =>
     reason(
       'verdict-not-allowed',
       `${countText(list.length, 'run')} ${list.length === 1 ? 'is' : 'are'} ${why}, first ${name(list[0]!)}${whyOf(list[0]!)}`,

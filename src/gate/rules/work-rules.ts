@@ -1,9 +1,27 @@
 /** The rules of a gate about what its runs rest on: there was work, and faults took effect. */
+import type { System } from '../../engine/system.ts';
 import { countText } from '../../plan/count-text.ts';
+import type { RunTotals } from '../../records/totals.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GatedSystem, GateEvidence } from './evidence.ts';
 
 const NO_FAULT = 'if the gate is meant to run without faults, write "faults: none" in the policy';
+
+export function gatedSystem({ id, firstRun }: System, totals: RunTotals, isDrawn: boolean): GatedSystem {
+  const { routes, crashPoints } = totals.exercised.result();
+  const { noWork = '', remedy } = firstRun ?? {};
+  // A scenario starts its clients again and again, so they may get through although they did not in the first run.
+  const hasWorkedLater = !isDrawn && routes.some(({ statuses }) => '2xx' in statuses || '3xx' in statuses);
+  return {
+    id,
+    runs: totals.counts.runs,
+    faultsFired: totals.faults.fired,
+    faultsTried: totals.faults.tried,
+    isDrawn,
+    crashPoints,
+    noWork: noWork === '' || hasWorkedLater ? '' : `${noWork}; ${remedy}`,
+  };
+}
 
 export function workReasons({ faults }: GatePolicy, { systems = [] }: GateEvidence) {
   const ran = systems.filter(({ runs }) => runs > 0);

@@ -8,10 +8,10 @@ import type {
   CampaignRecord,
   CampaignSpec,
   CampaignState,
-  CampaignTotals,
   MemoryRow,
   RunRow,
   SignatureRow,
+  StoredCounts,
   ThroughputPoint,
 } from './rows.ts';
 import { UNREPEATED_END } from './rows.ts';
@@ -21,6 +21,8 @@ import { storeError } from './store-error.ts';
 
 /** The findings of the search for races are stored from this index on. The runs of seeds begin at 0. */
 export const FIRST_INDEX = -1_024;
+
+const BATCH_RUNS = 1_024;
 
 interface StoredCampaign {
   readonly id: number;
@@ -232,13 +234,6 @@ export class CampaignStore {
     );
   }
 
-  /** The index after the last stored one. */
-  storedTo(id: number): number {
-    return (
-      this.all<{ next: number | null }>('SELECT max(idx) + 1 AS next FROM run WHERE campaign = ?', id)[0]!.next ?? 0
-    );
-  }
-
   failedIndexes(id: number): number[] {
     const query = "SELECT idx FROM run WHERE campaign = ? AND verdict = 'failed' ORDER BY idx";
     return this.all<{ idx: number }>(query, id).map(({ idx }) => idx);
@@ -259,7 +254,18 @@ export class CampaignStore {
     return rows.map((row) => decodeRun(row, (mark) => names.get(mark) ?? `mark ${mark}`));
   }
 
-  totals(id: number): CampaignTotals {
+  /** All runs of a campaign in their order. A night may have millions, so they are read a batch at a time. */
+  *batches(id: number): Generator<RunRow[]> {
+    const { last } = this.all<{ last: number | null }>('SELECT max(idx) AS last FROM run WHERE campaign = ?', id)[0]!;
+    if (last === null) return;
+    for (let from = FIRST_INDEX; from <= last; from += BATCH_RUNS) yield this.runs(id, from, from + BATCH_RUNS - 1);
+  }
+
+  *allRuns(id: number): Generator<RunRow> {
+    for (const batch of this.batches(id)) yield* batch;
+  }
+
+  totals(id: number): StoredCounts {
     const rows = this.all<{ verdict: string; reason: string; expected: number; count: number }>(
       'SELECT verdict, reason, expected, count(*) AS count FROM run WHERE campaign = ? GROUP BY 1, 2, 3 ORDER BY 1, 2, 3',
       id,

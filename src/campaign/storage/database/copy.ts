@@ -6,17 +6,14 @@ export interface StoredCampaign {
   readonly id: number;
 }
 
-const CHUNK = 1_024;
-
 /**
  * Copies the runs of a campaign with their explanations. Shards take turns over the indexes of their merge.
  * The few runs below index 0 follow those that are there already. A copy is never resumed, so it needs no plans of passed runs.
  */
 export function copyRuns(from: StoredCampaign, to: StoredCampaign, { index: turn, count }: Shard = WHOLE): void {
-  const end = from.store.storedTo(from.id);
   let early = FIRST_INDEX + to.store.runs(to.id, FIRST_INDEX, -1).length;
-  for (let first = FIRST_INDEX; first < end; first += CHUNK) {
-    const rows = from.store.runs(from.id, first, first + CHUNK - 1).map((row) => {
+  for (const batch of from.store.batches(from.id)) {
+    const rows = batch.map((row) => {
       const index = row.index < 0 ? early++ : row.index * count + turn;
       const explained = row.verdict === 'failed' ? from.store.explained<object>(from.id, row.index) : undefined;
       if (explained !== undefined) to.store.setExplained(to.id, index, explained);

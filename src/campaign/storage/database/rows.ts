@@ -1,3 +1,5 @@
+import type { RunRecord } from '../../../plan/run-record.ts';
+
 /** What identifies a campaign. Stored as JSON; a resumed campaign must be asked for with the same one. */
 export interface CampaignSpec {
   readonly system: string;
@@ -39,7 +41,7 @@ export interface CampaignSpec {
 }
 
 /** One finished run. Its key is the campaign and `index`. */
-export interface RunRow {
+export interface RunRow extends RunRecord {
   /** Position in the campaign's order of plans, from 0; it does not depend on workers. */
   readonly index: number;
   readonly seed: number;
@@ -53,26 +55,15 @@ export interface RunRow {
   readonly strategy?: string;
   /** First 32 hexadecimal digits of the SHA-256 of the serialised plan. */
   readonly planHash: string;
-  readonly verdict: string;
-  readonly reason: string;
-  readonly property: string;
   readonly site: string;
   /** Of failed, crashed and hung runs (src/campaign/known-failures/signature.ts); '' otherwise. */
   readonly signature: string;
-  readonly traceHash: string;
-  readonly events: number;
-  readonly virtualUs: number;
-  readonly acknowledged: number;
-  readonly faultsFired: number;
   /** Virtual time from the first alert (or fault) to recovery, of scenario runs that recovered. */
   readonly recoveryUs?: number;
   /** The only field that differs between two equal campaigns. */
   readonly wallMs: number;
-  readonly expected: boolean;
   /** Features, each an unsigned 32-bit integer, ascending. */
   readonly coverage: readonly number[];
-  /** Marks by name, with how often each was reached. */
-  readonly reached: readonly (readonly [string, number])[];
   /** Kept for failures, for crashed and hung runs, and where a resumed search needs it; '' otherwise. */
   readonly planJson: string;
   /** Findings and pending work of a run that did not pass, as JSON; '' otherwise. */
@@ -101,7 +92,7 @@ export interface SignatureRow {
   readonly note: string;
 }
 
-export interface CampaignTotals {
+export interface StoredCounts {
   readonly runs: number;
   readonly passed: number;
   readonly failed: number;
