@@ -16,7 +16,7 @@ import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { ignoreOutOfTime, OutOfTime } from '../plan/out-of-time.ts';
 import type { RunResult } from '../plan/result.ts';
 import { masked } from '../plan/secrets/masking.ts';
-import { isUserError, UserError } from '../plan/user-error.ts';
+import { isUserError, unlessUserError } from '../plan/user-error.ts';
 import { CampaignTotals } from '../records/campaign-summary.ts';
 import { untestedText } from '../results/time-limit.ts';
 import { RACES_SHARE, reportLines } from '../system/explain/race-summary.ts';
@@ -250,11 +250,7 @@ function show(progress: FuzzProgress, { meter, news }: Session): void {
 
 /** A store that refuses ends the campaign through its results; a timer that threw would end the process. */
 function quietly(work: () => void): void {
-  try {
-    work();
-  } catch (error) {
-    if (!(error instanceof UserError)) throw error;
-  }
+  unlessUserError(work, undefined);
 }
 
 function markInterrupted(store: CampaignStore, id: number, error: unknown): void {

@@ -6,7 +6,7 @@ import { type BundleContent, readIntact } from '../campaign/storage/bundles/bund
 import { hasRecording, RecordingFile } from '../campaign/storage/bundles/recording-file.ts';
 import { type SpareFile, writeIfRoom } from '../campaign/storage/spare-room.ts';
 import { attempt } from '../plan/attempt.ts';
-import { makeFolder, sameFile, writeUnmasked } from '../plan/input/write-file.ts';
+import { makeFolder, OTHER_REPORTS, sameFile, writeUnmasked } from '../plan/input/write-file.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
 
 const BUNDLE = /-[\da-f]{8}(-shrunk)?\.json$|^excused\/[^.]*\.json$/;
@@ -53,9 +53,6 @@ export function copyBundleFiles(
     for (const recording of copies['.recording'] ?? []) writeIfRoom('recording', [recording]);
     writeIfRoom('pack', copies[''] ?? []);
   } catch (error) {
-    throw new UserError(
-      `cannot copy the bundles of the shards to ${reports}: ${systemReason(error)}`,
-      'free or unlock the folder, or name another one with --reports FOLDER',
-    );
+    throw new UserError(`cannot copy the bundles of the shards to ${reports}: ${systemReason(error)}`, OTHER_REPORTS);
   }
 }

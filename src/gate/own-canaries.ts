@@ -2,13 +2,13 @@
 
 import { signatureOf } from '../campaign/known-failures/signature.ts';
 import { firedrill } from '../campaign/project.ts';
-import { bundleOf, bundlePath, writeBundle } from '../campaign/storage/bundles/bundle.ts';
+import { saveBundle } from '../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import type { System } from '../engine/system.ts';
 import { systemOf } from '../engine/systems/known.ts';
 import { countText } from '../plan/count-text.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
-import { isUserError } from '../plan/user-error.ts';
+import { unlessUserError } from '../plan/user-error.ts';
 import { withoutFaults } from '../plan/without.ts';
 import type { ReportContext } from '../results/context.ts';
 import { survivalText } from './built-in-canaries.ts';
@@ -18,15 +18,8 @@ import type { Canary } from './rules/evidence.ts';
 import { onRelease } from './upgrade-plans.ts';
 
 export function replayOf(result: RunResult, { reports, engine }: ReportContext): Pick<Canary, 'replay'> {
-  const bundle = bundlePath(`${reports}/canaries`, result);
-  try {
-    writeBundle(bundle, bundleOf(result, engine.versions));
-    return { replay: `${firedrill()} replay ${targetWords(bundle)}` };
-  } catch (error) {
-    // A bundle that cannot be written must not cost the verdict.
-    if (isUserError(error)) return {};
-    throw error;
-  }
+  const bundle = unlessUserError(() => saveBundle(`${reports}/canaries`, result, engine.versions), null);
+  return bundle === null ? {} : { replay: `${firedrill()} replay ${targetWords(bundle)}` };
 }
 
 function rowOf({ id, system, builtIn }: HuntRecord, runs: number, status: string, failed?: RunResult): CanaryRow {

@@ -4,8 +4,8 @@ import { waiverNote } from '../campaign/known-failures/accepted-runs.ts';
 import { covers } from '../campaign/known-failures/signature.ts';
 import { writeIfRoom } from '../campaign/storage/spare-room.ts';
 import { EXIT } from '../plan/exit-codes.ts';
-import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
-import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
+import { makeFolder, OTHER_REPORTS, writeWhole } from '../plan/input/write-file.ts';
+import { systemReason, UserError, unlessUserError } from '../plan/user-error.ts';
 import { githubReport } from '../report/export/github.ts';
 import { junitReport } from '../report/export/junit.ts';
 import { markdownReport } from '../report/export/markdown.ts';
@@ -100,7 +100,8 @@ export function writeGateReports(
   ];
   if (lcov.length > 0) files.unshift(['lcov.info', () => `${lcov.join('\n')}\n`]);
   const written: string[] = [];
-  const texts = files.map(([name, content]) => [name, textOrNull(content)] as const);
+  // A page that cannot be made must not cost the verdict.
+  const texts = files.map(([name, content]) => [name, unlessUserError(content, null)] as const);
   const verdictBytes = texts.reduce(
     (sum, [name, text]) => sum + (LARGE.includes(name) ? 0 : Buffer.byteLength(text ?? '')),
     0,
@@ -114,20 +115,9 @@ export function writeGateReports(
       if (!LARGE.includes(name)) write();
       else if (!writeIfRoom('large report', [{ path, bytes: Buffer.byteLength(text) + verdictBytes, write }])) continue;
     } catch (error) {
-      const remedy = 'free or unlock the folder, or name another one with --reports FOLDER';
-      return { written, problem: new UserError(`cannot write ${path}: ${systemReason(error)}`, remedy) };
+      return { written, problem: new UserError(`cannot write ${path}: ${systemReason(error)}`, OTHER_REPORTS) };
     }
     written.push(path);
   }
   return { written, problem: null };
-}
-
-/** A page that cannot be written must not cost the verdict. */
-function textOrNull(content: () => string): string | null {
-  try {
-    return content();
-  } catch (error) {
-    if (isUserError(error)) return null;
-    throw error;
-  }
 }

@@ -84,3 +84,13 @@ export function noSpaceError(place: string): UserError {
 export function ignoreUserError(error: unknown): undefined {
   if (!isUserError(error)) throw error;
 }
+
+/** For work that must not cost a verdict if its files are damaged or cannot be written. Our own errors still pass. */
+export function unlessUserError<Value, Other>(work: () => Value, otherwise: Other): Value | Other {
+  try {
+    return work();
+  } catch (error) {
+    ignoreUserError(error);
+    return otherwise;
+  }
+}

@@ -5,7 +5,7 @@ import { completeSystem } from '../campaign/config.ts';
 import { Accepted } from '../campaign/known-failures/accepted.ts';
 import { owedRuns } from '../campaign/known-failures/accepted-later.ts';
 import { waiverNote, waiverOfRow, wasAccepted } from '../campaign/known-failures/accepted-runs.ts';
-import { type KeptEntry, readCorpus } from '../campaign/known-failures/corpus.ts';
+import { readCorpus } from '../campaign/known-failures/corpus.ts';
 import { Symptoms, symptomOfRow } from '../campaign/known-failures/symptoms.ts';
 import { seenText, Triage } from '../campaign/known-failures/triage.ts';
 import { shrunkPath } from '../campaign/storage/bundle-form.ts';
@@ -24,7 +24,7 @@ import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../plan/result.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
-import { ignoreUserError, UserError } from '../plan/user-error.ts';
+import { ignoreUserError, UserError, unlessUserError } from '../plan/user-error.ts';
 import { type CampaignSummary, CampaignTotals, countedRuns } from '../records/campaign-summary.ts';
 import { hadTriedRaces } from '../report/clients/older-files.ts';
 import { propertyMeaning, reasonMeaning } from '../report/findings.ts';
@@ -181,16 +181,6 @@ function acceptanceOf(row: RunRow, accepted: Accepted | undefined): string | und
   return waiver && waiverNote(waiver, 'accepted');
 }
 
-/** A folder called corpus may hold anything, which must not cost the report. */
-function usualCorpus(): readonly KeptEntry[] {
-  try {
-    return readCorpus('corpus', true);
-  } catch (error) {
-    ignoreUserError(error);
-    return [];
-  }
-}
-
 /** `notes` has the notes of accepted failures. The others say whether they are new. */
 function triaged(
   rows: readonly ReportSignature[],
@@ -199,7 +189,9 @@ function triaged(
   accepted: Accepted | undefined,
   notes: ReadonlyMap<string, string>,
 ): ReportSignature[] {
-  const kept = usualCorpus().filter(({ entry }) => entry.plan.system === spec.system);
+  // A folder called corpus may hold anything, which must not cost the report.
+  const corpus = unlessUserError(() => readCorpus('corpus', true), []);
+  const kept = corpus.filter(({ entry }) => entry.plan.system === spec.system);
   const seen = new Map(
     new Triage(store, id, kept, accepted).signatures().map(({ signature, triage }) => [signature, triage]),
   );

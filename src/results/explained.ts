@@ -8,7 +8,7 @@ import { systemOf } from '../cluster/registry/registry.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { runTitle } from '../plan/run-name.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
-import { ignoreUserError } from '../plan/user-error.ts';
+import { unlessUserError } from '../plan/user-error.ts';
 import { Variations } from '../plan/variations.ts';
 import type { Account } from '../report/account.ts';
 import type { Recorded } from '../report/explain/explain.ts';
@@ -118,11 +118,8 @@ export async function explainTraced(
 export async function explainBundled(...args: Parameters<typeof explainAgain>): Promise<Explained | null> {
   const [, { bundle }] = args;
   const explained = await explainAgain(...args);
-  try {
-    if (explained !== null && bundle !== null) writeBundle(bundle, explained.bundle, explained.recording);
-  } catch (error) {
-    // The bundle without its account is still there.
-    ignoreUserError(error);
-  }
+  // If this fails, the bundle without its account is still there.
+  if (explained !== null && bundle !== null)
+    unlessUserError(() => writeBundle(bundle, explained.bundle, explained.recording), undefined);
   return explained;
 }

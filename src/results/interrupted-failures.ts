@@ -1,6 +1,6 @@
 import { signatureOf } from '../campaign/known-failures/signature.ts';
 import { firedrill } from '../campaign/project.ts';
-import { bundleOf, bundlePath, writeBundle } from '../campaign/storage/bundles/bundle.ts';
+import { saveBundle } from '../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import { targetWords } from '../campaign/target-words.ts';
 import { attempt } from '../plan/attempt.ts';
@@ -62,9 +62,7 @@ export class InterruptedFailures {
   };
 
   private save(result: RunResult): string {
-    const path = bundlePath(this.reports, result);
-    writeBundle(path, bundleOf(result, this.versions));
-    return path;
+    return saveBundle(this.reports, result, this.versions);
   }
 
   private saved(result: RunResult): string {

@@ -5,9 +5,8 @@ import { isSeq, parseDocument } from 'yaml';
 import { z } from 'zod';
 import type { Diagnostic } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
-import { refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';
+import { orCannotWrite, refuseOddPlace, writeUnmasked } from '../../plan/input/write-file.ts';
 import { readForm } from '../../plan/input/yaml.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
 import { widthOf } from './identity/width.ts';
 import { WAIVER, type Waiver, waiverText } from './waivers.ts';
 
@@ -49,10 +48,8 @@ export function addWaiver(file: string, waiver: Waiver): boolean {
     document.deleteIn(['waivers', at, 'expires']);
     for (const [name, value] of Object.entries(waiver)) document.setIn(['waivers', at, name], value);
   }
-  try {
-    writeUnmasked(file, document.toString({ lineWidth: 0 }));
-  } catch (error) {
-    throw new UserError(`cannot write ${file}: ${systemReason(error)}`, 'free or unlock the folder, and try again');
-  }
+  orCannotWrite(file, 'free or unlock the folder, and try again', () =>
+    writeUnmasked(file, document.toString({ lineWidth: 0 })),
+  );
   return at < 0;
 }

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../../plan/input/json.ts';
 import { readText } from '../../plan/input/text.ts';
-import { writeWhole } from '../../plan/input/write-file.ts';
+import { orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { planText } from '../../plan/read.ts';
@@ -169,15 +169,11 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
   const path = join(folder, name);
   const former = keptAs(folder, entry);
   if (former !== undefined && entry.measured === undefined) return { name: former.name, isNew: false };
-  try {
+  const remedy = 'free or unlock the folder, or name another one with --corpus FOLDER';
+  orCannotWrite(`the corpus entry ${path}`, remedy, () => {
     mkdirSync(folder, { recursive: true });
     writeWhole(path, entryText(entry));
     if (former !== undefined && former.name !== name) rmSync(join(folder, former.name));
-  } catch (error) {
-    throw new UserError(
-      `cannot write the corpus entry ${path}: ${systemReason(error)}`,
-      'free or unlock the folder, or name another one with --corpus FOLDER',
-    );
-  }
+  });
   return { name, isNew: true };
 }

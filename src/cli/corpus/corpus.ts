@@ -17,13 +17,7 @@ import { measure } from '../../campaign/reduce/retest/measure.ts';
 import { isRetested, retest } from '../../campaign/reduce/retest/retest.ts';
 import { endOf, type Limits, type Runner } from '../../campaign/reduce/retest/runner.ts';
 import { soughtIn } from '../../campaign/reduce/retest/sought.ts';
-import {
-  type BundleContent,
-  bundleOf,
-  bundlePath,
-  readBundle,
-  writeBundle,
-} from '../../campaign/storage/bundles/bundle.ts';
+import { type BundleContent, readBundle, saveBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
@@ -34,7 +28,7 @@ import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { UserError, unlessUserError } from '../../plan/user-error.ts';
 import type { Engine } from '../../results/engine.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
@@ -262,12 +256,5 @@ function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEnt
 
 /** A bundle that cannot be written must not cost the verdict. */
 function save(result: RunResult, { versions }: Workers): string | undefined {
-  const path = bundlePath('reports/corpus', result);
-  try {
-    writeBundle(path, bundleOf(result, versions));
-    return path;
-  } catch (error) {
-    if (isUserError(error)) return undefined;
-    throw error;
-  }
+  return unlessUserError(() => saveBundle('reports/corpus', result, versions), undefined);
 }

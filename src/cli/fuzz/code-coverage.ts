@@ -6,9 +6,8 @@ import { dirname, join, relative } from 'node:path';
 import { BinaryFolder } from '../../campaign/code-coverage/binary-folder.ts';
 import type { Counts } from '../../campaign/code-coverage/collector.ts';
 import type { System } from '../../engine/system.ts';
-import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import { writeInReports, writeWhole } from '../../plan/input/write-file.ts';
 import type { BinaryCoverage } from '../../plan/own-code.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
 import { binaryCoverageLines } from '../../report/binary-coverage.ts';
 
 export interface CodeCoverage {
@@ -54,12 +53,8 @@ export class CoverageFolder {
       'end_of_record',
     ]);
     const tallies = this.binaries.read();
-    try {
-      makeFolder(dirname(lcov));
-      writeWhole(lcov, `${[...records, ...tallies.flatMap((each) => each.lcov())].join('\n')}\n`);
-    } catch (error) {
-      throw new UserError(`cannot write ${lcov}: ${systemReason(error)}`, 'name another folder with --reports FOLDER');
-    }
+    const text = `${[...records, ...tallies.flatMap((each) => each.lcov())].join('\n')}\n`;
+    writeInReports(lcov, () => writeWhole(lcov, text));
     const lines = files.flatMap((each) => each.lines);
     const handlers = files.flatMap(({ file, probes }) =>
       probes

@@ -1,8 +1,7 @@
 import { dirname, join } from 'node:path';
 import type { Commit } from '../../campaign/commit.ts';
 import type { FuzzReport } from '../../fuzz/report.ts';
-import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { makeFolder, OTHER_REPORTS, orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
 import { percent } from './details.ts';
 import { paceText } from './progress-text.ts';
 import { fuzzText } from './text.ts';
@@ -24,15 +23,10 @@ export function keepReport(
     [`${base}.json`, `${JSON.stringify(kept, null, 2)}\n`],
     [`${base}.md`, markdown(report, command, commit)],
   ];
-  try {
+  orCannotWrite(`the report ${base}.json`, `${OTHER_REPORTS}; the campaign itself is stored`, () => {
     makeFolder(dirname(base));
     for (const [path, text] of files) writeWhole(path, text);
-  } catch (error) {
-    throw new UserError(
-      `cannot write the report ${base}.json: ${systemReason(error)}`,
-      'free or unlock the folder, or name another one with --reports FOLDER; the campaign itself is stored',
-    );
-  }
+  });
   return files.map(([path]) => path);
 }
 

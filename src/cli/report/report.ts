@@ -1,8 +1,7 @@
 import { basename, extname, join } from 'node:path';
 import { EXIT } from '../../plan/exit-codes.ts';
-import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
+import { orCannotWrite, refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import { runTitle } from '../../plan/run-name.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
 import { subjectOf } from '../../report/subject.ts';
@@ -108,9 +107,5 @@ async function traceText(options: ReportOptions, source: ReportContext | SavedRu
 }
 
 function writeReport(path: string, content: string): void {
-  try {
-    writeWhole(path, content);
-  } catch (error) {
-    throw new UserError(`cannot write the report ${path}: ${systemReason(error)}`, 'name a file that can be written');
-  }
+  orCannotWrite(`the report ${path}`, 'name a file that can be written', () => writeWhole(path, content));
 }

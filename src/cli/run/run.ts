@@ -1,6 +1,6 @@
 import { signatureOf } from '../../campaign/known-failures/signature.ts';
 import { firedrill } from '../../campaign/project.ts';
-import { bundleOf, bundlePath, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import { bundleOf, saveBundle, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
 import { targetWords } from '../../campaign/target-words.ts';
 import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import { Pool, type PoolRun } from '../../campaign/workers/pool.ts';
@@ -243,11 +243,9 @@ function keepBundles(
     const isTelling = result.verdict === 'failed' || result.reason === 'excused';
     if (isTelling && (options.bundle || !expected) && problem === null) {
       try {
-        bundle = bundlePath(options.reports, result);
-        writeBundle(bundle, bundleOf(result, engine.versions));
+        bundle = saveBundle(options.reports, result, engine.versions);
       } catch (error) {
         if (!isUserError(error)) throw error;
-        bundle = null;
         problem = error.message;
       }
     }

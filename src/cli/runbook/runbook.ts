@@ -4,8 +4,9 @@ import { addedSystems, systemOf } from '../../cluster/registry/registry.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type CodeBlock, codeBlocks, isUnder } from '../../plan/input/markdown.ts';
 import { readText } from '../../plan/input/text.ts';
+import { orCannotWrite } from '../../plan/input/write-file.ts';
 import type { DeploymentPlan, RunPlan } from '../../plan/plan.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
 import type { Engine } from '../../results/engine.ts';
@@ -208,9 +209,5 @@ function exportsFor(script: string, values: Values, ofLogin: Readonly<Record<str
 }
 
 function writeNew(path: string, text: string): void {
-  try {
-    writeFileSync(path, text, { flag: 'wx' });
-  } catch (error) {
-    throw new UserError(`cannot write ${path}: ${systemReason(error)}`, 'name a new file in a folder that exists');
-  }
+  orCannotWrite(path, 'name a new file in a folder that exists', () => writeFileSync(path, text, { flag: 'wx' }));
 }

@@ -24,12 +24,12 @@ import { hostsText } from '../../faults/fault-line.ts';
 import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isExpected } from '../../plan/expected.ts';
-import { refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
+import { orCannotWrite, refuseOwnInput, writeUnmasked } from '../../plan/input/write-file.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { runName } from '../../plan/run-name.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { type Account, isAccount } from '../../report/account.ts';
 import { explain } from '../../report/explain/explain.ts';
 import { runForRecording } from '../../report/recording/save.ts';
@@ -201,11 +201,7 @@ function keep(
     `Made by firedrill shrink from a run of ${plan.scenario} ${plan.variant}, ${runName(plan)}; fails ${property} (${site}).`,
     `Run it: ${firedrill()} run ${targetWords(path)}`,
   ]);
-  try {
-    writeUnmasked(path, text);
-  } catch (error) {
-    throw new UserError(`cannot write the scenario ${path}: ${systemReason(error)}`, 'name a file that can be written');
-  }
+  orCannotWrite(`the scenario ${path}`, 'name a file that can be written', () => writeUnmasked(path, text));
   return { bundle, scenario: path, account };
 }
 

@@ -2,7 +2,26 @@ import { chmodSync, lstatSync, mkdirSync, realpathSync, renameSync, rmSync, stat
 import { dirname, join } from 'node:path';
 import { attempt } from '../attempt.ts';
 import { leaving, warnOfSecrets } from '../secrets/leaving.ts';
-import { systemReason, UserError } from '../user-error.ts';
+import { isUserError, systemReason, UserError } from '../user-error.ts';
+
+/** Turns a refusal of the file system into an error that names `what` could not be written. */
+export function orCannotWrite<Value>(what: string, remedy: string, write: () => Value): Value {
+  try {
+    return write();
+  } catch (error) {
+    throw isUserError(error) ? error : new UserError(`cannot write ${what}: ${systemReason(error)}`, remedy);
+  }
+}
+
+export const OTHER_REPORTS = 'free or unlock the folder, or name another one with --reports FOLDER';
+
+/** The same for a file among the reports, whose folder may be new. */
+export function writeInReports(path: string, write: () => void): void {
+  orCannotWrite(path, OTHER_REPORTS, () => {
+    makeFolder(dirname(path));
+    write();
+  });
+}
 
 /** Writes a file in one step, with its secrets masked. */
 export function writeWhole(path: string, text: string): void {

@@ -4,9 +4,9 @@ import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts'
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../../engine/histories/formats/history-json.ts';
 import type { History } from '../../engine/system.ts';
-import { writeWhole } from '../../plan/input/write-file.ts';
+import { orCannotWrite, writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
+import { UserError } from '../../plan/user-error.ts';
 import type { RunOptions, RunOutcome } from '../../scenarios/run.ts';
 import { historyEdn } from './history-edn.ts';
 
@@ -24,11 +24,7 @@ export async function runAndWriteHistory(
   const text = path.endsWith('.edn')
     ? historyEdn(history.operations())
     : historyText(history, plan, outcome.result.traceHash);
-  try {
-    writeWhole(path, text);
-  } catch (error) {
-    throw new UserError(`cannot write the history ${path}: ${systemReason(error)}`, 'name a file that can be written');
-  }
+  orCannotWrite(`the history ${path}`, 'name a file that can be written', () => writeWhole(path, text));
   return outcome;
 }
 

@@ -4,14 +4,27 @@ import { bundleExpectedForm } from '../../../plan/document-form.ts';
 import { pathOf } from '../../../plan/input/diagnostics.ts';
 import { isRecord, parseJson } from '../../../plan/input/json.ts';
 import { readText } from '../../../plan/input/text.ts';
-import { makeFolder, refuseOddPlace, writeWhole } from '../../../plan/input/write-file.ts';
+import {
+  makeFolder,
+  OTHER_REPORTS,
+  orCannotWrite,
+  refuseOddPlace,
+  writeWhole,
+} from '../../../plan/input/write-file.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { planText } from '../../../plan/read.ts';
 import type { RunResult } from '../../../plan/result.ts';
-import { isUserError, systemReason, UserError } from '../../../plan/user-error.ts';
+import { isUserError, UserError } from '../../../plan/user-error.ts';
 import { planAt, unknownNames } from '../../../scenarios/selection/plan-files.ts';
 import { projectOf, variablesChange } from '../../project.ts';
-import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
+import {
+  BUNDLE_VERSION,
+  type BundleContent,
+  bundleContent,
+  bundlePath,
+  bundleText,
+  checksumOf,
+} from '../bundle-form.ts';
 import { fillPack, packFolderOf } from '../pack/pack.ts';
 import { builtBy } from './built-by.ts';
 import { keepRecording, recordingPath } from './recording-file.ts';
@@ -50,20 +63,22 @@ export function writeBundle(path: string, content: BundleContent, recording?: Ui
   if (files) writeForUser(packFolderOf(path), 'pack', () => fillPack(packFolderOf(path), files));
 }
 
+/** Writes the bundle of a run at its usual place among the reports, and returns its path. */
+export function saveBundle(reports: string, result: RunResult, versions: Versions): string {
+  const path = bundlePath(reports, result);
+  writeBundle(path, bundleOf(result, versions));
+  return path;
+}
+
 export function writeRecording(bundle: string, { expected }: BundleContent, recording: Uint8Array | undefined): void {
   writeForUser(recordingPath(bundle), 'recording', () => keepRecording(bundle, expected, recording));
 }
 
 function writeForUser(path: string, what: string, write: () => void): void {
-  try {
+  orCannotWrite(`the ${what} ${path}`, `${OTHER_REPORTS}, and run the same command again`, () => {
     makeFolder(dirname(path));
     write();
-  } catch (error) {
-    throw new UserError(
-      `cannot write the ${what} ${path}: ${systemReason(error)}`,
-      'free or unlock the folder, or name another one with --reports FOLDER, and run the same command again',
-    );
-  }
+  });
 }
 
 /** Where the plan of a run goes that has no hash to compare: it crashed, hung or ended otherwise the second time. */
