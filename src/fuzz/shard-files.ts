@@ -13,7 +13,7 @@ import { makeFolder, writeUnmasked } from '../plan/input/write-file.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
 import { readShard, type Shard } from '../plan/shard.ts';
 import { isUserError, systemReason, UserError } from '../plan/user-error.ts';
-import { checkComplete, shardFilesIn } from '../records/shard-set.ts';
+import { checkComplete, shardFilesIn } from '../records/shard-file.ts';
 import { requireSystem } from '../scenarios/format/plan-names.ts';
 import { versionsOf } from './campaign.ts';
 import type { Ending, FuzzContext } from './conclusion.ts';

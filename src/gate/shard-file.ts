@@ -14,7 +14,7 @@ import { maskedBesidePlans, warnOfSecrets } from '../plan/secrets/leaving.ts';
 import { hasSecrets, maskedData } from '../plan/secrets/masking.ts';
 import type { Shard } from '../plan/shard.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
-import { checkComplete, shardFilesIn } from '../records/shard-set.ts';
+import { checkComplete, shardFilesIn } from '../records/shard-file.ts';
 import { sha256 } from './attestation.ts';
 import type { Builds } from './builds.ts';
 import { type GateRecords, unpackRuns } from './records.ts';
