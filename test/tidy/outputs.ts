@@ -16,7 +16,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'campaign/storage/database/campaign-store.ts',
   ],
   'plans and masked results, for workers': ['campaign/workers/bullmq/job.ts'],
-  'plans and masked results, for the merge of a gate': ['gate/records.ts', 'gate/shard-file.ts'],
+  'plans and masked results, for the merge of a gate': ['gate/records.ts'],
   'a pack takes no file with a secret': ['campaign/storage/pack/pack.ts'],
   'the numbers of system calls, for workers': ['campaign/settle/differing-call.ts'],
   'they print only our own words': [
@@ -31,7 +31,10 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
     'cli/shrink/shrink.ts',
     'setup/',
   ],
-  'masked data under a checksum, and copies of what a shard has masked': ['fuzz/shard-'],
+  'masked data under a checksum, and copies of what a shard has masked': [
+    'records/shard-file.ts',
+    'fuzz/shard-bundles.ts',
+  ],
   'the documented exports': ['cli/replay/export-files.ts', 'linux/debugging/core-file.ts'],
   'the memory and disks of programs and servers': [
     'linux/',

@@ -48,7 +48,7 @@ export async function fuzz(
   // A command that is mistaken, or that has no Redis, leaves no campaign behind: a later --resume would take it.
   try {
     if (options.merge !== undefined) {
-      const shards = readShards(options.merge, context);
+      const shards = await readShards(options.merge, context);
       store = openStore(options);
       const merged = await mergeShards(shards, { ...context, store });
       const code = print(merged, { ...context, store });
