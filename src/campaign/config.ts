@@ -47,6 +47,20 @@ export async function readConfig(file: string): Promise<Defined[]> {
   return systems;
 }
 
+/** The systems of the command's config, or only the one that `--system` names. */
+export async function chosenSystems(wanted: string | undefined): Promise<Defined[]> {
+  const file = activeConfig()?.file;
+  if (file === undefined)
+    throw new UserError(
+      'there is no firedrill.config.* here',
+      'write one with firedrill init, or name it with --config',
+    );
+  const systems = await readConfig(file);
+  const chosen = systems.filter(({ name }) => name === (wanted ?? name));
+  if (chosen.length > 0) return chosen;
+  throw new UserError(`${file} has no system ${wanted}`, `use one of ${systems.map(({ name }) => name).join(', ')}`);
+}
+
 /** Prepares these systems and adds them for all commands. */
 export async function addSystems(systems: readonly Defined[], use?: BaselineUse): Promise<void> {
   for (const system of systems) {

@@ -9,6 +9,9 @@ export const GRACE_MS = 3_000;
 /** A run takes up to so many times longer when it is recorded. */
 export const RECORDING_FACTOR = 2;
 
+/** Node fires a longer timer at once. */
+export const TIMER_MS_MAX = 2 ** 31 - 2;
+
 /** Makes runs in this process that reject with `OutOfTime` if they have not ended at `lastMs`. */
 export function cutOffAt<Plan, Options extends RunOptions, Outcome>(
   lastMs: number,

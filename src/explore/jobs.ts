@@ -1,13 +1,12 @@
 /** The worker processes of an exploration. It makes every run itself for which they give no result. */
 
+import { TIMER_MS_MAX } from '../campaign/time-limit.ts';
 import { defaultJobs } from '../campaign/workers/default-jobs.ts';
 import { Pool, type PoolRun, workerEntry } from '../campaign/workers/pool.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isLost } from '../plan/result.ts';
 
-/** Node fires a longer timer at once. */
-const TIMER_MS_MAX = 2 ** 31 - 2;
 const WATCHDOG_MS = 600_000;
 /** Starting Node and loading firedrill, which comes on top of preparing the system. */
 const START_MS = 1_000;

@@ -2,10 +2,8 @@ import type { CampaignEngine, RangeSource } from '../campaign/workers/engine.ts'
 import { type Expand, LocalEngine } from '../campaign/workers/engine-local.ts';
 import { plansOf } from '../campaign/workers/expand.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { UserError } from '../plan/user-error.ts';
 import type { TextOutput } from '../report/text-output.ts';
 import type { Engine } from '../results/engine.ts';
-import type { FuzzOptions } from './options.ts';
 
 /**
  * Wall time after which a run of a campaign is killed, to be repeated with ten times as much. Its limit of events
@@ -13,29 +11,24 @@ import type { FuzzOptions } from './options.ts';
  */
 const WATCHDOG_MS_MAX = 20_000;
 
-/** The engine that the options name. Libraries of a queue are loaded only for it. */
+/** The workers behind this Redis, or else those of this machine. The queue's libraries are loaded only when needed. */
 export async function engineOf(
-  { engine: name, redis }: Pick<FuzzOptions, 'engine' | 'redis'>,
+  redis: string | null,
   jobs: number,
   engine: Engine,
   out: TextOutput,
 ): Promise<CampaignEngine> {
   const expand = await expander(engine);
-  switch (name) {
-    case 'local':
-      return new LocalEngine({
-        jobs,
-        worker: engine.worker,
-        watchdogMs: Math.min(engine.watchdogMs, WATCHDOG_MS_MAX),
-        expand,
-      });
-    case 'bullmq': {
-      if (redis === null) throw new UserError('--engine bullmq needs --redis', 'add --redis redis://host:6379');
-      const { bullmqEngine } = await import('../campaign/workers/bullmq/engine-bullmq.ts');
-      const report = (text: string): void => out.stderr(`${text}\n`);
-      return bullmqEngine({ redis, version: engine.versions.firedrill, report, expand });
-    }
-  }
+  if (redis === null)
+    return new LocalEngine({
+      jobs,
+      worker: engine.worker,
+      watchdogMs: Math.min(engine.watchdogMs, WATCHDOG_MS_MAX),
+      expand,
+    });
+  const { bullmqEngine } = await import('../campaign/workers/bullmq/engine-bullmq.ts');
+  const report = (text: string): void => out.stderr(`${text}\n`);
+  return bullmqEngine({ redis, version: engine.versions.firedrill, report, expand });
 }
 
 /** Scenario files were read and checked once, by the command's own source of scenarios. */

@@ -4,6 +4,7 @@ import { bundleOf } from '../campaign/storage/bundles/bundle.ts';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
 import type { RunRow } from '../campaign/storage/database/rows.ts';
+import { TIMER_MS_MAX } from '../campaign/time-limit.ts';
 import { type CampaignEngine, workersOf } from '../campaign/workers/engine.ts';
 import { announceWait } from '../campaign/workers/run-progress.ts';
 import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
@@ -33,8 +34,6 @@ export interface HandOver {
 const USEFUL_RUNS = 5;
 /** The rest of a failure's time is for the work after its last run, which cannot be cut off. */
 const SHARE_OF_RUNS = 0.9;
-/** The longest delay of a timer. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** A model's failures, races and a failed run without faults are only explained, and need no worker for that. */
 export function needsHandOver({ planJson }: RunRow): boolean {

@@ -105,8 +105,7 @@ async function shrinkLocally(
   session: Session & Pick<HandOver, 'id' | 'untilMs'>,
 ): Promise<void> {
   const { engine, jobs, out, news, options } = session;
-  const workers =
-    options.engine === 'local' ? given : await engineOf({ engine: 'local', redis: null }, jobs, engine, out);
+  const workers = options.engine === 'local' ? given : await engineOf(null, jobs, engine, out);
   try {
     await handOver(rows, {
       ...session,

@@ -1,6 +1,7 @@
 /** Runs everything that a policy asks of one shard, side by side, and records it. Nothing is judged here. */
 
 import { widerWindow } from '../campaign/search/window.ts';
+import { TIMER_MS_MAX } from '../campaign/time-limit.ts';
 import type { CampaignEngine } from '../campaign/workers/engine.ts';
 import { addedSystems } from '../cluster/registry/registry.ts';
 import { searchFirst } from '../fuzz/races.ts';
@@ -21,9 +22,6 @@ import { FIRST_PLACE, type GateRecords } from './records.ts';
 import { type GateSearch, searchesOf, sizeOfShard, TIMED_SEEDS_MIN } from './searches.ts';
 import { RunStream } from './stream.ts';
 import type { GateWork } from './work.ts';
-
-/** Node fires a longer timer at once. */
-const TIMER_MS_MAX = 2 ** 31 - 2;
 
 interface Setting {
   readonly work: GateWork;

@@ -218,7 +218,7 @@ it.each([
   ['--merge', 'needs the folders'],
   ['--merge a --shard 1/2', 'exclude each other'],
   ['gate.yaml', 'write --policy'],
-  ['--engine bullmq', 'need each other'],
+  ['--engine bullmq', 'needs --redis'],
 ])('gate %s is rejected', async (line, words) => {
   expect(await firedrill('gate', ...line.split(' '))).toMatchObject({ code: 64, err: expect.stringContaining(words) });
 });

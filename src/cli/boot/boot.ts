@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { type BootEnding, type Booted, bootOnce, isShownUp } from '../../assembly/boot.ts';
 import { type Cost, cpuText, withLongerStall } from '../../assembly/boot-cost.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
-import { readConfig } from '../../campaign/config.ts';
+import { chosenSystems } from '../../campaign/config.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { withoutColours } from '../../plan/log-line.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -30,16 +30,7 @@ const ADD_HOST = 'If the system needs such a host, correct its name, or add a pr
 const seconds = (us: Us): string => (us / SECOND).toFixed(3);
 
 async function chosenSystem(wanted: string | undefined): Promise<[name: string, definition: SystemDefinition]> {
-  const file = activeConfig()?.file;
-  if (file === undefined)
-    throw new UserError(
-      'there is no firedrill.config.* here',
-      'write one with firedrill init, or name it with --config',
-    );
-  const systems = await readConfig(file);
-  const system = systems.find(({ name }) => name === (wanted ?? name));
-  if (system === undefined)
-    throw new UserError(`${file} has no system ${wanted}`, `use one of ${systems.map(({ name }) => name).join(', ')}`);
+  const system = (await chosenSystems(wanted))[0]!;
   const definition = definitionOf(system);
   if (definition !== undefined) return [system.name, definition];
   throw new UserError(`${system.name} does not come from defineSystem`, 'try it with firedrill explore --seeds 1');

@@ -1,11 +1,10 @@
-import { activeConfig } from '../../campaign/active-config.ts';
-import { readConfig } from '../../campaign/config.ts';
+import { chosenSystems } from '../../campaign/config.ts';
 import { searchEndsMs } from '../../campaign/time-limit.ts';
 import type { Variables } from '../../explore/budget.ts';
 import { exploreSeeds } from '../../explore/exploration.ts';
 import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
-import { isUserError, UserError } from '../../plan/user-error.ts';
+import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { untestedText } from '../../results/time-limit.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
@@ -49,19 +48,7 @@ export async function explore(
   out: CommandOutput,
   beganMs = performance.now(),
 ): Promise<number> {
-  const file = activeConfig()?.file;
-  if (file === undefined)
-    throw new UserError(
-      'there is no firedrill.config.* here',
-      'write one with firedrill init, or name it with --config',
-    );
-  const systems = await readConfig(file);
-  const chosen = systems.filter(({ name }) => (options.system ?? name) === name);
-  if (chosen.length === 0)
-    throw new UserError(
-      `${file} has no system ${options.system}`,
-      `use one of ${systems.map(({ name }) => name).join(', ')}`,
-    );
+  const chosen = await chosenSystems(options.system);
   const ends: Ended[] = [];
   const { reports, jobs, all, only, shrinkUs } = options;
   const how = {

@@ -57,7 +57,7 @@ export async function fuzz(
     }
     const begin = await campaignOf(options, engine);
     const jobs = options.jobs ?? defaultJobs();
-    workers = await engineOf(options, jobs, engine, out);
+    workers = await engineOf(options.redis, jobs, engine, out);
     store = openStore(options);
     const campaign = begin(store);
     const { id, spec } = campaign.record;

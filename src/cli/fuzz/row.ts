@@ -4,6 +4,7 @@ import type { Variant } from '../../plan/plan.ts';
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readFor, readInteger, readJobs, readSeeds } from '../argument-values.ts';
+import { ENGINE_OPTIONS, readRedis, readShardFolders } from '../machine-options.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
@@ -76,11 +77,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     flag('resume', 'continue the newest unfinished campaign in the database'),
     value('strategy', 'how random faults are chosen (default: portfolio, a mixture of the others)', STRATEGY_NAMES),
     flag('unrestricted', 'also generate plans beyond the fault budget, whose failures count as inconclusive'),
-    value('engine', 'run the plans on this machine (local), or on workers behind a Redis queue (bullmq)', [
-      'local',
-      'bullmq',
-    ]),
-    value('redis', 'the Redis of --engine bullmq, such as redis://host:6379'),
+    ...ENGINE_OPTIONS,
     value('reports', 'folder of the reports (default: reports)'),
     value('corpus', 'folder of kept failures, which decides whether a failure is new (default: corpus)'),
     value('keep', 'write the final report to kept/NAME.json and kept/NAME.md in the folder of the reports'),
@@ -109,16 +106,10 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
 
 function readFuzz(values: Record<string, unknown>): FuzzOptions {
   const reports = text(values, 'reports') ?? 'reports';
-  const engine = text(values, 'engine') === 'bullmq' ? 'bullmq' : 'local';
-  const redis = text(values, 'redis') ?? null;
-  if (redis !== null && engine === 'local') {
-    throw new UserError('--redis is for --engine bullmq', 'add --engine bullmq, or leave out --redis');
-  }
+  const redis = readRedis(values) ?? null;
+  const engine = redis === null ? 'local' : 'bullmq';
   if (engine === 'bullmq' && isSet(values, 'coverage')) {
     throw new UserError('--coverage counts only on this machine', 'leave out --coverage or --engine bullmq');
-  }
-  if (redis === null && engine === 'bullmq') {
-    throw new UserError('--engine bullmq needs --redis', 'add --redis redis://host:6379');
   }
   return {
     system: text(values, 'system') ?? null,
@@ -192,16 +183,8 @@ const OPTIONS_OF_MERGE = [
 ];
 
 function readMerge(values: Record<string, unknown>): Pick<FuzzOptions, 'merge'> {
-  const folders = list(values, 'files');
-  if (!isSet(values, 'merge')) {
-    if (folders.length === 0) return {};
-    throw new UserError(
-      `${folders[0]} belongs to no option`,
-      'write --scenario before a scenario, or --merge before the folders of shards',
-    );
-  }
-  if (folders.length === 0)
-    throw new UserError('--merge needs the folders of the shards', 'name them, as in --merge shards/1 shards/2');
+  const folders = readShardFolders(values, 'scenario');
+  if (folders === undefined) return {};
   const other = FUZZ.options.find(({ name }) => values[name] && !OPTIONS_OF_MERGE.includes(name))?.name;
   if (other !== undefined)
     throw new UserError(`--merge and --${other} exclude each other`, `give --${other} only to the shards`);

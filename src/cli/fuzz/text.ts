@@ -1,6 +1,7 @@
 /** What a campaign prints at its end. */
 
 import { basename } from 'node:path';
+import { todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { seenText } from '../../campaign/known-failures/triage.ts';
 import { hasExpired } from '../../campaign/known-failures/waivers.ts';
 import { firedrill } from '../../campaign/project.ts';
@@ -148,8 +149,7 @@ function limitRows(report: FuzzReport): Part[] {
     expected > 0 && `failures that the scenario expects in ${countText(expected, 'run')}`,
     ...ignoredItems(exercised),
   ];
-  const today = new Date().toISOString().slice(0, 10);
-  const expired = accepted.counts.filter((each) => hasExpired(each, today)).length;
+  const expired = accepted.counts.filter((each) => hasExpired(each, todayInUtc())).length;
   const canResume = campaign.state === 'interrupted' && campaign.shards === undefined;
   const hasFailed = report.exitCode === EXIT.unexpected;
   const limits = [

@@ -128,7 +128,7 @@ async function withWorkers<Value>(
   const workers =
     redis === undefined
       ? new LocalEngine({ jobs: jobs ?? defaultJobs(), worker: engine.worker, watchdogMs: engine.watchdogMs })
-      : await engineOf({ engine: 'bullmq', redis }, 0, engine, out);
+      : await engineOf(redis, 0, engine, out);
   // Ctrl-C must leave no worker computing, and no run in a queue.
   const close = (): Promise<void> => workers.close();
   const end = (signal: NodeJS.Signals): unknown => close().then(() => process.exit(signal === 'SIGINT' ? 130 : 143));

@@ -1,7 +1,8 @@
 import { readShard } from '../../plan/shard.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
+import { ENGINE_OPTIONS, readRedis, readShardFolders } from '../machine-options.ts';
+import { flag, isSet, JSON_FLAG, type Row, SCENARIOS_OPTION, text, VERBOSE_FLAG, value } from '../row.ts';
 import type { GateOptions } from './gate.ts';
 
 export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }> = {
@@ -31,11 +32,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
     value('shard', 'make only this part of the runs, such as 1/3, and leave their records in --reports'),
     flag('merge', 'give the verdict and the attestation from the records of all shards'),
     flag('strength', "turn off one sync of your programs at a time, and report whether the policy's runs notice"),
-    value('engine', 'run the plans on this machine (local), or on workers behind a Redis queue (bullmq)', [
-      'local',
-      'bullmq',
-    ]),
-    value('redis', 'the Redis of --engine bullmq, such as redis://host:6379'),
+    ...ENGINE_OPTIONS,
     VERBOSE_FLAG,
     JSON_FLAG,
   ],
@@ -83,26 +80,16 @@ function readOptions(values: Record<string, unknown>): GateOptions {
 }
 
 function readMachines(values: Record<string, unknown>): Pick<GateOptions, 'shard' | 'merge' | 'redis'> {
-  const [shard, redis, files] = [text(values, 'shard'), text(values, 'redis'), list(values, 'files')];
+  const shard = text(values, 'shard');
   const [one, other] = ['verify', 'merge', 'strength', 'shard'].filter((name) => values[name]);
   if (other !== undefined) throw new UserError(`--${one} and --${other} exclude each other`, 'leave out one of them');
-  if (redis !== undefined && (one === 'verify' || one === 'merge'))
+  if (text(values, 'redis') !== undefined && (one === 'verify' || one === 'merge'))
     throw new UserError(`--${one} needs no workers`, 'leave out --engine and --redis');
-  if (isSet(values, 'merge') && files.length === 0)
-    throw new UserError('--merge needs the folders of the shards', 'name them, as in --merge shards/1 shards/2');
-  if (!isSet(values, 'merge') && files.length > 0)
-    throw new UserError(
-      `${files[0]} belongs to no option`,
-      'write --policy before a policy, or --merge before the folders of shards',
-    );
-  if ((text(values, 'engine') === 'bullmq') !== (redis !== undefined))
-    throw new UserError(
-      '--engine bullmq and --redis need each other',
-      'write --engine bullmq --redis redis://host:6379',
-    );
+  const merge = readShardFolders(values, 'policy');
+  const redis = readRedis(values);
   return {
     ...(shard !== undefined && { shard: readShard(shard) }),
-    ...(files.length > 0 && { merge: files }),
+    ...(merge && { merge }),
     ...(redis !== undefined && { redis }),
   };
 }

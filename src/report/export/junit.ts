@@ -1,5 +1,6 @@
 import { countText } from '../../plan/count-text.ts';
 import { runName } from '../../plan/run-name.ts';
+import { isUnreliable } from '../../plan/run-record.ts';
 import { exercisedLines } from '../exercised.ts';
 import { type Explanation, explanationLines } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
@@ -9,7 +10,6 @@ import { element, type XmlElement, xmlText } from './xml.ts';
 
 /** Runs that a test case names. */
 const NAMED_MAX = 20;
-const LOST: readonly string[] = ['crashed', 'hung', 'nondeterminism'];
 
 /**
  * A report as JUnit XML: a suite for each scenario, a test case for each of its groups of seeds. What proves nothing is
@@ -72,8 +72,8 @@ function groupCases(model: ReportModel, group: ReportGroup, runs: readonly Repor
   // CI systems follow a test by its name from night to night, so nothing that changes stands in it.
   const name = `${variant} ${profile}`;
   const unexpected = runs.filter(({ expected, verdict }) => !expected && verdict !== 'inconclusive');
-  const lost = runs.filter(({ reason }) => LOST.includes(reason));
-  const vague = runs.filter(({ verdict, reason }) => verdict === 'inconclusive' && !LOST.includes(reason));
+  const lost = runs.filter(isUnreliable);
+  const vague = runs.filter(({ verdict, reason }) => verdict === 'inconclusive' && !isUnreliable({ reason }));
   const cases: XmlElement[] = [];
   const time = (wallMs / 1_000).toFixed(3);
   if (inconclusive < group.runs || lost.length > 0) {
