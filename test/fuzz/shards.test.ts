@@ -67,7 +67,7 @@ it('the report of a merge does not pass if the time of one shard ended before it
     .update(readFileSync(`${stem}.db`))
     .digest('hex');
   writeFileSync(`${stem}.json`, JSON.stringify({ ...manifest, sha256 }));
-  expect((await run('fuzz --merge s --reports all')).code).toBe(2);
+  expect((await run('fuzz --merge s --reports all --verbose')).code).toBe(2);
   const { conclusion } = JSON.parse((await run('report all/campaigns.db --format json')).out);
   expect(conclusion).toMatchObject({ exitCode: 2, reasons: [expect.stringContaining('in shard 2/2, the time ended')] });
 });

@@ -179,6 +179,7 @@ const OPTIONS_OF_MERGE = [
   'corpus',
   'keep',
   'rare',
+  'verbose',
   'json',
 ];
 
