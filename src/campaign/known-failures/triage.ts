@@ -1,3 +1,7 @@
+/**
+ * Decides whether a failure is new. signature.ts names a failure, and waivers.ts tells failures with one name apart.
+ * A failure can be known from an earlier campaign, from the accepted failures (accepted.ts) or from the corpus (corpus.ts).
+ */
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import type { CampaignStore } from '../storage/database/campaign-store.ts';
 import type { RunRow, SignatureRow } from '../storage/database/rows.ts';

@@ -1,3 +1,7 @@
+/**
+ * The loop of a search, which `explore`, `fuzz` and `gate` share. search.ts chooses each plan from the earlier results,
+ * and this loop keeps the workers busy with them. coordinator.ts runs it for a campaign that is stored and can be resumed.
+ */
 import type { Slot } from '../order.ts';
 import type { Search } from './search.ts';
 

@@ -1,3 +1,7 @@
+/**
+ * Where runs are made. A command gives ranges of plans to a `CampaignEngine`. engine-local.ts runs them in the child
+ * processes of pool.ts, and the folder bullmq sends them to other machines. worker-runs.ts is the side of a worker.
+ */
 import type { RunPlan } from '../../plan/plan.ts';
 import type { PoolRun } from './pool.ts';
 import type { ExplainRequest, RunRequest } from './worker-protocol.ts';

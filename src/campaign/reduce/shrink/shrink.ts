@@ -1,3 +1,7 @@
+/**
+ * Makes a failing plan smaller. Each pass proposes simpler plans, and search.ts keeps those that fail in the same way.
+ * The folder retest looks for a stored failure in another build, and the folder bisect finds the commit that caused it.
+ */
 import { systemOf } from '../../../engine/systems/known.ts';
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';

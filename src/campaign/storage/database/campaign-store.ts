@@ -1,3 +1,7 @@
+/**
+ * The database of campaigns. schema.ts has its tables and migrations, and ../run-row.ts makes the row of a run.
+ * Single failures are stored as files instead: the folder bundles has their plans, and the folder pack their programs.
+ */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type Database from 'better-sqlite3';
 import type { BinaryCoverage } from '../../../plan/own-code.ts';
