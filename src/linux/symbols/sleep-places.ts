@@ -43,7 +43,7 @@ const GO_CALLS: Readonly<Record<string, string>> = {
   'time.Since': 'clock',
 };
 /** That holds for these releases. Older ones pass arguments on the stack, or do not name their release in this way. */
-const [GO_OLDEST, GO_NEWEST] = [18, 26];
+const [GO_OLDEST, GO_NEWEST] = [18, 27];
 const GO_RELEASE_OFFSET = 33;
 
 /** Without optimisation, C++ locks in the constructors of its guards. */
