@@ -1,5 +1,6 @@
 /** What the runs of a definition check, and what it has turned off, in the words of a verdict. */
 import type { Scope } from '../../engine/system.ts';
+import { THREAD_SLEEP } from '../../plan/sleeps.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from './definition.ts';
 import type { SystemDefinition } from './programs.ts';
 
@@ -10,7 +11,8 @@ const holding = (rows: readonly Row[]): string[] => rows.flatMap(([words, holds]
 const plainly = (rows: readonly Row[]): string[] =>
   rows.flatMap(([words, holds, plain = words]) => (holds ? plain : []));
 
-export function scopeOf(definition: SystemDefinition): Scope {
+/** `exposed` has the hosts that each kind of fault can hit, if a run without faults has shown that. */
+export function scopeOf(definition: SystemDefinition, exposed?: Readonly<Record<string, readonly number[]>>): Scope {
   const { workload, clients, journeys, auditors, state, properties = {}, faults = USUAL_FAULTS } = definition;
   const hasClient = workload !== undefined || countOf(clients) + countOf(journeys) + countOf(auditors) > 0;
   const lacks = (kind: string): boolean => !faults.some((each) => each === kind);
@@ -37,6 +39,10 @@ export function scopeOf(definition: SystemDefinition): Scope {
       `${missing.length} of the ${USUAL_FAULTS.length} default kinds of faults, which "faults" in the config does not list`,
     ],
     ['disk errors', workload && DISK_ERRORS.every(lacks), 'injected disk errors, which are off by default'],
+    [
+      `${THREAD_SLEEP}, because no thread came to a place where it can sleep safely`,
+      !lacks(THREAD_SLEEP) && exposed?.[THREAD_SLEEP]?.length === 0,
+    ],
     ['the last restart (finalRestart)', definition.finalRestart === false],
     ['failing on a crash (failOnCrash)', definition.failOnCrash === 'none'],
     ['the check for work (requireWork)', definition.requireWork === false],

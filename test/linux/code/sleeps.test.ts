@@ -107,6 +107,15 @@ it('seeds keep to faultMsMax', async () => {
   expect(durations.filter((us) => us === 0 || us > 300 * MS)).toEqual([]);
 });
 
+it('a verdict names the fault as left out if no thread can sleep', async () => {
+  const leftOut = async (more: Partial<SystemDefinition>) =>
+    (await systemOf(defined('reign', more))).scope!.plain.turnedOff.filter((each) => each.includes('thread.sleep'));
+  const services = { db: { command: ['sleep', '1000'] } };
+  expect(await leftOut({ services })).toHaveLength(1);
+  expect(await leftOut({ services, faults: ['process.pause'] })).toEqual([]);
+  expect(await leftOut({})).toEqual([]);
+});
+
 it('a config must allow pauses, and a named place must exist', async () => {
   await expect(async () => systemOf(defined('reign', { faults: ['thread.sleep'] }))).rejects.toThrow(
     'needs process.pause',
