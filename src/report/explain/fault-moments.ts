@@ -5,7 +5,7 @@ import { faultKind } from '../../faults/kinds.ts';
 import { labelKey } from '../../faults/strike.ts';
 import { NEXT_EPISODE } from '../../plan/cluster-episodes.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { plannedLabel } from '../../plan/rounds.ts';
+import { plannedLabel, ROUND } from '../../plan/rounds.ts';
 import type { FaultEvent } from '../../sim/events.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
@@ -127,6 +127,8 @@ function described(fault: FaultPlan, kind: FaultKind | null, names: string): str
 
 function inWorkload({ records, nameOf }: FailedRun, moment: FaultMoment): FaultMoment {
   const { kind, label, params } = moment.fault;
+  // A round counts as load and has a parameter `writes`, but it is no burst.
+  if (kind === ROUND) return moment;
   if (moment.traits.ordinary === 'action') {
     const action = `the action ${kind.slice('action.'.length)}`;
     return { ...moment, text: `${action} is requested`, cause: `${action} on ${listText(moment.hosts.map(nameOf))}` };

@@ -1,8 +1,11 @@
 /** The short explanation of each kind of symptom, from traces whose records have events and no words. */
 import { expect, it } from 'vitest';
 import { addressOf } from '../../../src/kernel/packet.ts';
+import { PLAIN, ROUND } from '../../../src/plan/rounds.ts';
 import { clusterMoments } from '../../../src/replicated/moments.ts';
+import { ROUND_KIND } from '../../../src/replicated/rounds/kind.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';
+import { allFaultMoments } from '../../../src/report/explain/fault-moments.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 import { narratorWith } from '../../../src/system/explain/narrator.ts';
 
@@ -294,4 +297,11 @@ it('a failed start has the disk error on its file, and not the errors on other f
   ];
   const args = { on: 'n1', lastWords: 'panic: bad page', crashStack: 'logger.Panicf\ncheck_page\nmain' };
   expect(explained('INV-RECOVERS', 'service-stays-down', args, rows)).toMatchSnapshot();
+});
+
+it('a round is blamed as a round, and not as a burst of writes', () => {
+  const [, host, event] = fault(0, N2, ROUND, PLAIN);
+  const records = [{ atUs: 0, kind: RECORD.fault, host, c: 0, event }];
+  const run = { plan: { faults: [] }, records, finding: { atUs: 1 }, nameOf: () => 'n2' };
+  expect(allFaultMoments(run as never, [ROUND_KIND])).toMatchObject([{ cause: 'the cluster.round fault on n2' }]);
 });
