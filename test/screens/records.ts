@@ -39,7 +39,7 @@ export function enterRecords(): { bundle: string } {
 const SCOPE = {
   checks: ['that the key-value test clients get correct answers and that nothing crashes by itself'],
   leftOut: [
-    '17 of the 19 default kinds of faults, which "faults" in the config does not list',
+    '17 of the 19 fault types that are on by default, as "faults" in defineSystem() omits them',
     'injected disk errors, which are off by default',
   ],
   hasCluster: true,

@@ -1,6 +1,5 @@
 /** What a campaign prints at its end. */
 
-import { basename } from 'node:path';
 import { todayInUtc } from '../../campaign/known-failures/accepted.ts';
 import { seenText } from '../../campaign/known-failures/triage.ts';
 import { hasExpired } from '../../campaign/known-failures/waivers.ts';
@@ -94,7 +93,7 @@ function plainShrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] 
   const smaller =
     before === after
       ? 'simplified, with as many faults'
-      : `still fails with ${after || 'none'} of its ${countText(before, 'planned fault')}`;
+      : `simplified from ${countText(before, 'injected fault')} to ${after}, and it still fails`;
   return [
     ...(shrunk ? [smaller] : []),
     ...(left.length > 0 ? [`no time was left to ${listText(left.map((work) => words[work]))}`] : []),
@@ -116,8 +115,7 @@ function failuresOf(report: FuzzReport): ShownFailure[] {
   const shown = (each: ReportedSignature): ShownFailure => {
     const { triage, count, bundle } = each;
     const share = `seen in ${count} of ${countText(report.summary.runs, 'run')}`;
-    const history =
-      triage.seen === 'new' ? `not known from earlier searches in ${basename(report.campaign.db)}` : seenText(triage);
+    const history = triage.seen === 'new' ? 'not in the stored results of earlier fuzz commands' : seenText(triage);
     return {
       label: triage.seen === 'new' || triage.seen === 'corpus' ? 'NEW' : 'KNOWN',
       document: documentOf(each),
@@ -179,7 +177,7 @@ function problemRows({ nothingTested, problems, lost, nondeterministic, summary 
     ...lost.map((run) => `firedrill ${run.reason} in ${runWords(run)}, which says nothing about the system`),
     ...exceeded.map(({ reason, runs, share, barShare }) => {
       const what = REASONS[reason] ?? `ended as ${reason}`;
-      return `${countText(runs, 'run')} ${what} (${percent(share)}, and ${percent(barShare)} are allowed)`;
+      return `${countText(runs, 'run')} ${what} (${percent(share)}, and firedrill's fixed limit is ${percent(barShare)})`;
     }),
     exceeded.length > 0 && summary.firstVacuous,
   ];
@@ -203,8 +201,8 @@ function verdictOf(report: FuzzReport, failures: readonly ShownFailure[]): Verdi
   if (exitCode !== EXIT.expected)
     return {
       tone: 'doubtful',
-      text: 'fuzz INCONCLUSIVE: no unexpected failure, but too little was shown for a pass',
-      plain: `fuzz INCONCLUSIVE: ${noFailureText(summary)}, but too little was shown for a pass`,
+      text: 'fuzz INCONCLUSIVE: no unexpected failure, but too little was tested for a pass',
+      plain: `fuzz INCONCLUSIVE: ${noFailureText(summary)}, but too little was tested for a pass`,
     };
   const caveat =
     summary.passed === 0 && summary.accepted

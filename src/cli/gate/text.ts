@@ -123,12 +123,18 @@ function testedRows({ attestation, model }: EndedGate): Part[] {
 function canaryItems({ canaries, code, verdict }: Attested): string[] {
   const own = canaries.filter(({ system }) => code?.some((each) => each.system === system) ?? true);
   if (own.length === 0)
-    return verdict === 'passed' ? ['none: no bug was planted in the system to show that this gate can fail'] : [];
+    return verdict === 'passed'
+      ? ['none: "canaries" in the policy can plant a bug, to show that this gate can fail']
+      : [];
   const names = (some: typeof own): string => listText([...new Set(some.map(({ id }) => id))]);
   const [found, open] = [own.filter(({ killed }) => killed), own.filter(({ isUndecided }) => isUndecided)];
   const judged = own.length - open.length;
   return [
-    ...(judged === 0 ? [] : [`found ${found.length} of ${countText(judged, 'bug')} planted to test this gate`]),
+    ...(judged === 0
+      ? []
+      : [
+          `found ${found.length} of ${countText(judged, 'bug')} planted on purpose, as the policy asks, to test this gate`,
+        ]),
     ...(open.length === 0 ? [] : [`${names(open)} cannot be judged until the failure is fixed`]),
   ];
 }
@@ -184,8 +190,8 @@ function verdictOf(attestation: Attested, failures: number, problems: number): V
   return exitCode === EXIT.inconclusive
     ? {
         tone: 'doubtful',
-        text: `gate INCONCLUSIVE: no unexpected failure, but too little was shown to release ${what}`,
-        plain: `gate INCONCLUSIVE: ${noFailureText(totals)}, but too little was shown to release ${what}`,
+        text: `gate INCONCLUSIVE: no unexpected failure, but too little was tested to release ${what}`,
+        plain: `gate INCONCLUSIVE: ${noFailureText(totals)}, but too little was tested to release ${what}`,
       }
     : {
         tone: 'bad',

@@ -110,7 +110,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
     report(judged, divergences, { json: options.json, isBrief, course }, out);
   }
-  if (!options.json) for (const line of loggedLines(runs, options, engine)) out.stdout(`${line}\n`);
+  if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
   if (isBrief) {
     const { writeOwnReport } = await import('../../results/of-runs.ts');
     const about = { name: 'run', title: `runs of ${countText(scenarios.size, 'scenario')}`, source: 'firedrill run' };
@@ -127,13 +127,21 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   return exitCode;
 }
 
-function loggedLines(runs: readonly PoolRun[], { reports }: RunCommandOptions, { versions }: Engine): string[] {
+function loggedLines(
+  runs: readonly PoolRun[],
+  { reports }: RunCommandOptions,
+  { versions }: Engine,
+  isVerbose = false,
+): string[] {
   const logged = new LoggedErrorSum();
   for (const { result } of runs) {
     logged.add(result);
     logged.offer(result);
   }
-  return logged.report(reports, (path, result) => writeBundle(path, bundleOf(result, versions))).lines;
+  const { list, lines } = logged.report(reports, (path, result) => writeBundle(path, bundleOf(result, versions)));
+  // Any fault makes a real library log errors. Other kinds, such as a programming error, are rare and worth their lines.
+  if (isVerbose || list.length <= 1 || list.some(({ kind }) => kind !== 'error line')) return lines;
+  return ['The programs logged errors in runs that passed. --verbose lists them.'];
 }
 
 /** An account costs a further run, so only the first bundle of each failure gets one. A model's is made only to be printed. */

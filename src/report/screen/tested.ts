@@ -12,7 +12,7 @@ type Outcomes = Pick<ReportTotals, 'runs' | 'passed' | 'failed' | 'inconclusive'
 /** The reasons for which a run is inconclusive, in words. */
 export const REASONS: Readonly<Record<string, string>> = {
   vacuous: 'had too little work or too few faults',
-  excused: 'had faults that made recovery impossible',
+  excused: 'had more injected damage than the system is required to survive',
   'out-of-budget': 'reached the limit of events or of simulated time',
   'out-of-model': 'had a fault that the model does not allow for',
 };
@@ -37,9 +37,8 @@ export function workItems(exercised: Exercised | undefined): string[] {
   const requests = sumOf(routes.map((each) => each.requests));
   return present([
     operations > 0 ? countText(operations, 'client operation') : requests > 0 && countText(requests, 'request'),
-    `${countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'fault')} took effect`,
-    points &&
-      `${points.tried} of ${countText(points.reached, 'crash point')} around I/O ${points.tried === 1 ? 'was' : 'were'} tried`,
+    countText(sumOf(faults.map(({ tookEffect }) => tookEffect)), 'injected fault'),
+    points && `crashes forced at ${points.tried} of ${countText(points.reached, 'point')} in I/O code`,
     rounds &&
       `${rounds.pairs.tested} of ${rounds.pairs.possible} pairs of conditions under which nodes fail and return`,
   ]);

@@ -36,7 +36,7 @@ export function scopeOf(definition: SystemDefinition, exposed?: Readonly<Record<
     [
       `${missing.length} of the ${USUAL_FAULTS.length} usual kinds of faults`,
       missing.length > 0,
-      `${missing.length} of the ${USUAL_FAULTS.length} default kinds of faults, which "faults" in the config does not list`,
+      `${missing.length} of the ${USUAL_FAULTS.length} fault types that are on by default, as "faults" in defineSystem() omits them`,
     ],
     ['disk errors', workload && DISK_ERRORS.every(lacks), 'injected disk errors, which are off by default'],
     [

@@ -59,7 +59,7 @@ function firstUnsyncedWrite(before: readonly ProgramLine[], finalPath: string): 
 function lostRename({ before, atUs }: Restart, path: string): Moment[] {
   const rename = before.findLast(({ event }) => event?.type === 'rename' && event.to === path);
   if (rename === undefined) return [];
-  const undone = { ...stepOf(rename, `, which is still not durable at ${secondsText(atUs)}`), mark: 'not synced' };
+  const undone = { ...stepOf(rename, `, which is still not durable at ${secondsText(atUs)}`), mark: 'no fsync yet' };
   const onOld = before.filter(
     ({ place, event }) => place > rename.place && event && 'formerPath' in event && event.formerPath === path,
   );
@@ -82,11 +82,11 @@ function lostWrite(run: FailedRun, { before, atUs }: Restart, path: string, loss
     (line) => line.event?.type === 'remove' && isNear(line) && !isUndone(line) && valuesOf(line).length > 0,
   );
   const unsynced = stepOf(write, `, and no sync of that file ends before the power loss at ${secondsText(atUs)}`);
-  if (removal === undefined) return [{ ...unsynced, mark: 'not synced' }];
+  if (removal === undefined) return [{ ...unsynced, mark: 'no fsync yet' }];
   const held = countText(valuesOf(removal).length, 'acknowledged value');
   const removed = stepOf(removal, `, which holds ${held}; the power loss does not undo this`);
   return [
-    { ...unsynced, mark: 'not synced' },
+    { ...unsynced, mark: 'no fsync yet' },
     { ...removed, mark: 'stays removed' },
   ];
 }

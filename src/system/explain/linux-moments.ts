@@ -152,7 +152,7 @@ export function earlyAnswers(run: FailedRun, lines: readonly ProgramLine[]): Mom
       topic: `${place}`,
     });
     return [
-      { ...step(write.line.place, write.line.text), mark: 'not synced' },
+      { ...step(write.line.place, write.line.text), mark: 'no fsync yet' },
       step(answer.place, `answers ${clients.get(answer.address)} before that write is synced: ${contentOf(answer)}`),
     ];
   });
