@@ -120,7 +120,7 @@ export function briefOf(
   );
   return {
     ...(rounds.length > 0 && { faults: [storyOf(rounds.at(-1)!.fault.params)] }),
-    symptom: (chain.symptom ?? sentence).replace(/\.?$/, '.'),
+    symptom: (chain.symptom ?? sentence).replace(/(?<![.?!])$/, '.'),
     facts: [...[...new Set(proved), ...chain.facts].slice(0, FACTS_MAX - caveats.length), ...caveats],
     steps: [...shown, [end]].map((same) => stepOf(run, same)),
     otherFaults: faults.filter(

@@ -1,4 +1,5 @@
 /** The parts of a screen, and how they share a fixed number of lines. */
+import { countText } from '../../plan/count-text.ts';
 import { masked } from '../../plan/secrets/masking.ts';
 import { widthOf, wrappedCell } from '../fitted-table.ts';
 import { plainText, withoutOrders } from '../plain-text.ts';
@@ -78,7 +79,8 @@ export function row(label: string, list: readonly (string | false | undefined)[]
   if (items.length === 0) return [];
   const width = COLUMNS - LABEL_WIDTH;
   const first = (kept: number): string => items.slice(0, kept).join('; ');
-  const others = (kept: number): string => (kept === items.length ? '' : `; and ${items.length - kept} more`);
+  const others = (kept: number): string =>
+    kept === items.length ? '' : `; and ${countText(items.length - kept, 'more item')}`;
   const heightOf = (kept: number): number => wrapped(first(kept) + others(kept), width).length;
   const lines = (count: number): string[] => {
     let kept = heightOf(items.length) <= count ? items.length : 1;

@@ -305,3 +305,30 @@ it('a round is blamed as a round, and not as a burst of writes', () => {
   const run = { plan: { faults: [] }, records, finding: { atUs: 1 }, nameOf: () => 'n2' };
   expect(allFaultMoments(run as never, [ROUND_KIND])).toMatchObject([{ cause: 'the cluster.round fault on n2' }]);
 });
+
+it('a node that stays behind has the fall of its commit number, and its last disk error', () => {
+  const error: Row = [360, N2, { type: 'failure', call: 'write', errno: 'ENOSPC', path: '/data/meta' }];
+  expect(lagAfter(...restarts(300, N2), error, state(400, N2, 'follower', 0, 0))).toMatch(
+    /ENOSPC.*falls from commit 5 to 0/s,
+  );
+});
+
+it('a crash after a power loss has the write that an earlier kill had left without a sync', () => {
+  const after = (...rows: Row[]): string =>
+    explained('INV-NO-EXCEPTION', 'panic', { on: 'n1', error: 'is the log lost?' }, [
+      writes(100, N1, 'v100'),
+      [101, N1, { type: 'stop', cause: 'crash' }],
+      fault(101, N1, 'process.crash'),
+      [150, N1, { type: 'start' }],
+      [150, N1, { type: 'restart' }],
+      ...rows,
+      ...restarts(300, N1),
+      [300, N1, { type: 'loss', undone: { change: 'write', path: '/data/wal' } }],
+      sends(360, N1, N2),
+      [400, N1, { type: 'exit' }],
+    ]);
+  expect(after()).toMatch(
+    /lost\?\nA write to wal had no finished fsync.*writes wal.*killed.*page cache.*power loss.*loses a write/s,
+  );
+  expect(after([200, N1, { type: 'sync-end', path: '/data/wal' }])).not.toContain('page cache');
+});

@@ -96,11 +96,11 @@ export function ofWrongAnswer(scene: Scene): Chain | undefined {
     !life || (each.value !== life.value && (each.returnUs === null || endOf(each) > life.write.callUs));
   const others = operations.filter(isNews).slice(-OPERATIONS_SHOWN);
   const hosts = fate ? [host] : nodes;
-  // What a node did to its files before the missing write was sent cannot have lost that write.
-  const marked = markedCalls(scene, hosts, fate ? RANK.detail : RANK.context).filter(
-    ({ atUs }) => atUs >= (life?.write.callUs ?? 0),
-  );
   const timesUs = [...others, wrong].map(({ callUs }) => callUs);
+  // What a node did to its files before a write was sent cannot have lost or repeated that write.
+  const marked = markedCalls(scene, hosts, fate ? RANK.detail : RANK.context).filter(
+    ({ atUs }) => atUs >= (life?.write.callUs ?? (isDuplicate(scene) ? Math.min(...timesUs) : 0)),
+  );
   const sinceUs = life?.write.callUs ?? Math.min(...timesUs, ...marked.map(({ atUs }) => atUs));
   const around = aroundAnswer(scene, host, wrong, sinceUs);
   const tail = isDuplicate(scene) ? undefined : staleTail(scene, [host], Infinity, endOf(wrong));

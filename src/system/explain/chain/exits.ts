@@ -7,7 +7,7 @@ import { durationText } from '../../../report/duration.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { callLink, fileName, kindOfName } from './calls.ts';
 import { electionsUntil } from './elections.ts';
-import { diskErrors, lossLinks, markedCalls } from './files.ts';
+import { diskErrors, lossLinks, lostAfterRestart, markedCalls } from './files.ts';
 import { messageIn, recoveryLines, unusualLines } from './printed.ts';
 import type { Part, Scene } from './scene.ts';
 
@@ -103,7 +103,9 @@ export function ofExit(scene: Scene): Chain | undefined {
     : first?.symptom?.isLocal === true;
   const isLocal = isSilent && startedUs > 0 && toUs - startedUs < START_US_MAX;
   const paths = filesConcerned(scene, host, startedUs, toUs, words);
-  const errors = errorsBehind(scene, host, paths, isLocal ? startedUs : undefined, toUs);
+  const errors =
+    errorsBehind(scene, host, paths, isLocal ? startedUs : undefined, toUs) ??
+    (isLocal || toUs - startedUs >= START_US_MAX ? undefined : lostAfterRestart(scene, host, startedUs));
   const electedUs =
     scene
       .all('election')

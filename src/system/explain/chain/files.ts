@@ -69,3 +69,28 @@ export function lossLinks(scene: Scene, host: number, paths: readonly string[], 
   const what = undoneText({ ...undone, path: fileName(undone.path), ...(undone.to && { to: fileName(undone.to) }) });
   return [{ ...scene.linkAt(loss.atUs, host, `loses ${what}`, RANK.evidence), afterFaultOn: host }];
 }
+
+/** A killed program leaves its writes in the page cache. The next one reads them, and may take them for durable. */
+export function lostAfterRestart(scene: Scene, host: number, startedUs: number): Part | undefined {
+  const stoppedUs = scene.on(host, 0, startedUs, 'stop').at(-1)?.atUs ?? startedUs;
+  const restart = scene.on(host, 0, stoppedUs - 1, 'restart').at(-1);
+  if (restart === undefined) return undefined;
+  const bootedUs =
+    scene.on(host, 0, restart.atUs, 'stop').findLast(({ event }) => event.cause === 'power-loss')?.atUs ?? 0;
+  for (const { path } of scene.on(host, stoppedUs, startedUs, 'loss').map(({ event }) => event.undone)) {
+    const calls = scene
+      .on(host, bootedUs + 1, stoppedUs, 'write', 'sync-end')
+      .filter(({ event }) => event.path === path);
+    const write = calls[calls.findLastIndex(({ event }) => event.type === 'sync-end') + 1];
+    if (write === undefined || write.place > restart.place) continue;
+    return {
+      facts: [`A write to ${fileName(path)} had no finished fsync, even after a restart, when the power failed.`],
+      links: [
+        { ...callLink(scene, write, RANK.evidence), mark: 'no fsync yet' },
+        { ...callLink(scene, restart, RANK.evidence, 'starts with that write in the page cache'), afterFaultOn: host },
+        ...lossLinks(scene, host, [path], stoppedUs, startedUs),
+      ],
+    };
+  }
+  return undefined;
+}

@@ -82,6 +82,17 @@ function lastWrite(scene: Scene, host: number, fromUs: number): Link[] {
   return last.map((write) => ({ ...callLink(scene, write, RANK.context), mark: 'its last write', beforeStop: true }));
 }
 
+function lastDiskError(scene: Scene, host: number, fromUs: number): Link[] {
+  const errors = scene.on(host, fromUs, Infinity, 'failure');
+  return errors.slice(-1).map((error) => callLink(scene, error, RANK.evidence));
+}
+
+function lastMoveText(scene: Scene, host: number, commit: number): string {
+  const commits = scene.on(host, 0, Infinity, 'state').flatMap(({ event }) => event.commit ?? []);
+  const before = commits.findLast((each) => each !== commit) ?? 0;
+  return before > commit ? `falls from commit ${before} to ${commit}` : `reaches commit ${commit}`;
+}
+
 function stateText(scene: Scene, host: number): string {
   const { role, term, commit, op } = scene.stateOf(host, Infinity) ?? {};
   const numbers = Object.entries({ term, 'log up to': op, commit }).filter(([, value]) => value !== undefined);
@@ -113,7 +124,7 @@ export function ofLag(scene: Scene): Chain | undefined {
   const calmUs = Math.min(settledUs + SECOND, (settledUs + toUs) / 2);
   const elections = electionsUntil(scene, sinceUs, toUs);
   const stops = {
-    ...scene.linkAt(stuckUs, host, `reaches commit ${commitOf(host)}`, RANK.evidence),
+    ...scene.linkAt(stuckUs, host, lastMoveText(scene, host, commitOf(host)), RANK.evidence),
     mark: 'and gets no further',
     afterFaultOn: host,
   };
@@ -129,6 +140,7 @@ export function ofLag(scene: Scene): Chain | undefined {
     links: [
       ...(isBehind ? [stops, ...transfer.links] : []),
       ...lockLinks(scene, hosts),
+      ...lastDiskError(scene, host, sinceUs),
       // Once a transfer of this leader has failed, its predecessors say nothing.
       ...elections.links.filter(({ rank }) => transfer.facts.length === 0 || rank === RANK.evidence),
       ...lastError(scene, hosts, ledUs),
