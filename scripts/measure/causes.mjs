@@ -33,14 +33,17 @@ async function use(bug, more) {
   return system;
 }
 
-/** The first fatal line that is no disk error, the wrong answer, or the last advance of a node that stays behind. */
+/** The first fatal line that is no disk error, the wrong answer, or the time from which a node stays behind. */
 function symptomUs(records, { site, args, atUs }) {
   const fatal = records.find(({ text }) => /prints FATAL(?!.*(No space|Input\/output))/.test(text));
   const answers = records.flatMap(({ event, a }) => (event?.type === 'operation' && a === 0 ? event.returnUs : []));
   const states = records.filter(({ event, host }) => event?.type === 'state' && `n${host + 1}` === args.on);
   // A node that restarts may report a number again that it had long ago.
   const changed = states.findLastIndex(({ event }) => event.commit !== states.at(-1).event.commit);
-  const stall = site === 'nodes converge' ? states[changed + 1] : undefined;
+  const last = site === 'nodes converge' ? states[changed + 1] : undefined;
+  // In an idle cluster no node advances, so one lags only once another has passed it.
+  const passed = last && records.find(({ event }) => event?.type === 'state' && event.commit > last.event.commit);
+  const stall = passed?.atUs > last?.atUs ? passed : last;
   return Math.min(fatal?.atUs ?? atUs, stall?.atUs ?? atUs, answers.length > 0 ? Math.max(...answers) : atUs);
 }
 

@@ -2,7 +2,7 @@
 
 import { type FailedRun, lastRestartIn } from '../../engine/narrator.ts';
 import type { System } from '../../engine/system.ts';
-import type { RunPlan } from '../../plan/plan.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { ROUND } from '../../plan/rounds.ts';
 import { findingAtCheck, type Shown, shownBy } from '../../plan/same-failure.ts';
@@ -159,12 +159,14 @@ export async function checkFaults(
   const { kept, passing, smaller } = runs;
   const isUnaided = kept.every(isOrdinary);
   const split = await neededSplit({ ...failed, plan }, symptomPlace, isUnaided, run);
+  // A round that never began was in none of these runs. It would take the turn of one that is left out.
+  const hasPart = ({ kind, label }: FaultPlan): boolean => kind !== ROUND || labelsOf(all).has(label);
   const rest = `${countText(untested, 'other fault')} may be needed. \`firedrill shrink\` tests them.`;
   return {
     needless: labelsOf(all.filter((each) => !kept.includes(each))),
     needed: labelsOf(runs.needed),
     isUnsure: false,
-    faults: (runs.plan.seed === plan.seed ? runs.plan : plan).faults,
+    faults: (runs.plan.seed === plan.seed ? runs.plan : plan).faults.filter(hasPart),
     notes: [
       ...kept.flatMap((each) => runs.notes.get(each) ?? []).slice(-NOTES_MAX),
       ...notes,
