@@ -76,11 +76,15 @@ class Omissions {
   }
 
   async tryEach(): Promise<void> {
+    const { kept: before } = this;
     const loads = this.kept.filter((each) => isLoad(each) && each.weight > 0);
     for (const fault of [...this.suspects.toReversed(), ...(loads.length === 1 ? loads : [])]) {
       if (this.needed.includes(fault)) continue;
       if ((await this.tryWith(this.kept.filter((each) => each !== fault))) === 'gone') this.needed.push(fault);
     }
+    // A fault may have been needed only beside one that has since been dropped.
+    if (this.kept !== before && this.needed.length > 1)
+      for (const fault of this.needed) await this.tryWith(this.kept.filter((each) => each !== fault));
   }
 
   private async tryWith(faults: readonly FaultMoment[], base = this.plan): Promise<Shown> {

@@ -1,11 +1,13 @@
 /** The short explanation of each kind of symptom, from traces whose records have events and no words. */
 import { expect, it } from 'vitest';
+import { labelKey } from '../../../src/faults/strike.ts';
 import { addressOf } from '../../../src/kernel/packet.ts';
 import { PLAIN, ROUND } from '../../../src/plan/rounds.ts';
 import { clusterMoments } from '../../../src/replicated/moments.ts';
 import { ROUND_KIND } from '../../../src/replicated/rounds/kind.ts';
 import { explainRun } from '../../../src/report/explain/explain.ts';
 import { allFaultMoments } from '../../../src/report/explain/fault-moments.ts';
+import { checkFaults } from '../../../src/report/explain/needed-faults.ts';
 import { RECORD } from '../../../src/sim/trace.ts';
 import { narratorWith } from '../../../src/system/explain/narrator.ts';
 
@@ -331,4 +333,26 @@ it('a crash after a power loss has the write that an earlier kill had left witho
     /lost\?\nA write to wal had no finished fsync.*writes wal.*killed.*page cache.*power loss.*loses a write/s,
   );
   expect(after([200, N1, { type: 'sync-end', path: '/data/wal' }])).not.toContain('page cache');
+});
+
+it.each([
+  ['only beside a needless one is not blamed', 'abc', ['bc', 'c'], 'c'],
+  ['is tested without those that never began', 'a', [], 'a'],
+])('a round that is needed %s', async (_what, fired, failing: string[], blamed) => {
+  const faults = [...'abc'].map((label) => ({ label, kind: ROUND, durationUs: 0, params: PLAIN }));
+  const records = faults.slice(0, fired.length).map((each, atUs) => {
+    const event = { type: 'fault', hosts: [N1], fault: each };
+    return { atUs, kind: RECORD.fault, host: N1, c: labelKey(each as never), text: '', event };
+  });
+  const finding = { property: 'INV-ALWAYS', site: 'a check', args: {}, atUs: 9 };
+  const run = async (plan: { faults: typeof faults }) => {
+    const faultsFired = plan.faults.map(({ label }) => label);
+    const findings = failing.includes(faultsFired.join('')) ? [finding] : [];
+    const verdict = findings.length > 0 ? 'failed' : 'passed';
+    return { records, result: { plan, faultsFired, findings, verdict, commands: [] } };
+  };
+  const recorded = await run({ faults, alerts: null, operator: null } as never);
+  const own = { ...system, narrator: undefined, faults: [ROUND_KIND] };
+  const check = await checkFaults(own as never, recorded as never, finding, run as never, false);
+  expect([[...check.needed!], check.faults!.map(({ label }) => label)]).toEqual([[blamed], [blamed]]);
 });
