@@ -176,6 +176,30 @@ async function lateRoute(folder, { id }) {
   }
 }
 
+/** In 2.15.4, each attempt to catch up removes only one conflicting entry, and the next may wait for a timer. */
+async function longTail(folder, { uncommitted }) {
+  const servers = NODES.map((node) => startNode(folder, node));
+  const { leader, followers } = await createStream();
+  for (const node of followers) await servers[node - 1].stop();
+  // The wait gives each message an entry of its own.
+  for (let sent = 0; sent < uncommitted; sent++)
+    await request('log', 'uncommitted', leader, { timeoutMs: 50 }).catch(() => {});
+  await servers[leader - 1].stop();
+  for (const node of followers) startNode(folder, node);
+  await publish(100, followers[0]);
+  const [server, startMs] = [startNode(folder, leader), Date.now()];
+  await until('the former leader to catch up', async () => {
+    await publish(1, followers[0]);
+    return (await storedOn(leader)) >= 110;
+  });
+  const seconds = Math.round((Date.now() - startMs) / 1_000);
+  const retries = server.log.split('Expected first catchup entry').length - 1;
+  return [
+    seconds > 30,
+    `with ${uncommitted} uncommitted messages, it catches up in ${seconds} s and logs ${retries} retries`,
+  ];
+}
+
 /** In 2.9.10, a follower whose last entry has another term than the leader's keeps that entry. */
 async function oldLeaderReturns(folder, { writesAlone }) {
   const servers = NODES.map((node) => startNode(folder, node));
@@ -227,6 +251,8 @@ await runCases(
     'zeros-control': (folder) => zeroedBlock(folder, { keepsSize: false }),
     'late-route': (folder) => lateRoute(folder, {}),
     'late-route-with-id': (folder) => lateRoute(folder, { id: 'one' }),
+    'long-tail': (folder) => longTail(folder, { uncommitted: 50 }),
+    'long-tail-control': (folder) => longTail(folder, { uncommitted: 0 }),
     'old-leader': (folder) => oldLeaderReturns(folder, { writesAlone: true }),
     'old-leader-control': (folder) => oldLeaderReturns(folder, { writesAlone: false }),
     deadlock: (folder) => fullFollower(folder, { fills: true }),
