@@ -89,6 +89,10 @@ export class FuzzNews implements FailureNews {
     out.stderr(foundText(result, bundles.save(result)));
   }
 
+  heard(run: PoolRun): void {
+    this.requests.heard(run);
+  }
+
   found(run: PoolRun): ExplainRequest | undefined {
     const { result, wallMs, faultsInForce = [] } = run;
     const { bundles, beganMs, endsMs, jobs } = this.setting;

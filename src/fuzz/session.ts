@@ -229,7 +229,6 @@ async function run(
       onRun: (row, found) => {
         meter.add(row, search.count - search.seeds);
         bundles.heard(row, found);
-        session.news.requests.heard(found);
         session.totals.logged.offer(found.result);
       },
     });

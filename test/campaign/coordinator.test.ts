@@ -40,6 +40,15 @@ describe('the coordinator', () => {
     expect(wide.closed).toBe(false);
   });
 
+  it('makes the cost of each run known once, and before its second run', async () => {
+    const engine = new PretendedEngine({ rangesMax: 1, rangeRuns: 1 });
+    const secondRuns: number[] = [];
+    const heard = () => void secondRuns.push(engine.jobs.filter(({ priority }) => priority === 'retest').length);
+    await campaignIn(database()).run(engine, { news: { heard, found: () => undefined, explained() {} } });
+    expect(secondRuns).toHaveLength(40);
+    expect([secondRuns[0], secondRuns[2]]).toEqual([0, 1]);
+  });
+
   it('runs only what is missing of an interrupted campaign', async () => {
     const whole = campaignIn(database());
     await whole.run(new PretendedEngine());

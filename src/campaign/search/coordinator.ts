@@ -31,6 +31,8 @@ const FLUSH_MS = 400;
 
 /** Hears of the first run of each failure. */
 export interface FailureNews {
+  /** For any first run, so that a failure can be compared with a passed run whose second run still waits. */
+  heard(run: PoolRun): void;
   /** Before its second run. It may ask for that run to explain the failure. */
   found(run: PoolRun): ExplainRequest | undefined;
   explained(index: number, first: PoolRun, explained: unknown): void;
@@ -306,6 +308,7 @@ export class Coordinator {
 
   /** The second run of R28 where this one needs it. */
   private async again({ index }: Slot, { run, result }: FirstRun): Promise<PoolRun | null> {
+    this.task.news?.heard(run);
     const earlier = this.unrepeated.get(index);
     if (earlier !== undefined && !isLost(result) && JSON.parse(earlier.planJson).derived === result.plan.derived) {
       const { traceHash, events } = earlier;
