@@ -2,7 +2,9 @@ import type { FaultKind, FaultTraits } from './kind.ts';
 import type { InjectionResult, Strike } from './strike.ts';
 
 /** A kind of fault that only one system can suffer. `Own` is what that system puts into `FaultSurface.own`. */
-export interface OwnKind<Own> extends FaultTraits, Pick<FaultKind, 'kind' | 'words' | 'mistake' | 'retarget'> {
+export interface OwnKind<Own>
+  extends FaultTraits,
+    Pick<FaultKind, 'kind' | 'words' | 'describe' | 'mistake' | 'retarget'> {
   readonly lasts: 'instant' | 'lasting';
   readonly params?: FaultKind['params'];
   strike(strike: Strike, own: Own): InjectionResult;

@@ -44,6 +44,7 @@ export const PROGRAM_FAULT_KINDS: readonly ProgramFault[] = [
   {
     kind: 'net.reset',
     words: 'a connection is reset at both ends',
+    describe: ({ connections }) => `${connections === 'all' ? 'all connections are' : 'a connection is'} reset`,
     disturbs: 'network',
     lasts: 'instant',
     hits: 'if-present',
