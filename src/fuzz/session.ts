@@ -19,7 +19,7 @@ import { masked } from '../plan/secrets/masking.ts';
 import { isUserError, unlessUserError } from '../plan/user-error.ts';
 import { CampaignTotals } from '../records/campaign-summary.ts';
 import { untestedText } from '../results/time-limit.ts';
-import { RACES_SHARE, reportLines } from '../system/explain/race-summary.ts';
+import { hasSearched, RACES_SHARE, reportLines } from '../system/explain/race-summary.ts';
 import type { RaceSearch } from '../system/results.ts';
 import { FuzzBundles } from './bundles.ts';
 import type { OpenCampaign } from './campaign.ts';
@@ -57,7 +57,7 @@ export async function runSession(
   const { store, engine, signal, jobs, bundles, meter, endsMs } = session;
   try {
     const races = await runRaces(campaign, session);
-    if (races !== undefined) store.setRaces(record.id, reportLines(races));
+    if (races !== undefined) store.setRaces(record.id, reportLines(races), hasSearched(races));
     const start = Math.round(performance.now() - (engine.beganMs ?? performance.now()));
     const end = await run(campaign, workers, session);
     const interrupted = signal.aborted || end.isAbandoned === true;

@@ -143,7 +143,8 @@ function addRuns(
     totals.add(row);
     assembly.add(run, undefined, row.expected ? 0 : symptoms.numberOf(run.signature, symptomOfRow(row)));
   }
-  const hasTested = store.storedIndexes(record.id).size > 0 || indexOf.size > 0 || hadTriedRaces(races);
+  const hasTriedRaces = store.hasTriedRaces(record.id) ?? hadTriedRaces(races);
+  const hasTested = store.storedIndexes(record.id).size > 0 || indexOf.size > 0 || hasTriedRaces;
   const loggedErrors = totals.logged.report(dirname(store.path), () => {}).list;
   const work = { ...totals.exercised.result(), ...(loggedErrors.length > 0 && { loggedErrors }) };
   const lack = totals.lastChecks.lack(record.spec.unrestricted);

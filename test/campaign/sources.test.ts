@@ -56,7 +56,9 @@ it.each(['read', 'open'] as const)('%s tells the derived runs of a database of v
   const path = join(scratch(), 'c.db');
   await storedCampaign(path);
   const { rows, names } = contentOf(CampaignStore.read(path));
-  new Database(path).exec('DROP TABLE source; DROP TABLE error; PRAGMA user_version = 7').close();
+  new Database(path)
+    .exec('DROP TABLE source; DROP TABLE error; DROP TABLE races_tried; PRAGMA user_version = 7')
+    .close();
   const old = contentOf(CampaignStore[how](path));
   expect(rows).toMatchObject(old.rows);
   expect([old.names, old.summary.derived]).toEqual([names, names.length]);

@@ -14,7 +14,6 @@ import { windowAround } from '../../src/report/trace-window.ts';
 import { detailOfTrace } from '../../src/results/detail.ts';
 import { runOfResult } from '../../src/results/run.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { reportLines } from '../../src/system/explain/race-summary.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { ROOT } from '../tidy/source.ts';
 import { documentRun, failedRun, HOSTILE, modelOf } from './export-model.ts';
@@ -112,11 +111,9 @@ describe('markdown', () => {
     expect(ofCampaign({ problems })).toMatch(/^# Partial/);
   });
 
-  it('the stored lines of a search for races say whether it has tried anything', () => {
-    const lists = { findings: [], notes: [], leftOut: [], notCompared: [], unknownIgnores: [], exercised: [] };
-    const search = { ...lists, writes: 0, pairs: 0, interruptions: 0 };
-    const tried = [0, 1].map((interleavings) => hadTriedRaces(reportLines({ ...search, interleavings } as never)));
-    expect(tried).toEqual([false, true]);
+  it('the lines in an older database say whether its search for races has tried anything', () => {
+    const stored = [[], ['The search for races tried nothing: no journey writes.'], ['Races: 3 orders']];
+    expect(stored.map(hadTriedRaces)).toEqual([false, false, true]);
   });
 
   it('tables have as many cells as their head', () => {

@@ -50,7 +50,7 @@ export function hadNoSeed(nothingTested: string): boolean {
   return nothingTested === 'nothing was tested: the campaign has no run';
 }
 
-/** The database keeps only the lines of a search for races, so a test holds their writer to this beginning. */
+/** Up to version 9, the database kept only the lines of a search for races. */
 export function hadTriedRaces(lines: readonly string[]): boolean {
   return lines[0]?.startsWith('The search for races tried nothing') === false;
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import Database from 'better-sqlite3';
 import { expect, it } from 'vitest';
 import { CampaignStore } from '../../../src/campaign/storage/database/campaign-store.ts';
+import { copyRuns } from '../../../src/campaign/storage/database/copy.ts';
 import { migrate, SCHEMA_VERSION } from '../../../src/campaign/storage/database/schema.ts';
 import { testFolder } from './kit.ts';
 import { passedRow, SPEC } from './rows.ts';
@@ -17,6 +18,7 @@ function contentOf(store: CampaignStore): object {
     features: store.featureCount(id),
     signatures: store.signatures(id),
     earlier: [...store.earlierCampaigns(id + 1)],
+    hasTriedRaces: store.hasTriedRaces(id),
     throughput: store.throughputOf(id),
   });
   return { campaigns, all: campaigns.map(of), signatures: store.signatures(null) };
@@ -41,6 +43,18 @@ it.each(Array.from({ length: SCHEMA_VERSION }, (_, index) => index + 1))(
     expect(content).toEqual(contentOf(migrated));
     expect(migrated.campaigns()).not.toEqual([]);
     migrated.close();
+  },
+);
+
+it.each([true, false, undefined])(
+  'whether races were tried (%s) is stored and copied apart from the text',
+  (hasTried) => {
+    const store = CampaignStore.open(join(testFolder(), 'campaign.db'));
+    const [id, copy] = [store.create(SPEC), store.create(SPEC)];
+    store.setRaces(id, ['Any words.'], hasTried);
+    copyRuns({ store, id }, { store, id: copy });
+    expect(store.hasTriedRaces(copy)).toBe(hasTried);
+    store.close();
   },
 );
 

@@ -150,7 +150,14 @@ export class CampaignStore {
     return JSON.parse(this.all<{ lines: string }>('SELECT lines FROM races WHERE campaign = ?', id)[0]?.lines ?? '[]');
   }
 
-  setRaces(id: number, lines: readonly string[]): void {
+  /** Undefined without a search for races, and for the campaigns of older databases. */
+  hasTriedRaces(id: number): boolean | undefined {
+    const [row] = this.all<{ tried: number }>('SELECT tried FROM races_tried WHERE campaign = ?', id);
+    return row && row.tried === 1;
+  }
+
+  setRaces(id: number, lines: readonly string[], hasTried: boolean | undefined): void {
+    if (hasTried !== undefined) this.run('INSERT OR REPLACE INTO races_tried VALUES (?, ?)', id, Number(hasTried));
     this.run('INSERT OR REPLACE INTO races VALUES (?, ?)', id, JSON.stringify(lines));
   }
 

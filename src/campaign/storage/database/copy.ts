@@ -23,5 +23,5 @@ export function copyRuns(from: StoredCampaign, to: StoredCampaign, { index: turn
     to.store.putRuns(to.id, rows);
   }
   const races = from.store.racesOf(from.id);
-  if (races.length > 0) to.store.setRaces(to.id, races);
+  if (races.length > 0) to.store.setRaces(to.id, races, from.store.hasTriedRaces(from.id));
 }

@@ -1,7 +1,7 @@
 import type Database from 'better-sqlite3';
 import { TABLES_OF_RUN } from './run-writer.ts';
 
-const TABLES_OF_CAMPAIGN = ['coverage', 'reached', 'throughput', 'races', 'memory', 'binaries', 'error'];
+const TABLES_OF_CAMPAIGN = ['coverage', 'reached', 'throughput', 'races', 'races_tried', 'memory', 'binaries', 'error'];
 
 const MARK_AS_PRUNED = `
 UPDATE campaign SET spec = json_insert(spec, '$.prunedFrom', (SELECT count(*) FROM run WHERE campaign = id)) WHERE id = ?`;

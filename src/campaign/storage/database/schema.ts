@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 9;
+export const SCHEMA_VERSION = 10;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -138,8 +138,23 @@ CREATE TABLE source (
 /** Version 9: the error that has ended a campaign. It is '' once the campaign has been resumed. */
 const ERROR = 'CREATE TABLE error (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), text TEXT NOT NULL) STRICT;';
 
+/** Version 10: whether the search for races has tried anything. The campaigns of earlier versions have no row here. */
+const RACES_TRIED =
+  'CREATE TABLE races_tried (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), tried INTEGER NOT NULL) STRICT;';
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
-const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES, MEMORY, BINARIES, EXPLAINED, SOURCES, ERROR];
+const MIGRATIONS: readonly string[] = [
+  CAMPAIGNS,
+  TRIAGE,
+  RECOVERY,
+  RACES,
+  MEMORY,
+  BINARIES,
+  EXPLAINED,
+  SOURCES,
+  ERROR,
+  RACES_TRIED,
+];
 
 /**
  * How a reader sees a table that a migration changed, in a database from before: entry n stands for migration n. The
@@ -155,6 +170,7 @@ const SEEN_AS: readonly string[] = [
   'CREATE TEMP VIEW explained AS SELECT NULL AS campaign, NULL AS idx, NULL AS packed WHERE false;',
   'CREATE TEMP VIEW source (campaign, idx, name, strategy) AS SELECT 0, 0, 0, 0 WHERE false;',
   'CREATE TEMP VIEW error AS SELECT NULL AS campaign, NULL AS text WHERE false;',
+  'CREATE TEMP VIEW races_tried AS SELECT NULL AS campaign, NULL AS tried WHERE false;',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */
