@@ -192,7 +192,18 @@ describe('a round', () => {
   it('holds the other voters back when a node with a tail comes back to an election', async () => {
     const system = await systemOf(defineSystem({ ...definition, faults: [...faults, 'process.pause', 'net.reset'] }));
     const params = { who: 'short-tail', link: 'reset', back: 'election' };
+    const skews = [];
+    const { kill } = Round.prototype;
+    const spy = vi.spyOn(Round.prototype, 'kill').mockImplementation(function (node) {
+      const before = node.clock.wallUs() - this.nowUs;
+      this.engine.appoint(this.nowUs + this.timings.writesUs(1) + 450_000, () =>
+        skews.push(node.clock.wallUs() - this.nowUs - before),
+      );
+      return kill.call(this, node);
+    });
+    onTestFinished(() => spy.mockRestore());
     const result = await resultOf(system, planWith(system, params));
+    expect(skews.map((us) => Math.abs(us) < 10_000)).toEqual([true]);
     expect(roundsIn(result, 'round')[0]).toEqual(expect.arrayContaining(keysOf(params)));
     expect(kindsIn(result)).toEqual(expect.arrayContaining(['net.reset', 'process.crash', 'process.pause']));
     expect(result.verdict).toBe('passed');

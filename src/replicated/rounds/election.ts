@@ -30,10 +30,12 @@ export function* elect(round: Round, { old, cuts }: LostLeader, node: Machine, r
   round.absent.add(old);
   const others = round.present.filter((each) => each !== node);
   if (round.params.who === 'short-tail') yield* letStandFirst(round, others);
-  // A new leader may not know at first what is committed.
-  keepReading(round, reading, () => round.leader ?? round.pick(others), 25);
+  // A new leader may not know at first what is committed. With other traffic, these reads end with the election.
+  const brief = { reads: 0, isOver: false };
+  keepReading(round, round.params.traffic === 'reads' ? reading : brief, () => round.leader ?? round.pick(others), 25);
   yield* round.awaitLeader();
   yield* round.sleep(round.timings.writesUs(1));
+  brief.isOver = true;
   if (round.leader !== undefined) return true;
   round.end(...cuts);
   round.absent.clear();
@@ -47,12 +49,15 @@ export function* elect(round: Round, { old, cuts }: LostLeader, node: Machine, r
 function* letStandFirst(round: Round, others: readonly Machine[]): Waiting {
   const { timings } = round;
   const untilUs = round.nowUs + Math.min(timings.electionUs, timings.faultUs / 2);
+  const pauseUs = Math.min(PAUSE_US, timings.faultUs);
   for (const other of others) round.kill(other);
   yield* round.sleep(timings.writesUs(1));
   // An old leader may believe for a while that it still leads.
   const isOpen = (): boolean => round.nowUs < untilUs && !others.some((each) => each === round.leader);
   while (isOpen() && round.kinds.includes(PAUSE) && others.length > 0) {
-    round.inject(PAUSE, others, { jump: 0 }, PAUSE_US);
-    yield* round.sleep(PAUSE_US + RUN_US);
+    round.inject(PAUSE, others, { jump: 0 }, pauseUs);
+    // Their wall clocks stay right, as after a suspend, because the config may tolerate no skew.
+    for (const other of others) if (other.paused) other.clock.stepWall(pauseUs);
+    yield* round.sleep(pauseUs + RUN_US);
   }
 }

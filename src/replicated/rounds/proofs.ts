@@ -9,8 +9,9 @@ import { catchUpTest } from './returning.ts';
 import type { Round, Waiting } from './round.ts';
 
 export function* prove(round: Round, node: Machine): Waiting {
-  const { proof, restart, members, actionName } = round.params;
-  const mayLead = round.present.includes(node) && round.cluster.states?.hasElected === true;
+  const { proof, restart, members, actionName, transfer } = round.params;
+  const canElect = round.kinds.includes(CUT) || canAct(round, transfer);
+  const mayLead = canElect && round.present.includes(node) && round.cluster.states?.hasElected === true;
   const mustLead = mayLead && proof === 'lead';
   // A restart repairs what is wrong only in memory, so the node proves itself on both sides of it.
   // What it has got wrong about the members shows only when it leads.
