@@ -103,7 +103,7 @@ it('a night says what it has shrunk and put off, and lists each symptom of a sig
   const screenOf = (failure: object): string =>
     fuzzText({ ...report, signatures: [failure] }, PLAIN).replace(/\s+/g, ' ');
   expect(screenOf(first)).toMatch(
-    /from 12 injected faults to 2, and it still fails; no time was left to simplify it further.* Next npx firedrill shrink /,
+    /from 12 planned faults to 2, and it still fails; no time was left to simplify it further.* Next npx firedrill shrink /,
   );
   const otherSymptoms = [{ ...first, count: 1, bundle: null, headline: 'n2 crashed' }];
   expect(screenOf({ ...first, otherSymptoms })).toMatch(/NEW n2 crashed.*fuzz FAILED: 2 new failures/);

@@ -93,7 +93,7 @@ function plainShrinkingRemarks({ shrunk, putOff }: ReportedSignature): string[] 
   const smaller =
     before === after
       ? 'simplified, with as many faults'
-      : `simplified from ${countText(before, 'injected fault')} to ${after}, and it still fails`;
+      : `simplified from ${countText(before, 'planned fault')} to ${after}, and it still fails`;
   return [
     ...(shrunk ? [smaller] : []),
     ...(left.length > 0 ? [`no time was left to ${listText(left.map((work) => words[work]))}`] : []),

@@ -258,7 +258,7 @@ it("a former leader's tail that outlives a snapshot has that snapshot", () => {
 
 it('a tail that is read has the commit number that rose without newer entries', () => {
   const rows = [state(2_000, N2, 'follower', 2, 6), writes(2_500, N2, 'v101')];
-  expect(afterTail('get returned v100', ...rows)).toContain('raised its commit number before it had written any newer');
+  expect(afterTail('get returned v100', ...rows)).toContain('raised its commit number before any newer value was seen');
 });
 
 it.each<[string, string, Row[]]>([

@@ -77,7 +77,8 @@ export function lostAfterRestart(scene: Scene, host: number, startedUs: number):
   if (restart === undefined) return undefined;
   const bootedUs =
     scene.on(host, 0, restart.atUs, 'stop').findLast(({ event }) => event.cause === 'power-loss')?.atUs ?? 0;
-  for (const { path } of scene.on(host, stoppedUs, startedUs, 'loss').map(({ event }) => event.undone)) {
+  for (const { path, change } of scene.on(host, stoppedUs, startedUs, 'loss').map(({ event }) => event.undone)) {
+    if (change !== 'write' && change !== 'growth') continue;
     const calls = scene
       .on(host, bootedUs + 1, stoppedUs, 'write', 'sync-end')
       .filter(({ event }) => event.path === path);

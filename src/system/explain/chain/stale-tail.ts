@@ -70,7 +70,7 @@ function advanceOf(scene: Scene, { host, term }: Tail, toUs: number): Link | und
 /** Whether the newer values came as entries, as a snapshot or too late says which code should have dropped the tail. */
 function arrivalFact(name: string, first: Write, received: Write | undefined, advance: Link | undefined): string {
   if (received === undefined || (advance !== undefined && advance.atUs < received.atUs))
-    return `In a later term ${name} raised its commit number before it had written any newer value.`;
+    return `In a later term ${name} raised its commit number before any newer value was seen in its writes.`;
   const [from, to] = [first.event.path, received.event.path];
   const other = kindOfName(from) === kindOfName(to) ? '' : `, not to ${fileName(from)}`;
   return `It first wrote its peers' newer values to ${fileName(to)}${other}.`;
