@@ -17,7 +17,7 @@ const QUESTIONS: Readonly<Record<Dimension, string>> = {
   leader: 'Does it miss an election?',
   members: 'Does it miss a change of members?',
   writes: 'How many writes does it miss?',
-  link: 'How fast is its link afterwards?',
+  link: 'How is its link afterwards?',
   traffic: 'What is the load as it returns?',
   back: 'Is its return disturbed?',
   restart: 'Does it restart once more?',
