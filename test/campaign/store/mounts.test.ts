@@ -37,11 +37,30 @@ describe('a device that takes nothing', () => {
   const rows = (from: number, count: number) => Array.from({ length: count }, (_, index) => passedRow(from + index));
 
   // skipped: where mounting is refused; the reason is printed above
-  it.skipIf(refused !== '')('because it is full loses the batch and nothing else', () => {
-    const path = join(PLACE, 'full.db');
+  it.skipIf(refused !== '')('because it is full keeps a batch for which the log still has room', () => {
+    const [path, filler] = ['log.db', 'filler'].map((name) => join(PLACE, name));
     const store = CampaignStore.open(path);
     const id = store.create(SPEC);
     store.putRuns(id, rows(0, 50));
+    fill(filler);
+    store.putRuns(id, rows(50, 100));
+    store.close();
+    rmSync(filler);
+    const again = CampaignStore.open(path);
+    expect(again.runs(id, 0, 999)).toEqual(rows(0, 150));
+    again.close();
+    rmSync(path);
+  });
+
+  // skipped: where mounting is refused; the reason is printed above
+  it.skipIf(refused !== '')('because it is full loses the batch and nothing else', () => {
+    const path = join(PLACE, 'full.db');
+    const first = CampaignStore.open(path);
+    const id = first.create(SPEC);
+    first.putRuns(id, rows(0, 50));
+    // This removes the log, whose free room could take the next batch.
+    first.close();
+    const store = CampaignStore.open(path);
     const filler = join(PLACE, 'filler');
     fill(filler);
     const batch = rows(50, 400);

@@ -82,13 +82,22 @@ export class RunWriter {
     this.database.pragma('synchronous = FULL');
     try {
       this.writeAll.immediate(campaign, rows);
-      checkpoint(this.database);
+      this.checkpointIfRoom();
     } catch (error) {
       // What was remembered of this batch was rolled back.
       this.forget(campaign);
       throw error;
     } finally {
       this.database.pragma('synchronous = NORMAL');
+    }
+  }
+
+  /** The batch is durable in the log by now, so it must not be reported as lost. The next one meets the full disk. */
+  private checkpointIfRoom(): void {
+    try {
+      checkpoint(this.database);
+    } catch (error) {
+      if ((error as { code?: string }).code !== 'SQLITE_FULL') throw error;
     }
   }
 
