@@ -33,7 +33,7 @@ describe('a part of the benchmark of regressions', { timeout: 600_000 }, () => {
   });
 
   it('interrupts elections, and reads from an old leader in clock-skew, which the correct store survives', () => {
-    const options = '--workload key-value --strategy takeover --runs 1 --incidents clock-skew';
+    const options = '--workload key-value --strategy takeover --seed 2 --runs 1 --incidents clock-skew';
     expect(benchmark(`vote-sent-before-sync lease-on-wall-clock none ${options}`).slice(0, 3)).toEqual([
       expect.stringMatching(/^vote-sent-before-sync: .* fails in run 1/),
       expect.stringMatching(/^lease-on-wall-clock: clock-skew failed/),
