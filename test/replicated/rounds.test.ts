@@ -227,6 +227,14 @@ describe('a round', () => {
     expect(results.flatMap((result) => roundsIn(result, 'round').flat())).toContain(level);
   });
 
+  it('replays when its hits lie between those that are written into the plan', async () => {
+    const system = await systemOf(defineSystem(definition));
+    const plan = planWith(system, { back: 'crash-points', traffic: 'usual' }, { away: 'crash-point' });
+    const sweep = { ...plan.faults[0], label: 'points', kind: 'host.crash-points', params: { hits: 12, within: 64 } };
+    const result = await resultOf(system, { ...plan, faults: [...plan.faults, sweep] });
+    expect((await resultOf(system, result.plan)).traceHash).toBe(result.traceHash);
+  });
+
   it('has all its levels on a real log, and replays with its crash points', async () => {
     const system = await systemOf(defineSystem(definition));
     const params = { who: 'short-tail', away: 'kill', request: 'in-flight', back: 'crash-points', proof: 'quorum' };
