@@ -3,7 +3,7 @@
 import { systemIds, systemOf, usualSystemId } from '../cluster/registry/registry.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
-import type { Engine } from '../results/engine.ts';
+import type { Engine } from '../runner/engine.ts';
 import { healthyPlan, type Visit } from '../scenarios/rehearsal/visit.ts';
 import { DEFAULT_SEED, type Seeds, selectEntries } from '../scenarios/selection/select.ts';
 

@@ -7,7 +7,7 @@ import { DamagedPack } from '../campaign/storage/pack/pack.ts';
 import { attempt } from '../plan/attempt.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
 import { recordingBeside } from '../report/recording/load.ts';
-import type { Engine } from '../results/engine.ts';
+import type { Engine } from '../runner/engine.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import type { Command } from './command-table.ts';
 import { bundleOrNewest } from './newest-bundle.ts';

@@ -12,7 +12,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { workMark } from '../plan/work-marks.ts';
-import type { HandedOver } from '../results/handed-over.ts';
+import type { HandedOver } from '../runner/handed-over.ts';
 
 const EXCUSED_LINE = workMark('excused-line', '');
 /** Lines with random words would otherwise give a bundle for every run. */

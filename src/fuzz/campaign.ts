@@ -14,7 +14,7 @@ import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { maskedData } from '../plan/secrets/masking.ts';
 import { readShard, type Shard, shardText, shareOfShard, WHOLE } from '../plan/shard.ts';
 import { UserError } from '../plan/user-error.ts';
-import type { Engine } from '../results/engine.ts';
+import type { Engine } from '../runner/engine.ts';
 import { requireSystem } from '../scenarios/format/plan-names.ts';
 import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../scenarios/selection/select.ts';
 import type { FuzzOptions } from './options.ts';

@@ -7,10 +7,10 @@ import type { CampaignRecord, RunRow } from '../campaign/storage/database/rows.t
 import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import { systemOf } from '../cluster/registry/registry.ts';
 import { CampaignTotals, countedRuns } from '../records/campaign-summary.ts';
+import { withLoggedErrors } from '../report/assemble/logged-errors.ts';
 import { noWorkText } from '../report/first-run.ts';
 import type { TextOutput } from '../report/text-output.ts';
-import type { Engine } from '../results/engine.ts';
-import { withLoggedErrors } from '../results/logged-errors.ts';
+import type { Engine } from '../runner/engine.ts';
 import { type Again, oddRuns, reportedSignatures } from './failures.ts';
 import type { FuzzOptions } from './options.ts';
 import { type FuzzReport, fuzzReport, type ReportParts } from './report.ts';

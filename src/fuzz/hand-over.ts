@@ -12,9 +12,9 @@ import { isBuiltIn } from '../engine/systems/known.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { ignoreUserError } from '../plan/user-error.ts';
 import { countText } from '../report/explain/words.ts';
-import { EXPLAINING_MS_MIN } from '../results/explaining-time.ts';
-import type { HandedOver } from '../results/handed-over.ts';
-import type { SentShrunk } from '../results/shrinking-run.ts';
+import { EXPLAINING_MS_MIN } from '../runner/explaining-time.ts';
+import type { HandedOver } from '../runner/handed-over.ts';
+import type { SentShrunk } from '../runner/shrinking-run.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 export interface HandOver {

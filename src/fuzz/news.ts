@@ -16,10 +16,10 @@ import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
 import { DETAILS_MAX } from '../report/model.ts';
 import type { TextOutput } from '../report/text-output.ts';
-import { ExplainRequests } from '../results/explain-requests.ts';
-import { EXPLAINING_SHARE, explainingMs } from '../results/explaining-time.ts';
-import { foundText } from '../results/found-failure.ts';
-import { SHRINKING_RUNS_MAX } from '../results/handed-over.ts';
+import { ExplainRequests } from '../runner/explain-requests.ts';
+import { EXPLAINING_SHARE, explainingMs } from '../runner/explaining-time.ts';
+import { foundText } from '../runner/found-failure.ts';
+import { SHRINKING_RUNS_MAX } from '../runner/handed-over.ts';
 import type { FuzzBundles } from './bundles.ts';
 
 interface Setting {

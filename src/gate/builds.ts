@@ -11,7 +11,7 @@ import { maskedData } from '../plan/secrets/masking.ts';
 import { UserError } from '../plan/user-error.ts';
 import { plainText } from '../report/plain-text.ts';
 import type { TextOutput } from '../report/text-output.ts';
-import type { Engine } from '../results/engine.ts';
+import type { Engine } from '../runner/engine.ts';
 import { type Build, readAttestation, sha256 } from './attestation.ts';
 import { releasePlan, type Upgrade } from './upgrade-plans.ts';
 

@@ -4,7 +4,7 @@ import { systemOf } from '../engine/systems/known.ts';
 import { countText } from '../plan/count-text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isInShard } from '../plan/shard.ts';
-import type { ReportContext } from '../results/context.ts';
+import type { ReportContext } from '../report/assemble/context.ts';
 import { runHarnessMutants } from '../selfcheck/harness-mutants.ts';
 import { type MutantRow, runMutants } from '../selfcheck/mutants.ts';
 import { builtInCanariesOf, huntBuiltIn } from './built-in-canaries.ts';

@@ -6,7 +6,7 @@ import { type KeptEntry, readCorpus, usualCorpus } from '../campaign/known-failu
 import { allSystems, FIRST_SYSTEM_ID, plantedBugs, systemIds } from '../cluster/registry/registry.ts';
 import { readText } from '../plan/input/text.ts';
 import { isUserError, UserError } from '../plan/user-error.ts';
-import type { ReportContext } from '../results/context.ts';
+import type { ReportContext } from '../report/assemble/context.ts';
 import { replicatedSystem } from '../scenarios/format/own-defaults.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import { refuseBroken } from '../scenarios/selection/select.ts';

@@ -10,7 +10,7 @@ import { countText } from '../plan/count-text.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
 import { unlessUserError } from '../plan/user-error.ts';
 import { withoutFaults } from '../plan/without.ts';
-import type { ReportContext } from '../results/context.ts';
+import type { ReportContext } from '../report/assemble/context.ts';
 import { survivalText } from './built-in-canaries.ts';
 import { canaryRuns, type Hunt, openFailures } from './hunt.ts';
 import type { CanaryRow, HuntRecord } from './records.ts';

@@ -5,7 +5,7 @@ import type { RunResult } from '../plan/result.ts';
 import { leavingJson } from '../plan/secrets/leaving.ts';
 import type { Shard } from '../plan/shard.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
-import type { SentExplanation } from '../results/explaining-run.ts';
+import type { SentExplanation } from '../runner/explaining-run.ts';
 import type { Attestation, Build } from './attestation.ts';
 import type { Canary } from './rules/evidence.ts';
 import type { GateReason } from './rules/rules.ts';

@@ -6,13 +6,13 @@ import { writeIfRoom } from '../campaign/storage/spare-room.ts';
 import { EXIT } from '../plan/exit-codes.ts';
 import { makeFolder, OTHER_REPORTS, writeWhole } from '../plan/input/write-file.ts';
 import { systemReason, UserError, unlessUserError } from '../plan/user-error.ts';
+import { gateExit } from '../records/gate-exit.ts';
+import { htmlReport } from '../report/assemble/html.ts';
 import { githubReport } from '../report/export/github.ts';
 import { junitReport } from '../report/export/junit.ts';
 import { markdownReport } from '../report/export/markdown.ts';
 import type { ReportModel } from '../report/model.ts';
 import type { MutantFate } from '../report/mutant-table.ts';
-import { gateExit } from '../results/gate-exit.ts';
-import { htmlReport } from '../results/html.ts';
 import type { Attestation } from './attestation.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
@@ -70,7 +70,7 @@ export async function gateModel(parts: GateParts): Promise<ReportModel> {
 export async function withTrend(model: ReportModel, folder: string): Promise<ReportModel> {
   const db = join(folder, '../campaigns.db');
   if (!existsSync(db)) return model;
-  const { trendIn } = await import('../results/trend.ts');
+  const { trendIn } = await import('../report/assemble/trend.ts');
   return { ...model, trend: trendIn(db, [...new Set(model.runs.flatMap(({ system }) => system ?? []))]) };
 }
 

@@ -11,7 +11,7 @@ import type { ExplainRequest } from '../campaign/workers/worker-protocol.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { isLost, type RunResult } from '../plan/result.ts';
-import type { ExplainRequests } from '../results/explain-requests.ts';
+import type { ExplainRequests } from '../runner/explain-requests.ts';
 import type { Builds } from './builds.ts';
 import { keepingWrites } from './durability.ts';
 import type { GatePolicy } from './policy/policy.ts';

@@ -10,7 +10,7 @@ import { ONE_SYNC, PLANTED, PLANTED_FIRED, SYNC_SITE, withPlanted } from '../pla
 import { isLost, type RunResult } from '../plan/result.ts';
 import { WHOLE } from '../plan/shard.ts';
 import { readSiteWords } from '../plan/site-words.ts';
-import type { ReportContext } from '../results/context.ts';
+import type { ReportContext } from '../report/assemble/context.ts';
 import { openFailures } from './hunt.ts';
 import { replayOf } from './own-canaries.ts';
 import { searchOf, TIMED_SEEDS_MIN } from './searches.ts';

@@ -1,7 +1,7 @@
 /**
  * Adds up the records of runs. `explore` gives it each record as the run ends, `fuzz` those of its database, and `gate`
  * those of its shards. Their verdicts apply different rules to the same totals: see src/explore/tally.ts,
- * src/results/campaign-conclusion.ts and src/gate/judgement.ts.
+ * src/records/campaign-conclusion.ts and src/gate/judgement.ts.
  */
 import type { RunRecord } from '../plan/run-record.ts';
 import { countsAsTried, LastChecks } from '../plan/tried.ts';

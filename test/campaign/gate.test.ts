@@ -6,7 +6,7 @@ import { readPolicy } from '../../src/gate/policy/read-policy.ts';
 import type { GateEvidence, GateRun } from '../../src/gate/rules/evidence.ts';
 import { baselineOf, gateReasons } from '../../src/gate/rules/rules.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
-import { GATE_RULES } from '../../src/results/gate-exit.ts';
+import { GATE_RULES } from '../../src/records/gate-exit.ts';
 
 const NAMES = {
   systems: ['kimberlite', 'raftkv'],

@@ -8,7 +8,7 @@ import { sessionOf } from '../../src/cli/tui/tui.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
-import { ownEngine } from '../../src/results/own-engine.ts';
+import { ownEngine } from '../../src/runner/own-engine.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { userProject } from '../support/user-project.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { explain } from '../../src/cli/explain/explain.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
-import { ownPages } from '../../src/results/scenario-pages.ts';
+import { ownPages } from '../../src/report/scenarios/pages.ts';
 import { listen } from './kit.ts';
 
 const pages = ownPages();

@@ -18,7 +18,7 @@ import { register } from '../../src/cluster/registry/registry.ts';
 import { withoutData } from '../../src/report/recording/calls.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
-import { ownEngine } from '../../src/results/own-engine.ts';
+import { ownEngine } from '../../src/runner/own-engine.ts';
 import { compiled, needs } from '../linux/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { REPETITION } from '../support/sweep.ts';

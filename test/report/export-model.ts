@@ -1,9 +1,9 @@
+import { runOfDocument } from '../../src/report/assemble/run.ts';
+import { SignatureSums } from '../../src/report/assemble/signatures.ts';
 import type { ReportModel, ReportRun } from '../../src/report/model.ts';
 import { REPORT_VERSION } from '../../src/report/model.ts';
 import { ReportSums } from '../../src/report/report-sums.ts';
 import type { RunReport } from '../../src/report/run-report.ts';
-import { runOfDocument } from '../../src/results/run.ts';
-import { SignatureSums } from '../../src/results/signatures.ts';
 
 /** Text that would be markup in every format that a report is written in. */
 export const HOSTILE = '</script><img src=x onerror="alert(1)"> ]]> & | `x` [a](b) ::error::%0A \u0000\ud800 \n next';

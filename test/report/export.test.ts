@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { runOfResult } from '../../src/report/assemble/run.ts';
 import { hadTriedRaces } from '../../src/report/clients/older-files.ts';
 import { githubReport } from '../../src/report/export/github.ts';
 import { junitReport } from '../../src/report/export/junit.ts';
@@ -11,8 +12,7 @@ import { type ChromeEvent, perfettoReport } from '../../src/report/export/perfet
 import { SHIVIZ_REGEX, shivizReport } from '../../src/report/export/shiviz.ts';
 import { traceRun } from '../../src/report/recording/trace-of-run.ts';
 import { windowAround } from '../../src/report/trace-window.ts';
-import { detailOfTrace } from '../../src/results/detail.ts';
-import { runOfResult } from '../../src/results/run.ts';
+import { detailOfTrace } from '../../src/runner/detail.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { ROOT } from '../tidy/source.ts';

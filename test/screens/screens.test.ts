@@ -13,7 +13,7 @@ import { sessionOf } from '../../src/cli/tui/tui.ts';
 import { recordingBeside } from '../../src/report/recording/load.ts';
 import { screenLines } from '../../src/report/tui/screen.ts';
 import { firstView } from '../../src/report/tui/view.ts';
-import { ownEngine } from '../../src/results/own-engine.ts';
+import { ownEngine } from '../../src/runner/own-engine.ts';
 import { listen } from '../cli/kit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { enterRecords, readJson, STORED, storedGate } from './records.ts';

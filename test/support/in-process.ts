@@ -11,7 +11,7 @@ import { answer, explainWith, type RunPlanFunction } from '../../src/campaign/wo
 import { dispatch } from '../../src/cli/dispatch.ts';
 import { printable } from '../../src/cli/terminal/output.ts';
 import { addedSystems, register } from '../../src/engine/systems/known.ts';
-import { explainingRun } from '../../src/results/explaining-run.ts';
+import { explainingRun } from '../../src/runner/explaining-run.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { listen } from '../cli/kit.ts';
 import type { Ended } from './firedrill.ts';

@@ -99,7 +99,7 @@ export function deadFiles(paths: readonly string[], imports: readonly Import[]):
 }
 
 const LAZY_ONLY =
-  /^(src\/(sim|cluster|faults|engine|platform|scenarios|selfcheck|campaign|records|results|fuzz|gate|report\/(tui|recording))\/|ink$|react$|better-sqlite3$|bullmq$)/;
+  /^(src\/(sim|cluster|faults|engine|platform|scenarios|selfcheck|campaign|records|runner|fuzz|gate|report\/(tui|recording|assemble|scenarios))\/|ink$|react$|better-sqlite3$|bullmq$)/;
 
 /** What the command loads before it has looked at its arguments: `cli` imports every layer lazily. */
 export function eagerImports(imports: readonly Import[]): Finding[] {

@@ -41,9 +41,9 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|records|results|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign)\//,
+      /^src\/(cli|records|runner|fuzz|gate|containers|kernel|linux|node|supervisor|toolchain|servers|campaign)\//,
       USERS_SYSTEMS,
-      /^src\/report\/(tui\/|recording\/saved-odds)/,
+      /^src\/report\/(tui\/|assemble\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
       /^src\/plan\/input\/(text|write-file|packed-json)/,

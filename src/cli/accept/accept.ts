@@ -6,7 +6,7 @@ import { isDay, waiverText } from '../../campaign/known-failures/waivers.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { failureIn } from './failure.ts';
 import { compare, comparisonLines } from './others.ts';

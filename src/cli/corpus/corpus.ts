@@ -29,7 +29,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { refusePlanted } from '../../plan/planted.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError, unlessUserError } from '../../plan/user-error.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import { type FoundSoFar, reportingOnInterrupt } from '../interrupted-report.ts';
 import type { CommandOutput } from '../terminal/output.ts';

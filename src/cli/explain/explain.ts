@@ -4,7 +4,7 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';
-import type { ScenarioPages } from '../../results/scenario-pages.ts';
+import type { ScenarioPages } from '../../report/scenarios/pages.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { isPropertyId, propertyPage, propertyPageText } from './property-page.ts';
 

@@ -6,7 +6,7 @@ import { EXIT, worstExit } from '../../plan/exit-codes.ts';
 import { OutOfTime } from '../../plan/out-of-time.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
-import { untestedText } from '../../results/time-limit.ts';
+import { untestedText } from '../../runner/time-limit.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
 import type { Explored, FoundFailure, RunFailure } from '../../system/results.ts';
 import { interruptOfProcess } from '../interrupt.ts';

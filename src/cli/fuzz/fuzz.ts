@@ -9,7 +9,6 @@ import { defaultJobs } from '../../campaign/workers/default-jobs.ts';
 import type { CampaignEngine } from '../../campaign/workers/engine.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { campaignOf, type OpenCampaign } from '../../fuzz/campaign.ts';
-import { engineOf } from '../../fuzz/engine.ts';
 import { mergeShards } from '../../fuzz/merge.ts';
 import type { FuzzProgress } from '../../fuzz/meter.ts';
 import type { FuzzOptions } from '../../fuzz/options.ts';
@@ -20,7 +19,8 @@ import { readShards, withdrawShard, writeShard } from '../../fuzz/shard-files.ts
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { errorLines } from '../../report/first-run.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
+import { engineOf } from '../../runner/workers.ts';
 import { UnsupportedUses } from '../../system/run/unsupported-uses.ts';
 import { type Interrupt, interruptOfProcess } from '../interrupt.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';

@@ -12,6 +12,7 @@ import { type FuzzReport, listedFailures, type ReportedSignature } from '../../f
 import { attempt } from '../../plan/attempt.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { isAccount } from '../../report/account.ts';
+import { withoutClientText } from '../../report/assemble/without-client.ts';
 import { durationText } from '../../report/duration.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { type FailureDocument, failureOf, runWords, unexplained } from '../../report/failure.ts';
@@ -28,7 +29,6 @@ import {
   readBackItems,
   workItems,
 } from '../../report/screen/tested.ts';
-import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { detailLines, percent, resumeWords, unfinishedLines } from './details.ts';
 

@@ -8,6 +8,7 @@ import type { GateScope } from '../../gate/basis.ts';
 import type { GateReason } from '../../gate/rules/rules.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { type Shard, shardText } from '../../plan/shard.ts';
+import { withoutClientText } from '../../report/assemble/without-client.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { failedRunOf } from '../../report/failed-run.ts';
 import { failureOf } from '../../report/failure.ts';
@@ -25,7 +26,6 @@ import {
   readBackItems,
   workItems,
 } from '../../report/screen/tested.ts';
-import { withoutClientText } from '../../results/without-client.ts';
 import { summaryLines } from '../../system/explain/race-summary.ts';
 import { detailLines, hasModel, reasonLines } from './details.ts';
 

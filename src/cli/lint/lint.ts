@@ -12,7 +12,7 @@ import { readLines, readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { loadRuleSet } from '../../platform/alerts/rule-file.ts';
 import type { TextOutput } from '../../report/text-output.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import { ignoredKeys } from '../../scenarios/format/ignored-keys.ts';
 import { holdsPlan, readPlanFile, readPlanScenario } from '../../scenarios/selection/plan-files.ts';
 import { OwnReader } from '../../scenarios/selection/shelf.ts';

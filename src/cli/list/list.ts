@@ -7,7 +7,7 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
 import { plainTexts } from '../../report/plain-text.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { isAbout, scenarioRemedy } from '../../scenarios/selection/topics.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';

@@ -10,7 +10,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { mutantTable } from '../../report/mutant-table.ts';
 import { painter } from '../../report/paint.ts';
 import { strategyTable } from '../../report/strategy-table.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import { compareStrategies } from '../../selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
 import type { Execute } from '../../selfcheck/hunt.ts';

@@ -8,7 +8,7 @@ import type { Defined } from '../../engine/systems/defined.ts';
 import { register } from '../../engine/systems/known.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import { hadRealAdapter, MachineFiles, type PackChoice } from '../../results/machine-files.ts';
+import { hadRealAdapter, MachineFiles, type PackChoice } from '../../runner/machine-files.ts';
 import { definitionOf } from '../../system/definition/defined.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { ReplayOptions } from './options.ts';

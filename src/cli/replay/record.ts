@@ -4,8 +4,8 @@ import { systemOf } from '../../cluster/registry/registry.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { isRecorded } from '../../report/recording/trace-of-run.ts';
-import type { Engine } from '../../results/engine.ts';
-import { checksEndMs, explainAgain } from '../../results/explained.ts';
+import type { Engine } from '../../runner/engine.ts';
+import { checksEndMs, explainAgain } from '../../runner/explained.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { addWithFirstRun, lacksFirstRun } from './one-run.ts';
 

@@ -13,7 +13,7 @@ import { EXIT } from '../../plan/exit-codes.ts';
 import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface Retested extends Retest {

@@ -3,14 +3,14 @@ import { beginsAsDatabase } from '../../campaign/storage/database/open.ts';
 import { attempt } from '../../plan/attempt.ts';
 import { maskedData } from '../../plan/secrets/masking.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { bundleModel, cannotRun, keptModel } from '../../report/assemble/bundle.ts';
+import { campaignModel } from '../../report/assemble/campaign.ts';
+import type { ReportContext } from '../../report/assemble/context.ts';
+import { modelOfRuns } from '../../report/assemble/of-runs.ts';
+import { readMutants, readReportSource } from '../../report/assemble/read.ts';
+import { recordedModel } from '../../report/assemble/recorded.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { SavedRun } from '../../report/recording/load.ts';
-import { bundleModel, cannotRun, keptModel } from '../../results/bundle.ts';
-import { campaignModel } from '../../results/campaign.ts';
-import type { ReportContext } from '../../results/context.ts';
-import { modelOfRuns } from '../../results/of-runs.ts';
-import { readMutants, readReportSource } from '../../results/read.ts';
-import { recordedModel } from '../../results/recorded.ts';
 import type { ReportOptions } from './options.ts';
 
 /** Reads what is to be reported, whatever it is. */

@@ -2,16 +2,16 @@ import { basename, extname, join } from 'node:path';
 import { EXIT } from '../../plan/exit-codes.ts';
 import { orCannotWrite, refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import { runTitle } from '../../plan/run-name.ts';
+import { onlyBundles, tracedBundle } from '../../report/assemble/bundle.ts';
+import { type ReportContext, reportContext } from '../../report/assemble/context.ts';
+import { otherBuildOf } from '../../report/assemble/other-build.ts';
+import { readReportSource } from '../../report/assemble/read.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { recordingBeside, SavedRun } from '../../report/recording/load.ts';
+import type { ScenarioPages } from '../../report/scenarios/pages.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { windowAround } from '../../report/trace-window.ts';
-import { onlyBundles, tracedBundle } from '../../results/bundle.ts';
-import { type ReportContext, reportContext } from '../../results/context.ts';
-import type { Engine } from '../../results/engine.ts';
-import { otherBuildOf } from '../../results/other-build.ts';
-import { readReportSource } from '../../results/read.ts';
-import type { ScenarioPages } from '../../results/scenario-pages.ts';
+import type { Engine } from '../../runner/engine.ts';
 import { bundleOrNewest } from '../newest-bundle.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { isDatabase, reportModel } from './model.ts';
@@ -74,7 +74,7 @@ async function modelText(
   const model = await reportModel(options, source, otherBuild);
   switch (options.format) {
     case 'html':
-      return (await import('../../results/html.ts')).htmlReport(model);
+      return (await import('../../report/assemble/html.ts')).htmlReport(model);
     case 'junit':
       return (await import('../../report/export/junit.ts')).junitReport(model);
     case 'markdown':

@@ -9,7 +9,7 @@ import type { PoolRun } from '../../campaign/workers/pool.ts';
 import { isLost } from '../../plan/result.ts';
 import type { Divergence } from '../../report/determinism.ts';
 import { traceLine } from '../../report/recording/trace-lines.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 
 /** Plans whose traces are compared record by record; each costs two more runs. */
 const TRACED_MAX = 3;

@@ -3,7 +3,7 @@
 import type { FuzzOptions } from '../../fuzz/options.ts';
 import { CRASH_POINTS } from '../../plan/crash-points.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import type { Selection } from '../../scenarios/selection/select.ts';
 
 /** Enough for each strategy to show its sites. */

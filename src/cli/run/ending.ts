@@ -11,7 +11,7 @@ import { type JudgedRun, totalsOf } from '../../report/run-report.ts';
 import type { ShownFailure } from '../../report/screen/block.ts';
 import { LINES_MAX, type ScreenStyle, screenText, type Verdict } from '../../report/screen/screen.ts';
 import { subjectOf } from '../../report/subject.ts';
-import { violationSentence } from '../../results/found-failure.ts';
+import { violationSentence } from '../../runner/found-failure.ts';
 
 export const hasBlock = ({ result, expected }: JudgedRun): boolean => result.verdict === 'failed' && !expected;
 

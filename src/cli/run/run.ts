@@ -26,8 +26,8 @@ import { runSummary } from '../../report/run-summary.ts';
 import { runTable, runVerdicts } from '../../report/run-table.ts';
 import { serviceLines } from '../../report/service-times.ts';
 import { subjectOf } from '../../report/subject.ts';
-import type { Engine } from '../../results/engine.ts';
-import { InterruptedFailures } from '../../results/interrupted-failures.ts';
+import type { Engine } from '../../runner/engine.ts';
+import { InterruptedFailures } from '../../runner/interrupted-failures.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import {
@@ -112,7 +112,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   }
   if (!options.json) for (const line of loggedLines(runs, options, engine, out.isVerbose)) out.stdout(`${line}\n`);
   if (isBrief) {
-    const { writeOwnReport } = await import('../../results/of-runs.ts');
+    const { writeOwnReport } = await import('../../report/assemble/of-runs.ts');
     const about = { name: 'run', title: `runs of ${countText(scenarios.size, 'scenario')}`, source: 'firedrill run' };
     out.stdout(
       `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
@@ -158,7 +158,7 @@ async function addAccounts(
   const explanations = new Map<JudgedRun, Explanation | undefined>();
   if (failed.length === 0) return explanations;
   if (failed.some(isOwn)) out.stderr('firedrill: the failures are saved; each one now runs again, to be explained\n');
-  const { checksEndMs, explainBundled } = await import('../../results/explained.ts');
+  const { checksEndMs, explainBundled } = await import('../../runner/explained.ts');
   const untilMs = checksEndMs(0);
   for (const alike of Map.groupBy(failed, ({ result }) => signatureOf(result)).values()) {
     const first = alike.find(hasBlock) ?? alike[0]!;

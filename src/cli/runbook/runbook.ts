@@ -9,7 +9,7 @@ import type { DeploymentPlan, RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
-import type { Engine } from '../../results/engine.ts';
+import type { Engine } from '../../runner/engine.ts';
 import { visit } from '../../scenarios/rehearsal/visit.ts';
 import { weighMissing } from '../../scenarios/runbook/certainty.ts';
 import { commandsOf, type RunbookCommand, sqlOf } from '../../scenarios/runbook/commands.ts';

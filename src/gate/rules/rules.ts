@@ -8,7 +8,7 @@ import { runName, runTitle } from '../../plan/run-name.ts';
 import { isUnreliable } from '../../plan/run-record.ts';
 import { shardText } from '../../plan/shard.ts';
 import { hasMissedAim } from '../../plan/tried.ts';
-import { GATE_RULES, type GateRule } from '../../results/gate-exit.ts';
+import { GATE_RULES, type GateRule } from '../../records/gate-exit.ts';
 import type { GatePolicy } from '../policy/policy.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import { readBackReasons } from './read-back-rule.ts';

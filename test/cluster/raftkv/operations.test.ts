@@ -3,7 +3,7 @@ import { PROCEDURE_MEANINGS, PROCEDURE_MUTANTS } from '../../../src/cluster/raft
 import { rehearsalPlans } from '../../../src/gate/runs.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { scenarioPageText } from '../../../src/report/scenario-page.ts';
-import { ownPages } from '../../../src/results/scenario-pages.ts';
+import { ownPages } from '../../../src/report/scenarios/pages.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
 import { ownScenarios } from '../../../src/scenarios/selection/own-scenarios.ts';

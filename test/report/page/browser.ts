@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
+import { htmlReport } from '../../../src/report/assemble/html.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
-import { htmlReport } from '../../../src/results/html.ts';
 import { program } from '../../support/programs.ts';
 
 /** Waits for what the page shows, patiently: the machine may be busy. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Drill } from '../../../src/plan/drilled.ts';
-import { viewOf } from '../../../src/results/of-runs.ts';
+import { viewOf } from '../../../src/report/assemble/of-runs.ts';
 import { inChromium, soon } from './browser.ts';
 import { gateModel } from './page-model.ts';
 

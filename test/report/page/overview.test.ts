@@ -6,8 +6,8 @@ import type { CampaignSpec, CampaignState, RunRow } from '../../../src/campaign/
 import { withTrend } from '../../../src/gate/report.ts';
 import { RoundSum } from '../../../src/plan/round-sum.ts';
 import { roundMark } from '../../../src/plan/rounds.ts';
+import { pageModel } from '../../../src/report/assemble/page-model.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
-import { pageModel } from '../../../src/results/page-model.ts';
 import { enterRecords, readJson, STORED } from '../../screens/records.ts';
 import { firedrill } from '../../support/firedrill.ts';
 import { inChromium } from './browser.ts';

@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { htmlReport } from '../../../src/report/assemble/html.ts';
 import type { ReportModel } from '../../../src/report/model.ts';
-import { htmlReport } from '../../../src/results/html.ts';
 import { documentRun, HOSTILE, modelOf } from '../export-model.ts';
 import { inChromium, soon } from './browser.ts';
 import { fullModel, gateModel } from './page-model.ts';

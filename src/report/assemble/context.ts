@@ -1,17 +1,17 @@
-import { ownCommit } from '../campaign/commit.ts';
-import { firedrill, type Project, projectOf } from '../campaign/project.ts';
-import { builtBy } from '../campaign/storage/bundles/built-by.ts';
-import { targetWords } from '../campaign/target-words.ts';
-import { addedSystems } from '../cluster/registry/registry.ts';
-import { type LiteralFinding, STANDINGS } from '../plan/classified.ts';
-import type { RunPlan } from '../plan/plan.ts';
-import { ALL_CLASSES } from '../report/class-sums.ts';
-import { classText, judgedText } from '../report/class-words.ts';
-import type { ReportOrigin, ReportRun, ReportScenario, RunbookFinding } from '../report/model.ts';
-import { timingOf } from '../report/report-sums.ts';
-import type { ScenarioEntry, ScenarioSource } from '../scenarios/selection/scenario-source.ts';
-import type { Engine } from './engine.ts';
-import type { ScenarioPages } from './scenario-pages.ts';
+import { ownCommit } from '../../campaign/commit.ts';
+import { firedrill, type Project, projectOf } from '../../campaign/project.ts';
+import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
+import { targetWords } from '../../campaign/target-words.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
+import { type LiteralFinding, STANDINGS } from '../../plan/classified.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Engine } from '../../runner/engine.ts';
+import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
+import { ALL_CLASSES } from '../class-sums.ts';
+import { classText, judgedText } from '../class-words.ts';
+import type { ReportOrigin, ReportRun, ReportScenario, RunbookFinding } from '../model.ts';
+import { timingOf } from '../report-sums.ts';
+import type { ScenarioPages } from '../scenarios/pages.ts';
 
 /** What every report needs beside its runs. */
 export interface ReportContext {

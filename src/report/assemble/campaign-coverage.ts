@@ -1,9 +1,9 @@
-import { RARE_SHARE } from '../campaign/search/rare-marks.ts';
-import type { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
-import type { CampaignRecord } from '../campaign/storage/database/rows.ts';
-import { systemDrawnAs } from '../cluster/registry/drawn.ts';
-import { isWorkMark } from '../plan/work-marks.ts';
-import type { ReportCoverage, ReportMark } from '../report/model.ts';
+import { RARE_SHARE } from '../../campaign/search/rare-marks.ts';
+import type { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import type { CampaignRecord } from '../../campaign/storage/database/rows.ts';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { isWorkMark } from '../../plan/work-marks.ts';
+import type { ReportCoverage, ReportMark } from '../model.ts';
 import type { ReportContext } from './context.ts';
 
 /** Points of the coverage curve. */

@@ -1,7 +1,7 @@
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
 import type { RunPlanFunction } from '../campaign/workers/worker-protocol.ts';
+import type { ScenarioPages } from '../report/scenarios/pages.ts';
 import type { ScenarioSource } from '../scenarios/selection/scenario-source.ts';
-import type { ScenarioPages } from './scenario-pages.ts';
 
 /** Everything that a command needs from the layers below; loaded when a command first asks for it. */
 export interface Engine {

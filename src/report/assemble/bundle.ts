@@ -1,25 +1,25 @@
-import { activeConfig } from '../campaign/active-config.ts';
-import { completeSystem } from '../campaign/config.ts';
-import { firedrill } from '../campaign/project.ts';
-import { changedSince, isOtherBuild } from '../campaign/storage/bundles/built-by.ts';
-import { type BundleContent, readBundle, readIntact } from '../campaign/storage/bundles/bundle.ts';
-import { differences, fingerprint } from '../campaign/storage/bundles/divergence.ts';
-import { targetWords } from '../campaign/target-words.ts';
-import { systemOf } from '../cluster/registry/registry.ts';
-import { isExpected } from '../plan/expected.ts';
-import { runTitle } from '../plan/run-name.ts';
-import { maskedData } from '../plan/secrets/masking.ts';
-import { UserError } from '../plan/user-error.ts';
-import { isAccount } from '../report/account.ts';
-import type { ReportDetail, ReportModel, ReportRun } from '../report/model.ts';
-import type { MutantFate } from '../report/mutant-table.ts';
-import { savedOdds } from '../report/recording/saved-odds.ts';
-import { type TracedRun, traceRun } from '../report/recording/trace-of-run.ts';
-import { listingsOf } from '../system/explain/account.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
+import { completeSystem } from '../../campaign/config.ts';
+import { firedrill } from '../../campaign/project.ts';
+import { changedSince, isOtherBuild } from '../../campaign/storage/bundles/built-by.ts';
+import { type BundleContent, readBundle, readIntact } from '../../campaign/storage/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/storage/bundles/divergence.ts';
+import { targetWords } from '../../campaign/target-words.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { isExpected } from '../../plan/expected.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { checkedDetail } from '../../runner/detail.ts';
+import { listingsOf } from '../../system/explain/account.ts';
+import { isAccount } from '../account.ts';
+import type { ReportDetail, ReportModel, ReportRun } from '../model.ts';
+import type { MutantFate } from '../mutant-table.ts';
+import { savedOdds } from '../recording/saved-odds.ts';
+import { type TracedRun, traceRun } from '../recording/trace-of-run.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
 import { withProject } from './context.ts';
-import { checkedDetail } from './detail.ts';
 import { runId, runOfResult } from './run.ts';
 
 /** Reads a bundle and makes its run again, with its whole trace. */
@@ -48,7 +48,7 @@ export async function bundleModel(
     title: runTitle(bundle.plan),
     source: path,
     mutants,
-    shown: run.signature === '' ? await checkedDetail(traced, run, context) : null,
+    shown: run.signature === '' ? await checkedDetail(traced, run, context.engine) : null,
     problems: [
       ...parted.map((each) => `NOT REPRODUCED (bundle and this replay): ${each}`),
       ...(parted.length > 0 && isOtherBuild(bundle, context.engine.versions)
@@ -57,7 +57,10 @@ export async function bundleModel(
     ],
   } as const;
   const listings = maskedData(listingsOf(systemOf(bundle.plan.system), traced.recorded));
-  return { ...(await assembly.model(parts, () => checkedDetail(traced, run, context))), ...(listings && { listings }) };
+  return {
+    ...(await assembly.model(parts, () => checkedDetail(traced, run, context.engine))),
+    ...(listings && { listings }),
+  };
 }
 
 /** Markdown, JUnit and annotations show none of these parts. */

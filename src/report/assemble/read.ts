@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { drillsForm, type Form, formOfSchema, runDocumentForm } from '../plan/document-form.ts';
-import type { Drill } from '../plan/drilled.ts';
-import { isRecord, parseJson } from '../plan/input/json.ts';
-import { readText } from '../plan/input/text.ts';
-import { UserError } from '../plan/user-error.ts';
-import type { ReportModel } from '../report/model.ts';
-import { REPORT_VERSION } from '../report/model.ts';
-import type { MutantFate } from '../report/mutant-table.ts';
-import { RUNS_VERSION, type RunReport } from '../report/run-report.ts';
+import { drillsForm, type Form, formOfSchema, runDocumentForm } from '../../plan/document-form.ts';
+import type { Drill } from '../../plan/drilled.ts';
+import { isRecord, parseJson } from '../../plan/input/json.ts';
+import { readText } from '../../plan/input/text.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { ReportModel } from '../model.ts';
+import { REPORT_VERSION } from '../model.ts';
+import type { MutantFate } from '../mutant-table.ts';
+import { RUNS_VERSION, type RunReport } from '../run-report.ts';
 
 /** What a file to be reported turned out to be. */
 export type ReportSource =
@@ -18,7 +18,7 @@ export type ReportSource =
 
 /** The forms that docs/report.schema.json describes, of a report and of a row of the kill table. */
 function schemaForms(): { readonly report: Form; readonly mutant: Form } {
-  const path = join(import.meta.dirname, '../../docs/report.schema.json');
+  const path = join(import.meta.dirname, '../../../docs/report.schema.json');
   const schema = JSON.parse(readFileSync(path, 'utf8')) as { readonly $defs: { readonly mutant: object } };
   return { report: formOfSchema(schema), mutant: formOfSchema(schema.$defs.mutant) };
 }

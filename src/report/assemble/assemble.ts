@@ -1,8 +1,8 @@
-import type { LiteralFinding } from '../plan/classified.ts';
-import { maskedData } from '../plan/secrets/masking.ts';
-import { REPORT_VERSION, type ReportDetail, type ReportModel, type ReportRun } from '../report/model.ts';
-import { ReportSums } from '../report/report-sums.ts';
-import { type Simulated, subjectOf } from '../report/subject.ts';
+import type { LiteralFinding } from '../../plan/classified.ts';
+import { maskedData } from '../../plan/secrets/masking.ts';
+import { REPORT_VERSION, type ReportDetail, type ReportModel, type ReportRun } from '../model.ts';
+import { ReportSums } from '../report-sums.ts';
+import { type Simulated, subjectOf } from '../subject.ts';
 import { type AssemblyContext, declaredProperty, ScenarioSums } from './context.ts';
 import { SignatureSums, withDetails } from './signatures.ts';
 

@@ -3,7 +3,7 @@ import { type Expand, LocalEngine } from '../campaign/workers/engine-local.ts';
 import { plansOf } from '../campaign/workers/expand.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { TextOutput } from '../report/text-output.ts';
-import type { Engine } from '../results/engine.ts';
+import type { Engine } from './engine.ts';
 
 /**
  * Wall time after which a run of a campaign is killed, to be repeated with ten times as much. Its limit of events

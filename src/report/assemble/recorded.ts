@@ -1,15 +1,15 @@
 /** The report of a bundle's recording. It needs neither the system nor its scenarios. */
 
-import { UNKNOWN_COMMIT } from '../campaign/commit.ts';
-import { firedrill } from '../campaign/project.ts';
-import type { BundleContent } from '../campaign/storage/bundle-form.ts';
-import { targetWords } from '../campaign/target-words.ts';
-import { runTitle } from '../plan/run-name.ts';
-import type { ReportModel } from '../report/model.ts';
-import type { MutantFate } from '../report/mutant-table.ts';
-import type { SavedRun } from '../report/recording/load.ts';
-import type { SavedScenario } from '../report/recording/saved.ts';
-import { DRAWN } from '../scenarios/selection/scenario-source.ts';
+import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+import { firedrill } from '../../campaign/project.ts';
+import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
+import { targetWords } from '../../campaign/target-words.ts';
+import { runTitle } from '../../plan/run-name.ts';
+import { DRAWN } from '../../scenarios/selection/scenario-source.ts';
+import type { ReportModel } from '../model.ts';
+import type { MutantFate } from '../mutant-table.ts';
+import type { SavedRun } from '../recording/load.ts';
+import type { SavedScenario } from '../recording/saved.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { AssemblyContext } from './context.ts';
 import { runOfResult } from './run.ts';

@@ -1,16 +1,16 @@
 /** Says whether a stored run is of another build than the present one. It loads no config, and runs nothing. */
 import { dirname, join } from 'node:path';
-import { activeConfig } from '../campaign/active-config.ts';
-import { UNKNOWN_COMMIT } from '../campaign/commit.ts';
-import { findConfig } from '../campaign/config.ts';
-import { projectOf } from '../campaign/project.ts';
-import type { BundleContent } from '../campaign/storage/bundle-form.ts';
-import { builtBy } from '../campaign/storage/bundles/built-by.ts';
-import type { Versions } from '../campaign/storage/bundles/versions.ts';
-import { seenTreesOf } from '../campaign/storage/pack/seen-form.ts';
-import { attempt } from '../plan/attempt.ts';
-import type { SeenTree } from '../plan/real-files.ts';
-import { digestOf } from '../system/programs/digests.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
+import { UNKNOWN_COMMIT } from '../../campaign/commit.ts';
+import { findConfig } from '../../campaign/config.ts';
+import { projectOf } from '../../campaign/project.ts';
+import type { BundleContent } from '../../campaign/storage/bundle-form.ts';
+import { builtBy } from '../../campaign/storage/bundles/built-by.ts';
+import type { Versions } from '../../campaign/storage/bundles/versions.ts';
+import { seenTreesOf } from '../../campaign/storage/pack/seen-form.ts';
+import { attempt } from '../../plan/attempt.ts';
+import type { SeenTree } from '../../plan/real-files.ts';
+import { digestOf } from '../../system/programs/digests.ts';
 
 const NAMED_MAX = 3;
 const PROJECT = '/app/';

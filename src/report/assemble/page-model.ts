@@ -1,14 +1,14 @@
-import { EXIT } from '../plan/exit-codes.ts';
-import { type Exercised, exercisedLines } from '../report/exercised.ts';
-import { countText } from '../report/explain/words.ts';
-import { failedRunOf } from '../report/failed-run.ts';
-import { failureOf, scenarioWords, unexplained } from '../report/failure.ts';
-import type { ReportModel, ReportSignature } from '../report/model.ts';
-import type { ListedFailure, PageModel, Verdict } from '../report/overview.ts';
-import { plainTexts } from '../report/plain-text.ts';
-import { roundRows } from '../report/round-table.ts';
-import { ignoredItems, limitItems, readBackItems, workItems } from '../report/screen/tested.ts';
-import { gateExit } from './gate-exit.ts';
+import { EXIT } from '../../plan/exit-codes.ts';
+import { gateExit } from '../../records/gate-exit.ts';
+import { type Exercised, exercisedLines } from '../exercised.ts';
+import { countText } from '../explain/words.ts';
+import { failedRunOf } from '../failed-run.ts';
+import { failureOf, scenarioWords, unexplained } from '../failure.ts';
+import type { ReportModel, ReportSignature } from '../model.ts';
+import type { ListedFailure, PageModel, Verdict } from '../overview.ts';
+import { plainTexts } from '../plain-text.ts';
+import { roundRows } from '../round-table.ts';
+import { ignoredItems, limitItems, readBackItems, workItems } from '../screen/tested.ts';
 
 const NAMED_MAX = 3;
 

@@ -1,9 +1,9 @@
-import { failureSignature, signatureOf } from '../campaign/known-failures/signature.ts';
-import type { InconclusiveReason, RunResult } from '../plan/result.ts';
-import { isLost } from '../plan/result.ts';
-import { explanation, propertyMeaning, reasonMeaning } from '../report/findings.ts';
-import type { ReportRun } from '../report/model.ts';
-import type { RunReport } from '../report/run-report.ts';
+import { failureSignature, signatureOf } from '../../campaign/known-failures/signature.ts';
+import type { InconclusiveReason, RunResult } from '../../plan/result.ts';
+import { isLost } from '../../plan/result.ts';
+import { explanation, propertyMeaning, reasonMeaning } from '../findings.ts';
+import type { ReportRun } from '../model.ts';
+import type { RunReport } from '../run-report.ts';
 
 export function runId({
   scenario,

@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
 import type { Versions } from '../campaign/storage/bundles/versions.ts';
+import type { ScenarioPages } from '../report/scenarios/pages.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/selection/select.ts';
 import type { Shelf } from '../scenarios/selection/shelf.ts';
 import type { Engine } from './engine.ts';
-import type { ScenarioPages } from './scenario-pages.ts';
 
 /** A run that takes longer is killed and repeated alone (R21). No honest run of ours takes a tenth of it. */
 const WATCHDOG_MS = 120_000;
@@ -29,7 +29,7 @@ export function engineWith(
         await shelf(),
         places.folder !== undefined,
       ),
-    pages: async () => (await import('./scenario-pages.ts')).ownPages(await shelf()),
+    pages: async () => (await import('../report/scenarios/pages.ts')).ownPages(await shelf()),
     runPlan: async () => (await import('../scenarios/run.ts')).runPlan,
     entropy: () => randomInt(SEED_MAX + 1),
   };

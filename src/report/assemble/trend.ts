@@ -1,6 +1,6 @@
-import { CampaignStore } from '../campaign/storage/database/campaign-store.ts';
-import { ignoreUserError } from '../plan/user-error.ts';
-import type { TrendRow } from '../report/trend.ts';
+import { CampaignStore } from '../../campaign/storage/database/campaign-store.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
+import type { TrendRow } from '../trend.ts';
 
 /** A month of nights. */
 const ROWS_MAX = 30;

@@ -1,8 +1,8 @@
-import { bundleOf, writeBundle } from '../campaign/storage/bundles/bundle.ts';
-import type { Versions } from '../campaign/storage/bundles/versions.ts';
-import type { LoggedError } from '../records/logged-errors.ts';
-import type { RunTotals } from '../records/totals.ts';
-import type { Exercised } from '../report/exercised.ts';
+import { bundleOf, writeBundle } from '../../campaign/storage/bundles/bundle.ts';
+import type { Versions } from '../../campaign/storage/bundles/versions.ts';
+import type { LoggedError } from '../../records/logged-errors.ts';
+import type { RunTotals } from '../../records/totals.ts';
+import type { Exercised } from '../exercised.ts';
 
 /** Saves a bundle for each error that passed runs have logged, and adds them to the summary. */
 export function withLoggedErrors(

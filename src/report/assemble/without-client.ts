@@ -1,5 +1,5 @@
-import type { System } from '../engine/system.ts';
-import { listText } from '../report/explain/words.ts';
+import type { System } from '../../engine/system.ts';
+import { listText } from '../explain/words.ts';
 
 /** The end of the first line of a pass. It is '' if all of these systems have clients. */
 export function withoutClientText(systems: readonly (System | undefined)[]): string {

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { firedrill } from '../campaign/project.ts';
-import { targetWords } from '../campaign/target-words.ts';
-import type { Drill } from '../plan/drilled.ts';
-import { makeFolder, writeWhole } from '../plan/input/write-file.ts';
-import { isUserError, systemReason } from '../plan/user-error.ts';
-import { drillView } from '../report/drill-view.ts';
-import type { DrillView, ReportModel } from '../report/model.ts';
-import type { RunReport } from '../report/run-report.ts';
+import { firedrill } from '../../campaign/project.ts';
+import { targetWords } from '../../campaign/target-words.ts';
+import type { Drill } from '../../plan/drilled.ts';
+import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
+import { isUserError, systemReason } from '../../plan/user-error.ts';
+import type { Engine } from '../../runner/engine.ts';
+import { drillView } from '../drill-view.ts';
+import type { DrillView, ReportModel } from '../model.ts';
+import type { RunReport } from '../run-report.ts';
 import { ReportAssembly } from './assemble.ts';
 import { type ReportContext, reportContext } from './context.ts';
-import type { Engine } from './engine.ts';
 import { htmlReport } from './html.ts';
 import { runOfDocument } from './run.ts';
 

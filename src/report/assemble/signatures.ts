@@ -1,7 +1,7 @@
-import { targetWords } from '../campaign/target-words.ts';
-import { systemIds } from '../cluster/registry/registry.ts';
-import { propertyMeaning } from '../report/findings.ts';
-import { DETAILS_MAX, type ReportDetail, type ReportRun, type ReportSignature } from '../report/model.ts';
+import { targetWords } from '../../campaign/target-words.ts';
+import { systemIds } from '../../cluster/registry/registry.ts';
+import { propertyMeaning } from '../findings.ts';
+import { DETAILS_MAX, type ReportDetail, type ReportRun, type ReportSignature } from '../model.ts';
 
 const SEEDS_MAX = 20;
 

@@ -3,11 +3,11 @@ import type { CampaignSpec } from '../campaign/storage/database/rows.ts';
 import { CRASH_POINTS } from '../plan/crash-points.ts';
 import { EXIT, worstExit } from '../plan/exit-codes.ts';
 import type { InconclusiveReason } from '../plan/result.ts';
-import type { CampaignSummary } from '../records/campaign-summary.ts';
 import type { Exercised } from '../report/exercised.ts';
 import { countText } from '../report/explain/words.ts';
 import { reasonMeaning } from '../report/findings.ts';
 import type { Conclusion } from '../report/model.ts';
+import type { CampaignSummary } from './campaign-summary.ts';
 
 /** R31. Within the bars of R19 inconclusive runs exit 0. `lacks` are further reasons for which it proves too little. */
 export function conclusionOf(

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packedJson } from '../plan/input/packed-json.ts';
-import { systemReason, UserError } from '../plan/user-error.ts';
-import { countText } from '../report/explain/words.ts';
-import type { ReportModel } from '../report/model.ts';
-import type { PageModel } from '../report/overview.ts';
+import { packedJson } from '../../plan/input/packed-json.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { countText } from '../explain/words.ts';
+import type { ReportModel } from '../model.ts';
+import type { PageModel } from '../overview.ts';
 import { pageModel } from './page-model.ts';
 
 /** Longer pages are slow to open and refused by what mails and stores them. */
@@ -39,7 +39,7 @@ export function htmlReport(report: ReportModel): string {
 function pageParts(): PageParts {
   try {
     return JSON.parse(
-      readFileSync(join(import.meta.dirname, '../../dist/report/page/parts.json'), 'utf8'),
+      readFileSync(join(import.meta.dirname, '../../../dist/report/page/parts.json'), 'utf8'),
     ) as PageParts;
   } catch (error) {
     throw new UserError(

@@ -8,14 +8,10 @@ import { detailWithoutRun } from '../report/recording/detail.ts';
 import { savedOdds } from '../report/recording/saved-odds.ts';
 import type { TracedRun } from '../report/recording/trace-of-run.ts';
 import { outputOf } from '../system/explain/output.ts';
-import type { ReportContext } from './context.ts';
+import type { Engine } from './engine.ts';
 
 /** The detail of a run, after the faults of its headline have been checked by further runs. */
-export async function checkedDetail(
-  traced: TracedRun,
-  run: ReportRun,
-  { engine }: ReportContext,
-): Promise<ReportDetail> {
+export async function checkedDetail(traced: TracedRun, run: ReportRun, engine: Engine): Promise<ReportDetail> {
   const { plan, traceHash } = traced.result;
   const odds = savedOdds(run.bundle, traceHash);
   return detailOfTrace(
