@@ -42,6 +42,9 @@ export const isAtSite = ({ params }: FaultPlan): boolean => Boolean(params['site
 /** When the hit came in the run that recorded it. The hits of a host come in this order. */
 export const timeOfHit = ({ params }: FaultPlan): number => Number(params['time']) || 0;
 
+export const hitsInOrder = (faults: readonly FaultPlan[]): FaultPlan[] =>
+  faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
+
 export const pointKey = (site: string, fault: PointFault): string => `${site} ${fault}`;
 
 /** The key of a crash point in a circumstance, such as the recovery from a kill. */

@@ -24,6 +24,17 @@ const REASONS: readonly string[] = [
   'figure',
 ];
 
+interface WithMutants {
+  readonly mutants: readonly { readonly id: string; readonly property: string }[];
+}
+
+/** The finding that a failed run is about: that of the property that its plan expects to fail, else the reported one. */
+export function mainFinding(system: WithMutants, { plan, findings, property }: RunResult): Finding | undefined {
+  const expected = system.mutants.find(({ id }) => id === plan.mutant)?.property ?? plan.expectedFailure?.property;
+  const by = (id: string | undefined): Finding | undefined => findings.find((finding) => finding.property === id);
+  return by(expected) ?? by(property) ?? findings[0];
+}
+
 export function failureAt(finding: Finding): Failure {
   const reason = reasonOf(finding);
   return { property: finding.property, site: finding.site, ...(reason === '' ? {} : { reason }) };

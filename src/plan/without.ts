@@ -1,3 +1,4 @@
+import { keepingSteps } from './changes.ts';
 import type { RunPlan } from './plan.ts';
 
 /** What `--without` takes out of a plan to show that it matters (R17). */
@@ -10,9 +11,7 @@ export function withoutFaults(plan: RunPlan): RunPlan {
 
 /** The same plan without the operator's repair; diagnosis stays. Only an incident that heals alone may then recover. */
 export function withoutResolve(plan: RunPlan): RunPlan {
-  if (plan.operator === null) return plan;
-  const steps = plan.operator.steps.filter((step) => step.phase !== 'resolve');
-  return { ...plan, operator: { ...plan.operator, steps } };
+  return keepingSteps(plan, ({ phase }) => phase !== 'resolve');
 }
 
 /** The same plan without any rule: its operator comes at the earliest start. */

@@ -3,23 +3,13 @@ import { countText } from '../plan/count-text.ts';
 import type { PlanDecision } from '../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
+import type { Change, Counts, Ended, Neighbour } from '../plan/shrinking.ts';
 import { durationText } from './duration.ts';
 import type { Explanation } from './explanation.ts';
 import { plainText } from './plain-text.ts';
 import { row } from './screen/parts.ts';
 import type { Screen } from './screen/screen.ts';
 import { REASONS } from './screen/tested.ts';
-
-/** How long a story is: what `src/campaign/reduce/shrink` counts, up to the failure. */
-interface StoryCounts {
-  readonly faults: number;
-  readonly steps: number;
-  readonly decisions: number;
-  readonly operations: number;
-  readonly clients: number;
-  readonly replicas: number;
-  readonly events: number;
-}
 
 /** Something that happened in the minimal run. */
 export type StoryEvent =
@@ -35,34 +25,19 @@ export type StoryEvent =
   | { readonly kind: 'mark'; readonly atUs: number; readonly host: number; readonly mark: string }
   | { readonly kind: 'step'; readonly atUs: number; readonly step: string; readonly on: string; readonly code: number };
 
-/** One change to the minimal plan and whether it then passes; the nearest first. */
-interface StoryNeighbour {
-  readonly passes: boolean;
-  /** Why its run proves nothing; '' when it passes or fails. */
-  readonly inconclusive: string;
-  /** The property by which it fails instead; '' when it passes or fails alike. */
-  readonly instead: string;
-  readonly change:
-    | { readonly kind: 'without-fault'; readonly fault: FaultPlan }
-    | { readonly kind: 'shorter-fault'; readonly fault: FaultPlan; readonly durationUs: number }
-    | { readonly kind: 'without-decision'; readonly index: number }
-    | { readonly kind: 'without-step'; readonly step: string }
-    | { readonly kind: 'without-bug'; readonly mutant: string };
-}
-
 export interface Story {
   readonly plan: RunPlan;
   readonly finding: Finding;
-  readonly original: StoryCounts;
-  readonly minimal: StoryCounts;
+  readonly original: Counts;
+  readonly minimal: Counts;
   readonly runs: number;
-  readonly ended: 'done' | 'runs' | 'time' | 'cancelled';
+  readonly ended: Ended;
   readonly events: readonly StoryEvent[];
   readonly explanation: Explanation;
-  readonly neighbours: readonly StoryNeighbour[];
+  readonly neighbours: readonly Neighbour[];
 }
 
-const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
+const ROWS: readonly (readonly [name: keyof Counts, text: string])[] = [
   ['faults', 'faults'],
   ['steps', 'operator steps'],
   ['decisions', 'random decisions'],
@@ -72,7 +47,7 @@ const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
   ['events', 'events'],
 ];
 
-const PLAIN_NAMES: Partial<Record<keyof StoryCounts, string>> = {
+const PLAIN_NAMES: Partial<Record<keyof Counts, string>> = {
   faults: 'planned faults',
   events: 'simulation steps',
 };
@@ -115,7 +90,7 @@ function countsTable({ original, minimal }: Story): string {
   return table.toString();
 }
 
-function endText(ended: Story['ended']): string {
+function endText(ended: Ended): string {
   switch (ended) {
     case 'done':
       return 'none of the smaller plans that were tried fails in the same way';
@@ -158,7 +133,7 @@ function neighbourLines(
   hostName: (host: number) => string,
   isPlain = false,
 ): string[] {
-  const sentence = ({ change, passes, inconclusive, instead }: StoryNeighbour): string => {
+  const sentence = ({ change, passes, inconclusive, instead }: Neighbour): string => {
     const changed = changeText(plan, change, events, hostName);
     const start = `${changed.charAt(0).toUpperCase()}${changed.slice(1)}`;
     if (passes) return `${start} it passes.`;
@@ -184,7 +159,7 @@ function neighbourLines(
 
 function changeText(
   plan: RunPlan,
-  change: StoryNeighbour['change'],
+  change: Change,
   events: readonly StoryEvent[],
   hostName: (host: number) => string,
 ): string {

@@ -12,10 +12,10 @@ import { countText } from '../../plan/count-text.ts';
 import { EXIT } from '../../plan/exit-codes.ts';
 import type { Finding } from '../../plan/result.ts';
 import { runTitle } from '../../plan/run-name.ts';
-import { failureAt, findingOf } from '../../plan/same-failure.ts';
+import { mainFinding } from '../../plan/same-failure.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { Variations } from '../../plan/variations.ts';
-import { mainFinding, type Recorded } from '../../report/explain/explain.ts';
+import type { Recorded } from '../../report/explain/explain.ts';
 import { shareOf } from '../../report/explain/odds.ts';
 import { findOdds } from '../../report/explain/why.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
@@ -101,7 +101,6 @@ async function search(
   engine: Engine,
 ): Promise<{ odds: Odds; runs: number }> {
   const progress = await progressOn(out, json);
-  const failure = failureAt(finding);
   const runPlan = await engine.runPlan();
   const { beganMs = performance.now() } = engine;
   const isOver = (): boolean => performance.now() - beganMs >= secondsMax * 1_000;
@@ -110,7 +109,6 @@ async function search(
     const odds = await findOdds(systemOf(recorded.result.plan.system), recorded, finding, {
       run: (plan, how) => runPlan(plan, { ...how, mustStop: isOver }),
       isOver,
-      failsAlike: (result) => result.verdict === 'failed' && findingOf(result, failure) !== null,
       async mayGoOn(hasResult) {
         progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });
         await setImmediate();

@@ -4,11 +4,19 @@ import type { FailedRun } from '../../engine/narrator.ts';
 import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { isAtSite } from '../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
 import type { Shown } from '../../plan/same-failure.ts';
+import { ignoreUserError } from '../../plan/user-error.ts';
 import type { VariationRun } from '../../plan/variations.ts';
 import type { FaultMoment } from './fault-moments.ts';
 
 export type Run = VariationRun<RunOptions, Pick<RunOutcome, 'result' | 'records' | 'decisions'>>;
+
+/** Undefined if the time is over or the run meets something unsupported, so that it shows nothing. */
+export async function resultOf(plan: RunPlan, run: Run): Promise<RunResult | undefined> {
+  const outcome = await run(plan, { recording: false }).catch(ignoreUserError);
+  return outcome?.result;
+}
 
 /** The plan with these faults only. One that waited for a dropped fault comes at the time at which it came. */
 export function withOnly({ records }: FailedRun, plan: RunPlan, kept: readonly FaultMoment[]): RunPlan {

@@ -5,6 +5,7 @@ import { isExpected } from '../../plan/expected.ts';
 import { pendingWords } from '../../plan/named-hosts.ts';
 import { plantedIn, plantedText } from '../../plan/planted.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
+import { mainFinding } from '../../plan/same-failure.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
 import {
   type Explanation,
@@ -28,13 +29,6 @@ import { decisionMoments, mutantMoments, worldMoments } from './world-moments.ts
 
 /** A run that was made with `recording`. */
 export type Recorded = Pick<RunOutcome, 'result' | 'records' | 'decisions'>;
-
-/** The finding that a failed run is about: that of the property that its plan expects to fail, else the reported one. */
-export function mainFinding(system: System, { plan, findings, property }: RunResult): Finding | undefined {
-  const expected = system.mutants.find(({ id }) => id === plan.mutant)?.property ?? plan.expectedFailure?.property;
-  const by = (id: string | undefined): Finding | undefined => findings.find((finding) => finding.property === id);
-  return by(expected) ?? by(property) ?? findings[0];
-}
 
 /** Explains a failed run as it is, without running anything. Null for a run that did not fail. */
 export function explainRun(system: System, recorded: Recorded, odds?: Odds): Explanation | null {

@@ -1,14 +1,10 @@
 /** A power loss takes many writes that nobody misses, such as those of a debug log. Further runs show which ones a failure needs. */
 
-import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import { causesOf, listIn, SPARES, sparing } from '../../plan/losses.ts';
-import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { findingAtCheck } from '../../plan/same-failure.ts';
 import { countsAsTried } from '../../plan/tried.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
-
-export type Run = (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>;
+import { type Run, resultOf } from './changed-runs.ts';
 
 /** A run that is spared one loss goes on, and may then lose other files. */
 const WIDENINGS_MAX = 3;
@@ -29,8 +25,8 @@ async function passes(spared: RunResult, { plan, faultsFired }: Failed, finding:
   if (!survives(spared)) return false;
   if (faultsFired.every((label) => spared.faultsFired.includes(label))) return true;
   const faults = plan.faults.filter(({ label }) => spared.faultsFired.includes(label));
-  const control = await run({ ...plan, faults }, { recording: false }).catch(ignoreUserError);
-  return control?.result.verdict === 'failed' && findingAtCheck(control.result, finding) !== null;
+  const control = await resultOf({ ...plan, faults }, run);
+  return control?.verdict === 'failed' && findingAtCheck(control, finding) !== null;
 }
 
 /**

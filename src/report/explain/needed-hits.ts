@@ -5,8 +5,7 @@ import { listIn } from '../../plan/losses.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
 import { findingAtCheck } from '../../plan/same-failure.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
-import type { Run } from './needed-files.ts';
+import { type Run, resultOf } from './changed-runs.ts';
 
 const HIT = /^(?:a crash|an error) at the (.*)/;
 
@@ -25,6 +24,6 @@ export async function withoutNeedlessHits(failed: RunResult, finding: Finding, r
     isAtSite(fault) && places.some((place) => sites.get(`${fault.params['site']}`)?.startsWith(place));
   const faults = plan.faults.filter((fault) => !isNamed(fault));
   if (faults.length === plan.faults.length) return finding;
-  const control = await run({ ...plan, faults }, { recording: false }).catch(ignoreUserError);
-  return control && findingAtCheck(control.result, finding) ? { ...finding, args } : finding;
+  const control = await resultOf({ ...plan, faults }, run);
+  return control && findingAtCheck(control, finding) ? { ...finding, args } : finding;
 }

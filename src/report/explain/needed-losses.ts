@@ -5,8 +5,7 @@ import { listIn, SPARES, SPARES_FROM_US } from '../../plan/losses.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { shownBy } from '../../plan/same-failure.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
-import type { Run } from './changed-runs.ts';
+import { type Run, resultOf } from './changed-runs.ts';
 import { countText } from './words.ts';
 
 /** The first of the suspected losses that the failure needs. All faults of `plan` have taken effect in the failed run. */
@@ -22,7 +21,7 @@ export async function checkLosses(
   for (const loss of moments.flatMap((moment) => moment.loss ?? [])) {
     const spared = { [SPARES]: [...given, loss.kind].join('\n'), [SPARES_FROM_US]: given.length > 0 ? 0 : loss.fromUs };
     const changed = { ...plan, settings: { ...plan.settings, ...spared } };
-    const result = (await run(changed, { recording: false }).catch(ignoreUserError))?.result;
+    const result = await resultOf(changed, run);
     const shown = shownBy(result, finding);
     const missed = plan.faults.filter(({ label }) => !result?.faultsFired.includes(label)).length;
     if (shown === 'gone' && missed === 0) return { loss, harmless, notes };

@@ -6,7 +6,7 @@ import { type Shown, shownBy } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Decision } from '../../sim/decisions.ts';
 import { MS } from '../../sim/time.ts';
-import { type Run, shortestPrefix } from './changed-runs.ts';
+import { type Run, resultOf, shortestPrefix } from './changed-runs.ts';
 
 /** A program that takes a part for the whole message usually goes wrong at once. */
 const NEAR_US = 20 * MS;
@@ -26,8 +26,7 @@ export async function neededSplit(
     return undefined;
   const taken = (await run(plan, { recording: false, recordDecisions: true }).catch(ignoreUserError))?.decisions ?? [];
   const splits = taken.filter(({ decision, atUs }) => isSplit(decision) && atUs >= fromUs);
-  const shownOn = async (changed: RunPlan): Promise<Shown> =>
-    shownBy((await run(changed, { recording: false }).catch(ignoreUserError))?.result, finding);
+  const shownOn = async (changed: RunPlan): Promise<Shown> => shownBy(await resultOf(changed, run), finding);
   const tryFirst = (count: number): Promise<Shown> => {
     const dropped = new Set(splits.slice(count));
     return shownOn({ ...plan, decisions: taken.filter((each) => !dropped.has(each)).map(({ decision }) => decision) });

@@ -1,10 +1,10 @@
 import type { System } from '../../engine/system.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
-import { findingAtCheck } from '../../plan/same-failure.ts';
+import { findingAtCheck, mainFinding } from '../../plan/same-failure.ts';
 import { ignoreUserError } from '../../plan/user-error.ts';
 import type { Explanation, Odds } from '../explanation.ts';
 import type { Run } from './changed-runs.ts';
-import { explain, explainRun, failedRun, mainFinding, momentsOf, namedFaults, type Recorded } from './explain.ts';
+import { explain, explainRun, failedRun, momentsOf, namedFaults, type Recorded } from './explain.ts';
 import { checkFaults } from './needed-faults.ts';
 import { withNeededFiles } from './needed-files.ts';
 import { checkLosses } from './needed-losses.ts';

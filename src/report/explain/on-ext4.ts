@@ -1,8 +1,8 @@
-import type { RunOptions, RunOutcome } from '../../engine/run.ts';
+import type { RunOutcome } from '../../engine/run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { findingAtCheck } from '../../plan/same-failure.ts';
-import { ignoreUserError } from '../../plan/user-error.ts';
+import { type Run, resultOf } from './changed-runs.ts';
 
 /** How many other outcomes of the same power losses are tried before a failure counts as absent. */
 const OUTCOMES = 8;
@@ -15,7 +15,7 @@ const FULL_DISK = ['disk.full', 'disk.full-in-call', 'disk.no-space'];
 export async function notesOnExt4(
   { result: { plan, faultsFired }, records }: Pick<RunOutcome, 'result' | 'records'>,
   finding: Finding,
-  run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
+  run: Run,
 ): Promise<string[]> {
   const { fileSystem, metadata = 'usual', keepsReservations } = plan.settings ?? {};
   const hasLost = records.some(({ event }) => event?.type === 'loss');
@@ -36,11 +36,10 @@ export async function notesOnExt4(
     plans.push({ ...undecided, settings: { ...settings, outcome } });
   let incomplete = 0;
   for (const each of plans) {
-    const outcome = await run(each, { recording: false }).catch(ignoreUserError);
-    if (outcome === undefined) return [];
-    if (faultsFired.some((label) => !outcome.result.faultsFired.includes(label))) incomplete++;
-    if (findingAtCheck(outcome.result, finding) !== null)
-      return ['The same failure also comes on ext4 in its default mode.'];
+    const result = await resultOf(each, run);
+    if (result === undefined) return [];
+    if (faultsFired.some((label) => !result.faultsFired.includes(label))) incomplete++;
+    if (findingAtCheck(result, finding) !== null) return ['The same failure also comes on ext4 in its default mode.'];
   }
   const runs = plans.length === 1 ? 'a run' : `${plans.length} runs`;
   if (incomplete > 0)

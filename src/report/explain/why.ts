@@ -3,7 +3,8 @@ import type { RunOptions, RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import { countText } from '../../plan/count-text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
+import type { Finding } from '../../plan/result.ts';
+import { failureAt, findingOf } from '../../plan/same-failure.ts';
 import { SECOND } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { type Odds, type OddsJump, type OddsPoint, oddsText, secondsText } from '../explanation.ts';
@@ -27,8 +28,6 @@ export interface WhyTools {
   /** Whether the time is over. The run that it has cut off counts for nothing. */
   isOver?(): boolean;
   run(plan: RunPlan, options: RunOptions): Promise<RunOutcome>;
-  /** Whether a continuation ended in the failure that is explained. */
-  failsAlike(result: RunResult): boolean;
   /** Is asked before each run. `hasResult` says whether a jump has been placed, so that further runs only look for others. */
   mayGoOn(hasResult: boolean): Promise<boolean>;
 }
@@ -65,8 +64,9 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
       const next = continuation(plan, fired, atUs, variant, (atFork) => (hash = atFork), originUs);
       const { result } = await tools.run(next.plan, { recording: false, stopAt, pauses: next.pauses });
       if (tools.isOver?.()) return null;
+      const failsAlike = result.verdict === 'failed' && findingOf(result, failureAt(finding)) !== null;
       if (hash !== hashes.get(atUs)) discarded++;
-      else [runs, failures] = [runs + 1, failures + Number(tools.failsAlike(result))];
+      else [runs, failures] = [runs + 1, failures + Number(failsAlike)];
     }
     return { runs, failures };
   };

@@ -1,6 +1,7 @@
 /** Reads the operations of a workload from a recorded run, and condenses them for the views. */
 import { isOfWatch } from '../../engine/histories/workloads/attempt.ts';
 import { systemOf } from '../../engine/systems/known.ts';
+import { mainFinding } from '../../plan/same-failure.ts';
 import type { OperationEvent, OutcomeEvent } from '../../sim/events.ts';
 import {
   type ClientHistory,
@@ -10,7 +11,7 @@ import {
   isContradicting,
   type Leadership,
 } from '../clients/history.ts';
-import { failedRun, mainFinding, type Recorded } from '../explain/explain.ts';
+import { failedRun, type Recorded } from '../explain/explain.ts';
 import { cut } from '../explain/words.ts';
 import { hostNames } from '../findings.ts';
 import { plainText } from '../plain-text.ts';

@@ -2,8 +2,8 @@
 
 import { systemOf } from '../../engine/systems/known.ts';
 import type { Finding } from '../../plan/result.ts';
+import { mainFinding } from '../../plan/same-failure.ts';
 import { type ClientOperation, isContradicting, numberedText } from '../clients/history.ts';
-import { mainFinding } from '../explain/explain.ts';
 import type { Explanation } from '../explanation.ts';
 import { findingText } from '../findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail } from '../model.ts';

@@ -1,4 +1,5 @@
 import type { RunPlanFunction } from '../../campaign/workers/worker-protocol.ts';
+import { keepingSteps, withoutFault } from '../../plan/changes.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
@@ -37,16 +38,13 @@ function candidates(plan: RunPlan, fired: readonly string[], source: ScenarioSou
     .map((label) => plan.faults.find((fault) => fault.label === label))
     .filter((fault): fault is FaultPlan => fault !== undefined);
   const found: Neighbour[] = faults.map((fault) => ({
-    plan: { ...plan, faults: plan.faults.filter(({ label }) => label !== fault.label) },
+    plan: withoutFault(plan, fault),
     change: `without ${fault.kind} (${fault.label})`,
   }));
   if (plan.mutant !== null) found.push({ plan: { ...plan, mutant: null }, change: 'without the mutant' });
-  const { operator } = plan;
-  if (operator !== null) {
-    for (const step of operator.steps.filter(({ phase }) => phase === 'resolve').reverse()) {
-      const steps = operator.steps.filter(({ id }) => id !== step.id);
-      found.push({ plan: { ...plan, operator: { ...operator, steps } }, change: `without step ${step.id}` });
-    }
+  const repair = plan.operator?.steps.filter(({ phase }) => phase === 'resolve') ?? [];
+  for (const step of repair.reverse()) {
+    found.push({ plan: keepingSteps(plan, ({ id }) => id !== step.id), change: `without step ${step.id}` });
   }
   if (plan.variant === 'literal') {
     const entry = source.list().find(({ id }) => id === plan.scenario);

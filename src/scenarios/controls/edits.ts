@@ -78,7 +78,7 @@ export function startOf(result: RunResult): Us {
   return commands[prepared]?.startedUs ?? Math.max(startUs, pagedUs, commands.at(-1)?.endedUs ?? 0) + reactionUs;
 }
 
-export function hasBegun({ reached }: RunResult, { id }: OperatorStep): boolean {
+export function hasBegun({ reached }: RunResult, { id }: Pick<OperatorStep, 'id'>): boolean {
   return reached.some(([mark]) => mark === `operator:${id}`);
 }
 

@@ -29,6 +29,14 @@ export function faultMoments(plan: RunPlan, records: readonly TraceRecord[]): Fa
   });
 }
 
+/** When each fault first took effect, by its label. */
+export function beginnings(plan: RunPlan, records: readonly TraceRecord[]): Map<string, Us> {
+  const latestFirst = faultMoments(plan, records)
+    .filter(({ phase }) => phase === 'begins')
+    .reverse();
+  return new Map(latestFirst.map(({ label, atUs }) => [label, atUs]));
+}
+
 /** Every mark of a run, from its trace. */
 export function markMoments(records: readonly TraceRecord[]): MarkMoment[] {
   return records.flatMap(({ kind, atUs, host, a, text }) =>

@@ -1,7 +1,7 @@
 /** The runs of one retest: which come next, and what those so far have shown. */
 import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
-import { isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
+import { hitsInOrder } from '../../../plan/crash-points.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { MISS_CHANCE_MAX, MISS_CHANCE_WANTED, missChance, type Rate } from './chance.ts';
@@ -54,7 +54,7 @@ function triggerOf({ plan, measured }: StoredFailure): readonly string[] {
   if (measured !== undefined) return measured.trigger;
   // A fix that adds a sync renames the sites of a Node program, and only a measurement can find them again.
   if (systemOf(plan.system).environment === undefined) return [];
-  const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
+  const hits = hitsInOrder(plan.faults);
   return hits.slice(-1).map(triggerName);
 }
 

@@ -1,6 +1,7 @@
 /** Answers whether a stored failure is fixed in the present build. `replay`, `corpus run`, the gate and `bisect` all ask here. */
 import { isDeepStrictEqual } from 'node:util';
 import { systemOf } from '../../../engine/systems/known.ts';
+import { countText } from '../../../plan/count-text.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { isLost, type RunResult } from '../../../plan/result.ts';
 import { activeConfig } from '../../active-config.ts';
@@ -85,8 +86,6 @@ function answerOf({ passed, nearby, others, before, open, unchecked }: Omit<Rete
   return before.failing.length > 0 && missChance(before, passed) <= MISS_CHANCE_MAX ? 'passes' : 'unsure';
 }
 
-const runsText = (runs: number): string => `${runs} ${runs === 1 ? 'run' : 'runs'}`;
-
 function countsText({ passed, nearby, before, others, open, movedTo }: Retest): string {
   const rate =
     before === undefined
@@ -97,8 +96,8 @@ function countsText({ passed, nearby, before, others, open, movedTo }: Retest): 
       ? others[0] && `the first with ${signatureOf(others[0])}`
       : `such as one with ${signatureOf(open)}, which is not accepted`;
   return [
-    `it reached the trigger in ${runsText(passed)} and failed in none${rate}`,
-    ...(nearby === 0 ? [] : [`${runsText(nearby)} with changed faults passed too`]),
+    `it reached the trigger in ${countText(passed, 'run')} and failed in none${rate}`,
+    ...(nearby === 0 ? [] : [`${countText(nearby, 'run')} with changed faults passed too`]),
     ...(example === undefined ? [] : [`${others.length} more ended otherwise, ${example}`]),
     ...movedTo.map((words) => `a crash point that is gone was tried at the ${words}`),
   ].join('; ');
@@ -108,9 +107,10 @@ export function retestText(tested: Retest): string {
   const { answer, runs, failure, isOutOfTime, open, unchecked } = tested;
   if (failure !== undefined)
     return `it still fails: ${signatureOf(failure.result)}${failure.number === 0 ? '' : `, in run ${runs}, a variation of the plan`}`;
-  if (isOutOfTime) return `inconclusive: its time limit ended the retest after ${runsText(runs)} without the failure`;
+  if (isOutOfTime)
+    return `inconclusive: its time limit ended the retest after ${countText(runs, 'run')} without the failure`;
   if (answer === 'not-reached')
-    return `inconclusive: the trigger is no longer reached, since none of ${runsText(runs)} passed with the faults that the failure needs`;
+    return `inconclusive: the trigger is no longer reached, since none of ${countText(runs, 'run')} passed with the faults that the failure needs`;
   if (answer === 'passes') return countsText(tested);
   const left = unchecked === undefined || open !== undefined ? '' : `; too few runs passed at the ${unchecked}`;
   return `inconclusive: ${countsText(tested)}${left}; that does not rule the bug out`;

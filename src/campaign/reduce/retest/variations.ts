@@ -2,7 +2,7 @@
 
 import { EVERYBODY, following, REACHER } from '../../../faults/script.ts';
 import { STRUCK_MARK } from '../../../faults/triggers.ts';
-import { isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
+import { hitsInOrder, isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../../plan/plan.ts';
 import { stream } from '../../../sim/random.ts';
 import { MS, type Us } from '../../../sim/time.ts';
@@ -58,7 +58,7 @@ function withoutDecisions({ decisions = [], ...plan }: RunPlan): RunPlan | undef
 
 /** The count of a call differs between runs, and so does the node that makes it. */
 function withLastHits(plan: RunPlan, count: number): RunPlan | undefined {
-  const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
+  const hits = hitsInOrder(plan.faults);
   if (hits.length < count) return undefined;
   const kept = hits.slice(-count).map((hit) => ({ ...atItsTime(hit), ...(count === 1 && { target: EVERYBODY }) }));
   const others = plan.faults.filter((fault) => !isAtSite(fault));

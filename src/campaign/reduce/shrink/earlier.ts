@@ -44,21 +44,14 @@ async function tieToOperations(search: Search): Promise<boolean> {
   if (moments === null) return false;
   const acks = moments.marks.filter(({ mark }) => mark === ACK);
   const faults = plan.faults.map((fault): FaultPlan => {
-    const began = moments.faults.find(({ label, phase }) => label === fault.label && phase === 'begins');
-    const last = began === undefined ? undefined : acks.filter(({ atUs }) => atUs <= began.atUs).at(-1);
-    if (began === undefined || last === undefined) return fault;
-    const delayUs = began.atUs - last.atUs;
+    const beganUs = moments.beganUs.get(fault.label) ?? -1;
+    const last = acks.findLast(({ atUs }) => atUs <= beganUs);
+    if (last === undefined) return fault;
+    const delayUs = beganUs - last.atUs;
     return { ...fault, trigger: { kind: 'on', mark: ACK, nth: last.nth, host: -1, delayUs } };
   });
-  if (await search.simplify({ ...plan, faults })) return true;
-  // One at a time: an armed fault waits longer than its trigger says.
-  let some = false;
-  for (const fault of faults) {
-    const { best } = search;
-    const each = best.plan.faults.map((known) => (known.label === fault.label ? fault : known));
-    if (await search.simplify({ ...best.plan, faults: each })) some = true;
-  }
-  return some;
+  // Some may have to stay as they are: an armed fault waits longer than its trigger says.
+  return search.simplifyFaults(faults);
 }
 
 function isTied(trigger: Trigger): trigger is Extract<Trigger, { kind: 'on' }> {

@@ -1,7 +1,6 @@
 /** How a campaign shrinks. It may have only ten runs, so it leaves the random decisions, the load and the numbers as they are. */
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import { resetChoices } from './choices.ts';
-import { ddmin } from './ddmin.ts';
 import { reduceTargets } from './fewer-nodes.ts';
 import { begunFaults, dropLastFaults, keepLastFaults, withFaults } from './last-faults.ts';
 import { tighten } from './load.ts';
@@ -12,11 +11,8 @@ export async function shrinkFaults(search: Search): Promise<void> {
   await keepLastFaults(search);
   if (episodesIn({ ...search.best.plan, faults: begunFaults(search.best) }).length > 1) await tighten(search);
   await dropLastFaults(search);
-  await ddmin(
-    begunFaults(search.best),
-    async (part) => ((await search.improve(withFaults(search.best.plan, part))) ? begunFaults(search.best) : null),
-    () => search.over !== '',
-  );
+  const begun = () => begunFaults(search.best);
+  await search.minimise(begun, (part) => withFaults(search.best.plan, part));
   await resetChoices(search);
-  await reduceTargets(search, begunFaults(search.best));
+  await reduceTargets(search, begun());
 }

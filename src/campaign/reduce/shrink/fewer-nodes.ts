@@ -2,6 +2,7 @@
 
 import { isBuiltIn } from '../../../engine/systems/known.ts';
 import { partOf } from '../../../faults/kind.ts';
+import { withFault } from '../../../plan/changes.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { ROUND } from '../../../plan/rounds.ts';
@@ -14,14 +15,8 @@ function possibleHosts({ target }: FaultPlan, { cluster }: RunPlan): readonly nu
 }
 
 async function narrow(search: Search, fault: FaultPlan): Promise<void> {
-  const failsOn = (hosts: readonly number[]): Promise<boolean> => {
-    const { plan } = search.best;
-    const narrower: FaultPlan = { ...fault, target: { kind: 'hosts', hosts } };
-    return search.weaken({
-      ...plan,
-      faults: plan.faults.map((each) => (each.label === fault.label ? narrower : each)),
-    });
-  };
+  const failsOn = (hosts: readonly number[]): Promise<boolean> =>
+    search.weaken(withFault(search.best.plan, { ...fault, target: { kind: 'hosts', hosts } }));
   const all = possibleHosts(fault, search.best.plan);
   if (all.length < 2) return;
   for (const host of all) if (await failsOn([host])) return;

@@ -1,5 +1,7 @@
-import type { OperatorStep, RunPlan } from '../../../plan/plan.ts';
+import { endingBy, keepingSteps } from '../../../plan/changes.ts';
+import type { OperatorStep } from '../../../plan/plan.ts';
 import { findingOf } from '../../../plan/same-failure.ts';
+import { hasBegun } from '../../../scenarios/controls/edits.ts';
 import type { Search } from './search.ts';
 
 /**
@@ -11,21 +13,15 @@ import type { Search } from './search.ts';
 export async function guiltySteps(search: Search): Promise<ReadonlySet<string>> {
   const { plan, finding, result } = search.best;
   const steps = plan.operator?.steps ?? [];
-  const begun = new Set(result.reached.map(([mark]) => mark));
-  const repair = steps.filter(({ id, phase }) => phase === 'resolve' && begun.has(`operator:${id}`));
-  const limits = { ...plan.limits, virtualUsMax: Math.min(plan.limits.virtualUsMax, finding.atUs * 2 + 1) };
+  const repair = steps.filter((step) => step.phase === 'resolve' && hasBegun(result, step));
   const failsWithout = async (dropped: readonly OperatorStep[]): Promise<boolean> => {
     if (search.over !== '') return false;
-    const others = steps.filter((step) => !dropped.includes(step));
-    const outcome = await search.look({ ...withSteps(plan, others), limits }, false);
+    const changed = keepingSteps(plan, (step) => !dropped.includes(step));
+    const outcome = await search.look(endingBy(changed, finding.atUs * 2 + 1), false);
     return outcome !== null && findingOf(outcome.result, search.failure) !== null;
   };
   if (repair.length <= 1 || (await failsWithout(repair))) return new Set(repair.map(({ id }) => id));
   const guilty = new Set<string>();
   for (const step of repair) if (!(await failsWithout([step]))) guilty.add(step.id);
   return guilty;
-}
-
-export function withSteps(plan: RunPlan, steps: readonly OperatorStep[]): RunPlan {
-  return plan.operator === null ? plan : { ...plan, operator: { ...plan.operator, steps } };
 }

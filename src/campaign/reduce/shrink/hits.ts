@@ -1,5 +1,5 @@
 /** A run may have dozens of hits at crash points, and each counts its calls from the one before. */
-import { isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
+import { hitsInOrder, isAtSite, timeOfHit } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import type { Search } from './search.ts';
 
@@ -10,7 +10,7 @@ const NEEDED_MAX = 3;
 export async function keepLastHits(search: Search): Promise<void> {
   const { plan } = search.best;
   const others = plan.faults.filter((fault) => !isAtSite(fault));
-  const hits = plan.faults.filter(isAtSite).sort((one, other) => timeOfHit(one) - timeOfHit(other));
+  const hits = hitsInOrder(plan.faults);
   // A check may come long after the damage. Without its later hits, the run stays the same up to them.
   for (let tooFew = -1; tooFew + 1 < hits.length; ) {
     const count = (tooFew + hits.length) >> 1;

@@ -1,8 +1,7 @@
+import { keepingSteps, withoutFault } from '../../../plan/changes.ts';
 import type { PlanDecision } from '../../../plan/decision.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../../plan/plan.ts';
 import { MS } from '../../../sim/time.ts';
-import { ddmin } from './ddmin.ts';
-import { withSteps } from './guilty-steps.ts';
 import type { Search } from './search.ts';
 
 /** Faults and steps that had not happened before the failure go (R26, 2). */
@@ -12,20 +11,11 @@ export async function dropUnfired(search: Search): Promise<void> {
   const idle = plan.faults.filter(({ label }) => !result.faultsFired.includes(label));
   // One that never took effect may still matter: the budget counts it, and an armed one watches requests.
   if (idle.length > 0 && !(await search.improve({ ...plan, faults: fired }))) {
-    for (const { label } of idle) {
-      const { best } = search;
-      await search.improve({ ...best.plan, faults: best.plan.faults.filter((fault) => fault.label !== label) });
-    }
+    for (const fault of idle) await search.improve(withoutFault(search.best.plan, fault));
   }
-  const { operator } = search.best.plan;
-  if (operator === null) return;
+  if (plan.operator === null) return;
   const done = new Set(result.commands.map(({ step }) => step));
-  await search.improve(
-    withSteps(
-      search.best.plan,
-      operator.steps.filter(({ id }) => done.has(id) || search.keptSteps.has(id)),
-    ),
-  );
+  await search.improve(keepingSteps(search.best.plan, ({ id }) => done.has(id) || search.keptSteps.has(id)));
 }
 
 /**
@@ -61,43 +51,26 @@ export async function reduceDecisions(search: Search, partsMax: number): Promise
     const others = listed().filter((decision) => kindOf(decision) !== kind);
     await search.improve({ ...search.best.plan, decisions: others });
   }
-  await ddmin(
-    listed(),
-    async (part) => ((await search.improve({ ...search.best.plan, decisions: part })) ? listed() : null),
-    () => search.over !== '',
-    partsMax,
-  );
+  await search.minimise(listed, (decisions) => ({ ...search.best.plan, decisions }), partsMax);
 }
 
 export async function reduceFaults(search: Search): Promise<void> {
   const faults = (): readonly FaultPlan[] => search.best.plan.faults;
-  await ddmin(
-    faults(),
-    async (part) => ((await search.improve({ ...search.best.plan, faults: part })) ? faults() : null),
-    () => search.over !== '',
-  );
+  await search.minimise(faults, (part) => ({ ...search.best.plan, faults: part }));
 }
 
 export async function reduceSteps(search: Search): Promise<void> {
   const steps = (): readonly OperatorStep[] => search.best.plan.operator?.steps ?? [];
   const free = (): readonly OperatorStep[] => steps().filter(({ id }) => !search.keptSteps.has(id));
   const withOnly = (part: readonly OperatorStep[]): RunPlan =>
-    withSteps(
-      search.best.plan,
-      steps().filter((step) => part.includes(step) || search.keptSteps.has(step.id)),
-    );
-  await ddmin(
-    free(),
-    async (part) => ((await search.improve(withOnly(part))) ? free() : null),
-    () => search.over !== '',
-  );
+    keepingSteps(search.best.plan, (step) => part.includes(step) || search.keptSteps.has(step.id));
+  await search.minimise(free, withOnly);
 }
 
 /** Shrinking the numbers can leave a fault that lasts an instant. Often it then does nothing, and can go. */
 export async function dropBriefFaults(search: Search): Promise<void> {
-  for (const { label, durationUs } of search.best.plan.faults) {
-    if (durationUs === 0 || durationUs > MS) continue;
-    const { plan } = search.best;
-    await search.improve({ ...plan, faults: plan.faults.filter((fault) => fault.label !== label) });
+  for (const fault of search.best.plan.faults) {
+    if (fault.durationUs === 0 || fault.durationUs > MS) continue;
+    await search.improve(withoutFault(search.best.plan, fault));
   }
 }

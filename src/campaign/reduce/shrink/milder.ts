@@ -1,4 +1,5 @@
 import { systemOf } from '../../../engine/systems/known.ts';
+import { withFault } from '../../../plan/changes.ts';
 import { isAtSite } from '../../../plan/crash-points.ts';
 import type { FaultPlan } from '../../../plan/plan.ts';
 import { SECOND } from '../../../sim/time.ts';
@@ -38,9 +39,7 @@ export async function softenFaults(search: Search): Promise<void> {
   if (own === undefined || !(hasWorkload || environment)) return;
   for (const given of search.best.plan.faults) {
     for (const milder of milderThan(given)) {
-      const { plan } = search.best;
-      const faults = plan.faults.map((fault) => (fault.label === given.label ? milder : fault));
-      if (await search.simplify({ ...plan, faults })) break;
+      if (await search.simplify(withFault(search.best.plan, milder))) break;
     }
   }
 }

@@ -1,27 +1,9 @@
-import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import { keepingSteps, withFault, withoutFault } from '../../../plan/changes.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
 import { findingOf } from '../../../plan/same-failure.ts';
-import { faultMoments } from '../../../scenarios/rehearsal/moments.ts';
+import type { Change, Neighbour } from '../../../plan/shrinking.ts';
+import { beginnings } from '../../../scenarios/rehearsal/moments.ts';
 import type { Search } from './search.ts';
-
-/** What is changed about the minimal plan. */
-type Change =
-  | { readonly kind: 'without-fault'; readonly fault: FaultPlan }
-  | { readonly kind: 'shorter-fault'; readonly fault: FaultPlan; readonly durationUs: number }
-  | { readonly kind: 'without-decision'; readonly index: number }
-  | { readonly kind: 'without-step'; readonly step: string }
-  | { readonly kind: 'without-bug'; readonly mutant: string };
-
-/** The minimal plan with one change, run to its end. */
-export interface Neighbour {
-  readonly change: Change;
-  /** When the changed plan's run leaves the failing one; -1: from the start. */
-  readonly fromUs: number;
-  readonly passes: boolean;
-  /** Why its run proves nothing; '' when it passes or fails. */
-  readonly inconclusive: string;
-  /** The property by which it fails instead; '' when it passes or fails alike. */
-  readonly instead: string;
-}
 
 /** More than this many elements are not each run without: a plan that large is no story yet. */
 const NEIGHBOURS_MAX = 24;
@@ -34,9 +16,7 @@ const NEIGHBOURS_MAX = 24;
 export async function nearestPassing(search: Search): Promise<Neighbour[]> {
   const { plan } = search.best;
   const shown = await search.look(plan, true);
-  const moments = shown === null ? [] : faultMoments(plan, shown.records);
-  const beganUs = (label: string): number =>
-    moments.find((moment) => moment.label === label && moment.phase === 'begins')?.atUs ?? -1;
+  const beganUs = beginnings(plan, shown?.records ?? []);
   const neighbours: Neighbour[] = [];
   for (const { change, fromUs } of changesOf(search, beganUs).slice(0, NEIGHBOURS_MAX)) {
     if (search.over !== '') break;
@@ -52,12 +32,12 @@ export async function nearestPassing(search: Search): Promise<Neighbour[]> {
   return neighbours.sort((left, right) => Number(right.passes) - Number(left.passes) || right.fromUs - left.fromUs);
 }
 
-function changesOf(search: Search, beganUs: (label: string) => number): { change: Change; fromUs: number }[] {
+function changesOf(search: Search, beganUs: ReadonlyMap<string, number>): { change: Change; fromUs: number }[] {
   const { plan, taken, result } = search.best;
   const changes: { change: Change; fromUs: number }[] = [];
   if (plan.mutant !== null) changes.push({ change: { kind: 'without-bug', mutant: plan.mutant }, fromUs: -1 });
   for (const fault of plan.faults) {
-    const fromUs = beganUs(fault.label);
+    const fromUs = beganUs.get(fault.label) ?? -1;
     changes.push({ change: { kind: 'without-fault', fault }, fromUs });
     const durationUs = Math.floor(fault.durationUs / 2);
     if (durationUs === 0 || fromUs < 0) continue;
@@ -74,23 +54,16 @@ function changesOf(search: Search, beganUs: (label: string) => number): { change
 }
 
 function changed(plan: RunPlan, change: Change): RunPlan {
-  const others = (label: string): readonly FaultPlan[] => plan.faults.filter((fault) => fault.label !== label);
   switch (change.kind) {
     case 'without-bug':
       return { ...plan, mutant: null };
     case 'without-fault':
-      return { ...plan, faults: others(change.fault.label) };
-    case 'shorter-fault': {
-      const { fault, durationUs } = change;
-      const faults = plan.faults.map((each) => (each.label === fault.label ? { ...each, durationUs } : each));
-      return { ...plan, faults };
-    }
+      return withoutFault(plan, change.fault);
+    case 'shorter-fault':
+      return withFault(plan, { ...change.fault, durationUs: change.durationUs });
     case 'without-decision':
       return { ...plan, decisions: (plan.decisions ?? []).filter((_, index) => index !== change.index) };
-    case 'without-step': {
-      const { operator } = plan;
-      if (operator === null) return plan;
-      return { ...plan, operator: { ...operator, steps: operator.steps.filter(({ id }) => id !== change.step) } };
-    }
+    case 'without-step':
+      return keepingSteps(plan, ({ id }) => id !== change.step);
   }
 }

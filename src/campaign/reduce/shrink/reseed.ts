@@ -4,6 +4,7 @@ import { MS } from '../../../sim/time.ts';
 import { withClients } from './hosts.ts';
 import { withWorkload } from './load.ts';
 import type { Search } from './search.ts';
+import { shifted, sortedTimes } from './times.ts';
 
 /** A story with more operations than this is worth trying other seeds for. */
 export const LONG = 20;
@@ -53,7 +54,7 @@ function earlyPlan(best: RunPlan, original: RunPlan): RunPlan {
   const { network, rarities } = original;
   // Triggers as they were: a time that was read off one run is wrong under another seed.
   const faults = original.faults.filter(({ label }) => best.faults.some((fault) => fault.label === label));
-  return { ...rest, network: { ...network, bytesPerMs: 0, queueMax: 0 }, rarities, faults: earlier(faults) };
+  return earlier({ ...rest, network: { ...network, bytesPerMs: 0, queueMax: 0 }, rarities, faults });
 }
 
 function boldPlans(early: RunPlan): RunPlan[] {
@@ -97,18 +98,12 @@ function rashTrigger(trigger: Trigger, closer: number, draw: Stream): Trigger {
 }
 
 /** All timed faults by the same span earlier, so that the first strikes at {@link FIRST_US}. */
-function earlier(faults: readonly FaultPlan[]): FaultPlan[] {
-  const firstUs = Math.min(
-    ...faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : Number.MAX_SAFE_INTEGER)),
-  );
-  const byUs = Math.max(0, firstUs - FIRST_US);
-  return faults.map((fault): FaultPlan => {
-    const { trigger } = fault;
-    return trigger.kind === 'at' ? { ...fault, trigger: { kind: 'at', atUs: trigger.atUs - byUs } } : fault;
-  });
+function earlier(plan: RunPlan): RunPlan {
+  const [firstUs = 0] = sortedTimes(plan);
+  return shifted(plan, firstUs, Math.max(0, firstUs - FIRST_US));
 }
 
 /** When the last timed fault strikes. */
-function lastStrikeUs({ faults }: RunPlan): number {
-  return Math.max(FIRST_US, ...faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
+function lastStrikeUs(plan: RunPlan): number {
+  return Math.max(FIRST_US, ...sortedTimes(plan));
 }

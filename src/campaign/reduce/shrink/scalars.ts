@@ -2,8 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { systemOf } from '../../../engine/systems/known.ts';
 import { faultKind } from '../../../faults/kinds.ts';
+import { withFault } from '../../../plan/changes.ts';
 import type { PlanDecision } from '../../../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
+import { withWorkload } from './load.ts';
 import type { Search } from './search.ts';
 
 /** One number of a plan: where it stands, what it may become, and how to put another in its place. */
@@ -90,58 +92,23 @@ function decisionScalars({ decisions = [] }: RunPlan): Scalar[] {
 }
 
 function faultScalars(fault: FaultPlan, index: number, system: string): Scalar[] {
-  const at = `faults[${index}]`;
-  const put =
-    (change: (fault: FaultPlan, value: number) => FaultPlan) =>
-    (plan: RunPlan, value: number): RunPlan => ({
-      ...plan,
-      faults: plan.faults.map((each, place) => (place === index ? change(each, value) : each)),
-    });
   const scalars: Scalar[] = [];
-  const { trigger } = fault;
+  const add = (path: string, value: number, min: number, change: (value: number) => Partial<FaultPlan>): void => {
+    const put: Scalar['put'] = (plan, to) => withFault(plan, { ...fault, ...change(to) });
+    scalars.push(scalar(`faults[${index}].${path}`, value, min, put));
+  };
+  const { trigger, params } = fault;
   if (trigger.kind === 'on') {
-    scalars.push(
-      scalar(
-        `${at}.trigger.nth`,
-        trigger.nth,
-        1,
-        put((each, nth) => withTrigger(each, { ...trigger, nth })),
-      ),
-      scalar(
-        `${at}.trigger.delayUs`,
-        trigger.delayUs,
-        0,
-        put((each, delayUs) => withTrigger(each, { ...trigger, delayUs })),
-      ),
-    );
+    add('trigger.nth', trigger.nth, 1, (nth) => ({ trigger: { ...trigger, nth } }));
+    add('trigger.delayUs', trigger.delayUs, 0, (delayUs) => ({ trigger: { ...trigger, delayUs } }));
   } else {
-    scalars.push(
-      scalar(
-        `${at}.trigger.atUs`,
-        trigger.atUs,
-        0,
-        put((each, atUs) => withTrigger(each, { kind: 'at', atUs })),
-      ),
-    );
+    add('trigger.atUs', trigger.atUs, 0, (atUs) => ({ trigger: { kind: 'at', atUs } }));
   }
-  if (fault.durationUs > 1) {
-    scalars.push(
-      scalar(
-        `${at}.durationUs`,
-        fault.durationUs,
-        1,
-        put((each, durationUs) => ({ ...each, durationUs })),
-      ),
-    );
-  }
+  if (fault.durationUs > 1) add('durationUs', fault.durationUs, 1, (durationUs) => ({ durationUs }));
   for (const spec of faultKind(fault.kind, systemOf(system).faults)?.params ?? []) {
-    const value = fault.params[spec.name];
+    const value = params[spec.name];
     if (spec.kind !== 'number' || typeof value !== 'number' || value <= Math.max(0, spec.min)) continue;
-    const change = (each: FaultPlan, to: number): FaultPlan => ({
-      ...each,
-      params: { ...each.params, [spec.name]: to },
-    });
-    scalars.push(scalar(`${at}.params.${spec.name}`, value, Math.max(0, spec.min), put(change)));
+    add(`params.${spec.name}`, value, Math.max(0, spec.min), (to) => ({ params: { ...params, [spec.name]: to } }));
   }
   return scalars;
 }
@@ -150,19 +117,11 @@ function phaseScalars(plan: RunPlan): Scalar[] {
   const { faultPhaseUs, workload } = plan;
   return [
     scalar('faultPhaseUs', faultPhaseUs, 0, (each, value) => ({ ...each, faultPhaseUs: value })),
-    scalar('workload.bodyBytesMax', workload.bodyBytesMax, workload.bodyBytesMin, (each, bodyBytesMax) => ({
-      ...each,
-      workload: { ...each.workload, bodyBytesMax },
-    })),
-    scalar('workload.streamCount', workload.streamCount, 1, (each, streamCount) => ({
-      ...each,
-      workload: { ...each.workload, streamCount },
-    })),
+    scalar('workload.bodyBytesMax', workload.bodyBytesMax, workload.bodyBytesMin, (each, bodyBytesMax) =>
+      withWorkload(each, { bodyBytesMax }),
+    ),
+    scalar('workload.streamCount', workload.streamCount, 1, (each, streamCount) => withWorkload(each, { streamCount })),
   ];
-}
-
-function withTrigger(fault: FaultPlan, trigger: FaultPlan['trigger']): FaultPlan {
-  return { ...fault, trigger };
 }
 
 const THOUSAND = 1_000;

@@ -1,11 +1,15 @@
 import type { RunOptions, RunOutcome } from '../../../engine/run.ts';
-import type { RunPlan } from '../../../plan/plan.ts';
+import { endingBy, withFault } from '../../../plan/changes.ts';
+import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { readPlan } from '../../../plan/plan-file.ts';
 import type { Finding, RunResult } from '../../../plan/result.ts';
 import { type Failure, findingOf } from '../../../plan/same-failure.ts';
+import type { Counts, Ended } from '../../../plan/shrinking.ts';
 import { ignoreUserError } from '../../../plan/user-error.ts';
 import { Variations } from '../../../plan/variations.ts';
+import { hasBegun } from '../../../scenarios/controls/edits.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
+import { ddmin } from './ddmin.ts';
 
 /** How long a search may go on; the first bound that is reached ends it. */
 export interface ShrinkBudget {
@@ -30,22 +34,7 @@ export interface SearchRules extends ShrinkBudget {
   readonly reservedMs?: (best: Attempt) => number;
 }
 
-export type Ended = 'done' | 'runs' | 'time' | 'cancelled';
-
-/** What makes a plan a long story, the weightiest first. All of it is counted up to the failure. */
-export interface Counts {
-  readonly faults: number;
-  readonly steps: number;
-  /** Listed chance decisions; those that rates made while the plan still has rates. */
-  readonly decisions: number;
-  /** Operations that clients began. */
-  readonly operations: number;
-  readonly clients: number;
-  readonly replicas: number;
-  readonly events: number;
-}
-
-type Taken = NonNullable<Awaited<ReturnType<RunPlanFunction>>['decisions']>;
+type Taken = NonNullable<RunOutcome['decisions']>;
 
 /** A plan that fails alike, with its run up to the failure. */
 export interface Attempt {
@@ -132,8 +121,26 @@ export class Search {
     return this.consider(plan, takes, untilUs);
   }
 
+  /** Tries new forms of the best plan's faults all at once, and else one at a time. True if any was taken. */
+  async simplifyFaults(faults: readonly FaultPlan[]): Promise<boolean> {
+    if (await this.simplify({ ...this.best.plan, faults })) return true;
+    const before = this.best;
+    for (const fault of faults) await this.simplify(withFault(this.best.plan, fault));
+    return this.best !== before;
+  }
+
+  /** Delta debugging over a list of the best plan. `planWith` gives the candidate that has only a part of that list. */
+  async minimise<Item>(
+    list: () => readonly Item[],
+    planWith: (part: readonly Item[]) => RunPlan,
+    partsMax?: number,
+  ): Promise<void> {
+    const test = async (part: readonly Item[]) => ((await this.improve(planWith(part))) ? list() : null);
+    await ddmin(list(), test, () => this.over !== '', partsMax);
+  }
+
   /** A run with nothing cut off, for looking at; counts against the budget. Null if the plan is refused or the time ends. */
-  async look(plan: RunPlan, recording: boolean): Promise<Awaited<ReturnType<RunPlanFunction>> | null> {
+  async look(plan: RunPlan, recording: boolean): Promise<RunOutcome | null> {
     this.runs++;
     await this.budget.breathe();
     try {
@@ -182,16 +189,14 @@ export class Search {
 
   /** A step can also be lost by never being reached, as when no alert calls the operator any more. */
   private runsKeptSteps({ result }: Attempt): boolean {
-    const hasBegun = ({ reached }: RunResult, id: string): boolean =>
-      reached.some(([mark]) => mark === `operator:${id}`);
-    return [...this.keptSteps].every((id) => hasBegun(result, id));
+    return [...this.keptSteps].every((id) => hasBegun(result, { id }));
   }
 
   private async honestPasses({ plan, finding }: Attempt): Promise<boolean> {
     if (plan.mutant === null) return true;
     this.runs++;
-    const limits = { ...plan.limits, virtualUsMax: Math.min(plan.limits.virtualUsMax, finding.atUs + SLACK_US) };
-    const honest = await this.runPlan({ ...plan, mutant: null, limits }, { recording: false }).catch(ignoreUserError);
+    const withoutBug = endingBy({ ...plan, mutant: null }, finding.atUs + SLACK_US);
+    const honest = await this.runPlan(withoutBug, { recording: false }).catch(ignoreUserError);
     return honest !== undefined && honest.result.verdict !== 'failed';
   }
 }
@@ -203,7 +208,7 @@ export async function attemptOf(
   failure: Failure,
   runPlan: RunPlanFunction,
 ): Promise<Attempt | null> {
-  let outcome: Awaited<ReturnType<RunPlanFunction>>;
+  let outcome: RunOutcome;
   try {
     outcome = await runPlan({ ...candidate, limits }, { recording: false, recordDecisions: true, stopAt: failure });
   } catch {
@@ -214,11 +219,7 @@ export async function attemptOf(
 }
 
 /** The same for a run that has been made, has recorded its decisions, and has ended at its failure. */
-export function attemptIn(
-  outcome: Awaited<ReturnType<RunPlanFunction>>,
-  candidate: RunPlan,
-  failure: Failure,
-): Attempt | null {
+export function attemptIn(outcome: RunOutcome, candidate: RunPlan, failure: Failure): Attempt | null {
   const { result, decisions: taken = [], invoked = 0, faultsInForce = [] } = outcome;
   const finding = findingOf(result, failure);
   if (finding === null) return null;

@@ -5,11 +5,11 @@
 import { systemOf } from '../../../engine/systems/known.ts';
 import { episodesIn } from '../../../plan/cluster-episodes.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
-import type { Failure } from '../../../plan/same-failure.ts';
+import { type Failure, failureAt, mainFinding } from '../../../plan/same-failure.ts';
+import type { Counts, Ended, Neighbour } from '../../../plan/shrinking.ts';
 import type { RunPlanFunction } from '../../workers/worker-protocol.ts';
 import { resetChoices } from './choices.ts';
 import { moveToEarlierOperations } from './earlier.ts';
-import { failureOf } from './failure.ts';
 import { reduceTargets } from './fewer-nodes.ts';
 import { guiltySteps } from './guilty-steps.ts';
 import { keepLastHits } from './hits.ts';
@@ -17,7 +17,7 @@ import { keepLastFaults } from './last-faults.ts';
 import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
 import { reduceOperations, reduceReplicas, tighten } from './load.ts';
 import { softenFaults } from './milder.ts';
-import { type Neighbour, nearestPassing } from './neighbours.ts';
+import { nearestPassing } from './neighbours.ts';
 import { LONG, tryOtherSeeds } from './reseed.ts';
 import { shrinkScalars } from './scalars.ts';
 import { calmScheduling } from './scheduling.ts';
@@ -25,9 +25,7 @@ import {
   type Attempt,
   attemptIn,
   attemptOf,
-  type Counts,
   compare,
-  type Ended,
   type PlanVariations,
   Search,
   type ShrinkBudget,
@@ -90,8 +88,9 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   const whole = options.whole ?? (await runPlan(plan, { recording: false, recordDecisions: true }));
   // The caller runs the result once more, which takes about as long as this run.
   const wallMs = options.wallMs - (options.nowMs() - startMs);
-  const { failure, traceHash } = options.known ?? { ...whole.result, failure: failureOf(whole.result) };
-  if (failure === null || traceHash !== whole.result.traceHash) return null;
+  const main = mainFinding(systemOf(plan.system), whole.result);
+  const { failure, traceHash } = options.known ?? { ...whole.result, failure: main && failureAt(main) };
+  if (failure === undefined || traceHash !== whole.result.traceHash) return null;
   const first =
     options.hasSlowRuns && whole.decisions !== undefined
       ? attemptIn(whole, whole.result.plan, failure)

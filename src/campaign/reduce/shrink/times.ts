@@ -1,5 +1,6 @@
+import { endingBy, withFault } from '../../../plan/changes.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../../plan/plan.ts';
-import { type FaultMoment, faultMoments, type MarkMoment, markMoments } from '../../../scenarios/rehearsal/moments.ts';
+import { beginnings, type MarkMoment, markMoments } from '../../../scenarios/rehearsal/moments.ts';
 import type { Search } from './search.ts';
 
 /** No fault strikes before the processes have come up. */
@@ -32,15 +33,10 @@ async function asTimes(search: Search): Promise<void> {
   const moments = await momentsOf(search);
   if (moments === null) return;
   const timed = (fault: FaultPlan): FaultPlan => {
-    const began = moments.faults.find(({ label, phase }) => label === fault.label && phase === 'begins');
-    const armed = fault.trigger.kind === 'at' || began === undefined;
-    return armed ? fault : { ...fault, trigger: { kind: 'at', atUs: began.atUs } };
+    const atUs = moments.beganUs.get(fault.label);
+    return fault.trigger.kind === 'at' || atUs === undefined ? fault : { ...fault, trigger: { kind: 'at', atUs } };
   };
-  if (await search.simplify({ ...plan, faults: plan.faults.map(timed) })) return;
-  for (const { label } of plan.faults) {
-    const faults = search.best.plan.faults.map((fault) => (fault.label === label ? timed(fault) : fault));
-    await search.simplify({ ...search.best.plan, faults });
-  }
+  await search.simplifyFaults(plan.faults.map(timed));
 }
 
 /**
@@ -50,14 +46,12 @@ async function asTimes(search: Search): Promise<void> {
 export async function asTriggers(search: Search): Promise<void> {
   const moments = await momentsOf(search);
   if (moments === null) return;
-  for (const { label } of search.best.plan.faults) {
-    const began = moments.faults.find((moment) => moment.label === label && moment.phase === 'begins');
-    if (began === undefined || search.over !== '') continue;
-    for (const mark of candidates(moments.marks, began.atUs)) {
+  for (const fault of search.best.plan.faults) {
+    const beganUs = moments.beganUs.get(fault.label);
+    if (beganUs === undefined || search.over !== '') continue;
+    for (const mark of candidates(moments.marks, beganUs)) {
       const trigger: Trigger = { kind: 'on', mark: mark.mark, nth: 1, host: -1, delayUs: 0 };
-      const { best } = search;
-      const faults = best.plan.faults.map((fault) => (fault.label === label ? { ...fault, trigger } : fault));
-      if (await search.simplify({ ...best.plan, faults })) break;
+      if (await search.simplify(withFault(search.best.plan, { ...fault, trigger }))) break;
     }
   }
 }
@@ -71,26 +65,25 @@ function candidates(marks: readonly MarkMoment[], atUs: number): MarkMoment[] {
 }
 
 export interface Moments {
-  readonly faults: readonly FaultMoment[];
+  readonly beganUs: ReadonlyMap<string, number>;
   readonly marks: readonly MarkMoment[];
 }
 
 /** When faults took effect and marks were reached in the best plan's run; null when the budget is spent. */
 export async function momentsOf(search: Search): Promise<Moments | null> {
   const { plan, finding } = search.best;
-  const limits = { ...plan.limits, virtualUsMax: Math.min(plan.limits.virtualUsMax, finding.atUs) };
-  const outcome = search.over === '' ? await search.look({ ...plan, limits }, true) : null;
-  return outcome === null ? null : { faults: faultMoments(plan, outcome.records), marks: markMoments(outcome.records) };
+  const outcome = search.over === '' ? await search.look(endingBy(plan, finding.atUs), true) : null;
+  return outcome === null ? null : { beganUs: beginnings(plan, outcome.records), marks: markMoments(outcome.records) };
 }
 
-function sortedTimes({ faults }: RunPlan): number[] {
+export function sortedTimes({ faults }: RunPlan): number[] {
   return faults
     .flatMap(({ trigger }) => (trigger.kind === 'at' ? [trigger.atUs] : []))
     .sort((left, right) => left - right);
 }
 
 /** All faults at `fromUs` or later strike `byUs` earlier. */
-function shifted(plan: RunPlan, fromUs: number, byUs: number): RunPlan {
+export function shifted(plan: RunPlan, fromUs: number, byUs: number): RunPlan {
   const faults = plan.faults.map((fault): FaultPlan => {
     const { trigger } = fault;
     if (trigger.kind !== 'at' || trigger.atUs < fromUs) return fault;

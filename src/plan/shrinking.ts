@@ -1,0 +1,37 @@
+/** What shrinking finds out, and reports show. */
+import type { FaultPlan } from './plan.ts';
+
+export type Ended = 'done' | 'runs' | 'time' | 'cancelled';
+
+/** What makes a plan a long story, the weightiest first. All of it is counted up to the failure. */
+export interface Counts {
+  readonly faults: number;
+  readonly steps: number;
+  /** Listed chance decisions; those that rates made while the plan still has rates. */
+  readonly decisions: number;
+  /** Operations that clients began. */
+  readonly operations: number;
+  readonly clients: number;
+  readonly replicas: number;
+  readonly events: number;
+}
+
+/** What is changed about the minimal plan. */
+export type Change =
+  | { readonly kind: 'without-fault'; readonly fault: FaultPlan }
+  | { readonly kind: 'shorter-fault'; readonly fault: FaultPlan; readonly durationUs: number }
+  | { readonly kind: 'without-decision'; readonly index: number }
+  | { readonly kind: 'without-step'; readonly step: string }
+  | { readonly kind: 'without-bug'; readonly mutant: string };
+
+/** The minimal plan with one change, run to its end. */
+export interface Neighbour {
+  readonly change: Change;
+  /** When the changed plan's run leaves the failing one; -1: from the start. */
+  readonly fromUs: number;
+  readonly passes: boolean;
+  /** Why its run proves nothing; '' when it passes or fails. */
+  readonly inconclusive: string;
+  /** The property by which it fails instead; '' when it passes or fails alike. */
+  readonly instead: string;
+}
