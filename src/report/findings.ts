@@ -60,10 +60,10 @@ export function explanation(result: RunResult): string {
 
 /** The faults that excuse a run, each with the hosts and the first op whose copies it took (R11). */
 function excuseText({ certificates, plan }: RunResult): string {
-  const hosts = systemOf(plan.system).hosts(plan);
+  const nameOf = hostNames(plan);
   const faults = [...Map.groupBy(certificates, ({ label }) => label)].map(([label, own]) => {
     const kind = plan.faults.find((fault) => fault.label === label)?.kind ?? 'damage';
-    const names = new Set(own.map(({ host }) => hosts[host]?.name ?? `host-${host}`));
+    const names = new Set(own.map(({ host }) => nameOf(host)));
     const op = own.find((certificate) => certificate.op > 0)?.op;
     return `${label} (${kind} on ${[...names].join(', ')}${op === undefined ? '' : `, op ${op}`})`;
   });

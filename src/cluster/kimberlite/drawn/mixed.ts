@@ -1,5 +1,5 @@
 import { WITNESSES } from '../../../faults/kinds/zones.ts';
-import { following, inLine, next } from '../../../faults/script.ts';
+import { delayed, following, inLine, next } from '../../../faults/script.ts';
 import { branch, type Point, withEchoes } from '../../../faults/search/branch.ts';
 import { mix } from '../../../faults/search/mix.ts';
 import { byRecipe, death, GENERAL_MOVES, type Move, weighted } from '../../../faults/search/moves.ts';
@@ -80,10 +80,7 @@ const anyDiskFault: Move<Script> = (script, { trigger }) => {
   // Many of these find nothing to hit, which must not make the run vacuous.
   script.setting(recipe.kind, trigger, target, params, lastsUs);
   const laterUs = draw.int(1, recipe.kind.includes('read') ? 30 : 800) * MS;
-  const later =
-    trigger.kind === 'at'
-      ? { ...trigger, atUs: trigger.atUs + laterUs }
-      : { ...trigger, delayUs: trigger.delayUs + laterUs };
+  const later = delayed(trigger, laterUs);
   return script.add(recipe.companion, later, target, recipe.companion === 'process.crash' ? {} : { outageUs: 50 * MS });
 };
 

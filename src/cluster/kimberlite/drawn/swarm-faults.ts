@@ -3,6 +3,7 @@ import { drawDuration, drawParams, type KindRecipe, RECIPES } from '../../../fau
 import type { FaultPlan, Target, Trigger } from '../../../plan/plan.ts';
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { range } from '../layout.ts';
 
 /** What the faults of a plan must fit to. */
 export interface SwarmFrame {
@@ -67,7 +68,7 @@ export function swarmFaults(seed: number, frame: SwarmFrame): readonly FaultPlan
   const burstUs = draw.chance(1, 3) ? draw.int(QUIET_START_US, lastUs(frame)) : -1;
   const spare = Math.floor((frame.replicaCount - 1) / 2);
   const timeline = new Timeline(spare);
-  const clockVictims = draw.shuffle(range(frame.replicaCount)).slice(0, spare);
+  const clockVictims = draw.shuffle(range(0, frame.replicaCount)).slice(0, spare);
   const sure = recipes.filter((recipe) => recipe.sure !== false);
   const faults: FaultPlan[] = [];
   let powerAll = draw.chance(1, 3);
@@ -133,7 +134,7 @@ class Maker {
   powerLossOfAll(number: number): readonly FaultPlan[] {
     const atUs = this.time();
     const outageUs = this.draw.int(50, 1_000) * MS;
-    this.timeline.take(range(this.frame.replicaCount), atUs, atUs + outageUs + 3 * SECOND);
+    this.timeline.take(range(0, this.frame.replicaCount), atUs, atUs + outageUs + 3 * SECOND);
     return [
       {
         label: `${number}-host.power-loss`,
@@ -241,7 +242,7 @@ class Maker {
       case 'clocks':
         return one(draw.pick(this.clockVictims.length > 0 ? this.clockVictims : [replica]));
       case 'some-minority':
-        return { target: { kind: 'hosts', hosts: [replica] }, hosts: range(spare).map((index) => -1 - index) };
+        return { target: { kind: 'hosts', hosts: [replica] }, hosts: range(0, spare).map((index) => -1 - index) };
       case 'one-or-all':
         return role <= 3 ? { target: { kind: 'role', role: 'all-replicas', index: 0 }, hosts: [] } : one(replica);
       case 'one-by-number':
@@ -262,10 +263,4 @@ function one(host: number): { readonly target: Target; readonly hosts: readonly 
 
 function lastUs(frame: SwarmFrame): Us {
   return Math.max(QUIET_START_US, frame.faultPhaseUs - QUIET_END_US);
-}
-
-function range(count: number): number[] {
-  const numbers: number[] = [];
-  for (let index = 0; index < count; index++) numbers.push(index);
-  return numbers;
 }

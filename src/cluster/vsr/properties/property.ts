@@ -1,9 +1,8 @@
 import type { Report, Property as RunProperty } from '../../../engine/property.ts';
 import type { Ledger } from '../../../sim/ledger.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { Prepare } from '../../storage/prepare.ts';
 import type { VsrMessage } from '../message.ts';
-import type { ReplicaObservation } from '../observe.ts';
+import type { ClientObserver, ReplicaObservation, VsrObserver } from '../observe.ts';
 
 /** A message that a handler has sent. It leaves the host when the handler has ended. */
 export interface Unsent {
@@ -55,39 +54,16 @@ export type { Report };
  * A property: an observer that is told what happened and reports what must not. Every hook is optional; each must cost
  * O(1) amortised, and keep a bounded window of state.
  */
-export interface Property extends RunProperty {
+export interface Property extends RunProperty, Partial<VsrObserver>, Partial<ClientObserver> {
   /** A message left a host (also one that the network then drops). */
   onSend?(from: number, to: number, message: VsrMessage): void;
   /** The answer to a ping reached its host. */
   onPong?(from: number, to: number, message: VsrMessage): void;
-  /** A replica applied an entry. */
-  onApply?(
-    replica: number,
-    incarnation: number,
-    prepare: Prepare,
-    hash0: number,
-    hash1: number,
-    replyDigest: number,
-  ): void;
-  /** A replica's commit number jumped to a checkpoint. */
-  onInstall?(
-    replica: number,
-    incarnation: number,
-    op: number,
-    hash0: number,
-    hash1: number,
-    cause: 'start' | 'transfer',
-  ): void;
-  onCheckpoint?(replica: number, incarnation: number, op: number, digest: number): void;
   /** Sampled after an event on the replica's host, when a field changed since the last sample. */
   onState?(now: ReplicaObservation): void;
   /** The process of a replica stopped; `cause` as the machine names it, `own-exit` when it ended by its own wish. */
   onStop?(replica: number, incarnation: number, cause: string): void;
   onStart?(replica: number, incarnation: number): void;
-  onInvoke?(client: number, session: number, request: number, operation: number, key: number, value: number): void;
-  onReturn?(client: number, session: number, request: number, length: number, chain0: number, chain1: number): void;
-  onEvicted?(client: number, session: number): void;
-  onUnknown?(client: number, session: number, request: number): void;
   /**
    * Acknowledged ops above `op` are lost with a recorded approval (R16): what they left behind is judged no more. Of the
    * replicas only `keepers` go on; the others may still hold lost ops.

@@ -1,6 +1,5 @@
 import type { Machine } from '../../../../sim/host/machine.ts';
-import { latencyUs } from '../../../../sim/latency.ts';
-import { chance, DOMAIN, hi32, mix6, mixString } from '../../../../sim/mix.ts';
+import { mixString } from '../../../../sim/mix.ts';
 import { HOPS } from '../../../../sim/network/topology.ts';
 import { SECOND, type Us } from '../../../../sim/time.ts';
 import { fixed, padded } from '../../columns.ts';
@@ -8,10 +7,8 @@ import { failed, ok } from '../../command.ts';
 import { type HostFleet, NETWORK_DEVICE } from '../../host-fleet.ts';
 import { lines, sleep, tool } from '../../tool.ts';
 import { isoText } from '../../wall-time.ts';
-import { spreadOf } from './ping.ts';
+import { roundTripUs, spreadOf } from './ping.ts';
 
-/** Draws of one probe of a hop. */
-const PART = { lossThere: 1, lossBack: 2, latencyThere: 3, latencyBack: 4 } as const;
 const KEY = mixString(0, 'mtr');
 
 /** Round trip of a probe to a hop, or -1 when it is lost; keyed by (hosts, hop, time, part). */
@@ -19,27 +16,9 @@ function probeUs(fleet: HostFleet, from: Machine, to: Machine, hop: number): Us 
   const { world } = fleet;
   // The way is cut before the host: the switches of the own side still answer.
   if (hop >= 2 && !fleet.reaches(from, to)) return -1;
-  const draw = (part: number): number => {
-    const value = mix6(
-      world.seed,
-      DOMAIN.shell,
-      KEY,
-      from.id * 64 + to.id,
-      hop,
-      world.nowUs | 0,
-      hi32(world.nowUs),
-      part,
-    );
-    world.trace.foldDraw(value);
-    return value;
-  };
   const there = world.topology.optionsUpTo(from.id, to.id, hop);
   const back = world.topology.optionsUpTo(to.id, from.id, hop);
-  if (there.lossPer65536 > 0 && chance(draw(PART.lossThere), there.lossPer65536)) return -1;
-  if (back.lossPer65536 > 0 && chance(draw(PART.lossBack), back.lossPer65536)) return -1;
-  const latency = (part: number, options: typeof there): Us =>
-    latencyUs(draw(part), options.latencyUsMin, Math.max(options.latencyUsMin, options.latencyUsMean));
-  return latency(PART.latencyThere, there) + latency(PART.latencyBack, back);
+  return roundTripUs(fleet, [KEY, from.id * 64 + to.id, hop], there, back);
 }
 
 function hopNames(fleet: HostFleet, from: Machine, to: Machine): readonly string[] {

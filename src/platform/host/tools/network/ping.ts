@@ -19,27 +19,33 @@ function queuedUs(fleet: HostFleet, there: Link, back: Link): Us {
   return wait(there) + wait(back);
 }
 
-/** Round trip of one echo sent now, or -1 when it is lost; keyed by (hosts, time, part), so that a repetition is another. */
+type Way = Pick<Link, 'lossPer65536' | 'latencyUsMin' | 'latencyUsMean'>;
+
+/** Round trip of a packet sent now, or -1 when it is lost. The time is a part of the key, so that a repetition is another. */
+export function roundTripUs({ world }: HostFleet, key: readonly [number, number, number], there: Way, back: Way): Us {
+  const draw = (part: number): number => {
+    const value = mix6(world.seed, DOMAIN.shell, ...key, world.nowUs | 0, hi32(world.nowUs), part);
+    world.trace.foldDraw(value);
+    return value;
+  };
+  if (there.lossPer65536 > 0 && chance(draw(PART.lossThere), there.lossPer65536)) return -1;
+  if (back.lossPer65536 > 0 && chance(draw(PART.lossBack), back.lossPer65536)) return -1;
+  return (
+    latencyUs(draw(PART.latencyThere), there.latencyUsMin, there.latencyUsMean) +
+    latencyUs(draw(PART.latencyBack), back.latencyUsMin, back.latencyUsMean)
+  );
+}
+
 function echoUs(fleet: HostFleet, from: Machine, to: Machine): Us {
   const { world } = fleet;
   if (!fleet.reaches(from, to)) return -1;
   if (from.id === to.id) return 20;
   const there = world.network.link(from.id, to.id);
   const back = world.network.link(to.id, from.id);
-  const draw = (part: number): number => {
-    const value = mix6(world.seed, DOMAIN.shell, KEY, from.id, to.id, world.nowUs | 0, hi32(world.nowUs), part);
-    world.trace.foldDraw(value);
-    return value;
-  };
-  if (there.lossPer65536 > 0 && chance(draw(PART.lossThere), there.lossPer65536)) return -1;
-  if (back.lossPer65536 > 0 && chance(draw(PART.lossBack), back.lossPer65536)) return -1;
+  const tripUs = roundTripUs(fleet, [KEY, from.id, to.id], there, back);
   const heldUs =
     Math.max(0, there.clogUntilUs - world.nowUs, back.clogUntilUs - world.nowUs) + queuedUs(fleet, there, back);
-  return (
-    heldUs +
-    latencyUs(draw(PART.latencyThere), there.latencyUsMin, there.latencyUsMean) +
-    latencyUs(draw(PART.latencyBack), back.latencyUsMin, back.latencyUsMean)
-  );
+  return tripUs < 0 ? -1 : heldUs + tripUs;
 }
 
 /** Least, mean, greatest and standard deviation of round trips; zeros without any. */
