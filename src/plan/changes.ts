@@ -1,4 +1,4 @@
-/** The small changes of a plan from which shrinking, explanations and control runs make their variations. */
+/** The small changes of a plan that shrinking, `--without` and the search for a passing run share. */
 import type { FaultPlan, OperatorStep, RunPlan } from './plan.ts';
 
 /** The plan with this fault in the place of the one that has its label. */

@@ -77,3 +77,10 @@ it('leaves its runs to the explanation, even when the time is over', async () =>
   expect((await run({ ...plan, faults: [] }, { recording: false })).result.verdict).toBe('passed');
   await expect(run({ ...plan, seed: 2, faults: [] }, { recording: false })).rejects.toThrow('no time');
 });
+
+it('simplifies faults one at a time if the failure does not survive all changes together', async () => {
+  const { search, plan } = await shrunk((begun) => begun[0].label === 'r1' && inFourth(begun), { runsMax: 99 });
+  const changed = plan.faults.map((fault) => ({ ...fault, params: { how: 'plain' } }));
+  expect(await search.simplifyFaults(changed)).toBe(true);
+  expect(search.best.plan.faults).toEqual([changed[0], plan.faults[1]]);
+});
